@@ -21,6 +21,7 @@ import { overwritten } from './workloads/overwritten/overwritten.ts';
 import { atLeastOnce } from './workloads/queue/at-least-once.ts';
 import { atMostOnce } from './workloads/queue/at-most-once.ts';
 import { saga } from './workloads/saga.ts';
+import { restore } from './workloads/set/restore.ts';
 import { set } from './workloads/set/set.ts';
 import { stableLatency } from './workloads/set/stable-latency.ts';
 import { uniqueIds } from './workloads/unique-ids.ts';
@@ -39,6 +40,7 @@ export const checkers: readonly Checker[] = [
   staleReads,
   set,
   stableLatency,
+  restore,
   counter,
   casCounter,
   overwritten,

@@ -7,6 +7,7 @@
 const table = {
   'lost-write': ['Acknowledged writes were lost', 'a write was acknowledged, and is gone for good'],
   'old-value': ['An old value came back', 'a value that had been replaced or removed was there again'],
+  'not-restored': ['A restore kept newer writes', 'what was written after a backup is still there after its restore'],
   'dirty-read': [
     'A read returned a write that never took hold',
     'the write had failed, or only a node that was cut off had it',

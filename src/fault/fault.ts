@@ -32,6 +32,8 @@ export interface FaultKind extends Importable {
    * process that may have forgotten an element is excused for not showing it any more.
    */
   readonly forgets: Forgettable;
+  /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are refused. */
+  readonly judgedBy?: string;
   /** Checks the parameters and fills in defaults. In a nemesis `delayMs: 100` is written `delay: 100ms`. @default none */
   readonly schema?: z.ZodObject;
   /** @default `one` */

@@ -47,6 +47,8 @@ export const allCapabilities = [
   'upgrade',
   /** Nodes can leave the store's cluster, and join it as new members. */
   'members',
+  /** The store can be backed up and restored. */
+  'backup',
   'clock',
   /** Run commands inside of the nodes. */
   'exec',
@@ -204,6 +206,17 @@ export interface MemberControl {
   add(node: NodeName): Promise<void>;
 }
 
+/** Backups of the store, of which the last one is kept. The deadlines are for the store's own commands. */
+export interface BackupControl {
+  /** Resolves with the size of the backup, in bytes. The backup before it is gone, even when this rejects. */
+  take(node: NodeName, deadlineMs: number): Promise<number>;
+  hasBackup(): boolean;
+  /** Makes new data for a running node from the backup, and leaves its present data alone. */
+  unpack(node: NodeName, deadlineMs: number): Promise<void>;
+  /** Replaces the data of a dead node with what was unpacked. Resolves with the number of files that it has then. */
+  install(node: NodeName): Promise<number>;
+}
+
 /** The wall clocks of the nodes. The clock of the machine is never touched. */
 export interface ClockControl {
   /** Sets the wall clock of the node this far from the true time; 0 sets it right. */
@@ -282,6 +295,8 @@ export interface Cluster extends AsyncDisposable {
   readonly versions?: VersionControl;
   /** Present with the capability `members`, which also brings `disks`. */
   readonly membership?: MemberControl;
+  /** Present with the capability `backup`. */
+  readonly backups?: BackupControl;
   /** Present with the capability `clock`. */
   readonly clocks?: ClockControl;
   /** Present with the capability `exec`. */

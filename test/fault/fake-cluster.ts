@@ -3,6 +3,7 @@
  */
 import type { NodeName } from '../../src/base/names.ts';
 import type {
+  BackupControl,
   Capability,
   ClientProcesses,
   ClockControl,
@@ -47,6 +48,9 @@ type Call =
   | 'lose power'
   | 'restore power'
   | 'upgrade'
+  | 'back up'
+  | 'unpack'
+  | 'install'
   | 'remove member'
   | 'add member'
   | 'skew'
@@ -66,6 +70,7 @@ type Control =
   | 'stalls'
   | 'power'
   | 'versions'
+  | 'backups'
   | 'membership'
   | 'clocks'
   | 'commands'
@@ -80,6 +85,7 @@ const bringing: Readonly<Record<Control, readonly Capability[]>> = {
   stalls: ['stall'],
   power: ['power'],
   versions: ['upgrade'],
+  backups: ['backup'],
   membership: ['members'],
   clocks: ['clock'],
   commands: ['exec'],
@@ -120,6 +126,8 @@ export class FakeCluster implements Cluster {
   membership?: MemberControl;
   /** Nodes that are no members of the store's cluster. */
   readonly removed = new Set<NodeName>();
+  backups?: BackupControl;
+  hasBackup = true;
   clocks?: ClockControl;
   commands?: CommandControl;
   clientProcesses?: ClientProcesses;
@@ -298,6 +306,7 @@ export class FakeCluster implements Cluster {
     if (control === 'power') this.power = this.powerControl();
     if (control === 'versions') this.versions = this.versionControl();
     if (control === 'membership') this.membership = this.memberControl();
+    if (control === 'backups') this.backups = this.backupControl();
     if (control === 'clocks') this.clocks = this.clockControl();
     if (control === 'commands') this.commands = this.commandControl();
     if (control === 'clients') this.clientProcesses = this.clientControl();
@@ -416,6 +425,20 @@ export class FakeCluster implements Cluster {
         this.removed.delete(node);
         this.log.push(`add member ${node}`);
       },
+    };
+  }
+
+  private backupControl(): BackupControl {
+    const step = async (call: Call, node: NodeName, status: ProcessState['status']): Promise<void> => {
+      await this.before(call, node);
+      if (this.state(node).status !== status) throw new Error(`${node} is not ${status}`);
+      this.log.push(`${call} ${node}`);
+    };
+    return {
+      hasBackup: () => this.hasBackup,
+      take: node => step('back up', node, 'running').then(() => 2_048),
+      unpack: node => step('unpack', node, 'running'),
+      install: node => step('install', node, 'dead').then(() => 2),
     };
   }
 

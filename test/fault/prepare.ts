@@ -26,7 +26,8 @@ export function prepare(options: PrepareOptions): Fault {
 }
 
 export function tryPrepare(options: PrepareOptions): Fault | null {
-  const { cluster, kind, targets = ['n2'], target = 'one', parameters = {}, seed = 1 } = options;
+  const { cluster, kind, target = 'one', parameters = {}, seed = 1 } = options;
+  const { targets = kind === 'restore' ? cluster.nodes.map(({ name }) => name) : ['n2'] } = options;
   const { links = new LinkTable(cluster.network), clock = new FakeClock() } = options;
   const random = Random.fromSeed(seed);
   return faultKind(kind).prepare({ cluster, links, target, targets, random, clock }, parameters);
@@ -42,6 +43,7 @@ export function everything(nodes: readonly NodeName[] = ['n1', 'n2', 'n3']): Fak
     'power',
     'versions',
     'membership',
+    'backups',
     'clocks',
     'commands',
     'clients',

@@ -10,10 +10,12 @@
 import type { NodeName } from '../../base/names.ts';
 import { withoutEffect } from '../client.ts';
 import type { RedisConnection } from './connection.ts';
+import { texts } from './operations.ts';
 import { isErrorReply, type Reply } from './resp.ts';
 import { Route, type ServerRoute } from './route.ts';
 
 export interface ClusterRouteOptions {
+  readonly nodes: readonly NodeName[];
   /** The node to which the client belongs. */
   readonly own: NodeName;
   readonly open: (node: NodeName) => Promise<RedisConnection>;
@@ -24,7 +26,7 @@ export interface ClusterRouteOptions {
 /** Nodes that disagree may send a client back and forth. */
 const mostRedirects = 5;
 
-export function clusterRoute({ own, open, nodeAt }: ClusterRouteOptions): ServerRoute {
+export function clusterRoute({ nodes, own, open, nodeAt }: ClusterRouteOptions): ServerRoute {
   const routes = new Map<NodeName, Route>();
   const owners = new Map<string, NodeName>();
   let isClosed = false;
@@ -55,11 +57,16 @@ export function clusterRoute({ own, open, nodeAt }: ClusterRouteOptions): Server
       isAsking = redirect.isAsk;
     }
   }
+  /** `KEYS` lists only what the node that is asked holds itself. */
+  async function askAll(command: readonly string[]): Promise<Reply> {
+    const replies = await Promise.all(nodes.map(async node => await (await connectionTo(node)).ask(command)));
+    return replies.find(isErrorReply) ?? replies.flatMap(texts);
+  }
   const leave = (): void => {
     for (const route of routes.values()) route.leave();
   };
   return {
-    connection: async () => ({ ask }),
+    connection: async () => ({ ask: command => (command[0] === 'KEYS' ? askAll(command) : ask(command)) }),
     leave,
     [Symbol.dispose]() {
       isClosed = true;

@@ -29,6 +29,21 @@ export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange
       completion: reply => ({ type: 'ok', value: elements(reply) }),
     },
   },
+  'sharded-set': {
+    add: {
+      writes: true,
+      command: ({ value }) => ['SET', elementKey(value), '1'],
+      completion: reply => expected(reply === 'OK', reply, { type: 'ok' }),
+    },
+    read: {
+      writes: false,
+      command: () => ['KEYS', `${elementPrefix}*`],
+      completion: reply => ({
+        type: 'ok',
+        value: texts(reply).map(name => decoded(name.slice(name.indexOf('}') + 1))),
+      }),
+    },
+  },
   'lin-kv': {
     read: {
       writes: false,
@@ -54,7 +69,8 @@ export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange
   },
 };
 
-export const workloads: readonly string[] = Object.keys(exchanges);
+/** Those for servers that have all keys. */
+export const workloads: readonly string[] = ['g-set', 'lin-kv'];
 
 const prefix = 'ordeal:';
 /** Matches every key of a workload. */
@@ -63,6 +79,15 @@ export const setKey = `${prefix}set`;
 const registerPrefix = `${prefix}register:`;
 /** Matches the keys of all registers. */
 export const registerPattern = `${registerPrefix}*`;
+
+const elementPrefix = `${prefix}element:`;
+/** So few that a slot which moves has many keys, and gets more meanwhile. */
+const elementSlots = 16;
+
+/** The part in braces decides the slot. */
+function elementKey(element: unknown): string {
+  return `${elementPrefix}{${Number(element) % elementSlots}}${JSON.stringify(element)}`;
+}
 
 function registerKey(key: Invocation['key']): string {
   return `${registerPrefix}${key}`;

@@ -21,12 +21,17 @@ export const redisClusterProtocol = {
   alike: ['valkey-cluster'],
   summary: 'Redis Cluster, at the node that has the key',
   settings,
-  workloads: () => ['lin-kv', 'g-set'],
+  workloads: () => ['lin-kv', 'g-set', 'sharded-set'],
   ports: redisProtocol.ports,
   ready: redisProtocol.ready,
   async connect(context) {
-    const { node: own, nodeAt, workload } = context;
-    const route = clusterRoute({ own, nodeAt, open: node => openConnection(portOf({ ...context, node }, redisPort)) });
+    const { nodes, node: own, nodeAt, workload } = context;
+    const route = clusterRoute({
+      nodes,
+      own,
+      nodeAt,
+      open: node => openConnection(portOf({ ...context, node }, redisPort)),
+    });
     return redisClient({ workload, writes: route, reads: route });
   },
   shards: context => slotControl(context, { withKeys: context.settings.reshard === 'with-keys' }),

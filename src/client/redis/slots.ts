@@ -72,8 +72,9 @@ export function slotControl(context: ClusterContext<unknown>, { withKeys }: Slot
 
 async function slotsInUse(ask: Ask): Promise<readonly string[]> {
   const slots: string[] = [];
-  for (const key of texts(await ask('KEYS', keyPattern)))
-    slots.push(JSON.stringify(await ask('CLUSTER', 'KEYSLOT', key)));
+  // Keys with the same part in braces are in the same slot.
+  const keys = texts(await ask('KEYS', keyPattern)).map(key => /\{.+?\}/.exec(key)?.[0] ?? key);
+  for (const key of new Set(keys)) slots.push(JSON.stringify(await ask('CLUSTER', 'KEYSLOT', key)));
   return slots;
 }
 

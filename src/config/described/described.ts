@@ -56,7 +56,18 @@ export interface Described {
   readonly faultsOn?: readonly NodeName[];
 }
 
-const commonKeys = ['name', 'nodes', 'client', 'data', 'upgrade-to', 'ready', 'primary', 'setup', 'workloads'] as const;
+const commonKeys = [
+  'name',
+  'nodes',
+  'client',
+  'data',
+  'upgrade-to',
+  'backup',
+  'ready',
+  'primary',
+  'setup',
+  'workloads',
+] as const;
 const imageKeys = [
   'image',
   'build',
@@ -170,7 +181,7 @@ function imageNodes(members: ReadonlyMap<string, Field>, owner: Field, context: 
     named: new Set(),
     unnamedHint: 'all nodes would share it; use data: /path for a volume of each node, or ./ for a folder of the host',
   });
-  for (const key of ['command', 'entrypoint', 'environment', 'files'])
+  for (const key of ['command', 'entrypoint', 'environment', 'files', 'backup'])
     refuseMisspelt(members.get(key), misspeltPlaceholder);
   const [count, data, files] = [members.get('nodes'), members.get('data'), members.get('files')];
   const size = count ? wholeNumberOf(count, { low: 1, high: 99 }) : 3;
@@ -179,6 +190,7 @@ function imageNodes(members: ReadonlyMap<string, Field>, owner: Field, context: 
     ...(files ? { files: filesOf(files) } : {}),
     ...volumesOf(mounts, data ? absoluteOf(data) : null),
     ...upgradeOf(members),
+    ...backupOf(members),
     ports,
   };
   const names = Array.from({ length: size }, (_, index) => `n${index + 1}`);
@@ -216,7 +228,7 @@ function composeNodes(members: ReadonlyMap<string, Field>, owner: Field, context
     .filter(([name]) => names.includes(name))
     .map(([name, service]): [string, PodSpec] => [
       name,
-      { ...podOf(service, data.get(name) ?? null), ...upgradeOf(members) },
+      { ...podOf(service, data.get(name) ?? null), ...upgradeOf(members), ...backupOf(members) },
     ]);
   const support = services.filter(([name]) => !names.includes(name));
   const given = members.get('name');
@@ -236,6 +248,16 @@ function composeNodes(members: ReadonlyMap<string, Field>, owner: Field, context
 function upgradeOf(members: ReadonlyMap<string, Field>): Pick<PodSpec, 'upgradeTo'> {
   const image = members.get('upgrade-to');
   return image ? { upgradeTo: { name: someTextOf(image) } } : {};
+}
+
+function backupOf(members: ReadonlyMap<string, Field>): Pick<PodSpec, 'backup'> {
+  const field = members.get('backup');
+  if (!field) return {};
+  if (!members.has('data'))
+    throw invalidValue(field, 'needs the folder that a restore replaces', 'name it with data, beside backup');
+  const commands = membersOf(field, ['take', 'restore']);
+  const command = (key: 'take' | 'restore'): string => someTextOf(required(commands, field, key));
+  return { backup: { take: command('take'), restore: command('restore') } };
 }
 
 /** In the current folder the path stays as the user wrote it, so that errors name the file in the same way. */

@@ -65,6 +65,7 @@ const pod = z.strictObject({
   ports,
   data: z.strictObject({ path: z.string(), sizeBytes: z.int().exactOptional() }).exactOptional(),
   upgradeTo: image.exactOptional(),
+  backup: z.strictObject({ take: z.string(), restore: z.string() }).exactOptional(),
   mayEnd: z.boolean().exactOptional(),
 });
 

@@ -12,7 +12,7 @@ import { Random } from '../../base/random.ts';
 import { checkers as builtInCheckers, checkerByName } from '../../checker/catalogue.ts';
 import { refuseOtherData } from '../../checker/consistency/levels.ts';
 import type { FaultKind, ScheduledFault } from '../../fault/fault.ts';
-import { faultKinds } from '../../fault/kinds/catalogue.ts';
+import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import { scheduleOf } from '../../fault/schedule.ts';
 import { parseThreshold } from '../../gate/thresholds.ts';
 import type { Workload } from '../../generator/workload.ts';
@@ -55,9 +55,19 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     ...thresholdsOf(request),
     ...importsOf(request),
     nemesis,
-    schedule: atPlace(request, 'nemesis', () =>
-      schedule({ nemesis, seed, nodes: request.described?.faultsOn ?? nodes, timeLimitMs, ownKinds, slower, overlap }),
-    ),
+    schedule: atPlace(request, 'nemesis', () => {
+      const faults = schedule({
+        nemesis,
+        seed,
+        nodes: request.described?.faultsOn ?? nodes,
+        timeLimitMs,
+        ownKinds,
+        slower,
+        overlap,
+      });
+      for (const { kind } of faults) requireChecker(faultKind(kind, ownKinds), workload);
+      return faults;
+    }),
     latency: atPlace(request, 'latency', () => latency(request.latency ?? 'exponential:2ms')),
     ...atPlace(request, 'network', () => network(request, inDocker)),
     ...(request.attach === undefined ? {} : { attach: request.attach }),
@@ -189,6 +199,18 @@ function schedule(options: ScheduleOptions): readonly ScheduledFault[] {
       endMs: fault.endMs * slower,
       ...(fault.when && { when: { ...fault.when, forMs: fault.when.forMs * slower } }),
     }));
+}
+
+function requireChecker({ name, judgedBy }: FaultKind, workload: Workload): void {
+  if (judgedBy === undefined || workload.checkers.includes(judgedBy)) return;
+  const suitable = workloads.find(({ checkers }) => checkers.includes(judgedBy));
+  throw new OrdealError(
+    `the fault ${name} discards data on purpose, and the workload ${workload.name} would blame the store`,
+    {
+      code: 'CONFLICTING_FLAGS',
+      hint: suitable ? `run it with --workload ${suitable.name}` : `run a workload with the checker ${judgedBy}`,
+    },
+  );
 }
 
 const durationFlags = {

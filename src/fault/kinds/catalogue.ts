@@ -9,6 +9,7 @@ import type { NodeName } from '../../base/names.ts';
 import type { Capability, Cluster } from '../../runtime/cluster.ts';
 import type { FaultKind, ScheduledFault } from '../fault.ts';
 import { checkTarget } from '../target.ts';
+import { backup, restore } from './backup.ts';
 import { clock } from './clock.ts';
 import { cpu } from './cpu.ts';
 import { cutClients } from './cut-clients.ts';
@@ -50,6 +51,8 @@ export const faultKinds: readonly FaultKind[] = [
   powerLoss,
   wipe,
   replaceMember,
+  backup,
+  restore,
   clock,
   exec,
   pauseClients,

@@ -21,6 +21,8 @@ import { listAppend } from './transactions/list-append.ts';
 import { rwRegister } from './transactions/rw-register.ts';
 import { longFork, lostUpdate, writeSkew } from './transactions/shaped.ts';
 import { saga } from './saga.ts';
+import { restoredSet } from './restored-set.ts';
+import { shardedSet } from './sharded-set.ts';
 import { ownTests } from '../test-commands/own-tests.ts';
 import { uniqueIds } from './unique-ids.ts';
 
@@ -39,6 +41,8 @@ export const workloads: readonly Workload[] = [
   casCounter,
   lock,
   lockedSet,
+  restoredSet,
+  shardedSet,
   queue,
   kafka,
   saga,

@@ -40,6 +40,7 @@ const reasons: Readonly<Partial<Record<Capability, string>>> = {
   power: needsRealDisk,
   upgrade: 'no other version is known: choose one with upgrade-to',
   members: 'it is not known how a node leaves the store and joins it again',
+  backup: 'it is not known how the store is backed up, or where its data is',
   clock: "the store's image has no libfaketime",
   'move-shards': 'the store has no shards, or ordeal cannot move them',
 };
@@ -64,6 +65,7 @@ export function clusterCapabilities({
     ...(realDisks ? all(spec => spec.data !== undefined, 'stall', 'power') : []),
     ...all(spec => spec.upgradeTo !== undefined, 'upgrade'),
     ...(members ? all(spec => spec.data !== undefined, 'members') : []),
+    ...all(spec => spec.backup !== undefined && spec.data !== undefined, 'backup'),
     ...all(spec => spec.faketimeLibrary !== undefined, 'clock'),
     ...(hasShards ? (['move-shards'] as const) : []),
   ];

@@ -13,6 +13,7 @@ import { compiledFile } from '../../base/package-files.ts';
 import type { Random } from '../../base/random.ts';
 import type { Clock } from '../../base/time.ts';
 import type {
+  BackupControl,
   Capability,
   ClockControl,
   Cluster,
@@ -43,6 +44,7 @@ import { type Peer, probePort } from './network/direct/rules.ts';
 import type { OverlayNetwork } from './network/overlay/overlay-network.ts';
 import { startOverlay } from './network/overlay/start-overlay.ts';
 import { TwoNetworks } from './network/two-networks.ts';
+import { backupControl } from './pod/backups.ts';
 import { Commands } from './pod/commands.ts';
 import { clockControl, diskControl, excusedMembers, resourceControl, versionControl } from './pod/controls.ts';
 import { type Holder, holderData } from './pod/holder.ts';
@@ -119,6 +121,7 @@ export class DockerCluster implements Cluster {
   readonly clocks: ClockControl;
   readonly commands: Commands;
   readonly files: ContainerFiles;
+  readonly backups: BackupControl;
   readonly clientProcesses: LocalClientProcesses;
   readonly shards?: ShardControl;
   readonly capabilities: ReadonlySet<Capability>;
@@ -229,6 +232,7 @@ export class DockerCluster implements Cluster {
     const container = (name: NodeName): Docker.Container => this.containerOf(name);
     this.commands = new Commands({ find, container, clock });
     this.files = new ContainerFiles(container);
+    this.backups = backupControl(find, this);
     this.clientProcesses = new LocalClientProcesses(clock, join(options.directory, 'clients'));
     if (options.shards) this.shards = options.shards(this);
     const available = clusterCapabilities({

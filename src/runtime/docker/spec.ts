@@ -113,6 +113,8 @@ export interface PodSpec extends ContainerSpec {
   readonly faketimeLibrary?: string;
   /** The version to which the fault `rolling-upgrade` changes the node. Left out: the fault is not available. */
   readonly upgradeTo?: ImageSpec;
+  /** Left out, or without `data`: the faults `backup` and `restore` are not available. */
+  readonly backup?: BackupCommands;
   /** Whether it may end by itself with exit code 0, which is then no crash. @default false */
   readonly mayEnd?: boolean;
   /**
@@ -168,3 +170,11 @@ export interface Endpoint {
 /** How the nodes reach each other: directly, or through the overlay network of the harness. */
 export const networkKinds = ['direct', 'overlay'] as const;
 export type NetworkKind = (typeof networkKinds)[number];
+
+/** Both run by `sh -c` in the container of a running node. The folders that they write to exist, and are empty. */
+export interface BackupCommands {
+  /** Writes a backup of the whole store to the folder `$ORDEAL_BACKUP`. */
+  readonly take: string;
+  /** Reads that folder, and writes to `$ORDEAL_RESTORED` what the node's data folder should contain at its next start. */
+  readonly restore: string;
+}

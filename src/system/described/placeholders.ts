@@ -18,11 +18,12 @@ const words = ['node', 'index', 'address', 'peer', 'nodes'] as const;
 /** Fills the placeholders in the pod of a node. */
 export function fillPod(pod: PodSpec, context: PodContext<unknown>): PodSpec {
   const fill = (text: string) => fillText(text, context);
-  const { beside } = pod;
+  const { beside, backup } = pod;
   return {
     ...pod,
     ...filled(pod, fill),
     ...(pod.hostname === undefined ? {} : { hostname: fill(pod.hostname) }),
+    ...(backup && { backup: { take: fill(backup.take), restore: fill(backup.restore) } }),
     ...(beside
       ? {
           beside: Object.fromEntries(

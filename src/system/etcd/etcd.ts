@@ -9,7 +9,7 @@ import { parseJsonObject } from '../../base/json-object.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { etcdPorts, etcdProtocol, health } from '../../client/etcd/etcd.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
-import type { ImageSpec } from '../../runtime/docker/spec.ts';
+import type { BackupCommands, ImageSpec, NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { imageVersion, upgradeOf, upgradeSetting, versionSetting } from '../docker/version.ts';
 import type { SystemDefaults } from '../system.ts';
@@ -63,12 +63,13 @@ function pod(context: PodContext<Settings>): NodeSpec {
     command: ['--config-file', configFile],
     files: { [configFile]: configuration(context, 'new') },
     data: { path: '/data', sizeBytes: 384 * 1024 * 1024 },
+    // Other images may have neither etcdctl nor a shell.
+    ...(imageOf(chosen).build && { backup: backup(context) }),
   };
 }
 
 /** `existing`: the other nodes have a cluster, in which this one is a new member. */
 function configuration({ node, nodes }: PodContext<Settings>, cluster: 'new' | 'existing'): string {
-  const peers = nodes.map(({ name, peerAddress }) => `${name}=${peerUrl(peerAddress)}`);
   return JSON.stringify({
     name: node.name,
     'data-dir': '/data',
@@ -77,7 +78,7 @@ function configuration({ node, nodes }: PodContext<Settings>, cluster: 'new' | '
     'listen-metrics-urls': `http://0.0.0.0:${etcdPorts.metrics}`,
     'initial-advertise-peer-urls': peerUrl(node.peerAddress),
     'advertise-client-urls': `http://${node.address}:${etcdPorts.client}`,
-    'initial-cluster': peers.join(','),
+    'initial-cluster': peersOf(nodes),
     'initial-cluster-state': cluster,
     'initial-cluster-token': 'ordeal',
     'heartbeat-interval': 50,
@@ -94,6 +95,19 @@ function configuration({ node, nodes }: PodContext<Settings>, cluster: 'new' | '
     // Off by default in a file, and on without one.
     'enable-grpc-gateway': true,
   });
+}
+
+/** A snapshot is the member's own state, which may lag behind. A linearizable read first makes the member catch up. */
+function backup({ node, nodes }: PodContext<Settings>): BackupCommands {
+  const member = `--name ${node.name} --initial-advertise-peer-urls ${peerUrl(node.peerAddress)} --initial-cluster ${peersOf(nodes)}`;
+  return {
+    take: 'etcdctl --command-timeout 30s get any && etcdctl snapshot save $ORDEAL_BACKUP/db',
+    restore: `rmdir $ORDEAL_RESTORED && etcdctl snapshot restore $ORDEAL_BACKUP/db --data-dir $ORDEAL_RESTORED ${member}`,
+  };
+}
+
+function peersOf(nodes: readonly NodeAddress[]): string {
+  return nodes.map(({ name, peerAddress }) => `${name}=${peerUrl(peerAddress)}`).join(',');
 }
 
 function imageOf({ image, version }: Pick<Settings, 'image' | 'version'>): ImageSpec {

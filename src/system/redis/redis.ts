@@ -4,12 +4,22 @@
  *
  * What is tested is whether it does: after SIGKILL it comes back with what it had written to disk.
  */
+import { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
 import { redisProtocol } from '../../client/redis/redis.ts';
 import type { DockerDescription } from '../docker/description.ts';
 import { asArguments, dataPath, image, imageSetting, persistenceSetting, serverDirectives } from './settings.ts';
 
-const settings = redisProtocol.settings.extend({ persistence: persistenceSetting, image: imageSetting });
+const settings = redisProtocol.settings.extend({
+  persistence: persistenceSetting,
+  image: imageSetting,
+  'restore-as': z
+    .enum(['auto', 'dump.rdb'])
+    .default('auto')
+    .describe(
+      'the file to which a backup is restored; auto: appendonly.aof if the server has a log, otherwise dump.rdb',
+    ),
+});
 
 export const redis = {
   ...redisProtocol,
@@ -27,11 +37,16 @@ export const redis = {
         hint: 'leave --nodes out, or use redis-sentinel',
       });
     }
+    const asLog = chosen['restore-as'] === 'auto' && chosen.persistence.startsWith('aof');
     return {
       image: image(chosen.image),
       entrypoint: ['redis-server'],
       command: asArguments(serverDirectives(chosen.persistence)),
       data: { path: dataPath },
+      backup: {
+        take: `redis-cli -e SAVE && cp ${dataPath}/dump.rdb $ORDEAL_BACKUP`,
+        restore: `cp $ORDEAL_BACKUP/dump.rdb $ORDEAL_RESTORED/${asLog ? 'appendonly.aof' : 'dump.rdb'}`,
+      },
     };
   },
 } satisfies DockerDescription<typeof settings>;

@@ -200,6 +200,7 @@ describe('elements that vanish', () => {
     'power-loss',
     'wipe',
     'replace-member',
+    'restore',
     'exec',
   ];
   test.each([...faultKinds.map(({ name }) => name), 'a name of an older history'])(

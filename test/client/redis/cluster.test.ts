@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 /** A client of n1, and what the nodes hear. The last reply of each node is repeated. */
-async function served(replies: Readonly<Record<string, readonly Deed[]>>) {
+async function served(replies: Readonly<Record<string, readonly Deed[]>>, workload = 'lin-kv') {
   const servers: Record<string, ScriptedServer> = {};
   const heard: string[] = [];
   for (const [node, deeds] of Object.entries(replies)) {
@@ -25,7 +25,7 @@ async function served(replies: Readonly<Record<string, readonly Deed[]>>) {
       },
     });
   }
-  const client = await connect(redisClusterProtocol, { servers, workload: 'lin-kv' });
+  const client = await connect(redisClusterProtocol, { servers, workload });
   running.push(...Object.values(servers), client);
   return { client, heard, servers };
 }
@@ -99,4 +99,19 @@ test('a node that does not answer for a key is left, and the own node is asked w
   await servers['n2:6379']?.stop();
   expect(await outcomes(client, write, write)).toEqual(['fail: could not connect: connect ECONNREFUSED HOST', 'ok']);
   expect(heard).toEqual(['n1 SET', 'n2 SET', 'n1 SET', 'n3 SET']);
+});
+
+describe('a read of sharded-set', () => {
+  const keys = (...elements: readonly number[]): Deed =>
+    [`*${elements.length}`, ...elements.map(element => `+ordeal:element:{${element}}${element}`)].join('\r\n');
+
+  test('lists a key once for each node that holds it', async () => {
+    const { client } = await served({ n1: [keys(1, 2)], n2: [keys()], n3: [keys(2, 3)] }, 'sharded-set');
+    expect(await outcome(client, { f: 'read' })).toMatchInlineSnapshot(`"ok [1,2,2,3]"`);
+  });
+
+  test('fails when a node cannot list its keys, which are not lost for that', async () => {
+    const { client } = await served({ n1: [keys(1)], n2: ['-LOADING wait'], n3: [keys(3)] }, 'sharded-set');
+    expect(await outcome(client, { f: 'read' })).toMatchInlineSnapshot(`"fail: LOADING wait"`);
+  });
 });

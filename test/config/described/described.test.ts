@@ -427,3 +427,27 @@ describe('mistakes in a description', () => {
     expect(refusal(`system: {image: a, client: ${declared}}\n`)).toContain(' at run.yaml:1:');
   });
 });
+
+describe('the commands for backups', () => {
+  const system = `system:\n  image: store\n${client}`;
+  const backup = '  backup: {take: dump $ORDEAL_BACKUP, restore: load $ORDEAL_RESTORED}\n';
+
+  test('are kept in the plan, with their variables left to the shell', () => {
+    const plan = planSchema.parse(makePlan(load(`${system}  data: /data\n${backup}`), []));
+    expect(plan).toHaveProperty('system.described.pods.pod.backup', {
+      take: 'dump $ORDEAL_BACKUP',
+      restore: 'load $ORDEAL_RESTORED',
+    });
+  });
+
+  test('need each other, and the folder of the data', () => {
+    expect(
+      [backup, '  data: /data\n  backup: {take: dump}\n'].map(keys => refusal(system + keys)),
+    ).toMatchInlineSnapshot(`
+      [
+        "INVALID_CONFIGURATION: backup: needs the folder that a restore replaces at run.yaml:16:11 (key system.backup); name it with data, beside backup",
+        "INVALID_CONFIGURATION: restore is missing at run.yaml:17:11 (key system.backup)",
+      ]
+    `);
+  });
+});

@@ -29,9 +29,9 @@ describe('every kind of fault', () => {
       const clock = new FakeClock();
       const fault = prepare({ cluster, kind, parameters, clock });
       await clock.run(fault.begin());
-      // In a restart loop the node may be running at this moment. Shards that have moved are not moved back.
+      // In a restart loop the node may be running at this moment. Shards that have moved are not moved back. A backup breaks nothing.
       const isBroken = cluster.broken().length > 0 || cluster.state('n2').pid !== 72;
-      expect(isBroken || cluster.log.some(line => line.startsWith('move '))).toBe(true);
+      expect(isBroken || cluster.log.some(line => /^(move|back up) /.test(line))).toBe(true);
       await clock.run(fault.end());
       expect(cluster.broken()).toEqual([]);
       await clock.run(fault.end());
@@ -71,7 +71,7 @@ describe('every kind of fault', () => {
     for (let failing = 0; failing < 12; failing++) {
       const cluster = everything();
       const clock = new FakeClock();
-      const fault = prepare({ cluster, kind, targets: ['n2'], target: 'all', parameters, clock });
+      const fault = prepare({ cluster, kind, target: 'all', parameters, clock });
       let step = 0;
       cluster.before = () => {
         if (step++ === failing) throw new Error('no');

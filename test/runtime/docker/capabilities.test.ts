@@ -31,6 +31,7 @@ test('what is missing has a reason, and the overlay is named where it would help
       'it needs a Docker Engine on this machine, ordeal as root, and a store with a data folder on a volume of its own',
     upgrade: 'no other version is known: choose one with upgrade-to',
     members: 'it is not known how a node leaves the store and joins it again',
+    backup: 'it is not known how the store is backed up, or where its data is',
     clock: "the store's image has no libfaketime",
     'move-shards': 'the store has no shards, or ordeal cannot move them',
   };

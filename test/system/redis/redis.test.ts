@@ -44,6 +44,10 @@ describe('the pod', () => {
         ...['--save', '', '--appendonly', 'yes', '--appendfsync', 'always'],
       ],
       data: { path: '/data' },
+      backup: {
+        take: 'redis-cli -e SAVE && cp /data/dump.rdb $ORDEAL_BACKUP',
+        restore: 'cp $ORDEAL_BACKUP/dump.rdb $ORDEAL_RESTORED/appendonly.aof',
+      },
     });
     expect(image.build?.directory).toMatch(/\/src\/system\/redis\/image$/);
   });

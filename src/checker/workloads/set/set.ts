@@ -25,7 +25,7 @@ import { forgettingSpans } from '../forgetting.ts';
 import { observeSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
 import { findVanished } from './vanishing.ts';
 
-const kinds = {
+export const setKinds = {
   'lost-element': { noun: 'lost element', violation: 'lost-write' },
   'vanished-element': { noun: 'vanished element', violation: 'dirty-read' },
   'phantom-element': { noun: 'phantom element', violation: 'phantom' },
@@ -37,18 +37,16 @@ export const set: Checker = {
   name: 'set',
   summary: 'every acknowledged element is in every final read, and no element appears that was never added',
   judgesEnd: true,
-  anomalies: Object.keys(kinds),
+  anomalies: Object.keys(setKinds),
   check,
 };
 
-type SetFindings = Findings<keyof typeof kinds>;
+type SetFindings = Findings<keyof typeof setKinds>;
 
 function check(history: History): CheckResult {
-  const findings: SetFindings = createFindings('set', kinds);
+  const findings: SetFindings = createFindings('set', setKinds);
   const seen = observeSet(history);
-  for (const operation of seen.malformed) findings.add('malformed-answer', () => malformed(operation));
-  findPhantoms(seen, findings);
-  findDuplicates(seen, findings);
+  findWrongAnswers(seen, findings);
   if (seen.areMessages) findVanished(history, seen, explain => findings.add('vanished-element', explain));
 
   const finals = finalSetReads(history, seen);
@@ -57,12 +55,21 @@ function check(history: History): CheckResult {
   return findings.result({
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}`,
-    missing: finals.length > 0 ? null : 'no final read was answered, so lost elements cannot be found',
+    missing: finals.length > 0 ? null : noFinalRead,
   });
 }
 
+export const noFinalRead = 'no final read was answered, so lost elements cannot be found';
+
+/** Finds what is wrong with an answer whatever the store has lost. */
+export function findWrongAnswers(seen: SetObservations, findings: SetFindings): void {
+  for (const operation of seen.malformed) findings.add('malformed-answer', () => malformed(operation));
+  findPhantoms(seen, findings);
+  findDuplicates(seen, findings);
+}
+
 /** The last answer of each node to the final reads. */
-function finalSetReads(history: History, seen: SetObservations): readonly SetRead[] {
+export function finalSetReads(history: History, seen: SetObservations): readonly SetRead[] {
   const answers = lastAnswers(history, ({ f, output }) => f === 'read' && Array.isArray(output));
   const last = new Set(answers.map(({ id }) => id));
   return seen.reads.filter(read => last.has(read.operation.id));
@@ -160,7 +167,7 @@ function findLost({ history, seen, finals, findings }: Ending): void {
 }
 
 /** An acknowledged element that final reads lack. */
-interface Loss {
+export interface Loss {
   readonly element: SetElement;
   readonly missing: readonly SetRead[];
   readonly holders: readonly SetRead[];
@@ -180,7 +187,7 @@ function lastingSightings(history: History, seen: SetObservations): readonly (Op
   return sightings;
 }
 
-function lost({ element, missing, holders }: Loss): Finding {
+export function lost({ element, missing, holders }: Loss): Finding {
   const addition = present(element.acknowledged);
   const where = enumerate(missing.map(read => atNode(read.operation)));
   const lacks = missing.length === 1 ? `the final read of ${where} lacks` : `the final reads of ${where} lack`;

@@ -47,6 +47,7 @@ const without: Readonly<Record<Exclude<Capability, Undoable>, string>> = {
   power: 'the data of a running cluster is not touched',
   upgrade: 'the containers of a running cluster are not replaced',
   members: 'the data of a running cluster is not touched',
+  backup: 'the data of a running cluster is not touched',
   'move-shards': 'nobody could move the data back if ordeal were killed meanwhile',
   clock: 'the clock of a running cluster is not touched',
   exec: 'nobody could undo a command if ordeal were killed meanwhile',

@@ -5,6 +5,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
@@ -17,6 +18,13 @@ export interface FileEntry {
   readonly path: string;
   /** Whether its owner, its group or anybody else may execute it. */
   readonly isExecutable: boolean;
+}
+
+/** What a folder contains, with owners and modes. */
+export interface FolderCopy {
+  readonly tar: Buffer;
+  /** Of all files together. */
+  readonly bytes: number;
 }
 
 const executable = 0o111;
@@ -46,6 +54,22 @@ export class ContainerFiles {
 
   async write(name: NodeName, files: Readonly<Record<string, string>>, folders: readonly string[] = []): Promise<void> {
     await this.find(name).putArchive(archive(files, folders), { path: '/' });
+  }
+
+  async copyOut(name: NodeName, folder: string): Promise<FolderCopy> {
+    const tar = await buffer(await this.find(name).getArchive({ path: `${folder}/.` }));
+    let bytes = 0;
+    const entries = extract().on('entry', ({ size = 0 }, content, next) => {
+      bytes += size;
+      content.on('end', next).resume();
+    });
+    await pipeline([tar], entries);
+    return { tar, bytes };
+  }
+
+  /** The folder must exist. */
+  async copyIn(name: NodeName, folder: string, { tar }: FolderCopy): Promise<void> {
+    await this.find(name).putArchive(tar, { path: folder });
   }
 
   /** Empty for a link to a folder, or to nothing. */

@@ -1,0 +1,96 @@
+/**
+ * Takes a backup while clients write, and later restores the whole cluster from it, with the store's own commands.
+ *
+ * These are two faults, so that the history shows when each began and ended, and other faults can come in between. A restore discards
+ * acknowledged writes on purpose, so only a checker that expects this may judge it.
+ */
+import { present } from '../../base/assert.ts';
+import type { NodeName } from '../../base/names.ts';
+import { countOf } from '../../base/text.ts';
+import { backupKind, restoreKind } from '../../history/backups.ts';
+import type { Fault, FaultContext, FaultKind } from '../fault.ts';
+import { nodeFault } from '../node-fault.ts';
+import { deathOf, forEachNode, killNode, revive } from '../node-state.ts';
+import { targetSize } from '../target.ts';
+
+export const backup: FaultKind = {
+  name: backupKind,
+  summary: 'takes a backup on one node while clients use the store',
+  holds: 'disk',
+  forgets: 'nothing',
+  needs: () => ['backup'],
+  impossible: ({ target }, nodeCount) => (targetSize(target, nodeCount) > 1 ? 'a backup is taken on one node' : null),
+  prepare: backupFault,
+};
+
+export const restore: FaultKind = {
+  name: restoreKind,
+  summary: 'kills all processes, replaces their data with the last backup, and restarts them at the end',
+  holds: 'disk',
+  forgets: 'disk',
+  judgedBy: 'restore',
+  defaultTarget: () => 'all',
+  needs: () => ['kill', 'backup'],
+  contradiction: ({ target }) => (target === 'all' ? null : 'a backup is restored on all nodes'),
+  whyNothing: 'there is no backup, or not all nodes run',
+  prepare(context) {
+    const { cluster, targets } = context;
+    return cluster.backups?.hasBackup() && targets.length === cluster.nodes.length ? restoreFault(context) : null;
+  },
+};
+
+const commandMs = 60_000;
+/** The command, and copying what it has written. */
+const patienceMs = commandMs + 30_000;
+
+function backupFault({ cluster, targets }: FaultContext): Fault {
+  const backups = present(cluster.backups, 'the cluster has the capability backup');
+  const node = present(targets[0]);
+  let bytes = 0;
+  return {
+    description: node,
+    targets: [node],
+    patienceMs,
+    async begin() {
+      bytes = await backups.take(node, commandMs);
+    },
+    effect: async () => ({ tookEffect: bytes > 0, evidence: `${node}: ${countOf(bytes, 'byte')} written` }),
+    end: async () => undefined,
+  };
+}
+
+function restoreFault(context: FaultContext): Fault {
+  const { processes } = context.cluster;
+  const backups = present(context.cluster.backups, 'the cluster has the capability backup');
+  const installs = new Map<NodeName, Promise<number>>();
+  const fault = nodeFault({
+    context,
+    async strike(node, isOver) {
+      await killNode(processes, node);
+      // The node may be starting again already.
+      if (isOver()) return;
+      installs.set(node, backups.install(node));
+      await installs.get(node);
+    },
+    async measure(node, process) {
+      const files = (await installs.get(node)) ?? 0;
+      return {
+        tookEffect: files > 0,
+        evidence: `${deathOf(process).evidence}, its data was replaced with ${countOf(files, 'file')}`,
+      };
+    },
+    async undo(node) {
+      await installs.get(node)?.catch(() => undefined);
+      await revive(processes, node);
+    },
+  });
+  return {
+    ...fault,
+    patienceMs,
+    async begin() {
+      // A cluster in which only some nodes are restored would be broken by us.
+      await forEachNode(context.targets, node => backups.unpack(node, commandMs));
+      await fault.begin();
+    },
+  };
+}
