@@ -10,8 +10,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { present } from '../../src/base/assert.ts';
+import { descriptionOf } from '../../src/system/catalogue.ts';
 import { Workplace } from '../promises/ordeal.ts';
-import { type Candidate, drawn, sourceOf } from './drawn.ts';
+import { type Candidate, drawn, isCompiled, sourceOf } from './drawn.ts';
 
 const folder = fileURLToPath(new URL('../toggles', import.meta.url));
 const named = process.env['ORDEAL_TOGGLES'];
@@ -19,16 +21,17 @@ const named = process.env['ORDEAL_TOGGLES'];
 interface Case {
   readonly system?: string;
   readonly workload?: string;
-  readonly settings?: { readonly version?: string };
+  readonly settings?: object;
 }
 
-/** A server that is compiled takes longer than all other tests, so such a pair is only taken by its name. */
 const toggles = readdirSync(folder).flatMap((file): readonly Candidate[] => {
-  const { cases, ...common } = parse(readFileSync(join(folder, file), 'utf8')) as Case & {
+  const { cases, ...common } = parse(readFileSync(join(folder, file), 'utf8'), { schema: 'failsafe' }) as Case & {
     readonly cases: readonly Case[];
   };
   const all = [common, ...cases];
-  if (named === undefined && all.some(({ settings }) => settings?.version !== undefined)) return [];
+  const compiles = ({ system = common.system, settings }: Case): boolean =>
+    isCompiled(present(descriptionOf({ name: present(system), bugs: [] })), { ...common.settings, ...settings });
+  if (named === undefined && cases.some(compiles)) return [];
   const source = all.flatMap(({ system, workload }) => [
     ...(system === undefined ? [] : sourceOf(system)),
     ...(workload === undefined ? [] : [`src/generator/workloads/${workload}.ts`]),

@@ -328,6 +328,7 @@ describe('the nemeses that come with the package', () => {
     'partition-with-rests',
     'pause-clients',
     'restart-loop',
+    'upgrade-one-and-back',
     'wipe-one',
   ];
   const slowest = ['kill-lone-primary', 'replace-member', 'rolling-upgrade', 'upgrade-and-back'];
