@@ -72,3 +72,11 @@ test('ordeal init recognises the folder by the name of what it was prepared for'
   write('requirements.txt', 'antithesis==0.4.0');
   expect(foundTests(folder)).toBe('compose.yaml with 2 services and tests for Antithesis');
 });
+
+test('ordeal init recognises the folder by an image that has nothing but its compose file', () => {
+  write('docker-compose.yml', 'services: {store: {image: store}, client: {image: client}}');
+  write('Dockerfile', 'FROM scratch\nCOPY store /');
+  expect(foundTests(folder)).toBe(null);
+  write('Dockerfile.config', 'from scratch\n\nCOPY docker-compose.yml /docker-compose.yml');
+  expect(foundTests(folder)).toBe('docker-compose.yml with 2 services and tests for Antithesis');
+});

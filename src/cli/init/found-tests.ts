@@ -1,7 +1,7 @@
 /**
  * Recognises a folder that a team has prepared for Antithesis. `ordeal run` takes it as it is, so there is nothing to write.
  *
- * How it can mislead: it looks for the name in the files beside the compose file, and beside which its images are built.
+ * How it can mislead: it looks for signs in the files beside the compose file, and in the folders from which its images are built.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -36,8 +36,10 @@ function filesIn(folder: string): readonly string[] {
 }
 
 const longestBytes = 1_000_000;
+/** The name, or the Dockerfile of the otherwise empty image in which the platform is given the compose file. */
+const signs = /antithesis|^FROM scratch\s+COPY \S*compose\.ya?ml\s/im;
 
 function isPrepared(file: string): boolean {
   const stat = statSync(file, { throwIfNoEntry: false });
-  return stat?.isFile() === true && stat.size < longestBytes && /antithesis/i.test(readFileSync(file, 'utf8'));
+  return stat?.isFile() === true && stat.size < longestBytes && signs.test(readFileSync(file, 'utf8'));
 }
