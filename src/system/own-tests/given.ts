@@ -10,14 +10,22 @@ const home = '/ordeal';
 export const outputFolder = `${home}/output`;
 /** See `library/voidstar.c`. */
 const randomFolder = `${home}/random`;
-/** A test asks for quiet time by a file here, whose text is the number of seconds. `FILE.done` is the answer. */
-export const quietFolder = `${home}/quiet`;
+const wishesFolder = `${home}/wishes`;
+/**
+ * A test asks for quiet time by a file here, whose text is the number of seconds. `FILE.done` is the answer.
+ *
+ * The first test that asks creates the folder. It is polled, and the engine says at once that a folder is missing. Packing an empty one
+ * takes seconds on a busy machine, during which faults and commands wait for the container.
+ */
+export const quietFolder = `${wishesFolder}/quiet`;
 const stopFaults = `${home}/stop-faults`;
 
 /** After a minute it returns in any case, and with 0: many tests end when it fails. */
 const stopFaultsScript = `#!/bin/sh
 # Asks for so many seconds without faults, and returns when all faults are healed.
 case "$1" in '' | *[!0-9.]*) echo "usage: $0 SECONDS" >&2; exit 64 ;; esac
+umask 0
+mkdir -p ${quietFolder}
 wish=${quietFolder}/$$-$(date +%s)
 echo "$1" >"$wish" || exit
 left=300
@@ -48,6 +56,6 @@ export function withGiven<C extends ContainerSpec>(container: C, random: Random)
       ANTITHESIS_STOP_FAULTS: stopFaults,
     },
     files: { ...files, [stopFaults]: stopFaultsScript },
-    folders: [outputFolder, randomFolder, quietFolder],
+    folders: [outputFolder, randomFolder, wishesFolder],
   };
 }
