@@ -42,7 +42,7 @@ function explained({ type, message, failed, held, place, details }: ReportedAsse
   const where = place === undefined ? '' : ` (${place})`;
   const count = type === 'always' ? failed : held + failed;
   const processes = `in ${count === 1 ? 'one process' : `${count} processes`}`;
-  const what = type === 'always' ? `was false ${processes}` : `must never be reached, and was ${processes}`;
-  const said = details === undefined ? [] : [`The first of them said: ${details}`];
+  const what = type === 'always' ? `was false ${processes}` : `must never be reached, but was reached ${processes}`;
+  const said = details === undefined ? [] : [`${count === 1 ? 'It' : 'The first of them'} said: ${details}`];
   return [`The assertion "${message}"${where} ${what}.`, ...said].join('\n');
 }

@@ -40,8 +40,9 @@ function inWords({ value, source }: Claim): string {
 }
 
 /** `Stale reads (7 keys), Lost update (key 3)`; empty when there is only one case. */
-export function inAll([first, ...others]: readonly Finding[]): string {
-  return [...(first && first.cases.length > 1 ? [first] : []), ...others].map(inOneLine).join(', ');
+export function inAll(findings: readonly Finding[]): string {
+  const isSeveral = findings.length > 1 || findings.some(({ cases }) => cases.length > 1);
+  return isSeveral ? findings.map(inOneLine).join(', ') : '';
 }
 
 /** Its operations on a line of time, and why no order of them is valid, if they show that by themselves. */

@@ -5,6 +5,7 @@ import { coverage } from '../../../src/checker/measure/coverage.ts';
 import { properties, propertiesChecker } from '../../../src/checker/properties/properties.ts';
 import { diagnose } from '../../../src/diagnosis/diagnosis.ts';
 import { assertionsIn } from '../../../src/history/own-tests/assertions.ts';
+import { inAll } from '../../../src/report/terminal/finding-text.ts';
 import { Story } from '../story.ts';
 import { explanations, shortVerdict, verdictOf } from '../verdicts.ts';
 
@@ -70,6 +71,7 @@ describe('an assertion', () => {
       ['no write is lost', 'failed-assertion:no write is lost', 1, 0],
       ['reads work', 'failed-assertion:reads work', 1, 0],
     ]);
+    expect([inAll(findings), inAll(findings.slice(1))]).toEqual(['no write is lost, reads work', '']);
   });
 });
 
