@@ -18,11 +18,12 @@ import { exitedWith } from '../../history/own-tests/test-command.ts';
 import type { Cluster } from '../../runtime/cluster.ts';
 import type { DockerCluster } from '../../runtime/docker/cluster.ts';
 import type { OpenOptions, OwnTests } from '../system.ts';
+import { logCommand } from './command-log.ts';
 import { findCommands, type Template, templatesFolder } from './find-commands.ts';
 import { drawingFrom, outputFolder, quietFolder, reportingTo } from './given.ts';
 import { Reports } from './reports.ts';
 
-type Options = Pick<OpenOptions, 'clock' | 'signal' | 'random' | 'onProgress'> & Pick<OwnTests, 'notes'>;
+type Options = Pick<OpenOptions, 'clock' | 'signal' | 'random' | 'directory' | 'onProgress'> & Pick<OwnTests, 'notes'>;
 
 const readyDeadlineMs = 300_000;
 const askEveryMs = 500;
@@ -32,12 +33,12 @@ const longestMs = 86_400_000;
 /** Resolves when the system says that its tests may begin. Throws `NO_READY_SIGNAL`, `NODE_ENDED`, `INVALID_TEST_TEMPLATE`. */
 export async function ownTests(cluster: DockerCluster, options: Options): Promise<RunningTests> {
   await awaitReadySignal(cluster, options);
-  const { clock, notes, random } = options;
+  const { clock, notes, random, directory } = options;
   const list = cluster.files.list.bind(cluster.files);
   const template = await findCommands(cluster.containers, { list, random: random.fork('template') });
   const states = await Promise.all(cluster.nodes.map(({ name }) => cluster.processes.inspect(name)));
   const running = cluster.nodes.filter((_, index) => states[index]?.status !== 'dead');
-  return new RunningTests(cluster, { template, running, clock, notes, random });
+  return new RunningTests(cluster, { template, running, clock, notes, random, directory });
 }
 
 async function awaitReadySignal(cluster: DockerCluster, { clock, signal, onProgress }: Options): Promise<void> {
@@ -77,6 +78,7 @@ interface Found {
   readonly clock: Clock;
   readonly notes: OwnTests['notes'];
   readonly random: Random;
+  readonly directory: string;
 }
 
 export class RunningTests implements OwnTests, AsyncDisposable {
@@ -89,6 +91,7 @@ export class RunningTests implements OwnTests, AsyncDisposable {
   private readonly cluster: DockerCluster;
   private readonly reports: Reports;
   private readonly folder: string;
+  private readonly runDirectory: string;
   private readonly clock: Clock;
   private readonly closed = new AbortController();
   /** Aborted, and replaced, to kill what runs. */
@@ -99,7 +102,7 @@ export class RunningTests implements OwnTests, AsyncDisposable {
   private readonly times = new Map<string, number>();
   private readonly watching: Promise<void>;
 
-  constructor(cluster: DockerCluster, { template, running, clock, notes, random }: Found) {
+  constructor(cluster: DockerCluster, { template, running, clock, notes, random, directory }: Found) {
     this.cluster = cluster;
     this.reports = new Reports(cluster.files);
     const start = async (node: NodeName): Promise<void> => {
@@ -109,6 +112,7 @@ export class RunningTests implements OwnTests, AsyncDisposable {
     const different = { nodes: { value: running }, processes: { value: { ...cluster.processes, start } } };
     this.underFaults = Object.create(cluster, different) as Cluster;
     this.clock = clock;
+    this.runDirectory = directory;
     this.commands = template.commands;
     this.folder = `${templatesFolder}/${template.name ?? ''}`;
     this.containers = cluster.containers;
@@ -157,6 +161,7 @@ export class RunningTests implements OwnTests, AsyncDisposable {
       environment: { ...reportingTo(folder), ...drawingFrom(this.random.fork(name, time)) },
       signal: AbortSignal.any([killed, deadline]),
     });
+    logCommand(this.runDirectory, { name, container, time, code, output });
     if (code === 0) return { type: 'ok' };
     if (code === null) return { type: 'info', error: killed.aborted ? 'killed, because its time was over' : 'killed' };
     const [last = ''] = output.trimEnd().split('\n').slice(-1);

@@ -2,7 +2,7 @@
  * Folders that were prepared for Antithesis run as they are: with commands of all kinds, and with a workload that runs by itself.
  * With a planted bug, the assertion that it breaks is the title.
  */
-import { cpSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ReportedAssertion } from '../../../src/history/own-tests/assertions.ts';
@@ -72,6 +72,9 @@ test('the SDKs draw the same numbers with the same seed, and processes that star
   ]);
   expect(new Set(first.slice(1).map(id => id.replace(/.* /, ''))).size).toBe(2);
   expect(await reported()).toEqual(first);
+  expect(readFileSync(workplace.latest('clients/singleton_driver_twice.sh.log'), 'utf8')).toMatch(
+    /^--- ordeal \S+ call 1 in \w+ ended, exit code 0 ---\none has drawn\nanother has drawn\n$/,
+  );
   const note =
     'in other, random numbers of the SDKs do not come from the seed: its image has a /usr/lib/libvoidstar.so of its own';
   expect(workplace.json('verdict.json')).toMatchObject({ facts: { notes: expect.arrayContaining([note]) as unknown } });
