@@ -21,7 +21,7 @@ export type QueueSettings = { readonly queue: string };
 
 export const amqpProtocol = {
   name: 'amqp',
-  alike: ['rabbitmq', 'lavinmq'],
+  alike: ['rabbitmq', 'lavinmq', 'qpid'],
   summary: 'RabbitMQ and others, by AMQP 0-9-1; with confirmations and acknowledgements',
   settings,
   workloads: () => ['queue'],
@@ -36,7 +36,11 @@ export const amqpProtocol = {
     const [node = ''] = context.nodes;
     await using connection = await connectTo({ ...context, node });
     const type = context.settings.queue === 'quorum' ? 'quorum' : 'classic';
-    await connection.channel.assertQueue(queue, { durable: true, arguments: { 'x-queue-type': type } });
+    // Types of queues are an extension of RabbitMQ. Qpid closes the connection when it does not know an argument.
+    const extensions = /rabbitmq/i.test(connection.product) ? { 'x-queue-type': type } : {};
+    await connection.channel.assertQueue(queue, { durable: true, arguments: extensions }).catch((error: unknown) => {
+      throw connection.ending ?? error;
+    });
   },
   async connect(context: NodeContext<unknown>) {
     return amqpClient({ connection: await connectTo(context), queue, clock: context.clock });

@@ -11,6 +11,8 @@ import type { ConnectOptions } from '../socket.ts';
 
 export interface AmqpConnection extends AsyncDisposable {
   readonly channel: Amqp.ConfirmChannel;
+  /** What the broker calls itself: `RabbitMQ`. */
+  readonly product: string;
   /** Why no operation can be sent any more; null while the connection is open. */
   readonly ending: Error | null;
   /** Breaks the connection off. The broker then delivers again what was not acknowledged. */
@@ -45,6 +47,7 @@ export async function openConnection(
       channel.on('error', end).on('close', end);
       return {
         channel,
+        product: connection.connection.serverProperties.product,
         get ending() {
           return ending;
         },

@@ -23,6 +23,25 @@ async function ask(asked: Asked, ...turns: readonly Turn[]): Promise<readonly st
   return [ended, ...broker.heard];
 }
 
+describe('the queue', () => {
+  const prepare = (broker: ScriptedBroker) =>
+    amqpProtocol.prepare(contextOf(amqpProtocol, { endpoint: () => broker.endpoint, workload: 'queue' }));
+
+  test.each([
+    ['RabbitMQ', 'declare with a type'],
+    ['Apache Qpid Broker-J Core', 'declare'],
+  ])('has a type only where the broker knows types: %s', async (product, heard) => {
+    await using broker = await scriptedBroker(['ack'], product);
+    await prepare(broker);
+    expect(broker.heard).toEqual([heard]);
+  });
+
+  test('is refused with the reason of the broker', async () => {
+    await using broker = await scriptedBroker([542]);
+    await expect(prepare(broker)).rejects.toThrow('with message "because"');
+  });
+});
+
 describe('enqueue', () => {
   test('has happened when the broker confirms it, and not when it was returned, which is confirmed as well', async () => {
     expect(await ask(enqueue, 'ack')).toEqual(['ok', 'publish 5']);

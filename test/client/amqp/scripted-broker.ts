@@ -1,11 +1,14 @@
 /**
  * A broker that speaks AMQP 0-9-1 and follows a script: what it does with each message that is published, and with each question for
- * one. Everything else it grants.
+ * one, and with each declaration of a queue. Everything else it grants.
  */
 import { createServer, type Socket } from 'node:net';
 import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
 
-/** To a message: `ack`, `nack`, `return` (and then `ack`). To a question: `empty`, or a message. A number closes the channel. */
+/**
+ * To a message: `ack`, `nack`, `return` (and then `ack`). To a question: `empty`, or a message. A number closes the channel.
+ * To the declaration of a queue: `ack`, or a number, which closes the connection.
+ */
 export type Turn = 'ack' | 'nack' | 'return' | 'empty' | 'hang' | 'reset' | { readonly message: unknown } | number;
 
 export interface ScriptedBroker extends AsyncDisposable {
@@ -16,14 +19,14 @@ export interface ScriptedBroker extends AsyncDisposable {
   hungUp(): Promise<void>;
 }
 
-export async function scriptedBroker(turns: readonly Turn[]): Promise<ScriptedBroker> {
+export async function scriptedBroker(turns: readonly Turn[], product = 'RabbitMQ'): Promise<ScriptedBroker> {
   const heard: string[] = [];
   const left = [...turns];
   const sockets = new Set<Socket>();
   const server = createServer(socket => {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket)).on('error', () => undefined);
-    serve(socket, heard, () => left.shift() ?? 'hang');
+    serve(socket, { heard, product }, () => left.shift() ?? 'hang');
   });
   await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
   const address = server.address();
@@ -40,7 +43,7 @@ export async function scriptedBroker(turns: readonly Turn[]): Promise<ScriptedBr
   };
 }
 
-function serve(socket: Socket, heard: string[], next: () => Turn): void {
+function serve(socket: Socket, { heard, product }: { heard: string[]; product: string }, next: () => Turn): void {
   let rest = Buffer.alloc(0);
   let isGreeted = false;
   /** Messages on this channel, which is how a confirmation names them. */
@@ -69,17 +72,24 @@ function serve(socket: Socket, heard: string[], next: () => Turn): void {
     } else misbehave(turn);
   }
 
+  function declareQueue(payload: Buffer): void {
+    heard.push(payload.includes('x-queue-type') ? 'declare with a type' : 'declare');
+    const turn = next();
+    if (typeof turn === 'number') send(method(0, 10, 50, short(turn), text('because'), short(0), short(0)));
+    else send(method(1, 50, 11, text('ordeal'), long(0), long(0)));
+  }
+
   function misbehave(turn: Turn): void {
     if (turn === 'reset') socket.resetAndDestroy();
     if (typeof turn === 'number') send(method(1, 20, 40, short(turn), text('because'), short(0), short(0)));
   }
 
-  const answers: Readonly<Record<string, () => void>> = {
+  const answers: Readonly<Record<string, (payload: Buffer) => void>> = {
     '10.11': () => send(method(0, 10, 30, short(0), long(0), short(0))),
     '10.40': () => send(method(0, 10, 41, text(''))),
     '10.50': () => send(method(0, 10, 51)),
     '20.10': () => send(method(1, 20, 11, long(0))),
-    '50.10': () => send(method(1, 50, 11, text('ordeal'), long(0), long(0))),
+    '50.10': declareQueue,
     '60.70': get,
     '60.80': () => void heard.push('acknowledged'),
     '85.10': () => send(method(1, 85, 11)),
@@ -90,13 +100,14 @@ function serve(socket: Socket, heard: string[], next: () => Turn): void {
     if (!isGreeted) {
       isGreeted = true;
       rest = rest.subarray('AMQP0091'.length);
-      send(method(0, 10, 10, octet(0), octet(9), long(0), longText('PLAIN'), longText('en_US')));
+      const about = Buffer.concat([text('product'), Buffer.from('S'), longText(product)]);
+      send(method(0, 10, 10, octet(0), octet(9), long(about.length), about, longText('PLAIN'), longText('en_US')));
     }
     while (rest.length >= 7 && rest.length >= rest.readUInt32BE(3) + 8) {
       const payload = rest.subarray(7, 7 + rest.readUInt32BE(3));
       const type = rest[0];
       rest = rest.subarray(payload.length + 8);
-      if (type === 1) answers[`${payload.readUInt16BE(0)}.${payload.readUInt16BE(2)}`]?.();
+      if (type === 1) answers[`${payload.readUInt16BE(0)}.${payload.readUInt16BE(2)}`]?.(payload);
       if (type === 3) publish(payload.toString());
     }
   });
