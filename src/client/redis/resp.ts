@@ -1,5 +1,5 @@
 /**
- * RESP2, the protocol of Redis.
+ * RESP2, the protocol of Redis; and the null and the sets of RESP3, which Infinispan sends without being asked to.
  *
  * A reply may arrive in any number of chunks, and one chunk may contain several replies. The parser keeps the
  * incomplete rest, so the boundaries of the chunks do not matter.
@@ -90,7 +90,10 @@ export class ReplyParser {
         return wholeNumber(text);
       case letter('$'):
         return this.announceBulk(length(text));
+      case letter('_'):
+        return null;
       case letter('*'):
+      case letter('~'):
         return this.announceList(length(text));
       default:
         throw new ProtocolError(`not RESP2: ${JSON.stringify(this.rest.toString('utf8', begin, end).slice(0, 40))}`);

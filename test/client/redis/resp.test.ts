@@ -62,6 +62,10 @@ describe('replies', () => {
     ).toEqual(['OK', -7, { error: 'READONLY no' }, null, '', null, [], [['a'], []], '\r\n\r\n']);
   });
 
+  test('may have the null and the sets of RESP3', () => {
+    expect(parsed('_\r\n~0\r\n~2\r\n+a\r\n_\r\n')).toEqual([null, [], ['a', null]]);
+  });
+
   test.each([
     ['HTTP/1.1 400 Bad Request\r\n', 'not RESP2: "HTTP/1.1 400 Bad Request"'],
     [':1.5\r\n', 'not RESP2: the number "1.5"'],
