@@ -21,7 +21,7 @@ export interface RedisError {
 }
 
 export const redisErrors: readonly RedisError[] = [
-  { code: 'ERR', meaning: 'the command is invalid, or its script stopped before its write', definite: true },
+  { code: 'ERR', meaning: 'anything else; from Infinispan also a write that timed out half done', definite: false },
   { code: 'READONLY', meaning: 'this node is a replica', definite: true },
   { code: 'LOADING', meaning: 'the node is loading its data from disk', definite: true },
   {
@@ -49,10 +49,14 @@ export const redisErrors: readonly RedisError[] = [
   { code: 'IOERR', meaning: 'the other side of a migration did not answer (known)', definite: false },
 ];
 
+/** The texts of `ERR` that are definite all the same. */
+const neverBegun = /^ERR (unknown command|max number of clients)/;
+
 const byCode = new Map(redisErrors.map(error => [error.code, error]));
 
 /** The error by the first word of the reply. An unknown one is indefinite, whatever its text says. */
 export function redisError(reply: string): RedisError {
+  if (neverBegun.test(reply)) return { code: 'ERR', meaning: 'the command was not begun', definite: true };
   const code = /^[A-Z]+(?= |$)/.exec(reply)?.[0] ?? '';
   return byCode.get(code) ?? { code, meaning: 'an error that is not in the table', definite: false };
 }

@@ -110,7 +110,7 @@ describe('error replies', () => {
       rows.push(`${code}: ${[written, swapped, seen].map(text => text?.replace(`: ${code} words`, '')).join(' ')}`);
     }
     expect(rows).toEqual([
-      'ERR: fail fail fail',
+      'ERR: info info fail',
       'READONLY: fail fail fail',
       'LOADING: fail fail fail',
       'MASTERDOWN: fail fail fail',
