@@ -8,6 +8,7 @@ import { bank } from './bank.ts';
 import { broadcast } from './broadcast.ts';
 import { casCounter } from './cas-counter.ts';
 import { echo } from './echo.ts';
+import { fileRegister } from './file-register.ts';
 import { gCounter } from './g-counter.ts';
 import { gSet } from './g-set.ts';
 import { kafka } from './kafka.ts';
@@ -37,6 +38,7 @@ export const workloads: readonly Workload[] = [
   lwwMap,
   rwKv,
   linKv,
+  fileRegister,
   append,
   casCounter,
   lock,

@@ -393,6 +393,7 @@ describe('the catalogue', () => {
       ['lww-map', null, 'overwritten convergence'],
       ['rw-kv', 'cas-register', 'linearizable convergence'],
       ['lin-kv', 'cas-register', 'linearizable convergence'],
+      ['file-register', 'cas-register', 'linearizable convergence'],
       ['append', null, 'set convergence'],
       ['cas-counter', null, 'cas-counter convergence'],
       ['lock', null, 'lock'],
