@@ -5,6 +5,10 @@
  * headline of a run. The names are stable: they are part of signatures, and `expect` in a configuration may use them.
  */
 const table = {
+  unreadable: [
+    'Data can no longer be read',
+    'after everything was healed, all replicas answer, but none for these keys',
+  ],
   'lost-write': ['Acknowledged writes were lost', 'a write was acknowledged, and is gone for good'],
   'old-value': ['An old value came back', 'a value that had been replaced or removed was there again'],
   'not-restored': ['A restore kept newer writes', 'what was written after a backup is still there after its restore'],

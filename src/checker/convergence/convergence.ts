@@ -7,10 +7,12 @@
  * - `not-converged`: replicas differ, and the explanation says on what.
  * - `never-answered`: a node was asked again and again and never answered. A silent replica has not converged; `silence.ts`
  *   tells it from one that was only slow, and from one that never worked for us at all.
+ * - `unreadable`: all nodes answer, but none for this key, as for a file in split brain.
  *
  * How it can mislead: replicas may agree on something wrong, such as nothing at all; other checkers look for that. The time
  * is that of the last difference that was *seen*, and nobody looks between two rounds of reads.
  */
+import { present } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { NodeName } from '../../base/names.ts';
@@ -25,7 +27,7 @@ import { createFindings, type Finding } from '../findings/findings.ts';
 import { atNode, moment, showKey } from '../findings/words.ts';
 import { lackingElements } from './compare-answers.ts';
 import { finalOperations, finalStatements } from './final-reads.ts';
-import { findSilence, type Silence } from './silence.ts';
+import { findSilence, type Silence, type Unreadable } from './silence.ts';
 import {
   createStandings,
   type Side,
@@ -39,6 +41,7 @@ import {
 const kinds = {
   'not-converged': { noun: 'disagreement', violation: 'not-converged' },
   'never-answered': { noun: 'silent replica', violation: 'no-answer' },
+  unreadable: { noun: 'unreadable key', violation: 'unreadable' },
 } as const;
 
 export const convergence: Checker = {
@@ -65,11 +68,12 @@ function check(history: History): CheckResult {
   for (const statement of statements) standings.take(statement);
   const differing = [...standings.subjects.values()].filter(({ isSplit }) => isSplit);
   const asked = finalOperations(history).filter(({ node }) => node !== null);
-  const { silent, untested } = findSilence(history, asked, standings);
-  const isCutShort = history.truncated !== null && (differing.length > 0 || silent.length > 0);
+  const { silent, unreadable, untested } = findSilence(history, asked, standings);
+  const isCutShort = history.truncated !== null && differing.length + silent.length + unreadable.length > 0;
   if (!isCutShort) {
     if (differing.length > 0) findings.add('not-converged', () => disagreement(differing, { nodes, kind }));
     for (const silence of silent) findings.add('never-answered', () => silenceInWords(silence));
+    for (const key of unreadable) findings.add('unreadable', () => unreadableInWords(key));
   }
   const last = statements.at(-1);
   const copies = last && 'copies' in last ? last.copies.size : 0;
@@ -154,16 +158,30 @@ function sidesInWords(sides: readonly Side[], kind: AnswerKind): string {
 
 function silenceInWords({ node, before, reads }: Silence): Finding {
   const latest = [...new Map(reads.map(read => [subjectName(read), read])).values()];
-  const last = reads.at(-1);
-  const error = last?.error ? `: ${last.error}` : '';
-  const end = last ? ` The last time (${atNode(last)}) ended ${last.outcome}${error}.` : '';
   const answered = `It had answered ${subjectWords(before)} (#${before.id}) at ${moment(before.returnTime, before.return)}.`;
   return {
     explanation:
       `After everything was healed, ${node} never answered ${enumerate(latest.map(subjectWords))}, ` +
-      `although it was asked ${times(reads.length)}.${end} ${answered}`,
+      `although it was asked ${times(reads.length)}. ${lastTime(reads)} ${answered}`,
     operations: [before.id, ...latest.slice(0, shownSubjects).map(({ id }) => id)],
   };
+}
+
+function unreadableInWords({ reads, proof }: Unreadable): Finding {
+  const firstOfEach = new Map(reads.toReversed().map(read => [read.node, read])).values();
+  const first = present(reads[0]);
+  return {
+    key: first.key,
+    explanation:
+      `After everything was healed, every node answered other reads, but none answered ${subjectWords(first)}, ` +
+      `which was asked ${times(reads.length)}. ${lastTime(reads)}`,
+    operations: [...new Set([...proof, ...firstOfEach])].map(({ id }) => id).toSorted((left, right) => left - right),
+  };
+}
+
+function lastTime(reads: readonly Operation[]): string {
+  const last = present(reads.at(-1));
+  return `The last time (${atNode(last)}) ended ${last.outcome}${last.error ? `: ${last.error}` : ''}.`;
 }
 
 /** When a difference was last seen, counted from healing; or that there never was one. */

@@ -11,6 +11,7 @@
  * n3                                   get x |-- timeout     get x |-- timeout      not tested
  * ```
  */
+import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { NodeName } from '../../base/names.ts';
 import { enumerate } from '../../base/text.ts';
@@ -27,8 +28,17 @@ export interface Silence {
   readonly reads: readonly Operation[];
 }
 
+/** A key that no node answers, although all answer others. */
+export interface Unreadable {
+  readonly reads: readonly Operation[];
+  /** That the nodes work: the first read that each left unanswered, with an answer before and one after it. */
+  readonly proof: readonly Operation[];
+}
+
 export interface Silences {
   readonly silent: readonly Silence[];
+  /** Their reads make no node silent. */
+  readonly unreadable: readonly Unreadable[];
   /** Sentences about nodes that cannot be judged. */
   readonly untested: readonly string[];
 }
@@ -49,7 +59,7 @@ export function findSilence(history: History, asked: readonly Operation[], { sub
   }
   const inVain = unanswered.filter(({ node }) => never.includes(node ?? ''));
   return {
-    silent,
+    ...blame(silent, { asked, nodes: history.header.nodes }),
     untested: [
       ...(late.length === 0 ? [] : [`${enumerate(late)} came back late, too late to be asked for everything again`]),
       ...(never.length === 0 ? [] : [neverWorked(never, inVain)]),
@@ -57,6 +67,27 @@ export function findSilence(history: History, asked: readonly Operation[], { sub
       ...(never.length === history.header.nodes.length ? [] : frequentError(inVain)),
     ],
   };
+}
+
+/** Tells keys that nobody can read from nodes that do not answer. */
+function blame(
+  silences: readonly Silence[],
+  { asked, nodes }: { readonly asked: readonly Operation[]; readonly nodes: readonly NodeName[] },
+): Pick<Silences, 'silent' | 'unreadable'> {
+  const proof = silences.flatMap(({ node, before, reads }) => {
+    const first = present(reads[0]);
+    const after = asked.find(read => read.node === node && read.outcome === 'ok' && read.call > first.call);
+    return after ? [[before, first, after]] : [];
+  });
+  // A node that has fallen silent in the middle of the final reads says nothing about the keys that were left.
+  if (proof.length < nodes.length) return { silent: silences, unreadable: [] };
+  const inVain = silences.flatMap(({ reads }) => reads).toSorted((one, other) => one.id - other.id);
+  const unreadable = [...groupBy(inVain, subjectName).values()]
+    .filter(reads => new Set(reads.map(({ node }) => node)).size === nodes.length)
+    .map(reads => ({ reads, proof: proof.flat() }));
+  const excused = new Set(unreadable.flatMap(({ reads }) => reads));
+  const left = silences.map(silence => ({ ...silence, reads: silence.reads.filter(read => !excused.has(read)) }));
+  return { unreadable, silent: left.filter(({ reads }) => reads.length > 0) };
 }
 
 /** Before the final reads; so a node that is silent now has answered the same question earlier. */

@@ -180,6 +180,28 @@ describe('silent replicas', () => {
     expect(shortVerdict(convergence, story.history())).toBe('never-answered');
   });
 
+  test('when all answer, but none for some key, the data is to blame and no replica', () => {
+    const story = round(worked(), 5, 5, 5);
+    for (const node of nodes) story.run(node, 'get', { key: 'y', outcome: 'fail', error: 'EIO' });
+    // So far, the nodes may have died after their first answer.
+    expect(verdictOf(convergence, story.history()).summary).toBe('3 silent replicas');
+    round(story, 5, 5, 5);
+    expect(verdictOf(convergence, story.history())).toMatchObject({
+      summary: '1 unreadable key',
+      anomalies: [
+        {
+          kind: 'unreadable',
+          key: 'y',
+          explanation:
+            'After everything was healed, every node answered other reads, but none answered get y, which was asked 3 times. The last time (n3 (#8)) ended fail: EIO.',
+          operations: [3, 4, 5, 6, 7, 8, 9, 10, 11],
+        },
+      ],
+    });
+    story.run('n1', 'get', { key: 'y', output: 1 });
+    expect(verdictOf(convergence, story.history()).summary).toBe('2 silent replicas');
+  });
+
   test('a node that was never asked makes the result unknown', () => {
     expect(explanations(convergence, round(healed(), 5, 5).history())).toEqual(['n3 was not asked for everything']);
     expect(explanations(convergence, healed().history())).toEqual(['no node was asked for a final read']);
