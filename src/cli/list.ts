@@ -26,9 +26,10 @@ interface Entry {
 
 const topics: Readonly<Record<string, () => readonly Entry[]>> = {
   systems: () =>
-    listSystems().map(({ name, summary, expected, settings }) => {
+    listSystems().map(({ name, summary, expected, rights, settings }) => {
       const lines = expected ? [`keeps:  ${expected.keeps}`, `breaks: ${expected.breaks}`] : [];
-      return { name, summary: [summary, ...lines, ...settings].join('\n') };
+      const needs = rights.length > 0 ? [`needs:  more rights for its containers: ${rights.join(', ')}`] : [];
+      return { name, summary: [summary, ...lines, ...needs, ...settings].join('\n') };
     }),
   clients: () =>
     protocols.map(protocol => {

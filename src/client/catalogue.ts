@@ -5,6 +5,7 @@ import { amqpProtocol } from './amqp/amqp.ts';
 import { cassandraProtocol } from './cassandra/cassandra.ts';
 import { consulProtocol } from './consul/consul.ts';
 import { etcdProtocol } from './etcd/etcd.ts';
+import { filesProtocol } from './files/files.ts';
 import { hazelcastProtocol } from './hazelcast/hazelcast.ts';
 import { kafkaProtocol } from './kafka/kafka.ts';
 import { memcachedProtocol } from './memcached/memcached.ts';
@@ -36,6 +37,7 @@ export const protocols: readonly Protocol[] = [
   mongodbProtocol,
   postgresProtocol,
   mysqlProtocol,
+  filesProtocol,
 ];
 
 /**

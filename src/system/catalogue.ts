@@ -10,9 +10,11 @@ import { consul } from './consul/consul.ts';
 import { type DescribedChoice, describedSystem } from './described/described.ts';
 import type { DockerDescription, Expected } from './docker/description.ts';
 import { dockerSystem } from './docker/docker.ts';
+import { rightsOf } from './docker/usual-pod.ts';
 import { etcd } from './etcd/etcd.ts';
 import { ferretdb } from './ferretdb/ferretdb.ts';
 import { galera } from './galera/galera.ts';
+import { glusterfs } from './glusterfs/glusterfs.ts';
 import { hazelcast } from './hazelcast/hazelcast.ts';
 import { kafka } from './kafka/kafka.ts';
 import { maelstromSystem } from './maelstrom/maelstrom.ts';
@@ -55,6 +57,7 @@ const stores: readonly Store[] = [
   postgresTwoPhase,
   mariadb,
   galera,
+  glusterfs,
   services,
 ];
 
@@ -64,23 +67,27 @@ export interface SystemSummary {
   readonly summary: string;
   /** What it keeps, and the command that shows where this ends; null for systems that depend on the user. */
   readonly expected: { readonly keeps: string; readonly breaks: string } | null;
+  /** What its containers are allowed beyond the usual: capabilities, devices and security options. */
+  readonly rights: readonly string[];
   /** One line for each setting: `--set reads=linearizable|serializable` and what it means. */
   readonly settings: readonly string[];
 }
 
 export function listSystems(): readonly SystemSummary[] {
   return [
-    { ...toySystem({ bugs: [] }), expected: null, settings: [] },
-    ...stores.map(({ name, summary, expected, settings }) => ({
-      name,
-      summary,
-      expected: { keeps: expected.keeps, breaks: failingRun(name, expected.breaks) },
-      settings: settingLines(settings),
+    { ...toySystem({ bugs: [] }), expected: null, rights: [], settings: [] },
+    ...stores.map(store => ({
+      name: store.name,
+      summary: store.summary,
+      expected: { keeps: store.expected.keeps, breaks: failingRun(store.name, store.expected.breaks) },
+      rights: rightsOf(store),
+      settings: settingLines(store.settings),
     })),
     {
       name: 'bin',
       summary: 'your own node: ordeal run --bin "COMMAND" (Maelstrom protocol)',
       expected: null,
+      rights: [],
       settings: [],
     },
   ];

@@ -7,9 +7,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execaSync } from 'execa';
-import { present } from '../../src/base/assert.ts';
-import { Random } from '../../src/base/random.ts';
 import type { DockerDescription } from '../../src/system/docker/description.ts';
+import { usualPod } from '../../src/system/docker/usual-pod.ts';
 
 export interface Candidate {
   /** `etcd`, or `t3-etcd-disk.yaml` */
@@ -61,18 +60,6 @@ export function sourceOf(store: string): readonly string[] {
 
 /** A server that is compiled takes longer than all other tests, so it is only taken by its name. */
 export function isCompiled(store: DockerDescription, chosen: object = {}): boolean {
-  const settings = store.settings.parse(chosen);
-  const { workload, nodes: count = 5 } = store.defaults(settings);
-  const nodes = Array.from({ length: count }, (_, index) => {
-    const address = `10.0.0.${index + 1}`;
-    return { name: `n${index + 1}`, address, peerAddress: address };
-  });
-  const { image, upgradeTo } = store.pod({
-    node: present(nodes[0]),
-    nodes,
-    settings,
-    workload,
-    random: Random.fromSeed('compiled'),
-  });
+  const { image, upgradeTo } = usualPod(store, chosen);
   return (image.go ?? upgradeTo?.go) !== undefined;
 }

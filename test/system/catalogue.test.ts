@@ -22,6 +22,12 @@ test('every store with an image is in the catalogue, and has a README', () => {
   }
 });
 
+test('only GlusterFS asks for more rights, and the list tells those of all its containers', () => {
+  expect(listSystems().flatMap(({ name, rights }) => (rights.length > 0 ? [[name, ...rights]] : []))).toEqual([
+    ['glusterfs', 'SYS_ADMIN', '/dev/fuse', 'apparmor=unconfined'],
+  ]);
+});
+
 test('the table in docs/stores.md is that of the catalogue (-u writes it)', async () => {
   const path = join(folder, '../../docs/stores.md');
   const text = readFileSync(path, 'utf8');

@@ -52,6 +52,10 @@ export interface ContainerSpec {
   /** Runs a small init process that reaps orphans. SIGSTOP then stops only the init process. @default false */
   readonly init?: boolean;
   readonly capAdd?: readonly string[];
+  /** Devices of the host that it may use: `/dev/fuse`. */
+  readonly devices?: readonly string[];
+  /** As Docker takes them: `apparmor=unconfined`. */
+  readonly securityOptions?: readonly string[];
   /** Options such as `size=64m`, by absolute path. */
   readonly tmpfs?: Readonly<Record<string, string>>;
   /**

@@ -331,7 +331,7 @@ describe('the nemeses that come with the package', () => {
     'upgrade-one-and-back',
     'wipe-one',
   ];
-  const slowest = ['kill-lone-primary', 'replace-member', 'rolling-upgrade', 'upgrade-and-back'];
+  const slowest = ['kill-lone-primary', 'mixed-with-rests', 'replace-member', 'rolling-upgrade', 'upgrade-and-back'];
   const quick = names.filter(name => name !== 'none' && !slow.includes(name) && !slowest.includes(name));
 
   test.each([

@@ -56,6 +56,10 @@ export async function createContainer(options: ContainerOptions): Promise<Docker
       ...(extraHosts && { ExtraHosts: [...extraHosts] }),
       ...(spec.init !== undefined && { Init: spec.init }),
       ...(spec.capAdd && { CapAdd: [...spec.capAdd] }),
+      ...(spec.devices && {
+        Devices: spec.devices.map(path => ({ PathOnHost: path, PathInContainer: path, CgroupPermissions: 'rw' })),
+      }),
+      ...(spec.securityOptions && { SecurityOpt: [...spec.securityOptions] }),
       ...(spec.tmpfs && { Tmpfs: { ...spec.tmpfs } }),
       ...(spec.ulimits && {
         Ulimits: spec.ulimits.map(({ name, soft, hard }) => ({ Name: name, Soft: soft, Hard: hard })),

@@ -1,0 +1,36 @@
+/**
+ * Any mounted file system, by way of an agent that runs where it is mounted: `src/system/glusterfs/image/agent.py`.
+ */
+import { z } from 'zod';
+import { connectedClient } from '../connected-client.ts';
+import { HttpConnection } from '../http-connection.ts';
+import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { contentOf, operations } from './client.ts';
+
+export const agentPort = 7117;
+
+export const filesProtocol = {
+  name: 'files',
+  summary: 'any mounted file system, by a small agent in each node',
+  settings: z.strictObject({}),
+  workloads: () => Object.keys(operations),
+  ports: [agentPort],
+  ready: context => ask(context, ''),
+  async connect(context) {
+    const connection = new HttpConnection(portOf(context, agentPort));
+    await connection.open(context.signal);
+    return connectedClient({ connection, workload: context.workload }, operations);
+  },
+} satisfies Protocol;
+
+/** Null when every mount can look for a file; otherwise it rejects with what an agent says. */
+export async function filesMissing(context: ClusterContext<unknown>): Promise<null> {
+  for (const node of context.nodes) await ask({ ...context, node }, 'none');
+  return null;
+}
+
+async function ask(context: NodeContext<unknown>, name: string): Promise<null> {
+  await using connection = new HttpConnection(portOf(context, agentPort));
+  await contentOf(connection, name, context.signal);
+  return null;
+}

@@ -1,0 +1,27 @@
+/**
+ * What the recipe of a store tells without being run. Other settings than the defaults may make other containers.
+ */
+import { present } from '../../base/assert.ts';
+import { Random } from '../../base/random.ts';
+import type { DockerDescription, NodeSpec } from './description.ts';
+
+/** The first node of a cluster with the default settings, apart from those chosen. */
+export function usualPod(store: DockerDescription, chosen: object = {}): NodeSpec {
+  const settings = store.settings.parse(chosen);
+  const { workload, nodes: count = 5 } = store.defaults(settings);
+  const nodes = Array.from({ length: count }, (_, index) => {
+    const address = `10.0.0.${index + 1}`;
+    return { name: `n${index + 1}`, address, peerAddress: address };
+  });
+  return store.pod({ node: present(nodes[0]), nodes, settings, workload, random: Random.fromSeed('usual') });
+}
+
+/** The capabilities, devices and security options that any of its containers asks for. */
+export function rightsOf(store: DockerDescription): readonly string[] {
+  const pod = usualPod(store);
+  const support = store.support?.(store.settings.parse({}), Random.fromSeed('usual')) ?? {};
+  const rights = [pod, ...Object.values(pod.beside ?? {}), ...Object.values(support)].flatMap(
+    ({ capAdd = [], devices = [], securityOptions = [] }) => [...capAdd, ...devices, ...securityOptions],
+  );
+  return [...new Set(rights)];
+}
