@@ -47,7 +47,7 @@ function fileSystem(bug: (typeof bugs)[number]): (invocation: Invocation) => Com
 test.each(bugs)('a run and the self-test pass only without a bug: %s', bug => {
   const answer = fileSystem(bug);
   const trials = present(fileRegister.selfTest).trials(0);
-  expect(trials.every(({ invocation, fits }) => fits(answer(invocation)))).toBe(bug === 'none');
+  expect(trials.every(trial => trial.fits(answer(trial.invocation)))).toBe(bug === 'none');
 
   const story = new Story('file-register');
   const main = fileRegister.main({ random: Random.fromSeed('files'), nodes: ['n1'], concurrency: 1 });
