@@ -7,10 +7,10 @@ slower: 8
 time-limit: 18s
 cases:
   - name: bad
-    settings: {quorum-type: none}
+    settings: {quorum-type: none, favorite-child-policy: none}
     # Split brain does not heal.
     converge-within: 5s
     expect: {verdict: fail, anomaly: unreadable}
   - name: good
-    settings: {quorum-type: auto}
+    settings: {quorum-type: auto, favorite-child-policy: none}
     expect: pass

@@ -14,6 +14,10 @@ const settings = z.strictObject({
     .enum(['auto', 'none'])
     .default('auto')
     .describe('whether a mount needs a majority of the bricks, or goes on with any that it reaches'),
+  'favorite-child-policy': z
+    .enum(['majority', 'none'])
+    .default('majority')
+    .describe('which copy of a file in split brain wins; none is how GlusterFS comes: an operator has to choose'),
   caches: z
     .enum(['off', 'on'])
     .default('off')
@@ -32,7 +36,7 @@ export const glusterfs = {
     keeps: 'linearizable files, while one node at a time is cut off, killed or paused, with time to heal in between',
     breaks: {
       finds: 'files in split brain, which nobody can read',
-      settings: { 'quorum-type': 'none' },
+      settings: { 'quorum-type': 'none', 'favorite-child-policy': 'none' },
       nemesis: 'partition-one',
     },
   },
@@ -98,6 +102,7 @@ function volumeScript({ nodes, settings: chosen }: PodContext<Settings>): string
   const peers = nodes.map(({ peerAddress }) => peerAddress);
   const options = [
     `cluster.quorum-type ${chosen['quorum-type']}`,
+    `cluster.favorite-child-policy ${chosen['favorite-child-policy']}`,
     // Instead of 42 s.
     'network.ping-timeout 2',
     // How often the bricks look for what the others have missed, instead of every 10 minutes.
