@@ -1,43 +1,11 @@
 /**
  * What the client makes of the answers of a server, which follow a script, and what it asks.
  */
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { consulProtocol } from '../../../src/client/consul/consul.ts';
 import { contextOf } from '../context.ts';
+import { type Answer, type ScriptedServer, scriptedServer } from '../http-server.ts';
 import { type Asked, outcome } from '../outcome.ts';
-
-type Answer = readonly [status: number, body: string] | 'reset';
-
-interface ScriptedServer extends AsyncDisposable {
-  readonly port: number;
-  /** `PUT /v1/kv/lin-kv/3 5` */
-  readonly heard: readonly string[];
-}
-
-async function scriptedServer(...answers: readonly Answer[]): Promise<ScriptedServer> {
-  const heard: string[] = [];
-  const server = createServer((request, response) => {
-    const chunks: Buffer[] = [];
-    request.on('data', (chunk: Buffer) => chunks.push(chunk));
-    request.on('end', () => {
-      const answer = answers[heard.length] ?? 'reset';
-      heard.push(`${request.method} ${request.url} ${Buffer.concat(chunks).toString()}`.trim());
-      if (answer === 'reset') request.socket.resetAndDestroy();
-      else response.writeHead(answer[0]).end(answer[1]);
-    });
-  });
-  await new Promise<void>(resolve => void server.listen(0, '127.0.0.1', resolve));
-  return {
-    port: (server.address() as AddressInfo).port,
-    heard,
-    async [Symbol.asyncDispose]() {
-      server.closeAllConnections();
-      await new Promise(resolve => server.close(resolve));
-    },
-  };
-}
 
 async function ask(asked: Asked, { port }: ScriptedServer, surroundings = {}): Promise<string> {
   const endpoint = () => ({ host: '127.0.0.1', port, proxied: false });
