@@ -36,7 +36,7 @@ const unrecorded = { invoke: () => ({}) as never, complete: () => ({}) as never 
 
 export function storeContract(store: DockerDescription): void {
   const settings = store.settings.parse({});
-  const { workload: usual, nodes: count = 5, operationTimeoutMs = 1_000 } = store.defaults(settings);
+  const { workload: usual, nodes: count = 5, operationTimeoutMs: usualMs } = store.defaults(settings);
   const nodes = Array.from({ length: count }, (_, index): NodeName => `n${index + 1}`);
 
   describe(`${store.name} keeps the contract of a store:`, () => {
@@ -93,6 +93,7 @@ export function storeContract(store: DockerDescription): void {
           (error: Error) => error.message,
         );
       expect(await repeatUntil(agreement, attempt, problem => problem === null)).toBeNull();
+      const operationTimeoutMs = usualMs ?? store.operationTimeoutMs?.(name) ?? 1_000;
       const limits = { operationTimeoutMs, convergenceDeadlineMs: agreement.withinMs };
       await testClient({ connect, clock, signal, nodes, ...limits, test: selfTest, recorder: unrecorded });
       const keys = selfTest.trials(0).flatMap(({ invocation }) => invocation.key ?? []);
