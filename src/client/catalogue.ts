@@ -18,6 +18,7 @@ import type { Protocol } from './protocol.ts';
 import { redisProtocol } from './redis/redis.ts';
 import { redisClusterProtocol } from './redis/redis-cluster.ts';
 import { redisSentinelProtocol } from './redis/redis-sentinel.ts';
+import { webHdfsProtocol } from './webhdfs/webhdfs.ts';
 import { zooKeeperProtocol } from './zookeeper/zookeeper.ts';
 
 export const protocols: readonly Protocol[] = [
@@ -38,6 +39,7 @@ export const protocols: readonly Protocol[] = [
   postgresProtocol,
   mysqlProtocol,
   filesProtocol,
+  webHdfsProtocol,
 ];
 
 /**

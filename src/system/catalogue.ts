@@ -16,6 +16,7 @@ import { ferretdb } from './ferretdb/ferretdb.ts';
 import { galera } from './galera/galera.ts';
 import { glusterfs } from './glusterfs/glusterfs.ts';
 import { hazelcast } from './hazelcast/hazelcast.ts';
+import { hdfs } from './hdfs/hdfs.ts';
 import { kafka } from './kafka/kafka.ts';
 import { maelstromSystem } from './maelstrom/maelstrom.ts';
 import { mariadb } from './mariadb/mariadb.ts';
@@ -53,6 +54,7 @@ const stores: readonly Store[] = [
   hazelcast,
   mongodb,
   ferretdb,
+  hdfs,
   postgres,
   postgresTwoPhase,
   mariadb,

@@ -1,0 +1,34 @@
+/**
+ * What WebHDFS answers when it does not do what it was asked, and which of it is definite.
+ *
+ * How it can mislead: the status says nothing, since nearly every exception is a 403. And a DataNode writes a file by several
+ * requests to the NameNode, of which the first empties it. So what is definite for a rename is not for a write.
+ *
+ * Sources: "Error Responses" in the WebHDFS REST API; `FSDirRenameOp` and `FSDirWriteFileOp` of Hadoop 3.4.1.
+ */
+import { z } from 'zod';
+import type { HttpAnswer } from '../http-connection.ts';
+
+/** That which was to be created exists, or is being written. */
+export const nameIsTaken: readonly string[] = ['FileAlreadyExistsException', 'AlreadyBeingCreatedException'];
+
+/** The NameNode throws these before it renames anything: it accepts no writes yet, or the source is missing. */
+export const notRenamed: readonly string[] = ['SafeModeException', 'RetriableException', 'FileNotFoundException'];
+
+export interface Refusal {
+  /** The name of the Java class; empty if the answer is not from HDFS. */
+  readonly exception: string;
+  readonly text: string;
+}
+
+const remote = z.object({ RemoteException: z.object({ exception: z.string(), message: z.string() }) });
+
+export function refusalOf({ status, body }: HttpAnswer): Refusal {
+  try {
+    const { exception, message } = remote.parse(JSON.parse(body)).RemoteException;
+    // A stack trace may follow.
+    return { exception, text: `${exception}: ${message.split('\n')[0]}` };
+  } catch {
+    return { exception: '', text: `HTTP ${status}` };
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * WebHDFS, the HTTP interface of HDFS. The first node must be the NameNode, and the others its DataNodes.
+ *
+ * How it can mislead: whatever node a client belongs to, it asks the NameNode, and then the DataNode to which it is sent.
+ */
+import { z } from 'zod';
+import { present } from '../../base/assert.ts';
+import type { Client } from '../client.ts';
+import { HttpConnection } from '../http-connection.ts';
+import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { webHdfsClient } from './client.ts';
+import { refusalOf } from './errors.ts';
+
+const ports = { nameNode: 9870, dataNode: 9864 };
+const cheapQuery = '/jmx?qry=java.lang:type=Memory';
+
+const settings = z.strictObject({
+  writes: z
+    .enum(['rename', 'in-place'])
+    .default('rename')
+    .describe('rename: a file is written under another name first; in-place: it is empty until it is written'),
+  user: z.string().min(1).default('root').describe('who the clients say they are; needs to write to /ordeal'),
+});
+
+export const webHdfsProtocol = {
+  name: 'webhdfs',
+  summary: 'HDFS over HTTP; the first node is the NameNode, the others are DataNodes',
+  settings,
+  workloads: () => ['file-register'],
+  ports: Object.values(ports),
+  operationTimeoutMs: () => 5_000,
+  async ready(context) {
+    // The NameNode starts WebHDFS when it is first asked, which is slow.
+    await get(context, isNameNode(context) ? '/webhdfs/v1/?op=GETFILESTATUS' : cheapQuery);
+    return null;
+  },
+  // Creates the folder, and shows that DataNodes accept blocks.
+  async prepare(context) {
+    await using client = clientOf(context, 'first');
+    await client.invoke({ f: 'write', key: 'first', value: 0 }, context);
+  },
+  connect: async context => clientOf(context, String(context.process)),
+  async role(context) {
+    // Only a node that answers has a role.
+    await get(context, cheapQuery);
+    return { leads: isNameNode(context) };
+  },
+} satisfies Protocol<typeof settings>;
+
+function clientOf(context: ClusterContext<z.output<typeof settings>>, name: string): Client {
+  const { nodes, nodeAt, clock } = context;
+  return webHdfsClient({
+    ...context.settings,
+    nameNode: connectionTo({ ...context, node: present(nodes[0]) }),
+    dataNodeAt(host) {
+      const node = nodes.find(each => each === host) ?? nodeAt(host);
+      return node === null ? null : connectionTo({ ...context, node });
+    },
+    unusedName: () => `draft-${name}-${clock.now()}`,
+  });
+}
+
+/** Null when the NameNode accepts writes, and hears from every DataNode. */
+export async function dataNodesMissing(context: ClusterContext<unknown>): Promise<string | null> {
+  const [node, ...dataNodes] = context.nodes;
+  const body = await get(
+    { ...context, node: present(node) },
+    '/jmx?qry=Hadoop:service=NameNode,name=FSNamesystemState',
+  );
+  const [state] = (JSON.parse(body) as { beans: readonly NameNodeState[] }).beans;
+  const heard = state ? state.NumLiveDataNodes - state.NumStaleDataNodes : 0;
+  if (heard < dataNodes.length) return `the NameNode hears from ${heard} of ${dataNodes.length} DataNodes`;
+  return state?.FSState === 'Operational'
+    ? null
+    : 'the NameNode is in safe mode: it misses blocks, or room on its disk';
+}
+
+interface NameNodeState {
+  readonly NumLiveDataNodes: number;
+  readonly NumStaleDataNodes: number;
+  readonly FSState: string;
+}
+
+async function get(context: NodeContext<unknown>, path: string): Promise<string> {
+  await using connection = connectionTo(context);
+  const answer = await connection.exchange({ method: 'GET', path, headers: {}, body: null }, context.signal);
+  if (answer.status !== 200) throw new Error(refusalOf(answer).text);
+  return answer.body;
+}
+
+function connectionTo(context: NodeContext<unknown>): HttpConnection {
+  return new HttpConnection(portOf(context, isNameNode(context) ? ports.nameNode : ports.dataNode));
+}
+
+function isNameNode({ node, nodes }: NodeContext<unknown>): boolean {
+  return node === nodes[0];
+}
