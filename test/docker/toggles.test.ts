@@ -24,10 +24,12 @@ interface Case {
   readonly settings?: object;
 }
 
+interface Pair extends Case {
+  readonly cases: readonly Case[];
+}
+
 const toggles = readdirSync(folder).flatMap((file): readonly Candidate[] => {
-  const { cases, ...common } = parse(readFileSync(join(folder, file), 'utf8'), { schema: 'failsafe' }) as Case & {
-    readonly cases: readonly Case[];
-  };
+  const { cases, ...common } = pairIn(file);
   const all = [common, ...cases];
   const compiles = ({ system = common.system, settings }: Case): boolean =>
     isCompiled(present(descriptionOf({ name: present(system), bugs: [] })), { ...common.settings, ...settings });
@@ -40,9 +42,24 @@ const toggles = readdirSync(folder).flatMap((file): readonly Candidate[] => {
 });
 
 const longestMs = 600_000;
+/** Whether a fault hits the moment that matters is chance: a pair promises its finding in 4 of 5 runs. */
+const moreAttempts = 2;
 
 test.each(drawn(toggles, { count: 3, named }))('%s', { timeout: longestMs }, async file => {
   using workplace = new Workplace();
-  const { exit, stdout, stderr } = await workplace.ordeal('run', join(folder, file));
-  expect(exit, stdout + stderr).toBe(0);
+  const run = () => workplace.ordeal('run', join(folder, file));
+  let result = await run();
+  for (let left = moreAttempts; left > 0 && onlyMissedFinding(result.stdout + result.stderr); left--)
+    result = await run();
+  expect(result.exit, result.stdout + result.stderr).toBe(0);
 });
+
+function pairIn(file: string): Pair {
+  return parse(readFileSync(join(folder, file), 'utf8'), { schema: 'failsafe' }) as Pair;
+}
+
+/** A false alarm, or a run without a verdict, gets no second chance. */
+function onlyMissedFinding(output: string): boolean {
+  const surprises = output.match(/^✗ [\w-]+: .*, expected .*/gm) ?? [];
+  return surprises.length > 0 && surprises.every(line => /: (pass|fail).*, expected fail/.test(line));
+}

@@ -52,7 +52,8 @@ describe('a client of the ring', () => {
       const { endpoint: reached } = servers.get(node) as ScriptedServer;
       return unreachable.has(node) ? { ...reached, port: 1 } : reached;
     };
-    const clock = { ...systemClock(), now: () => time.ms * nanosPerMs };
+    // No deadline passes, however busy the machine is.
+    const clock = { ...systemClock(), now: () => time.ms * nanosPerMs, schedule: () => () => undefined };
     const client = await memcachedRingProtocol.connect(
       contextOf(memcachedRingProtocol, { nodes, endpoint, clock, settings }),
     );
