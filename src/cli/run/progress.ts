@@ -173,6 +173,7 @@ function operationsLine(tally: Tally, { workload }: Plan): string {
   if (hasOwnTests && tally.invoked === 0) {
     return tally.mainBegan === null ? 'the tests have not begun' : 'the system runs its own tests';
   }
+  if (tally.phase === 'start') return 'the nodes are not ready yet';
   return `${tally.invoked} ${hasOwnTests ? 'test commands' : 'operations'}: ${ok} ok, ${fail} failed, ${info} unknown, ${tally.invoked - ok - fail - info} open`;
 }
 
