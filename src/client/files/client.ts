@@ -5,7 +5,8 @@
  * - `GET /NAME` gives the content, or 404.
  * - `PUT /NAME` writes the file; with `If-None-Match: *` only if there is none. 412: somebody else has created it.
  *
- * No error number is definite, because a write that fails may have reached some replicas. What counts is which call has failed: the
+ * POSIX promises that a `link` which ends with EEXIST has created nothing, and the file system is held to that.
+ * No other error is definite, because a write that fails may have reached some replicas. What counts is which call has failed: the
  * agent answers 503 if it had not yet tried to change the file, and otherwise 500.
  */
 import { assert } from '../../base/assert.ts';
