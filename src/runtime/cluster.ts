@@ -211,10 +211,8 @@ export interface BackupControl {
   /** Resolves with the size of the backup, in bytes. The backup before it is gone, even when this rejects. */
   take(node: NodeName, deadlineMs: number): Promise<number>;
   hasBackup(): boolean;
-  /** Makes new data for a running node from the backup, and leaves its present data alone. */
-  unpack(node: NodeName, deadlineMs: number): Promise<void>;
-  /** Replaces the data of a dead node with what was unpacked. Resolves with the number of files that it has then. */
-  install(node: NodeName): Promise<number>;
+  /** Replaces the data of a dead node with the backup. Resolves with the number of files and folders that it has then. */
+  restore(node: NodeName, deadlineMs: number): Promise<number>;
 }
 
 /** The wall clocks of the nodes. The clock of the machine is never touched. */

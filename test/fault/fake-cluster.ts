@@ -49,8 +49,7 @@ type Call =
   | 'restore power'
   | 'upgrade'
   | 'back up'
-  | 'unpack'
-  | 'install'
+  | 'restore'
   | 'remove member'
   | 'add member'
   | 'skew'
@@ -437,8 +436,7 @@ export class FakeCluster implements Cluster {
     return {
       hasBackup: () => this.hasBackup,
       take: node => step('back up', node, 'running').then(() => 2_048),
-      unpack: node => step('unpack', node, 'running'),
-      install: node => step('install', node, 'dead').then(() => 2),
+      restore: node => step('restore', node, 'dead').then(() => 2),
     };
   }
 

@@ -10,7 +10,7 @@ import { countOf } from '../../base/text.ts';
 import { backupKind, restoreKind } from '../../history/backups.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
-import { deathOf, forEachNode, killNode, revive } from '../node-state.ts';
+import { deathOf, killNode, revive } from '../node-state.ts';
 import { targetSize } from '../target.ts';
 
 export const backup: FaultKind = {
@@ -62,35 +62,25 @@ function backupFault({ cluster, targets }: FaultContext): Fault {
 function restoreFault(context: FaultContext): Fault {
   const { processes } = context.cluster;
   const backups = present(context.cluster.backups, 'the cluster has the capability backup');
-  const installs = new Map<NodeName, Promise<number>>();
+  const restores = new Map<NodeName, Promise<number>>();
   const fault = nodeFault({
     context,
     async strike(node, isOver) {
       await killNode(processes, node);
       // The node may be starting again already.
       if (isOver()) return;
-      installs.set(node, backups.install(node));
-      await installs.get(node);
+      restores.set(node, backups.restore(node, commandMs));
+      await restores.get(node);
     },
     async measure(node, process) {
-      const files = (await installs.get(node)) ?? 0;
-      return {
-        tookEffect: files > 0,
-        evidence: `${deathOf(process).evidence}, its data was replaced with ${countOf(files, 'file')}`,
-      };
+      const entries = await restores.get(node);
+      const data = entries === undefined ? 'not restored' : `files and folders restored: ${entries}`;
+      return { tookEffect: entries !== undefined, evidence: `${deathOf(process).evidence}, ${data}` };
     },
     async undo(node) {
-      await installs.get(node)?.catch(() => undefined);
+      await restores.get(node)?.catch(() => undefined);
       await revive(processes, node);
     },
   });
-  return {
-    ...fault,
-    patienceMs,
-    async begin() {
-      // A cluster in which only some nodes are restored would be broken by us.
-      await forEachNode(context.targets, node => backups.unpack(node, commandMs));
-      await fault.begin();
-    },
-  };
+  return { ...fault, patienceMs };
 }

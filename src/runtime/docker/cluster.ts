@@ -232,7 +232,7 @@ export class DockerCluster implements Cluster {
     const container = (name: NodeName): Docker.Container => this.containerOf(name);
     this.commands = new Commands({ find, container, clock });
     this.files = new ContainerFiles(container);
-    this.backups = backupControl(find, this);
+    this.backups = backupControl({ find, cluster: this, docker: engine.docker, clock });
     this.clientProcesses = new LocalClientProcesses(clock, join(options.directory, 'clients'));
     if (options.shards) this.shards = options.shards(this);
     const available = clusterCapabilities({

@@ -175,10 +175,10 @@ export interface Endpoint {
 export const networkKinds = ['direct', 'overlay'] as const;
 export type NetworkKind = (typeof networkKinds)[number];
 
-/** Both run by `sh -c` in the container of a running node. The folders that they write to exist, and are empty. */
+/** Both run by `sh -c`. */
 export interface BackupCommands {
-  /** Writes a backup of the whole store to the folder `$ORDEAL_BACKUP`. */
+  /** In a running node: writes a backup of the whole store to the empty folder `$ORDEAL_BACKUP`. */
   readonly take: string;
-  /** Reads that folder, and writes to `$ORDEAL_RESTORED` what the node's data folder should contain at its next start. */
+  /** In a new container with the image and the volumes of a dead node: fills its empty data folder from `$ORDEAL_BACKUP`. */
   readonly restore: string;
 }

@@ -102,7 +102,7 @@ function backup({ node, nodes }: PodContext<Settings>): BackupCommands {
   const member = `--name ${node.name} --initial-advertise-peer-urls ${peerUrl(node.peerAddress)} --initial-cluster ${peersOf(nodes)}`;
   return {
     take: 'etcdctl --command-timeout 30s get any && etcdctl snapshot save $ORDEAL_BACKUP/db',
-    restore: `rmdir $ORDEAL_RESTORED && etcdctl snapshot restore $ORDEAL_BACKUP/db --data-dir $ORDEAL_RESTORED ${member}`,
+    restore: `etcdctl snapshot restore $ORDEAL_BACKUP/db --data-dir /data/new ${member} && mv /data/new/member /data && rmdir /data/new`,
   };
 }
 

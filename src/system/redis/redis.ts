@@ -45,7 +45,7 @@ export const redis = {
       data: { path: dataPath },
       backup: {
         take: `redis-cli -e SAVE && cp ${dataPath}/dump.rdb $ORDEAL_BACKUP`,
-        restore: `cp $ORDEAL_BACKUP/dump.rdb $ORDEAL_RESTORED/${asLog ? 'appendonly.aof' : 'dump.rdb'}`,
+        restore: `cp $ORDEAL_BACKUP/dump.rdb ${dataPath}/${asLog ? 'appendonly.aof' : 'dump.rdb'}`,
       },
     };
   },

@@ -1,6 +1,7 @@
 /** After a restore, exactly what was added since the backup is lost. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
+import { stalenessOf } from '../../../src/checker/measure/staleness/staleness.ts';
 import { restore } from '../../../src/checker/workloads/set/restore.ts';
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import type { History } from '../../../src/history/history.ts';
@@ -44,6 +45,10 @@ test('a restore that failed is neither a pass nor a loss', () => {
     validity: 'unknown',
     detail: 'fault #2 (restore n1) failed: the backup is damaged',
   });
+});
+
+test('what a restore has discarded makes no read stale', () => {
+  expect(stalenessOf(ending([1, 6]))).toBeNull();
 });
 
 test('a run without a restore has not tested one', () => {

@@ -430,13 +430,13 @@ describe('mistakes in a description', () => {
 
 describe('the commands for backups', () => {
   const system = `system:\n  image: store\n${client}`;
-  const backup = '  backup: {take: dump $ORDEAL_BACKUP, restore: load $ORDEAL_RESTORED}\n';
+  const backup = '  backup: {take: dump $ORDEAL_BACKUP, restore: load $ORDEAL_BACKUP}\n';
 
   test('are kept in the plan, with their variables left to the shell', () => {
     const plan = planSchema.parse(makePlan(load(`${system}  data: /data\n${backup}`), []));
     expect(plan).toHaveProperty('system.described.pods.pod.backup', {
       take: 'dump $ORDEAL_BACKUP',
-      restore: 'load $ORDEAL_RESTORED',
+      restore: 'load $ORDEAL_BACKUP',
     });
   });
 

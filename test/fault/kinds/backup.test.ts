@@ -17,11 +17,9 @@ test('no node starts before all are restored', async () => {
   const cluster = everything();
   const fault = prepare({ cluster, kind: 'restore' });
   await fault.begin();
-  expect((await fault.effect()).evidence).toContain('n2: pid 72 is gone, its data was replaced with 2 files');
+  expect((await fault.effect()).evidence).toContain('n2: pid 72 is gone, files and folders restored: 2');
   await fault.end();
-  expect(cluster.log).toEqual(
-    ['unpack', 'kill', 'install', 'start'].flatMap(step => all.map(node => `${step} ${node}`)),
-  );
+  expect(cluster.log).toEqual(['kill', 'restore', 'start'].flatMap(step => all.map(node => `${step} ${node}`)));
 });
 
 test('nothing is restored without a backup, nor on some of the nodes', () => {
@@ -31,13 +29,13 @@ test('nothing is restored without a backup, nor on some of the nodes', () => {
   expect(tryPrepare({ cluster, kind: 'restore' })).toBeNull();
 });
 
-test('a command that fails on one node leaves the data of all nodes alone', async () => {
+test('a command that fails on one node is reported, and all nodes start again', async () => {
   const cluster = everything();
   cluster.before = (call, node) => {
-    if (call === 'unpack' && node === 'n2') throw new Error('the backup is damaged');
+    if (call === 'restore' && node === 'n2') throw new Error('the backup is damaged');
   };
   const fault = prepare({ cluster, kind: 'restore' });
   await expect(fault.begin()).rejects.toThrow('n2: the backup is damaged');
   await fault.end();
-  expect(cluster.log).toEqual(['unpack n1', 'unpack n3']);
+  expect(cluster.broken()).toEqual([]);
 });

@@ -46,7 +46,7 @@ describe('the pod', () => {
       data: { path: '/data' },
       backup: {
         take: 'redis-cli -e SAVE && cp /data/dump.rdb $ORDEAL_BACKUP',
-        restore: 'cp $ORDEAL_BACKUP/dump.rdb $ORDEAL_RESTORED/appendonly.aof',
+        restore: 'cp $ORDEAL_BACKUP/dump.rdb /data/appendonly.aof',
       },
     });
     expect(image.build?.directory).toMatch(/\/src\/system\/redis\/image$/);

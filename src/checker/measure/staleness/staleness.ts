@@ -14,6 +14,7 @@
 import { countWhile } from '../../../base/bisect.ts';
 import type { Nanos } from '../../../base/names.ts';
 import { answersOf } from '../../../generator/workloads/catalogue.ts';
+import { rollbacksIn } from '../../../history/backups.ts';
 import { columnsOf, type OperationColumns } from '../../../history/columns/columns.ts';
 import type { AnswerKind } from '../../../history/event.ts';
 import { type History, hasTimes } from '../../../history/history.ts';
@@ -44,9 +45,9 @@ export interface Staleness {
 const mostListed = 10_000;
 const finestBin: Nanos = 1000;
 
-/** Null when the reads of this workload have no age, or the history has no times. */
+/** Null when the reads of this workload have no age, the history has no times, or a restore has discarded data on purpose. */
 export function stalenessOf(history: History): Staleness | null {
-  if (!hasTimes(history)) return null;
+  if (!hasTimes(history) || rollbacksIn(history).length > 0) return null;
   const columns = columnsOf(history.operations);
   const of = ageOf[answersOf(history)];
   if (of === null || !columns.functions.includes('read') || columns.functions.length === 1) return null;

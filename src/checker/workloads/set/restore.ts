@@ -10,7 +10,7 @@
  * How it can mislead: only the final reads are judged, and an addition that ended `info` may be there or not. After a restore that
  * failed nothing is judged, because some nodes may have been restored and others not.
  */
-import { countOf, enumerate, showValue } from '../../../base/text.ts';
+import { countOf, enumerate, showCount, showValue } from '../../../base/text.ts';
 import { backupsAndRestores, type Rollback, restoreKind, rollbacksIn } from '../../../history/backups.ts';
 import { nameFault } from '../../../history/event.ts';
 import type { History } from '../../../history/history.ts';
@@ -64,14 +64,14 @@ function check(history: History): CheckResult {
     }
   }
   const [missing = null] = [
-    ...failed.map(({ fault }) => `${nameFault(fault)} failed: ${fault.evidence ?? 'it never ended'}`),
+    ...failed.map(({ fault }) => `${nameFault(fault)} failed: ${fault.evidence ?? 'the store did not start again'}`),
     ...(rollbacks.length === 0 ? ['no backup was restored; the nemesis backup-and-restore does that'] : []),
     ...(finals.length === 0 ? [noFinalRead] : []),
     ...(stats.discarded === 0 ? ['no element was added between a backup and its restore'] : []),
   ];
   const summary =
-    `${countOf(stats.restores, 'restore')} kept ${countOf(stats.kept, 'element')}, ` +
-    `and discarded ${countOf(stats.discarded, 'element')} that came after a backup`;
+    `after ${countOf(stats.restores, 'restore')}, the set has the ${countOf(stats.kept, 'element')} that it must have, ` +
+    `and none of the ${showCount(stats.discarded)} that were added between backup and restore`;
   return findings.result({ stats, summary, missing });
 }
 

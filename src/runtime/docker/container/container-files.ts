@@ -20,8 +20,8 @@ export interface FileEntry {
   readonly isExecutable: boolean;
 }
 
-/** What a folder contains, with owners and modes. */
-export interface FolderCopy {
+/** A folder as an archive, with owners and modes. */
+export interface PackedFolder {
   readonly tar: Buffer;
   /** Of all files together. */
   readonly bytes: number;
@@ -56,8 +56,8 @@ export class ContainerFiles {
     await this.find(name).putArchive(archive(files, folders), { path: '/' });
   }
 
-  async copyOut(name: NodeName, folder: string): Promise<FolderCopy> {
-    const tar = await buffer(await this.find(name).getArchive({ path: `${folder}/.` }));
+  async pack(name: NodeName, folder: string): Promise<PackedFolder> {
+    const tar = await buffer(await this.find(name).getArchive({ path: folder }));
     let bytes = 0;
     const entries = extract().on('entry', ({ size = 0 }, content, next) => {
       bytes += size;
@@ -65,11 +65,6 @@ export class ContainerFiles {
     });
     await pipeline([tar], entries);
     return { tar, bytes };
-  }
-
-  /** The folder must exist. */
-  async copyIn(name: NodeName, folder: string, { tar }: FolderCopy): Promise<void> {
-    await this.find(name).putArchive(tar, { path: folder });
   }
 
   /** Empty for a link to a folder, or to nothing. */

@@ -1,74 +1,92 @@
 /**
- * Runs the commands with which a store is backed up and restored (`PodSpec.backup`), and carries the backup from node to node. In between
- * it is kept in the memory of this process, where no fault reaches it.
+ * Runs the commands with which a store is backed up and restored (`PodSpec.backup`). In between, the backup is kept in the memory of
+ * this process, where no fault reaches it.
  *
- * A command can run only in a running container. So `restore` builds the new data in a hidden folder of the data volume, and the holder
- * moves it into place when the node is dead.
+ * `restore` runs in a new container, after the node's data was deleted. So a backup that needs anything of the old data does not pass.
  */
+import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { hide } from '../../../base/secrets/secrets.ts';
-import type { BackupControl, CommandControl } from '../../cluster.ts';
+import { type Clock, withDeadline } from '../../../base/time.ts';
+import type { BackupControl, CommandControl, CommandResult, DiskControl } from '../../cluster.ts';
 import { outcomeOf } from '../../command-result.ts';
-import type { ContainerFiles, FolderCopy } from '../container/container-files.ts';
-import type { BackupCommands } from '../spec.ts';
+import type { ContainerFiles, PackedFolder } from '../container/container-files.ts';
 import { holderData } from './holder.ts';
 import type { Pod } from './pod.ts';
 
-interface Controls {
-  readonly commands: CommandControl;
-  readonly files: ContainerFiles;
+interface BackupOptions {
+  readonly find: (node: NodeName) => Pod;
+  readonly cluster: { readonly commands: CommandControl; readonly disks: DiskControl; readonly files: ContainerFiles };
+  readonly docker: Docker;
+  readonly clock: Clock;
 }
 
-const backupFolder = '/tmp/ordeal-backup';
-const restoredName = '.ordeal-restored';
-const restoredInHolder = `${holderData}/${restoredName}`;
+const folder = '/ordeal-backup';
 
-export function backupControl(find: (node: NodeName) => Pod, { commands, files }: Controls): BackupControl {
-  /** The backup that began last. It has no copy until it is complete. */
-  let last: { copy?: FolderCopy } = {};
-  const commandsOf = (node: NodeName): BackupCommands => present(find(node).parts.spec.backup);
-  const inHolder = (node: NodeName, script: string): Promise<string> => find(node).parts.holder.shell.run(script);
-
-  async function run(node: NodeName, command: string, deadlineMs: number): Promise<void> {
-    const { path } = present(find(node).parts.spec.data);
-    const environment = { ORDEAL_BACKUP: backupFolder, ORDEAL_RESTORED: `${path}/${restoredName}` };
-    const result = await commands.run(node, command, deadlineMs, { environment });
-    if (result.code !== 0) throw new Error(hide(`\`${command}\` ${outcomeOf(result)}`));
-  }
+export function backupControl({
+  find,
+  cluster: { commands, disks, files },
+  docker,
+  clock,
+}: BackupOptions): BackupControl {
+  /** The backup that began last. It has no content until it is complete. */
+  let last: { content?: PackedFolder } = {};
   return {
-    hasBackup: () => last.copy !== undefined,
+    hasBackup: () => last.content !== undefined,
     async take(node, deadlineMs) {
       const backup: typeof last = {};
       last = backup;
-      await run(node, emptying('"$ORDEAL_BACKUP"'), deadlineMs);
-      await run(node, commandsOf(node).take, deadlineMs);
-      const copy = await files.copyOut(node, backupFolder);
-      if (copy.bytes === 0) throw new Error('the command take succeeded, but wrote nothing to $ORDEAL_BACKUP');
-      backup.copy = copy;
-      return copy.bytes;
+      const { take } = present(find(node).parts.spec.backup);
+      await files.write(node, {}, [folder]);
+      const script = `rm -rf ${folder}/* ${folder}/.[!.]*; ${take}`;
+      requireSuccess(take, await commands.run(node, script, deadlineMs, { environment: { ORDEAL_BACKUP: folder } }));
+      const content = await files.pack(node, folder);
+      if (content.bytes === 0) throw new Error('the command take succeeded, but wrote nothing to $ORDEAL_BACKUP');
+      backup.content = content;
+      return content.bytes;
     },
-    async unpack(node, deadlineMs) {
-      await run(node, emptying('"$ORDEAL_BACKUP" "$ORDEAL_RESTORED"'), deadlineMs);
-      await files.copyIn(node, backupFolder, present(last.copy));
-      await run(node, commandsOf(node).restore, deadlineMs);
-      if ((await inHolder(node, `ls -A ${restoredInHolder}`)).trim() === '')
-        throw new Error('the command restore succeeded, but wrote nothing to $ORDEAL_RESTORED');
-    },
-    async install(node) {
-      const steps = [
-        `find ${holderData} -mindepth 1 -maxdepth 1 ! -name ${restoredName} -exec rm -rf {} +`,
-        `find ${restoredInHolder} -mindepth 1 -maxdepth 1 -exec mv -t ${holderData} {} +`,
-        `rmdir ${restoredInHolder}`,
-        // Otherwise a loss of power could take the restored files, and the store would be blamed.
-        `sync --file-system ${holderData}`,
-        `find ${holderData} -type f | wc -l`,
-      ];
-      return Number(await inHolder(node, steps.join(' && ')));
+    async restore(node, deadlineMs) {
+      const { container, parts } = find(node);
+      const { restore } = present(parts.spec.backup);
+      await disks.wipe(node);
+      const restorer = await docker.createContainer(likeNode(await container.inspect(), restore));
+      try {
+        await restorer.putArchive(present(last.content).tar, { path: '/' });
+        await restorer.start();
+        const ended = withDeadline({ clock, deadlineMs, what: 'the command restore' }, abortSignal =>
+          restorer.wait({ abortSignal }),
+        );
+        const { StatusCode: code } = (await ended) as { readonly StatusCode: number };
+        const printed = await restorer.logs({ stdout: true, tail: 20 });
+        requireSuccess(restore, { code, output: printed.toString().trim() });
+      } finally {
+        await restorer.remove({ force: true });
+      }
+      // Otherwise a loss of power could take the restored files, and the store would be blamed.
+      await parts.holder.shell.run(`sync --file-system ${holderData}`);
+      return (await disks.space(node)).entries;
     },
   };
 }
 
-function emptying(folders: string): string {
-  return `rm -rf ${folders} && mkdir -p ${folders}`;
+function requireSuccess(command: string, result: CommandResult): void {
+  if (result.code !== 0) throw new Error(hide(`\`${command}\` ${outcomeOf(result)}`));
+}
+
+/** It has the labels of the node, so it is removed with the run whatever happens. With a terminal, its log is plain text. */
+function likeNode({ Id, Image, Config }: Docker.ContainerInspectInfo, command: string): Docker.ContainerCreateOptions {
+  const { Env, Labels, User, WorkingDir, Hostname } = Config;
+  return {
+    Image,
+    Labels,
+    User,
+    WorkingDir,
+    Hostname,
+    Env: [...(Env ?? []), `ORDEAL_BACKUP=${folder}`],
+    Entrypoint: ['sh', '-c'],
+    Cmd: [command],
+    Tty: true,
+    HostConfig: { VolumesFrom: [Id], NetworkMode: 'none' },
+  };
 }
