@@ -200,10 +200,12 @@ export interface VersionControl {
 /** Who belongs to the store's cluster, as the other nodes see it. */
 export interface MemberControl {
   has(node: NodeName): Promise<boolean>;
-  /** The node is no member any more, as after an operator's command. Its data stays. */
+  /** The node is no member any more, as after an operator's command. It may be shut down for that. Its data stays. */
   remove(node: NodeName): Promise<void>;
   /** The node is a new member when it starts again. It must be dead and without data. */
   add(node: NodeName): Promise<void>;
+  /** The node, which runs, gets the replicas that it lacks. Rejects with `NODE_NOT_READY` when they do not catch up. Idempotent. */
+  replicate(node: NodeName): Promise<void>;
 }
 
 /** Backups of the store, of which the last one is kept. The deadlines are for the store's own commands. */

@@ -52,6 +52,7 @@ type Call =
   | 'restore'
   | 'remove member'
   | 'add member'
+  | 'replicate'
   | 'skew'
   | 'offset'
   | 'exec'
@@ -127,6 +128,7 @@ export class FakeCluster implements Cluster {
   readonly removed = new Set<NodeName>();
   backups?: BackupControl;
   hasBackup = true;
+  private readonly withoutReplicas = new Set<NodeName>();
   clocks?: ClockControl;
   commands?: CommandControl;
   clientProcesses?: ClientProcesses;
@@ -415,6 +417,7 @@ export class FakeCluster implements Cluster {
       remove: async node => {
         await this.before('remove member', node);
         this.removed.add(node);
+        this.withoutReplicas.add(node);
         this.log.push(`remove member ${node}`);
       },
       add: async node => {
@@ -423,6 +426,10 @@ export class FakeCluster implements Cluster {
         if (this.entries.get(node) !== 0) throw new Error(`${node} has data`);
         this.removed.delete(node);
         this.log.push(`add member ${node}`);
+      },
+      replicate: async node => {
+        await this.before('replicate', node);
+        if (this.withoutReplicas.delete(node)) this.log.push(`replicate ${node}`);
       },
     };
   }

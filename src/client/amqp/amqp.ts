@@ -7,7 +7,7 @@ import { amqpClient } from './client.ts';
 import { type AmqpConnection, openConnection } from './connection.ts';
 
 export const amqpPort = 5672;
-const queue = 'ordeal';
+export const queue = 'ordeal';
 
 const settings = z.strictObject({
   queue: z

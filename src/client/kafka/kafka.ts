@@ -58,7 +58,7 @@ function nodeOf({ nodes, nodeAt }: ClusterContext<unknown>, address: string): No
   return nodes.find(node => node === address) ?? nodeAt(address);
 }
 
-const mostReplicas = 3;
+export const mostReplicas = 3;
 
 /** Creates the topic. One broker leads all partitions at first, so that a fault of the leader concerns every message. */
 async function prepare(context: ClusterContext<Settings>): Promise<void> {

@@ -30,9 +30,9 @@ export interface Partition {
 }
 
 /** What the broker itself knows. One that was cut off does not know of new leaders. */
-export async function metadata(connection: KafkaConnection): Promise<Metadata> {
+export async function metadata(connection: KafkaConnection, ofTopic = topic): Promise<Metadata> {
   // Unless it is told not to, a broker creates a missing topic by its own settings as soon as somebody asks for it.
-  const answer = await connection.ask({ api: 3, version: 4, fields: [list(text(topic)), int8(0)] });
+  const answer = await connection.ask({ api: 3, version: 4, fields: [list(text(ofTopic)), int8(0)] });
   // For how long the broker throttles this client.
   answer.int32();
   const brokers = answer.list(() => {

@@ -24,17 +24,22 @@ export interface NatsReply {
 
 export type NatsConnection = SocketConnection<NatsRequest | 'hello', NatsReply>;
 
+interface Login {
+  readonly user: string;
+  readonly pass: string;
+}
+
 const inbox = '_INBOX.ordeal';
 
 /** Rejects when there is no server: nothing of an operation was sent. */
-export async function openConnection(options: ConnectOptions): Promise<NatsConnection> {
+export async function openConnection(options: ConnectOptions, login?: Login): Promise<NatsConnection> {
   return await connectTo(options, async socket => {
     const parser = new ReplyParser();
     // Unique in the whole cluster, which delivers a reply wherever somebody listens for it.
     const { localPort, remoteAddress, remotePort } = socket;
     const client = `${localPort}-${remoteAddress}-${remotePort}`.replaceAll(/[.:]/g, '-');
     const connection: NatsConnection = new SocketConnection(socket, {
-      encode: request => `${parser.takePong()}${encoded(request, client)}`,
+      encode: request => `${parser.takePong()}${encoded(request, client, login)}`,
       push: piece => parser.push(piece),
     });
     await connection.ask('hello');
@@ -42,7 +47,7 @@ export async function openConnection(options: ConnectOptions): Promise<NatsConne
   });
 }
 
-function encoded(request: NatsRequest | 'hello', client: string): string {
+function encoded(request: NatsRequest | 'hello', client: string, login?: Login): string {
   if (request === 'hello') {
     const options = {
       verbose: false,
@@ -51,11 +56,14 @@ function encoded(request: NatsRequest | 'hello', client: string): string {
       version: '1',
       headers: true,
       no_responders: true,
+      ...login,
     };
     return `CONNECT ${JSON.stringify(options)}\r\nSUB ${inbox}.${client} 1\r\nPING\r\n`;
   }
   const { subject, headers = {}, body } = request;
   const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+  // The system account ignores a request with an empty list of headers.
+  if (login && lines.length === 0) return `PUB ${subject} ${inbox}.${client} ${Buffer.byteLength(body)}\r\n${body}\r\n`;
   const head = `NATS/1.0\r\n${lines.join('')}\r\n`;
   const [headBytes, bytes] = [Buffer.byteLength(head), Buffer.byteLength(head + body)];
   return `HPUB ${subject} ${inbox}.${client} ${headBytes} ${bytes}\r\n${head}${body}\r\n`;

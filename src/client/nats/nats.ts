@@ -43,7 +43,7 @@ export const natsProtocol = {
   role,
 } satisfies Protocol<typeof settings>;
 
-const mostReplicas = 3;
+export const mostReplicas = 3;
 
 /** Creates the stream. Where it exists with another configuration, this is an error. */
 async function prepare(context: ClusterContext<unknown>): Promise<void> {
@@ -71,16 +71,20 @@ export async function streamMisses(context: ClusterContext<unknown>): Promise<st
 /** What the server itself believes of the stream; its leader may be told later than others that it was replaced. */
 async function role(context: NodeContext<unknown>): Promise<Role> {
   const { server_name: own } = await monitored(context, '/varz');
+  const cluster = (await ownReplica(context))?.['cluster'];
+  return { leads: isJsonObject(cluster) && cluster['leader'] === own };
+}
+
+/** The stream as this server has it, if it has a replica. */
+export async function ownReplica(context: NodeContext<unknown>): Promise<JsonObject | undefined> {
   const { account_details: accounts } = await monitored(context, '/jsz?streams=true');
   const details = (Array.isArray(accounts) ? (accounts as readonly JsonObject[]) : []).flatMap(
     account => (account['stream_detail'] as readonly JsonObject[] | undefined) ?? [],
   );
-  const stream = details.find(({ name }) => name === streamOf(context.workload).name);
-  const cluster = stream?.['cluster'];
-  return { leads: isJsonObject(cluster) && cluster['leader'] === own };
+  return details.find(({ name }) => name === streamOf(context.workload).name);
 }
 
-async function monitored(context: NodeContext<unknown>, path: string): Promise<JsonObject> {
+export async function monitored(context: NodeContext<unknown>, path: string): Promise<JsonObject> {
   await using connection = new HttpConnection(portOf(context, natsPorts.monitoring));
   const { status, body } = await connection.exchange({ method: 'GET', path, headers: {}, body: null }, context.signal);
   const answer = parseJsonObject(body);

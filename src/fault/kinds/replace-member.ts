@@ -1,6 +1,6 @@
 /**
  * Replaces members as an operator does who changes machines: a node leaves the store's cluster, its process is killed and its data
- * deleted, and at the end it joins as a new member that knows nothing.
+ * deleted, and at the end it joins as a new member that knows nothing. The fault lasts until that one holds its replicas.
  *
  * In the meantime, the cluster is smaller, and so is its majority: of three members, both that are left are needed. Only one node at
  * a time may leave, or else a majority would lose its data.
@@ -26,14 +26,16 @@ export const replaceMember: FaultKind = {
   prepare: context => (context.targets.length > 1 ? null : replacement(context)),
 };
 
-/** Stores refuse a change of members for some seconds after the last one. */
+/** Stores refuse a change of members for some seconds after the last one. Moving replicas may take as long as a start. */
 const patienceMs = 20_000;
 
 function replacement(context: FaultContext): Fault {
-  const { processes } = context.cluster;
+  const { processes, readyDeadlineMs = 0 } = context.cluster;
   const disks = present(context.cluster.disks, 'a cluster with the capability members has disks');
   const membership = present(context.cluster.membership, 'the cluster has the capability members');
   const removals = new Map<NodeName, Promise<void>>();
+  /** The end is tried again when a node did not get ready. By then, the others may rely on its data. */
+  const joined = new Set<NodeName>();
   const fault = nodeFault({
     context,
     async strike(node, isOver) {
@@ -54,13 +56,16 @@ function replacement(context: FaultContext): Fault {
         () => false,
       );
       // A node that was cut off may still count it as a member.
-      if (isRemoved || !(await membership.has(node))) {
+      if (!joined.has(node) && (isRemoved || !(await membership.has(node)))) {
         await killNode(processes, node);
         await disks.wipe(node);
         await membership.add(node);
       }
+      joined.add(node);
       await revive(processes, node);
+      // A removal that failed may have taken its replicas, too.
+      await membership.replicate(node);
     },
   });
-  return { ...fault, patienceMs, restartsAtEnd: 1 };
+  return { ...fault, patienceMs: patienceMs + readyDeadlineMs, restartsAtEnd: 1 };
 }

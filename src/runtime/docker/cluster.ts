@@ -231,7 +231,7 @@ export class DockerCluster implements Cluster {
     this.clocks = clockControl(find);
     const container = (name: NodeName): Docker.Container => this.containerOf(name);
     this.commands = new Commands({ find, container, clock });
-    this.files = new ContainerFiles(container);
+    this.files = new ContainerFiles(container, name => this.versionsOf(name));
     this.backups = backupControl({ find, cluster: this, docker: engine.docker, clock });
     this.clientProcesses = new LocalClientProcesses(clock, join(options.directory, 'clients'));
     if (options.shards) this.shards = options.shards(this);
@@ -367,6 +367,11 @@ export class DockerCluster implements Cluster {
   private containerOf(name: NodeName): Docker.Container {
     const support = this.made.parts.support.find(other => other.name === name);
     return support?.container ?? this.pod(name).container;
+  }
+
+  private versionsOf(name: NodeName): readonly Docker.Container[] {
+    const parts = this.pods.get(name)?.parts;
+    return parts?.upgraded ? [parts.container, parts.upgraded] : [this.containerOf(name)];
   }
 
   private pod(name: NodeName): Pod {

@@ -41,15 +41,32 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   readonly clientTellsRole?: boolean;
 }
 
-/** Each command is given to the node of the context, and speaks of another one. A rejection lets the next node be asked. */
+/**
+ * The steps by which a member is replaced, in their order. Each is given to the node of the context, and speaks of another one. A
+ * rejection lets the next node be asked, and then all of them again, so every step is idempotent.
+ */
 export interface Membership<S> {
-  has(context: NodeContext<S>, member: NodeAddress): Promise<boolean>;
-  /** Idempotent. */
-  remove(context: NodeContext<S>, member: NodeAddress): Promise<void>;
-  /** Idempotent. */
-  add(context: NodeContext<S>, member: NodeAddress): Promise<void>;
-  /** The files with which a node starts as a new member, where they differ. */
-  joining?(pod: PodContext<S>): NodeSpec['files'];
+  /** Why no member can be replaced with these settings; null when one can. */
+  impossible?(settings: S): string | null;
+  /** How long one node may take for one step. @default 2_000 */
+  readonly answerMs?: number;
+  has(context: MemberContext<S>, member: NodeAddress): Promise<boolean>;
+  /** Takes the replicas from a member that still runs. Rejects until it may leave. */
+  drain?(context: MemberContext<S>, member: NodeAddress): Promise<void>;
+  /** Whether a member is shut down before it is removed. @default false */
+  readonly stopsFirst?: boolean;
+  remove(context: MemberContext<S>, member: NodeAddress): Promise<void>;
+  /** The files with which a node starts as a new member, where they differ. `replacements` is 1 the first time. */
+  joining?(pod: PodContext<S>, replacements: number): NodeSpec['files'];
+  /** Announces a member before it starts. Left out: it joins by starting. */
+  add?(context: MemberContext<S>, member: NodeAddress): Promise<void>;
+  /** Gives replicas to a member that runs. Rejects until they have caught up. Left out: they have when it is ready. */
+  replicate?(context: MemberContext<S>, member: NodeAddress): Promise<void>;
+}
+
+export interface MemberContext<S> extends NodeContext<S> {
+  /** Runs a command in the node, and returns what it printed. Rejects when it fails. */
+  readonly run: (command: string) => Promise<string>;
 }
 
 export interface Expected {

@@ -55,11 +55,12 @@ async function open(description: DockerDescription, settings: Settings, options:
     signal,
   });
   const { without = {}, readyDeadlineMs, fixedAddresses } = description;
+  const noMembers = description.membership?.impossible?.(settings);
   let notes: readonly string[] = [];
   const cluster = await DockerCluster.start({
     ...options,
     support: description.support?.(settings, random.fork('support')) ?? {},
-    without,
+    without: { ...without, ...(noMembers && { members: noMembers }) },
     ...(readyDeadlineMs === undefined ? {} : { readyDeadlineMs }),
     ...(fixedAddresses && { fixedAddresses }),
     ...membersOf(description, { settings, options, contextOf }),

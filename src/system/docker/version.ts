@@ -1,6 +1,6 @@
 /**
- * Settings for stores that are compiled from their source, at any version that was published. So a bug and its fix are one word
- * apart, and a cluster can be upgraded while it works.
+ * Settings that choose the version of a store; one in Go is compiled, at any version that was published. So a bug and its fix are one
+ * word apart, and a cluster can be upgraded while it works.
  */
 import { z } from 'zod';
 import type { ImageSpec } from '../../runtime/docker/spec.ts';
@@ -8,8 +8,8 @@ import type { NodeSpec } from './description.ts';
 
 /** The store is used as the image has it. */
 export const imageVersion = 'image';
-const anyVersion = /^\d+\.\d+\.\d+(-[\w.]+)?$/;
-const noUpgrade = 'none';
+export const anyVersion = /^\d+\.\d+\.\d+(-[\w.]+)?$/;
+export const noUpgrade = 'none';
 
 export function versionSetting(product: string): z.ZodDefault<z.ZodString> {
   return z

@@ -5,14 +5,20 @@
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import { kafkaPort, kafkaProtocol, topicMisses } from '../../client/kafka/kafka.ts';
-import type { ContainerSpec, SupportSpec } from '../../runtime/docker/spec.ts';
+import type { ContainerSpec, ImageSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { noUpgrade, upgradeOf } from '../docker/version.ts';
+import { members } from './members.ts';
 
 const settings = kafkaProtocol.settings.extend({
   controllers: z
     .enum(['combined', 'dedicated'])
     .default('combined')
     .describe('who chooses the leaders: the nodes themselves, or a container of its own, which no fault touches'),
+  'upgrade-to': z
+    .enum([noUpgrade, '4.1.1'])
+    .default(noUpgrade)
+    .describe('the version of Kafka to which rolling-upgrade changes the nodes'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -42,6 +48,13 @@ export const kafka = {
   pod,
   support,
   formed: topicMisses,
+  membership: {
+    ...members,
+    impossible: ({ controllers }) =>
+      controllers === 'combined'
+        ? 'each node is one of a fixed set of controllers: choose controllers=dedicated'
+        : null,
+  },
 } satisfies DockerDescription<typeof settings>;
 
 const controllerPort = 9093;
@@ -50,8 +63,9 @@ const controllerListener = `CONTROLLER://0.0.0.0:${controllerPort}`;
 const dedicated = { name: 'controller', number: 0 };
 const dedicatedVoter = `${dedicated.number}@${dedicated.name}:${controllerPort}`;
 const dataPath = '/data';
+const images = packageFile('src/system/kafka/image');
 
-function pod({ node, nodes, settings: { controllers } }: PodContext<Settings>): NodeSpec {
+function pod({ node, nodes, settings: { controllers, 'upgrade-to': upgradeTo } }: PodContext<Settings>): NodeSpec {
   const isCombined = controllers === 'combined';
   const voters = nodes.map(({ peerAddress }, index) => `${index + 1}@${peerAddress}:${controllerPort}`);
   const server = serverSpec({
@@ -66,7 +80,11 @@ function pod({ node, nodes, settings: { controllers } }: PodContext<Settings>): 
       `offsets.topic.replication.factor=${Math.min(nodes.length, 3)}`,
     ],
   });
-  return { ...server, data: { path: dataPath } };
+  return { ...server, ...upgradeOf(upgradeTo, imageOf), data: { path: dataPath } };
+}
+
+function imageOf({ version }: { readonly version: string }): ImageSpec {
+  return { name: `kafka-${version}`, build: { directory: images, dockerfile: `${version}.Dockerfile` } };
 }
 
 function support({ controllers }: Settings): SupportSpec {
@@ -106,7 +124,7 @@ function serverSpec({ number, voters, properties }: ServerOptions): ContainerSpe
   // What Kafka's own tool writes when it formats the storage, for which it would start Java once more.
   const meta = ['version=1', 'cluster.id=b3JkZWFsLW9yZGVhbC1vcg', `node.id=${number}`];
   return {
-    image: { name: 'kafka', build: { directory: packageFile('src/system/kafka/image') } },
+    image: { name: 'kafka', build: { directory: images } },
     // `exec` puts Java in the place of the shell, so that signals reach it.
     entrypoint: ['sh', '-c', `${formatOnce} && exec java kafka.Kafka ${propertiesFile}`],
     command: [],

@@ -8,6 +8,7 @@ import { natsPorts, natsProtocol, streamMisses } from '../../client/nats/nats.ts
 import type { ImageSpec } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { imageVersion, upgradeOf, upgradeSetting, versionSetting } from '../docker/version.ts';
+import { members, operator, serverName } from './members.ts';
 
 const ownImage = 'built-in';
 
@@ -40,33 +41,44 @@ export const nats = {
   defaults: () => ({ workload: 'g-set', nodes: 3, nemesis: ['partition-random-halves'], slower: 3 }),
   pod,
   formed: streamMisses,
+  membership: { ...members, joining: files },
 } satisfies DockerDescription<typeof settings>;
 
 const clusterPort = 6222;
 const file = '/ordeal/nats.conf';
 const dataPath = '/data';
 
-function pod({ node, nodes, settings: { sync, ...chosen } }: PodContext<Settings>): NodeSpec {
-  const routes = nodes.map(({ peerAddress }) => `nats://${peerAddress}:${clusterPort}`);
-  const sizes = 'max_mem: 64MB, max_file: 200MB';
+function pod(context: PodContext<Settings>): NodeSpec {
+  const { settings: chosen } = context;
   return {
     image: imageOf(chosen),
     ...upgradeOf(chosen['upgrade-to'], imageOf),
     entrypoint: ['nats-server', '--config', file],
     command: [],
-    files: {
-      [file]: [
-        `server_name: ${node.name}`,
-        `listen: 0.0.0.0:${natsPorts.client}`,
-        `http: 0.0.0.0:${natsPorts.monitoring}`,
-        `jetstream { store_dir: ${dataPath}, ${sizes}${sync === 'always' ? ', sync_interval: always' : ''} }`,
-        ...(nodes.length > 1
-          ? [`cluster { name: ordeal, listen: 0.0.0.0:${clusterPort}, routes: [${routes.join(', ')}] }`]
-          : []),
-        '',
-      ].join('\n'),
-    },
+    files: files(context, 0),
     data: { path: dataPath },
+  };
+}
+
+function files(
+  { node, nodes, settings: { sync } }: PodContext<Settings>,
+  replacements: number,
+): Record<string, string> {
+  const routes = nodes.map(({ peerAddress }) => `nats://${peerAddress}:${clusterPort}`);
+  const sizes = 'max_mem: 64MB, max_file: 200MB';
+  return {
+    [file]: [
+      `server_name: ${serverName(node.name, replacements)}`,
+      `listen: 0.0.0.0:${natsPorts.client}`,
+      `http: 0.0.0.0:${natsPorts.monitoring}`,
+      `jetstream { store_dir: ${dataPath}, ${sizes}${sync === 'always' ? ', sync_interval: always' : ''} }`,
+      // Clients need no password as long as this is the only account.
+      `accounts { $SYS { users: [${JSON.stringify(operator)}] } }`,
+      ...(nodes.length > 1
+        ? [`cluster { name: ordeal, listen: 0.0.0.0:${clusterPort}, routes: [${routes.join(', ')}] }`]
+        : []),
+      '',
+    ].join('\n'),
   };
 }
 

@@ -8,8 +8,14 @@ import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import { amqpPort, amqpProtocol, findQueue } from '../../client/amqp/amqp.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
-import type { NodeAddress } from '../../runtime/docker/spec.ts';
+import type { ImageSpec, NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { anyVersion, imageVersion, noUpgrade, upgradeOf } from '../docker/version.ts';
+import { members, nameOf } from './members.ts';
+
+const ownImage = 'built-in';
+/** Those of which `image/checksums.txt` has a package. */
+const versions = ['3.13.7', '4.2.5'];
 
 const settings = z.strictObject({
   queue: z
@@ -20,6 +26,21 @@ const settings = z.strictObject({
     .enum(['pause_minority', 'autoheal', 'ignore'])
     .default('pause_minority')
     .describe('what nodes do that are cut off: wait for the others, drop the changes of one side, or nothing'),
+  image: z
+    .string()
+    .min(1)
+    .default(ownImage)
+    .describe(`image with rabbitmq-server on its path, as rabbitmq:4.1; ${ownImage}: RabbitMQ 3.10 of Debian`),
+  version: z
+    .enum([imageVersion, ...versions])
+    .default(imageVersion)
+    .describe(`${imageVersion}: what the image has; or this version of RabbitMQ, as conda-forge builds it`),
+  'upgrade-to': z
+    .string()
+    .min(1)
+    .refine(to => versions.includes(to) || !anyVersion.test(to), `must be ${versions.join(', ')}, or an image`)
+    .default(noUpgrade)
+    .describe(`what rolling-upgrade changes the nodes to: ${versions.join(', ')}, or an image`),
 });
 type Settings = z.output<typeof settings>;
 
@@ -51,15 +72,25 @@ export const rabbitmq = {
   pod,
   setup: [mirror],
   formed,
+  membership: {
+    ...members,
+    // The first node would otherwise found a cluster of its own.
+    joining: ({ nodes, settings: { partitions } }) => ({ [configFile]: configuration(nodes, partitions) }),
+  },
 } satisfies DockerDescription<typeof settings>;
 
-function pod({ node, nodes, settings: { queue, partitions } }: PodContext<Settings>): NodeSpec {
+const configFile = '/etc/rabbitmq/rabbitmq.conf';
+
+function pod({ node, nodes, settings: { queue, partitions, ...chosen } }: PodContext<Settings>): NodeSpec {
   const [first] = nodes;
   return {
     // The others join the first one. While it creates its tables, they would copy half of them.
     ...(first && first.name !== node.name && { dependsOn: { [first.name]: 'healthy' } }),
-    image: { name: 'rabbitmq', build: { directory: packageFile('src/system/rabbitmq/image') } },
-    entrypoint: ['/usr/lib/rabbitmq/bin/rabbitmq-server'],
+    image: imageOf(chosen),
+    ...upgradeOf(chosen['upgrade-to'], imageOf),
+    // What Debian has on the path is a wrapper, which passes on neither signals nor the log.
+    entrypoint: ['sh', '-c', 'PATH=/usr/lib/rabbitmq/bin:$PATH; exec rabbitmq-server'],
+    command: [],
     environment: {
       // With long names, an address will do as the name of a host.
       RABBITMQ_USE_LONGNAME: 'true',
@@ -67,23 +98,32 @@ function pod({ node, nodes, settings: { queue, partitions } }: PodContext<Settin
       RABBITMQ_ERLANG_COOKIE: 'ordeal',
       // The server then takes the place of the script that starts it, so that signals reach it.
       RUNNING_UNDER_SYSTEMD: 'true',
+      // Otherwise the tools spin while they wait, which takes long on a busy machine.
+      RABBITMQ_CTL_ERL_ARGS: '+S 1 +sbwt none +sbwtdcpu none +sbwtdio none',
       QUEUE: queue,
     },
-    files: { '/etc/rabbitmq/rabbitmq.conf': configuration(nodes, partitions) },
+    files: { [configFile]: configuration(nodes.slice(0, 1), partitions) },
     data: { path: '/var/lib/rabbitmq' },
   };
 }
 
-function nameOf({ peerAddress }: NodeAddress): string {
-  return `rabbit@${peerAddress}`;
+function imageOf({ image, version }: Pick<Settings, 'image' | 'version'>): ImageSpec {
+  const directory = packageFile('src/system/rabbitmq/image');
+  if (version !== imageVersion)
+    return {
+      name: `rabbitmq-${version}`,
+      build: { directory, dockerfile: 'conda.Dockerfile', arguments: { VERSION: version } },
+    };
+  return image === ownImage ? { name: 'rabbitmq', build: { directory } } : { name: image };
 }
 
-function configuration([first]: readonly NodeAddress[], partitions: string): string {
+/** A node without data joins one of the `seeds`. */
+function configuration(seeds: readonly NodeAddress[], partitions: string): string {
   return [
     'loopback_users = none',
     `listeners.tcp.default = ${amqpPort}`,
     'cluster_formation.peer_discovery_backend = classic_config',
-    ...(first ? [`cluster_formation.classic_config.nodes.1 = ${nameOf(first)}`] : []),
+    ...seeds.map((seed, index) => `cluster_formation.classic_config.nodes.${index + 1} = ${nameOf(seed)}`),
     `cluster_partition_handling = ${partitions}`,
     'net_ticktime = 4',
     'log.console = true',

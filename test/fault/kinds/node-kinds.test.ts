@@ -486,6 +486,24 @@ describe('a replaced member', () => {
       'wipe n2',
       'add member n2',
       'start n2',
+      'replicate n2',
+    ]);
+  });
+
+  test('is not over until it holds its replicas, and keeps its new data when the end is tried again', async () => {
+    const cluster = everything();
+    const fault = prepare({ cluster, kind: 'replace-member' });
+    await fault.begin();
+    cluster.before = deed => {
+      if (deed === 'replicate') throw new Error('still behind');
+    };
+    await expect(fault.end()).rejects.toThrow('n2: still behind');
+    cluster.before = () => undefined;
+    await fault.end();
+    expect(cluster.log.slice(cluster.log.indexOf('add member n2'))).toEqual([
+      'add member n2',
+      'start n2',
+      'replicate n2',
     ]);
   });
 

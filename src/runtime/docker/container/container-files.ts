@@ -31,9 +31,12 @@ const executable = 0o111;
 
 export class ContainerFiles {
   private readonly find: (name: NodeName) => Docker.Container;
+  private readonly versions: (name: NodeName) => readonly Docker.Container[];
 
-  constructor(find: (name: NodeName) => Docker.Container) {
+  /** A node that can be upgraded has a container for each version. What is written goes to all of them. */
+  constructor(find: (name: NodeName) => Docker.Container, versions: (name: NodeName) => readonly Docker.Container[]) {
     this.find = find;
+    this.versions = versions;
   }
 
   /** All files in a folder and below it, and the links to files. Empty when there is no such folder. */
@@ -53,7 +56,7 @@ export class ContainerFiles {
   }
 
   async write(name: NodeName, files: Readonly<Record<string, string>>, folders: readonly string[] = []): Promise<void> {
-    await this.find(name).putArchive(archive(files, folders), { path: '/' });
+    for (const container of this.versions(name)) await container.putArchive(archive(files, folders), { path: '/' });
   }
 
   async pack(name: NodeName, folder: string): Promise<PackedFolder> {

@@ -109,6 +109,7 @@ export function excusedMembers(find: Find, members: MemberControl): MemberContro
   const excuse = (node: NodeName, holds: boolean): void => find(node).excuse('no member', holds);
   const removed = new Set<NodeName>();
   return {
+    ...members,
     async has(node) {
       const isMember = await members.has(node);
       // Its removal has failed. After one that succeeded, the node that was asked may not know of it yet.

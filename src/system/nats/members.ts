@@ -1,0 +1,70 @@
+/**
+ * Replaces a server of JetStream: it is shut down and removed from the peers (`nats server cluster peer-remove`). A new one joins by
+ * starting, and JetStream itself gives it the replicas that streams lack.
+ *
+ * A peer is known by the name of its server, and one that was removed is not let in again at once. So each new member has a new name.
+ */
+import type { NodeName } from '../../base/names.ts';
+import { ask } from '../../client/nats/client.ts';
+import { openConnection } from '../../client/nats/connection.ts';
+import { monitored, mostReplicas, natsPorts, ownReplica } from '../../client/nats/nats.ts';
+import { streamOf } from '../../client/nats/streams.ts';
+import { type NodeContext, portOf } from '../../client/protocol.ts';
+import type { Membership } from '../docker/description.ts';
+
+type Context = NodeContext<unknown>;
+
+/** A Raft group, as its leader describes it. `replicas` are the followers. */
+interface Group {
+  readonly leader?: string;
+  readonly replicas?: readonly { readonly name: string; readonly current: boolean }[];
+}
+
+/** Of the system account, which alone may remove a peer. */
+export const operator = { user: 'operator', pass: 'ordeal' };
+
+export const serverName = (node: NodeName, replacements: number): string =>
+  replacements === 0 ? node : `${node}-new${replacements}`;
+
+const nodeOf = (server: string): NodeName => server.replace(/-new\d+$/, '');
+
+export const members = {
+  // The leader may be the one that was shut down, and an election takes up to 9 s.
+  answerMs: 5_000,
+  stopsFirst: true,
+  has: async (context, { name }) => (await peerOf(context, name)) !== undefined,
+  async remove(context, { name }) {
+    const peer = await peerOf(context, name);
+    if (peer === undefined) return;
+    using connection = await openConnection(portOf(context, natsPorts.client), operator);
+    await ask(connection, 'SERVER.REMOVE', { peer });
+    // Older versions answer when they have proposed it.
+    if ((await peerOf(context, name)) !== undefined) throw new Error(`${peer} is still a peer`);
+  },
+  async replicate(context, { name }) {
+    using connection = await openConnection(portOf(context, natsPorts.client));
+    const { cluster, state } = await ask(connection, `STREAM.INFO.${streamOf(context.workload).name}`);
+    const { leader, replicas = [] } = cluster as Group;
+    if (!leader) throw new Error('the stream has no leader');
+    const current = [leader, ...replicas.filter(replica => replica.current).map(replica => replica.name)];
+    if (current.length < mostReplicas) throw new Error(`the stream is up to date only on ${current.join(', ')}`);
+    // In a larger cluster, another server has taken its place.
+    if (!current.map(nodeOf).includes(name)) return;
+    // "Current" speaks of the Raft log. Older messages are copied apart from that.
+    const own = await ownReplica({ ...context, node: name });
+    const [held, all] = [lastMessage(own?.['state']), lastMessage(state)];
+    if (held < all) throw new Error(`it has the stream up to message ${held} of ${all}`);
+  },
+} satisfies Membership<unknown>;
+
+const lastMessage = (state: unknown): number => (state as { readonly last_seq?: number } | undefined)?.last_seq ?? 0;
+
+/** The name under which the node is a peer. Only the leader of all servers knows the peers, so any other rejects. */
+async function peerOf(context: Context, member: NodeName): Promise<string | undefined> {
+  const { meta_cluster: group = {} } = await monitored(context, '/jsz');
+  const { leader = '', replicas = [] } = group as Group;
+  if (nodeOf(leader) !== context.node) throw new Error(`${context.node} does not lead the servers`);
+  const others = context.nodes.filter(node => node !== member);
+  // A leader that has restarted does not know the name of a peer that is down.
+  return replicas.find(({ name }) => !others.includes(nodeOf(name)))?.name;
+}

@@ -1,0 +1,71 @@
+/** The steps by which a member is replaced: their order, who is asked, and what happens when nobody agrees. */
+import { expect, test } from 'vitest';
+import { Random } from '../../../src/base/random.ts';
+import type { Membership } from '../../../src/system/docker/description.ts';
+import { memberControl } from '../../../src/system/docker/membership.ts';
+import { FakeClock } from '../../fake-clock.ts';
+
+const membership: Membership<unknown> = {
+  stopsFirst: true,
+  has: async () => true,
+  drain: async ({ run }, { name }) => void (await run(`drain ${name}`)),
+  remove: async ({ run }, { name }) => void (await run(`remove ${name}`)),
+  joining: ({ node }, replacements) => ({ '/name': `${node.name}-${replacements}` }),
+  replicate: async ({ run }, { name }) => void (await run(`replicate ${name}`)),
+};
+
+function controlled({ refusing = [] }: { readonly refusing?: readonly string[] } = {}) {
+  const log: string[] = [];
+  const clock = new FakeClock();
+  const names = ['n1', 'n2', 'n3'];
+  const nodes = names.map(name => ({ name, address: name, peerAddress: name }));
+  const common = { settings: {}, workload: 'g-set' };
+  const endpoint = (host: string, port: number) => ({ host, port, proxied: false });
+  const members = memberControl({
+    membership,
+    cluster: {
+      readyDeadlineMs: 3_000,
+      processes: { terminate: async node => void log.push(`terminate ${node}`) },
+      files: { write: async (node, files) => void log.push(`${node} is named ${files['/name']}`) },
+      commands: {
+        async run(node, command) {
+          if (refusing.includes(node)) return { code: 1, output: 'no leader' };
+          log.push(`${node}: ${command}`);
+          return { code: 0, output: '' };
+        },
+      },
+    },
+    context: signal => ({ ...common, nodes: names, endpoint, nodeAt: () => null, clock, signal }),
+    pods: new Map(nodes.map(node => [node.name, { ...common, node, nodes, random: Random.fromSeed(1) }])),
+  });
+  return { members, log, clock };
+}
+
+test('a member is drained, shut down and removed, by the first other node that agrees', async () => {
+  const { members, log } = controlled({ refusing: ['n1'] });
+  await members.remove('n2');
+  expect(log).toEqual(['n3: drain n2', 'terminate n2', 'n3: remove n2']);
+});
+
+test('a member that cannot be drained goes on running', async () => {
+  const { members, log, clock } = controlled({ refusing: ['n1', 'n3'] });
+  const refusal = members.remove('n2').catch((error: Error) => error.message);
+  await clock.advance(13_000);
+  expect([await refusal, log]).toEqual(['drain n2 failed in n3: no leader', []]);
+});
+
+test('each new member can have a name that none had before', async () => {
+  const { members, log } = controlled();
+  for (const node of ['n2', 'n1', 'n2']) await members.add(node);
+  expect(log).toEqual(['n2 is named n2-1', 'n1 is named n1-1', 'n2 is named n2-2']);
+});
+
+test('a member whose replicas do not catch up is not ready', async () => {
+  const { members, clock } = controlled({ refusing: ['n1', 'n3'] });
+  const refusal = members.replicate('n2').catch((error: unknown) => error);
+  await clock.advance(4_000);
+  expect(await refusal).toMatchObject({
+    code: 'NODE_NOT_READY',
+    message: 'n2 does not hold its replicas after 3 s: replicate n2 failed in n3: no leader',
+  });
+});
