@@ -19,7 +19,12 @@ const settings = z.strictObject({
     .describe(
       'how lin-kv reads: from the leader of the stream, and confirmed by a majority; from the leader alone; from any replica',
     ),
+  replicas: z
+    .enum(['3', '1'])
+    .default('3')
+    .describe('how many servers have a copy of the stream, if there are so many'),
 });
+export type NatsSettings = z.output<typeof settings>;
 
 export const natsProtocol = {
   name: 'nats',
@@ -43,14 +48,16 @@ export const natsProtocol = {
   role,
 } satisfies Protocol<typeof settings>;
 
-export const mostReplicas = 3;
+export function replicaCount({ nodes, settings: { replicas } }: ClusterContext<NatsSettings>): number {
+  return Math.min(nodes.length, Number(replicas));
+}
 
 /** Creates the stream. Where it exists with another configuration, this is an error. */
-async function prepare(context: ClusterContext<unknown>): Promise<void> {
+async function prepare(context: ClusterContext<NatsSettings>): Promise<void> {
   const { nodes, workload } = context;
   const [node = ''] = nodes;
   using connection = await openConnection(portOf({ ...context, node }, natsPorts.client));
-  const configuration = configurationOf(workload, Math.min(nodes.length, mostReplicas));
+  const configuration = configurationOf(workload, replicaCount(context));
   await ask(connection, `STREAM.CREATE.${streamOf(workload).name}`, configuration);
 }
 

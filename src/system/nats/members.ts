@@ -7,7 +7,7 @@
 import type { NodeName } from '../../base/names.ts';
 import { ask } from '../../client/nats/client.ts';
 import { openConnection } from '../../client/nats/connection.ts';
-import { monitored, mostReplicas, natsPorts, ownReplica } from '../../client/nats/nats.ts';
+import { monitored, natsPorts, type NatsSettings, ownReplica, replicaCount } from '../../client/nats/nats.ts';
 import { streamOf } from '../../client/nats/streams.ts';
 import { type NodeContext, portOf } from '../../client/protocol.ts';
 import type { Membership } from '../docker/description.ts';
@@ -47,7 +47,8 @@ export const members = {
     const { leader, replicas = [] } = cluster as Group;
     if (!leader) throw new Error('the stream has no leader');
     const current = [leader, ...replicas.filter(replica => replica.current).map(replica => replica.name)];
-    if (current.length < mostReplicas) throw new Error(`the stream is up to date only on ${current.join(', ')}`);
+    if (current.length < replicaCount(context))
+      throw new Error(`the stream is up to date only on ${current.join(', ')}`);
     // In a larger cluster, another server has taken its place.
     if (!current.map(nodeOf).includes(name)) return;
     // "Current" speaks of the Raft log. Older messages are copied apart from that.
@@ -55,7 +56,7 @@ export const members = {
     const [held, all] = [lastMessage(own?.['state']), lastMessage(state)];
     if (held < all) throw new Error(`it has the stream up to message ${held} of ${all}`);
   },
-} satisfies Membership<unknown>;
+} satisfies Membership<NatsSettings>;
 
 const lastMessage = (state: unknown): number => (state as { readonly last_seq?: number } | undefined)?.last_seq ?? 0;
 

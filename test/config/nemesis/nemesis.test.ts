@@ -331,7 +331,14 @@ describe('the nemeses that come with the package', () => {
     'upgrade-one-and-back',
     'wipe-one',
   ];
-  const slowest = ['kill-lone-primary', 'mixed-with-rests', 'replace-member', 'rolling-upgrade', 'upgrade-and-back'];
+  const slowest = [
+    'kill-lone-primary',
+    'mixed-with-rests',
+    'replace-member',
+    'replace-primary',
+    'rolling-upgrade',
+    'upgrade-and-back',
+  ];
   const quick = names.filter(name => name !== 'none' && !slow.includes(name) && !slowest.includes(name));
 
   test.each([
