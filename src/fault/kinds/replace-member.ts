@@ -67,5 +67,6 @@ function replacement(context: FaultContext): Fault {
       await membership.replicate(node);
     },
   });
-  return { ...fault, patienceMs: patienceMs + readyDeadlineMs, restartsAtEnd: 1 };
+  // The new member gets the time of one start to get ready, and that of another for its replicas.
+  return { ...fault, patienceMs: patienceMs + readyDeadlineMs, restartsAtEnd: 2 };
 }

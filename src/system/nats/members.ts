@@ -65,7 +65,18 @@ async function peerOf(context: Context, member: NodeName): Promise<string | unde
   const { meta_cluster: group = {} } = await monitored(context, '/jsz');
   const { leader = '', replicas = [] } = group as Group;
   if (nodeOf(leader) !== context.node) throw new Error(`${context.node} does not lead the servers`);
-  const others = context.nodes.filter(node => node !== member);
-  // A leader that has restarted does not know the name of a peer that is down.
-  return replicas.find(({ name }) => !others.includes(nodeOf(name)))?.name;
+  return peerAmong([leader, ...replicas.map(({ name }) => name)], { member, nodes: context.nodes });
+}
+
+/** A leader that has restarted does not know the name of a peer that is down. Throws when such a peer may be another node. */
+export function peerAmong(
+  peers: readonly string[],
+  { member, nodes }: { readonly member: NodeName; readonly nodes: readonly NodeName[] },
+): string | undefined {
+  const named = (node: NodeName) => peers.find(peer => nodeOf(peer) === node);
+  const nameless = peers.find(peer => !nodes.includes(nodeOf(peer)));
+  if (named(member) || !nameless) return named(member);
+  const other = nodes.find(node => node !== member && !named(node));
+  if (other) throw new Error(`a peer without a name may be ${member} or ${other}`);
+  return nameless;
 }

@@ -1,0 +1,15 @@
+/** Only the server that is being replaced is removed from the peers. */
+import { expect, test } from 'vitest';
+import { peerAmong } from '../../../src/system/nats/members.ts';
+
+const peerOfN3 = (...peers: readonly string[]) => peerAmong(peers, { member: 'n3', nodes: ['n1', 'n2', 'n3'] });
+
+test('a member is found by its name, or as the only peer without one', () => {
+  expect(peerOfN3('n1', 'unknown', 'n3-new2')).toBe('n3-new2');
+  expect(peerOfN3('n1', 'n2-new1', 'unknown')).toBe('unknown');
+  expect(peerOfN3('n1', 'n2')).toBeUndefined();
+});
+
+test('another node that is down is not taken for it', () => {
+  expect(() => peerOfN3('n1', 'unknown')).toThrow('a peer without a name may be n3 or n2');
+});
