@@ -1,10 +1,11 @@
-# A node of GlusterFS is cut off for 8 s and more. Without a quorum, the mounts on both sides go on after 2 s, and create and write the same
+# A node of GlusterFS is cut off for about 8 s. Without a quorum, the mounts on both sides go on after 2 s, and create and write the same
 # files. Afterwards these are in split brain: nobody can read what was acknowledged. With a quorum only the majority goes on.
 system: glusterfs
 workload: file-register
-nemesis: partition-one
-slower: 8
-time-limit: 18s
+# Only its partition and the rest after it, in which the mounts reconnect. Before that, each side still reads its own copy.
+nemesis: mixed-with-rests
+slower: 6
+time-limit: 28s
 cases:
   - name: bad
     settings: {quorum-type: none, favorite-child-policy: none}

@@ -167,11 +167,11 @@ function silenceInWords({ node, before, reads }: Silence): Finding {
   };
 }
 
+/** Only the sentence names the key: findings with a `key` are counted only as far as they are explained. */
 function unreadableInWords({ reads, proof }: Unreadable): Finding {
   const firstOfEach = new Map(reads.toReversed().map(read => [read.node, read])).values();
   const first = present(reads[0]);
   return {
-    key: first.key,
     explanation:
       `After everything was healed, every node answered other reads, but none answered ${subjectWords(first)}, ` +
       `which was asked ${times(reads.length)}. ${lastTime(reads)}`,

@@ -191,7 +191,7 @@ describe('silent replicas', () => {
       anomalies: [
         {
           kind: 'unreadable',
-          key: 'y',
+          key: null,
           explanation:
             'After everything was healed, every node answered other reads, but none answered get y, which was asked 3 times. The last time (n3 (#8)) ended fail: EIO.',
           operations: [3, 4, 5, 6, 7, 8, 9, 10, 11],
