@@ -7,10 +7,10 @@ from antithesis.lifecycle import setup_complete
 from antithesis.random import get_random
 
 
-def ask(node, path="", data=None):
+def ask(node, path="", data=None, timeout=5):
     """None when there is no answer, or a refusal."""
     try:
-        with urllib.request.urlopen(f"http://{node}:8080/{path}", data=data, timeout=5) as answer:
+        with urllib.request.urlopen(f"http://{node}:8080/{path}", data=data, timeout=timeout) as answer:
             return answer.read().decode().split()
     except OSError:
         return None
@@ -26,7 +26,8 @@ while True:
     sometimes(accepted, "An element was acknowledged")
     if accepted:
         acknowledged.add(element)
-    there = ask("backup")
+    # Whoever waits until a partition is over adds nothing while the backup is cut off.
+    there = ask("backup", timeout=0.5)
     if there is not None:
         reachable("The backup was read")
         always(acknowledged <= set(there), "The backup has every acknowledged element")

@@ -38,10 +38,10 @@ def acknowledged():
         return set()
 
 
-def read(node):
+def read(node, timeout=5):
     """None when it does not answer."""
     try:
-        with urllib.request.urlopen(f"http://{node}:8080", timeout=5) as answer:
+        with urllib.request.urlopen(f"http://{node}:8080", timeout=timeout) as answer:
             return set(answer.read().decode().split())
     except OSError:
         return None
