@@ -92,14 +92,15 @@ function judge({ id, starts, services, isComplete }: Saga, findings: SagaFinding
   const mustHaveBegun = starts.length > 0 ? done : [...done, ...undone];
   const first = mustHaveBegun.find(({ read }) => cause === undefined || cause.call > read.return);
   if (first) findings.add('phantom-saga', () => phantom(id, starts, first));
-  if (first || cause === undefined) return;
+  const asked = cause ?? starts[0];
+  if (first || asked === undefined) return;
   for (const service of services) {
     const step = [id, -id].find(each => (service.times.get(each) ?? 0) > 1);
-    if (step !== undefined) findings.add('repeated-step', () => repeated(step, cause, service));
+    if (step !== undefined) findings.add('repeated-step', () => repeated(step, asked, service));
   }
   if (done.length > 0 && done.length < services.length) {
     const others = services.filter(service => !done.includes(service));
-    findings.add('half-done-saga', () => halfDone(cause, done, others));
+    findings.add('half-done-saga', () => halfDone(asked, done, others));
   }
   if (!isComplete || done.length + undone.length > 0) return;
   const start = starts.find(

@@ -41,6 +41,11 @@ describe('saga', () => {
     expect(explanations(saga, ending([-1, -1], [-1]))).toEqual([
       'In the end, n1 (#1) says that it undid its step 2 times for saga 1.',
     ]);
+    const refused = new Story('saga', ['n1']).run('n1', 'start', { input: 1, outcome: 'fail' });
+    refused.phase('final-reads').run('n1', 'read', { output: [-1, -1] });
+    expect(explanations(saga, refused.history())).toEqual([
+      'In the end, n1 (#1) says that it undid its step 2 times for saga 1.',
+    ]);
   });
 
   test('an acknowledged saga is lost when no service knows it; one without an answer may be', () => {
