@@ -113,7 +113,7 @@ ${client}`;
         },
         client: { type: 'http', http },
         ready: { type: 'http', port: 8080, path: '/health', status: [200] },
-        workloads: ['lin-kv', 'rw-kv'],
+        workloads: ['lin-kv', 'file-register', 'rw-kv'],
       },
       secrets: [{ name: 'TOKEN' }],
     });

@@ -32,7 +32,8 @@ describe.each(workloads.map(workload => workload.name))('%s', name => {
   const workload = workloadByName(name);
 
   test('uses exactly the functions that it declares', () => {
-    const asked = new Set(run(name, 2000).map(({ value }) => value.f));
+    const all = [...run(name, 2000).map(({ value }) => value), ...workload.finalReads(['0'])];
+    const asked = new Set(all.map(({ f }) => f));
     // What was never polled is never committed; without answers nothing is.
     if (name === 'kafka') asked.add('commit_offsets');
     expect(asked).toEqual(new Set(workload.functions));
@@ -41,7 +42,8 @@ describe.each(workloads.map(workload => workload.name))('%s', name => {
   test('the same seed asks the same, another seed something else', () => {
     const first = run(name, 300).map(({ value }) => value);
     expect(run(name, 300).map(({ value }) => value)).toEqual(first);
-    if (name === 'echo' || name === 'unique-ids') return;
+    // These have one kind of operation and count its values, so there is nothing to choose.
+    if (['echo', 'unique-ids', 'restored-set', 'sharded-set'].includes(name)) return;
     expect(run(name, 300, { seed: 'other' }).map(({ value }) => value)).not.toEqual(first);
   });
 
@@ -59,11 +61,12 @@ describe.each(workloads.map(workload => workload.name))('%s', name => {
   test('tests clients with all its operations, and changes no key that another round or the run uses', () => {
     // Where all clients are asked for the operations of another workload, they are tested with those.
     if (workload.through && !workload.selfTest) return;
-    const rounds = [0, 1].map(round => workload.selfTest?.trials(round).map(({ invocation }) => invocation) ?? []);
+    const selfTest = workload.selfTest ?? workloadByName(workload.operationsOf ?? name).selfTest;
+    const rounds = [0, 1].map(round => selfTest?.trials(round).map(({ invocation }) => invocation) ?? []);
     const [first = [], second = []] = rounds;
     const functions = new Set(first.map(({ f }) => f));
     expect(functions).toEqual(new Set(workload.functions));
-    if (workload.selfTest?.isRecorded === true) return;
+    if (selfTest?.isRecorded === true) return;
     const others = [...second, ...run(name, 2000).map(({ value }) => value)];
     const used = new Set(others.flatMap(each => keysOf(workload, each)));
     expect(first.filter(each => each.f !== 'read' && keysOf(workload, each).some(key => used.has(key)))).toEqual([]);
@@ -398,6 +401,8 @@ describe('the catalogue', () => {
       ['cas-counter', null, 'cas-counter convergence'],
       ['lock', null, 'lock'],
       ['locked-set', null, 'set convergence'],
+      ['restored-set', null, 'restore convergence'],
+      ['sharded-set', null, 'set'],
       ['queue', null, 'at-least-once'],
       ['kafka', null, 'kafka'],
       ['saga', null, 'saga'],
