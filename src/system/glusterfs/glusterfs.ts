@@ -112,7 +112,8 @@ function volumeScript({ nodes, settings: chosen }: PodContext<Settings>): string
   return `#!/bin/sh -e
 for peer in ${peers.slice(1).join(' ')}; do until gluster peer probe $peer; do sleep 0.2; done; done
 while gluster peer status | grep ^State | grep -qvF 'Peer in Cluster (Connected)'; do sleep 0.2; done
-gluster --mode=script volume create files replica ${peers.length} ${peers.map(peer => `${peer}:/data/brick`).join(' ')} force
+# The other nodes may not be connected to each other yet.
+until gluster --mode=script volume create files replica ${peers.length} ${peers.map(peer => `${peer}:/data/brick`).join(' ')} force; do sleep 0.2; done
 gluster --mode=script volume set files ${options.join(' ')}
 gluster volume start files
 `;
