@@ -14,7 +14,7 @@ import time
 
 import pika
 
-from service import QUEUE, queue, serve, sql
+from service import OUT_OF_REACH, QUEUE, queue, serve, sql
 
 sql('CREATE TABLE IF NOT EXISTS orders (id INTEGER PRIMARY KEY, state TEXT, sent INTEGER)')
 
@@ -49,7 +49,7 @@ def publish():
                     channel.basic_publish('', QUEUE, str(order), pika.BasicProperties(delivery_mode=2), mandatory=True)
                     sql('UPDATE orders SET sent = 1 WHERE id = ?', order)
                 channel.connection.process_data_events(0.01)
-        except (pika.exceptions.AMQPError, OSError) as error:
+        except OUT_OF_REACH as error:
             print(f'the queue is out of reach: {error!r}')
             time.sleep(0.1)
 

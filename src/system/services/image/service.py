@@ -9,10 +9,13 @@ import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pika
+from pika.adapters.utils.connection_workflow import AMQPConnectorException
 
 PORT = 8080
 QUEUE = 'orders'
 TIMEOUT_S = 1
+# A handshake that times out is no AMQPError.
+OUT_OF_REACH = (pika.exceptions.AMQPError, AMQPConnectorException, OSError)
 
 # Every commit is on the disk when it returns.
 database = sqlite3.connect('/data/service.db', isolation_level=None, check_same_thread=False)

@@ -11,9 +11,7 @@ import os
 import threading
 import time
 
-import pika
-
-from service import QUEUE, queue, request, serve, sql
+from service import OUT_OF_REACH, QUEUE, queue, request, serve, sql
 
 ORDERS = os.environ['ORDERS']
 IS_IDEMPOTENT = os.environ['CONSUMER'] == 'idempotent'
@@ -46,7 +44,7 @@ def consume():
                 handle(int(body))
                 channel.basic_ack(method.delivery_tag)
         # Whatever was not acknowledged is delivered again.
-        except (pika.exceptions.AMQPError, OSError) as error:
+        except OUT_OF_REACH as error:
             print(f'the queue or the order service is out of reach: {error!r}')
             time.sleep(0.1)
 
