@@ -201,10 +201,8 @@ function sagaRules(history: History) {
     const starts = possible(history, 'start').filter(({ input }) => input === id);
     const listing = finals.filter(read => lists(read, id) + lists(read, -id) > 0);
     const wasAsked = [...history.operations].some(({ f, input }) => f === 'start' && input === id);
-    const isPhantom = listing.some(
-      read => (!wasAsked || lists(read, id) > 0) && starts.every(({ call }) => call > read.return),
-    );
-    const done = finals.filter(read => lists(read, id) > 0);
+    const done = finals.filter(read => lists(read, id) > 0 && lists(read, -id) === 0);
+    const isPhantom = (wasAsked ? done : listing).some(read => starts.every(({ call }) => call > read.return));
     const isLost =
       everyone &&
       listing.length === 0 &&
@@ -414,13 +412,15 @@ function drawQueue(random: Random): Draw {
 }
 
 /** How many of these operations returned a number that an earlier one returned too, or a smaller one than any that had ended before. */
-function tooSmall(history: History, f: string): number {
-  return okay(history, f).filter(later =>
-    okay(history, f).some(
-      earlier =>
-        (earlier.id < later.id && earlier.output === later.output) ||
-        (earlier.return < later.call && Number(earlier.output) > Number(later.output)),
-    ),
+function tooSmall(history: History, f: string, isAlso: (one: Operation) => boolean = () => false): number {
+  return okay(history, f).filter(
+    later =>
+      isAlso(later) ||
+      okay(history, f).some(
+        earlier =>
+          (earlier.id < later.id && earlier.output === later.output) ||
+          (earlier.return < later.call && Number(earlier.output) > Number(later.output)),
+      ),
   ).length;
 }
 
@@ -428,11 +428,15 @@ function casCounterRules(history: History) {
   const finals = phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
   const countOld = (reads: readonly Operation[]): number =>
     reads.filter(read =>
-      okay(history, 'increment').some(one => one.return < read.call && Number(one.output) > Number(read.output)),
+      okay(history, 'increment', 'read').some(
+        one => one.return < read.call && Number(one.output) > Number(read.output),
+      ),
     ).length;
   const lost = countOld(lastReads(history));
   const old = countOld(okay(history, 'read').filter(({ call }) => call < finals));
-  return { 'lost-increment': tooSmall(history, 'increment') + lost, 'old-number': old };
+  const isBelowRead = (one: Operation): boolean =>
+    okay(history, 'read').some(read => read.return < one.call && Number(read.output) >= Number(one.output));
+  return { 'lost-increment': tooSmall(history, 'increment', isBelowRead) + lost, 'old-number': old };
 }
 
 const drawNumber = (random: Random): Draw => ({

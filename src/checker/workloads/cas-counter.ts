@@ -2,8 +2,8 @@
  * A counter whose increments return the new number: each must be greater than all that were returned before, and no two may be equal.
  * Otherwise an acknowledged increment has no effect.
  *
- * How it can mislead: numbers may be left out, because an increment of unknown outcome may have taken one. So an increment that was refused
- * and took effect nevertheless is not found here; `lin-kv` finds it.
+ * How it can mislead: numbers may be left out, as sequences do. So a number that is too great is not found here, and neither is an increment
+ * that took effect twice or although it was refused; `lin-kv` finds these.
  */
 import { countOf, showValue } from '../../base/text.ts';
 import { type History, phaseStart } from '../../history/history.ts';
@@ -36,12 +36,17 @@ function check(history: History): CheckResult {
     findings.add('malformed-answer', () => malformed(operation));
   }
   const increments = answered.filter(isGiven).filter(({ f }) => f === 'increment');
-  for (const [before, increment] of notGreater(increments)) {
-    const explain = before.output === increment.output ? twice : older;
+  const reads = answered.filter(isGiven).filter(({ f }) => f === 'read');
+  const tooSmall = new Map(Array.from(notGreater(increments), ([before, increment]) => [increment, before]));
+  // Only a read shows the number that an increment of unknown outcome has taken.
+  const greatest = greatestGiven([...increments, ...reads]);
+  for (const increment of increments) {
+    const seen = greatest(increment.call);
+    const before = tooSmall.get(increment) ?? (seen && Number(seen.output) >= Number(increment.output) ? seen : null);
+    if (before === null) continue;
+    const explain = before.f === 'increment' && before.output === increment.output ? twice : older;
     findings.add('lost-increment', () => explain(before, increment));
   }
-  const reads = answered.filter(isGiven).filter(({ f }) => f === 'read');
-  const greatest = greatestGiven(increments);
   const finals = phaseStart(history, 'final-reads')?.index ?? Infinity;
   const last = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ id }) => id));
   // Before its last answer, a node may still be catching up.
@@ -74,6 +79,6 @@ function twice(first: Given, second: Given): Finding {
 function older(before: Given, operation: Given): Finding {
   const explanation =
     `${atNode(operation)} answered ${operation.f} with ${operation.output}, ` +
-    `although an increment had returned ${before.output} before that was asked: by ${atNode(before)}.`;
+    `although ${before.f === 'read' ? 'a read' : 'an increment'} had returned ${before.output} before that was asked: by ${atNode(before)}.`;
   return { explanation, operations: [before.id, operation.id] };
 }

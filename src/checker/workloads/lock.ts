@@ -7,6 +7,7 @@
  *
  * The anomalies:
  * - `two-holders`: a client acquired the lock while another one certainly held it.
+ * - `early-token`: only the tokens show that: a greater one was given before the holder of a smaller one released the lock.
  * - `old-token`: a token is not greater than all that were given out before, so a resource cannot tell the holder from an earlier one.
  */
 import { groupBy } from '../../base/group-by.ts';
@@ -22,6 +23,7 @@ import { type Given, greatestBefore, notGreater } from './given-numbers.ts';
 
 const kinds = {
   'two-holders': { noun: 'second holder', violation: 'two-holders' },
+  'early-token': { noun: 'early token', violation: 'two-holders' },
   'old-token': { noun: 'old token', violation: 'wrong-order' },
   'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
 } as const;
@@ -43,7 +45,8 @@ function check(history: History): CheckResult {
   const findings = createFindings('lock', kinds);
   const holds = [...groupBy([...history.operations], ({ key }) => key).values()].map(holdsIn);
   for (const ofLock of holds) {
-    judgeHolders(ofLock, findings);
+    const overlapping = judgeHolders(ofLock, findings);
+    if (overlapping === 0) judgeOrder(ofLock, findings);
     judgeTokens(ofLock, findings);
   }
   const acquired = holds.flat().length;
@@ -72,7 +75,9 @@ function holdsIn(operations: readonly Operation[]): readonly Hold[] {
 
 type Found = Findings<keyof typeof kinds>;
 
-function judgeHolders(holds: readonly Hold[], findings: Found): void {
+/** Returns how many it has found. */
+function judgeHolders(holds: readonly Hold[], findings: Found): number {
+  let found = 0;
   const longest = greatestBefore(
     holds.filter(({ release }) => release !== null),
     { since: ({ acquire }) => acquire.return, size: ({ release }) => release?.call ?? 0 },
@@ -82,6 +87,7 @@ function judgeHolders(holds: readonly Hold[], findings: Found): void {
     const before = longest(release ? acquire.return : acquire.call);
     if (!before?.release || before.release.call < acquire.return) continue;
     const { release: end, acquire: begin } = before;
+    found++;
     findings.add('two-holders', () => ({
       key: acquire.key,
       explanation:
@@ -89,6 +95,29 @@ function judgeHolders(holds: readonly Hold[], findings: Found): void {
         `${begin.process} held it: it had got it from ${atNode(begin)} by ${moment(begin.returnTime, begin.return)}, and released it only ` +
         `after ${moment(end.callTime, end.call)} (#${end.id}).`,
       operations: [begin.id, acquire.id, end.id, ...(release ? [release.id] : [])],
+    }));
+  }
+  return found;
+}
+
+/** Of two acquires at the same time, that with the smaller token was first. */
+function judgeOrder(holds: readonly Hold[], findings: Found): void {
+  const granted = holds.filter(({ acquire }) => isToken(acquire.output));
+  const longest = greatestBefore(
+    granted.filter(({ release }) => release !== null),
+    { since: ({ acquire }) => Number(acquire.output), size: ({ release }) => release?.call ?? 0 },
+  );
+  for (const { acquire } of granted) {
+    const { acquire: first, release } = longest(Number(acquire.output)) ?? {};
+    // A smaller token that was asked for afterwards is an old token.
+    if (!first || !release || release.call < acquire.return || acquire.return < first.call) continue;
+    findings.add('early-token', () => ({
+      key: acquire.key,
+      explanation:
+        `${atNode(acquire)} gave the lock with the token ${showValue(acquire.output)} by ${moment(acquire.returnTime, acquire.return)}. ` +
+        `But process ${first.process} had got it with the smaller token ${showValue(first.output)} from ${atNode(first)}, and released it only ` +
+        `after ${moment(release.callTime, release.call)} (#${release.id}).`,
+      operations: [first.id, acquire.id, release.id],
     }));
   }
 }

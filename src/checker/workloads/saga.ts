@@ -85,7 +85,8 @@ interface Saga {
 }
 
 function judge({ id, starts, services, isComplete }: Saga, findings: SagaFindings): void {
-  const done = services.filter(({ times }) => times.has(id));
+  // A service may go on listing a step that it has undone.
+  const done = services.filter(({ times }) => times.has(id) && !times.has(-id));
   const undone = services.filter(({ times }) => times.has(-id));
   const [cause] = starts.filter(({ outcome }) => outcome !== 'fail');
   // What was refused may be listed as undone.

@@ -32,6 +32,16 @@ describe('cas-counter', () => {
     ]);
   });
 
+  test('a number that only a read has shown must not be given again, nor be gone in the end', () => {
+    const seen = () => increments(1).run('n2', 'increment', { outcome: 'info' }).run('n3', 'read', { output: 2 });
+    const again = seen().run('n1', 'increment', { output: 2 });
+    const gone = seen().phase('final-reads').run('n1', 'read', { output: 1 });
+    expect([again, gone].flatMap(story => explanations(casCounter, story.history()))).toEqual([
+      'n1 (#3) answered increment with 2, although a read had returned 2 before that was asked: by n3 (#2).',
+      'n1 (#3) answered read with 1, although a read had returned 2 before that was asked: by n3 (#2).',
+    ]);
+  });
+
   test('an earlier read may be stale, and increments at the same time may return in any order', () => {
     const story = increments(1, 2).run('n1', 'read', { output: 1 });
     const slow = story.begin('n1', 'increment');

@@ -80,7 +80,7 @@ const leased: Model<ProcessId | null> = {
 };
 
 /** Clients that behave, and a store that answers by chance. */
-function chaos(seed: number): History {
+function chaos(seed: number, tokenAt: (step: number, random: Random) => number = step => step): History {
   const random = Random.fromSeed(seed);
   const story = new Story('lock');
   const busy = new Map<number, string>();
@@ -98,7 +98,7 @@ function chaos(seed: number): History {
       continue;
     }
     const outcome = random.pick(['ok', 'ok', 'ok', 'fail', 'info'] as const);
-    story.end(process, { outcome, ...(outcome === 'ok' ? { output: step } : {}) });
+    story.end(process, { outcome, ...(outcome === 'ok' ? { output: tokenAt(step, random) } : {}) });
     if (outcome === 'ok' && busy.get(process) === 'acquire') holding.add(process);
     else holding.delete(process);
     busy.delete(process);
@@ -119,4 +119,32 @@ test('two holders are found exactly where no order of the operations explains a 
     { numRuns: fuzzRuns(1_000) },
   );
   expect(found).toBeGreaterThan(0);
+});
+
+/** The same, with the greatest token so far. An acquire of unknown outcome needs none. */
+const fenced: Model<readonly [holder: ProcessId | null, token: number]> = {
+  name: 'fenced',
+  summary: 'a lock with a lease and tokens',
+  functions: leased.functions,
+  initial: [null, -Infinity],
+  step([holder, token], operation) {
+    const next = operation.f === 'acquire' && operation.outcome === 'ok' ? Number(operation.output) : null;
+    if (next !== null && next <= token) return [];
+    return leased.step(holder, operation).map(after => [after, next ?? token] as const);
+  },
+  stateKey: state => state.join(),
+  describe: { operation: ({ f }) => f, state: state => state.join() },
+};
+
+test('with its tokens, a lock is refused exactly where no order of the operations explains it', () => {
+  const kinds = new Set<string>();
+  fc.assert(
+    fc.property(fc.integer(), seed => {
+      const history = chaos(seed, (step, random) => 20 - step + random.integer(-2, 2));
+      kinds.add(shortVerdict(lock, history));
+      expect(verdictOf(lock, history).validity === 'invalid').toBe(!explainable(fenced, [...history.operations]));
+    }),
+    { numRuns: fuzzRuns(3_000) },
+  );
+  expect(kinds).toContain('early-token');
 });

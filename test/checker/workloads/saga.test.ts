@@ -34,6 +34,13 @@ describe('saga', () => {
     expect(explanations(saga, unknown.history())).toEqual([sentence]);
   });
 
+  test('a step that is listed as done and as undone is undone', () => {
+    expect([ending([-1, 1], [-1]), ending([-1, 1], [1])].map(each => shortVerdict(saga, each))).toEqual([
+      'valid',
+      'half-done-saga',
+    ]);
+  });
+
   test('a step must not be carried out or undone twice', () => {
     expect(explanations(saga, ending([1], [1, 1]))).toEqual([
       'In the end, n2 (#2) says that it carried out its step 2 times for saga 1.',
