@@ -13,5 +13,6 @@ cases:
     converge-within: 5s
     expect: {verdict: fail, anomaly: unreadable}
   - name: good
-    settings: {quorum-type: auto, favorite-child-policy: none}
+    # With a quorum alone, one file was left unreadable in 1 of 9 runs.
+    settings: {quorum-type: auto, favorite-child-policy: majority}
     expect: pass
