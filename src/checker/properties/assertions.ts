@@ -1,4 +1,5 @@
 /** The properties that tests assert, one for each id over all containers and processes. */
+import { times } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import { assertionsFunction, type ReportedAssertion, together } from '../../history/own-tests/assertions.ts';
 import type { FoundProperty } from './found-property.ts';
@@ -33,6 +34,7 @@ function fails({ type, mustHit, held, failed }: ReportedAssertion): boolean {
 
 /** What has to happen in some run; null when it has happened, or need not. */
 function missing({ type, mustHit, held, failed }: ReportedAssertion): string | null {
+  if (type === 'malformed') return 'cannot be read: an assertion is JSON with an id and an assert_type';
   if (!mustHit) return null;
   if (type === 'sometimes') return held > 0 ? null : 'was never true';
   return held + failed > 0 ? null : 'was never reached';
@@ -41,8 +43,8 @@ function missing({ type, mustHit, held, failed }: ReportedAssertion): string | n
 function explained({ type, message, failed, held, place, details }: ReportedAssertion): string {
   const where = place === undefined ? '' : ` (${place})`;
   const count = type === 'always' ? failed : held + failed;
-  const processes = `in ${count === 1 ? 'one process' : `${count} processes`}`;
-  const what = type === 'always' ? `was false ${processes}` : `must never be reached, but was reached ${processes}`;
-  const said = details === undefined ? [] : [`${count === 1 ? 'It' : 'The first of them'} said: ${details}`];
+  const often = `at least ${times(count)}`;
+  const what = type === 'always' ? `was false ${often}` : `must never be reached, but was reached ${often}`;
+  const said = details === undefined ? [] : [`${count === 1 ? 'It' : 'The first time, it'} said: ${details}`];
   return [`The assertion "${message}"${where} ${what}.`, ...said].join('\n');
 }

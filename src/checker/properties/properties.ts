@@ -24,6 +24,7 @@ const kinds = {
   'failed-command': { noun: 'failed test command', violation: 'failed-command' },
 } as const;
 
+const nothingReported = 'no test has reported anything; test commands belong in /opt/antithesis/test/v1/TEMPLATE/';
 const advice = 'it may happen in a longer run (--time-limit), in more runs (--runs), or with other faults (--nemesis)';
 
 export const properties: Checker = propertiesChecker({ earlier: [], moreToCome: false });
@@ -52,7 +53,7 @@ function check(history: History, { earlier, moreToCome }: OtherRuns): CheckResul
   const hold = `${holding} of ${all.length} properties hold`;
   const summary = missing.length === 0 ? hold : `${hold}; so far, ${enumerate(missing)}`;
   const stats = { properties: all.length, missing: missing.length };
-  if (all.length === 0) return findings.result({ stats, summary, missing: 'no test has reported anything' });
+  if (all.length === 0) return findings.result({ stats, summary, missing: nothingReported });
   const isLast = missing.length > 0 && !moreToCome;
   const result = findings.result({
     stats,

@@ -1,17 +1,19 @@
 /**
  * What tests have reported through the SDKs of Antithesis: lines of JSON, such as `{"antithesis_assert": {...}}`.
  *
- * How it can mislead: a process writes an assertion when it first holds and when it first fails, so the counts are of processes.
+ * How it can mislead: an SDK writes an assertion when it first holds and when it first fails in a process, so the counts are of reports
+ * and not of evaluations.
  */
 import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
 import { hide } from '../../base/secrets/secrets.ts';
+import { cut } from '../../base/text.ts';
 
 /** All reports of one assertion, as they stand in a history. */
 export interface ReportedAssertion {
   readonly id: string;
   readonly message: string;
-  /** `reachability`: only whether the line is ever reached matters. */
-  readonly type: 'always' | 'sometimes' | 'reachability';
+  /** `reachability`: only whether the line is ever reached matters. `malformed`: `message` is a line that cannot be read. */
+  readonly type: 'always' | 'sometimes' | 'reachability' | 'malformed';
   /** `reachability`: whether it must be reached, or must not. Others: whether it counts as missing when it never is. */
   readonly mustHit: boolean;
   readonly held: number;
@@ -27,12 +29,14 @@ export const assertionsFunction = 'assertions';
 
 const longestDetails = 2_000;
 
-/** The reports in these texts. Lines that say something else, or that were cut short, are left out. */
+/** The reports in these texts. Lines that say something else are left out, and so is a last one that was cut short. */
 export function assertionsIn(texts: Iterable<string>): readonly ReportedAssertion[] {
   const found = new Map<string, ReportedAssertion>();
   for (const text of texts) {
-    for (const line of text.split('\n')) {
-      const report = line.includes('antithesis_assert') ? reportIn(line) : null;
+    const lines = text.split('\n');
+    for (const [at, line] of lines.entries()) {
+      if (!line.includes('antithesis_assert')) continue;
+      const report = reportIn(line) ?? (at < lines.length - 1 ? malformed(line) : null);
       if (report !== null) found.set(report.id, together(found.get(report.id), report));
     }
   }
@@ -70,6 +74,13 @@ function reportIn(line: string): ReportedAssertion | null {
     ...(place === null ? {} : { place }),
     ...(fails && isJsonObject(details) ? { details: hide(JSON.stringify(details)).slice(0, longestDetails) } : {}),
   };
+}
+
+/** All such lines are one report. Null for an event of the user's own that only mentions assertions. */
+function malformed(line: string): ReportedAssertion | null {
+  const parsed = parseJsonObject(line);
+  if (parsed && !('antithesis_assert' in parsed)) return null;
+  return { id: '(malformed)', message: cut(hide(line), 400), type: 'malformed', mustHit: true, held: 0, failed: 0 };
 }
 
 /** Whether one of these texts says that the tests may begin. */

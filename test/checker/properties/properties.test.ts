@@ -61,6 +61,21 @@ describe('an assertion', () => {
     expect(explanations(properties, story.history())).toEqual(['1 of 1 properties hold']);
   });
 
+  test('in a line that cannot be read does not pass, unless the line is still being written', () => {
+    const broken = '{"antithesis_assert":{"id":"a","condition":false,"details":{"got":}}}';
+    const after = (text: string) =>
+      told()
+        .run('client', 'assertions', { output: assertionsIn([`${line({})}\n${text}`]) })
+        .history();
+    expect([`${broken}\n`, broken].map(text => shortVerdict(properties, after(text)))).toEqual([
+      'unknown no-data',
+      'valid',
+    ]);
+    expect(explanations(properties, after(`${broken}\n`))).toEqual([
+      `1 of 2 properties hold; so far, "${broken}" cannot be read: an assertion is JSON with an id and an assert_type`,
+    ]);
+  });
+
   test('that fails is the title of a finding of its own', () => {
     const history = reported(
       { id: 'no write is lost', condition: false },
@@ -81,7 +96,7 @@ test('no fault is blamed for a failed assertion, because nobody knows when it fa
   story.run('client', 'assertions', { output: assertionsIn([line({ condition: false })]) });
   const { findings } = diagnose(story.history(), [properties.check(story.history(), defaultBudget)]);
   expect(findings[0]?.cases).toMatchObject([
-    { sentences: ['The assertion "it works" was false in one process.'], operations: [], faults: [] },
+    { sentences: ['The assertion "it works" was false at least once.'], operations: [], faults: [] },
   ]);
 });
 
@@ -154,6 +169,6 @@ test('what never happened is missing only after the last run of a call, and may 
 
 test('a run in which no test reported anything says nothing', () => {
   expect(explanations(properties, told().run('client', 'assertions', { output: [] }).history())).toEqual([
-    'no test has reported anything',
+    'no test has reported anything; test commands belong in /opt/antithesis/test/v1/TEMPLATE/',
   ]);
 });
