@@ -59,6 +59,8 @@ function result(judgement: Judgement, isNot: boolean) {
 }
 
 function judgementOfRecorded(recorded: Recorded, checkers: readonly string[], model: string | Model | null): Judgement {
+  if (recorded instanceof Promise)
+    throw new TypeError('this is a promise, and not a history: write await simulate(...)');
   const task: JudgeTask = {
     file: 'the history',
     reading: {},

@@ -39,9 +39,9 @@ export async function readFinally({ cluster, clients, nodes, reads }: FinalReads
     if (haveAnsweredAlike(clients.history(), { nodes, reads })) return;
   }
   if (clients.succeeded > before) return;
-  throw new OrdealError(`no node has answered a read since everything was healed ${deadlineMs / 1000} s ago`, {
+  throw new OrdealError(`no read has succeeded since everything was healed ${deadlineMs / 1000} s ago`, {
     code: 'NOTHING_ANSWERED',
-    hint: 'a simulated node may wait only for what its machine gives it: not for a timer of its own, a file or a socket',
+    hint: 'if the nodes did not refuse: a simulated node may wait only for what its machine gives it: not for a timer of its own, a file or a socket',
   });
 }
 

@@ -185,7 +185,7 @@ test.each([
   [
     'waits for the real event loop',
     () => ({ request: async () => await new Promise<Completion>(() => undefined) }),
-    /^no node has answered a read since everything was healed 10 s ago\n\na simulated node may wait only for what its machine gives it/,
+    /^no read has succeeded since everything was healed 10 s ago\n\nif the nodes did not refuse: a simulated node may wait only for what its machine gives it/,
   ],
   [
     'sends what is not JSON',
