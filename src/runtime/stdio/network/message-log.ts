@@ -8,9 +8,9 @@
  *
  * Times are nanoseconds since the start of the run. `why` is `cut` or `loss` for a rule of the link, `dead` when the
  * node did not run, `full` when too much was waiting for a node that does not read. A message that neither arrived nor
- * was lost was still in transit at the end. A duplicate has its own line. A long `body` is replaced by `cut`, the
- * beginning of its text. Lines are not sorted by `sent`. Messages of clients (`c1`, `c2`, ...) are included; `c0` is
- * the harness, which sends `init`.
+ * was lost was still in transit at the end. A duplicate has its own line. Long bodies are whole until they fill an
+ * eighth of the file, so that a short run can be replayed; then each is replaced by `cut`, the beginning of its text.
+ * Lines are not sorted by `sent`. Messages of clients (`c1`, `c2`, ...) are included; `c0` is the harness, which sends `init`.
  *
  * The log must neither slow down the run nor grow without bound. It keeps the first thousand messages of each tenth of
  * a second, and of a long run the beginning and the end; the end stays in memory until the network is closed. `leftOut`
@@ -72,11 +72,14 @@ export class MessageLog implements Disposable {
   private readonly end: Block[] = [];
   private endBytes = 0;
   private leftOut = 0;
+  /** How much room is left for long bodies that are not cut. */
+  private wholeBytes: number;
   private closed = false;
 
   constructor({ path, maxBytes = 32 * 1024 * 1024 }: MessageLogOptions) {
     this.path = path;
     this.half = maxBytes / 2;
+    this.wholeBytes = maxBytes / 8;
     this.blockSize = Math.min(64 * 1024, maxBytes / 16);
   }
 
@@ -108,9 +111,17 @@ export class MessageLog implements Disposable {
     if (window > this.window) this.endWindow();
     this.window = Math.max(this.window, window);
     if (++this.inWindow > maxPerWindow) return;
-    this.waiting += `{"sent":${sent},"from":${JSON.stringify(from)},"to":${JSON.stringify(to)},${fate}${bodyMember(parcel)}}\n`;
+    this.waiting += `{"sent":${sent},"from":${JSON.stringify(from)},"to":${JSON.stringify(to)},${fate}${this.bodyMember(parcel)}}\n`;
     this.waitingMessages++;
     if (this.waiting.length >= this.blockSize) this.endBlock();
+  }
+
+  private bodyMember(parcel: Parcel): string {
+    const hasRoom = (parcel.line?.length ?? 0) <= this.wholeBytes;
+    const text = hasRoom ? wholeText(parcel) : bodyText(parcel);
+    if (text.length <= maxBodyCharacters) return `"body":${text}`;
+    this.wholeBytes = hasRoom ? this.wholeBytes - text.length : -1;
+    return this.wholeBytes >= 0 ? `"body":${text}` : `"cut":${JSON.stringify(text.slice(0, maxBodyCharacters))}`;
   }
 
   /** Notes how many messages of the window were left out. */
@@ -161,20 +172,18 @@ export class MessageLog implements Disposable {
   }
 }
 
-function bodyMember(parcel: Parcel): string {
-  const text = bodyText(parcel);
-  return text.length <= maxBodyCharacters
-    ? `"body":${text}`
-    : `"cut":${JSON.stringify(text.slice(0, maxBodyCharacters))}`;
-}
-
 /** The text of the body, complete or at least as long as what is kept, so that a megabyte is not serialized again. */
-function bodyText({ message, line }: Parcel): string {
+function bodyText(parcel: Parcel): string {
+  const { line } = parcel;
   if (line !== null && line.length > longLineBytes) {
     const start = line.toString('utf8', 0, longLineBytes);
     const before = /^\s*\{\s*(?:"(?:id|src|dest)"\s*:\s*(?:\d+|"[^"\\]*")\s*,\s*)*"body"\s*:\s*/.exec(start);
     if (before) return hide(start.slice(before[0].length));
   }
+  return wholeText(parcel);
+}
+
+function wholeText({ message }: Parcel): string {
   try {
     return toJson(hideIn(message.body));
   } catch {

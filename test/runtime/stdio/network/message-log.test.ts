@@ -123,16 +123,20 @@ describe('the message log', () => {
     expect(existsSync(path)).toBe(false);
   });
 
-  test('shortens long bodies, and decodes only the beginning of very long lines', () => {
+  test('shortens long bodies when they have used up their room, and then decodes only the beginning of very long lines', () => {
     const body = { type: 'push', entries: 'é'.repeat(5_000) };
     const printed = (object: unknown): Buffer => Buffer.from(`${JSON.stringify(object)}\n`);
-    const log = new MessageLog({ path });
+    const log = new MessageLog({ path, maxBytes: 8 * 2_000 });
+    log.arrived(letter({ text: 'x'.repeat(1_900) }), 2);
     log.arrived(letter({ text: 'x'.repeat(489) }), 2);
     log.arrived(letter({ text: 'x'.repeat(490) }), 2);
     log.arrived(letter(body, printed({ id: 7, src: 'n1', dest: 'n2', body })), 2);
     log.arrived(letter(body, printed({ other: 1, body, src: 'n1', dest: 'n2' })), 2);
     log[Symbol.dispose]();
-    const cuts = linesOf(path).map(line => JSON.parse(line) as { readonly cut?: string; readonly body?: Body });
+    const [whole, ...cuts] = linesOf(path).map(
+      line => JSON.parse(line) as { readonly cut?: string; readonly body?: Body },
+    );
+    expect(whole?.body).toEqual({ text: 'x'.repeat(1_900) });
     expect(cuts[0]?.body).toEqual({ text: 'x'.repeat(489) });
     expect(cuts[1]?.cut).toBe(`{"text":"${'x'.repeat(490)}"}`.slice(0, 500));
     expect(cuts[2]?.cut).toBe(`{"type":"push","entries":"${'é'.repeat(474)}`);
