@@ -63,6 +63,23 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   });
 }
 
+/** A signal that is aborted after the delay; never, if there is none. */
+export function signalAfter(clock: Clock, delayMs: number | undefined): Disposable & { readonly signal: AbortSignal } {
+  const late = new AbortController();
+  const cancel = delayMs === undefined ? () => undefined : clock.schedule(delayMs, () => late.abort());
+  return { signal: late.signal, [Symbol.dispose]: cancel };
+}
+
+/** Calls back at this interval until the returned function is called. */
+export function every(clock: Clock, intervalMs: number, callback: () => void): () => void {
+  let cancel = clock.schedule(intervalMs, tick);
+  function tick(): void {
+    callback();
+    cancel = clock.schedule(intervalMs, tick);
+  }
+  return () => cancel();
+}
+
 export interface Repetition {
   readonly clock: Clock;
   readonly withinMs: number;

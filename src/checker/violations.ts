@@ -8,6 +8,7 @@ const table = {
   unreadable: [
     'Data can no longer be read',
     'after everything was healed, all replicas answer, but none for these keys',
+    'by a deadline',
   ],
   'lost-write': ['Acknowledged writes were lost', 'a write was acknowledged, and is gone for good'],
   'old-value': ['An old value came back', 'a value that had been replaced or removed was there again'],
@@ -16,8 +17,16 @@ const table = {
     'A read returned a write that never took hold',
     'the write had failed, or only a node that was cut off had it',
   ],
-  'not-converged': ['Replicas did not converge', 'after everything was healed, the replicas hold different data'],
-  'no-answer': ['A replica never answered again', 'it had answered before, and was asked until the deadline'],
+  'not-converged': [
+    'Replicas did not converge',
+    'after everything was healed, the replicas hold different data',
+    'by a deadline',
+  ],
+  'no-answer': [
+    'A replica never answered again',
+    'it had answered before, and was asked until the deadline',
+    'by a deadline',
+  ],
   'two-holders': ['Two clients held the lock at once', 'a lock was granted before its last holder had released it'],
   'lost-update': ['Lost update', 'two updates of the same value both succeeded, and one has no effect'],
   'dirty-write': [
@@ -39,6 +48,7 @@ const table = {
   'half-done': [
     'Work over several services ended half done',
     'one service has carried out its step, another one has not, and nothing was undone',
+    'by a deadline',
   ],
   duplicate: ['Duplicates', 'an id was given twice, a message was delivered twice, or a step was carried out twice'],
   phantom: ['A read returned something that nobody had written', 'no operation had asked for it'],
@@ -55,7 +65,7 @@ const table = {
   'failed-command': ['A test command failed', 'its exit code was not 0, and no fault had killed its container'],
   'malformed-answer': ['Malformed answers', 'an answer has not the form that its request asks for'],
   'wrong-answer': ['Wrong answers', 'the answers contradict each other in a way that has no shorter name'],
-} as const satisfies Readonly<Record<string, readonly [title: string, meaning: string]>>;
+} as const satisfies Readonly<Record<string, readonly [title: string, meaning: string, judged?: 'by a deadline']>>;
 
 export type Violation = keyof typeof table;
 
@@ -78,4 +88,9 @@ export const nodeDied = { name: 'node-died', title: 'A node died' } as const;
 
 export function violationTitle(name: Violation): string {
   return table[name][0];
+}
+
+/** Whether it might have gone away with more time. */
+export function dependsOnTime(name: Violation): boolean {
+  return table[name].length > 2;
 }

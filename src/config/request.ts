@@ -51,8 +51,6 @@ export interface RunRequest {
   readonly quarantine?: string;
   /** The same seed makes the same choices. @default a new one */
   readonly seed?: string;
-  /** Which run of its call this is, counted from 0. @default 0 */
-  readonly round?: number;
   /** A compose project that already runs. Its containers are the nodes, and nothing is started. */
   readonly attach?: string;
   readonly network?: NetworkKind;

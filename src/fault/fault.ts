@@ -34,6 +34,8 @@ export interface FaultKind extends Importable {
   readonly forgets: Forgettable;
   /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are refused. */
   readonly judgedBy?: string;
+  /** Whether the cluster must be made for the fault, or is another one afterwards. Then it serves one run only. @default false */
+  readonly needsFreshCluster?: boolean;
   /** Checks the parameters and fills in defaults. In a nemesis `delayMs: 100` is written `delay: 100ms`. @default none */
   readonly schema?: z.ZodObject;
   /** @default `one` */

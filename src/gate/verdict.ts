@@ -6,6 +6,7 @@
  */
 import { type ExitCode, exitCode } from '../base/errors.ts';
 import type { CheckResult } from '../checker/checker.ts';
+import { dependsOnTime } from '../checker/violations.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { RunFacts } from '../run/run.ts';
 import { headlineOf } from './headline.ts';
@@ -45,10 +46,21 @@ export function conclude(judgement: Judgement, facts: RunFacts | null, threshold
       ...quarantineInWords(findings),
     ],
   };
-  const verdict = runVerdicts.find(candidate => reasons[candidate].length > 0) ?? 'pass';
+  const found = runVerdicts.find(candidate => reasons[candidate].length > 0) ?? 'pass';
+  const isExcused = facts?.starved !== undefined && mayBeForLackOfTime(found, judgement, facts);
+  const verdict = isExcused ? 'unknown' : found;
+  const excuse = isExcused ? [`${facts.starved}, so what depends on time was not judged`] : [];
   const exit = facts?.interrupted ? exitCode.interrupted : exitOf[verdict];
   const remarks = verdict === 'pass' ? [] : (facts?.traffic?.remarks ?? []);
-  return { verdict, exit, title: headlineOf(verdict, judgement), reasons: [...reasons[verdict], ...remarks] };
+  return { verdict, exit, title: headlineOf(verdict, judgement), reasons: [...excuse, ...reasons[found], ...remarks] };
+}
+
+/** A wrong answer stays wrong however slow the machine was, and a node that died is dead. */
+function mayBeForLackOfTime(verdict: RunVerdict, { diagnosis }: Judgement, { crashed }: RunFacts): boolean {
+  if (verdict !== 'fail') return verdict !== 'pass' && verdict !== 'error';
+  const news = diagnosis.findings.filter(isNew);
+  const isExplained = crashed === null && diagnosis.unexplained === 0 && news.length > 0;
+  return isExplained && news.every(({ violation }) => dependsOnTime(violation));
 }
 
 type Reason = Extract<CheckResult, { readonly validity: 'unknown' }>['reason'];

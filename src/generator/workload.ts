@@ -14,6 +14,8 @@ export interface WorkloadOptions {
   readonly random: Random;
   readonly nodes: readonly NodeName[];
   readonly concurrency: number;
+  /** How many keys a workload with `isKeyed` uses at a time. @default as it sees fit */
+  readonly activeKeys?: number | undefined;
   /** Of a system that brings its tests along. */
   readonly commands?: readonly TestCommand[];
 }
@@ -57,6 +59,11 @@ export interface Workload extends Importable {
   readonly selfTest?: SelfTest;
   /** Reads that show all data. After healing, every node is asked for them until all agree. `keys` are those that `main` used. */
   finalReads(keys: readonly Key[]): readonly Invocation[];
+  /**
+   * For a system that acknowledges work before it does it: whether this answer to a final read shows what became of these operations.
+   * Nodes that agree are asked again until it does. @default always
+   */
+  accountsFor?(answer: unknown, acknowledged: readonly Invocation[]): boolean;
 }
 
 export function keysOf({ keysOf: own }: Pick<Workload, 'keysOf'>, invocation: Invocation): readonly Key[] {

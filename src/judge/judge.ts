@@ -13,9 +13,18 @@ import { OrdealError } from '../base/errors.ts';
 import { type Import, importOf } from '../base/imports.ts';
 import { type Budget, type Checker, defaultBudget } from '../checker/checker.ts';
 import type { Expectation } from '../checker/measure/coverage.ts';
+import type { History } from '../history/history.ts';
 import type { Model } from '../model/model.ts';
 import { judgeAtOnce } from './at-once.ts';
-import { type Judgement, type JudgeTask, judgementOf, judging, type Reading } from './judging.ts';
+import {
+  type CheckerByName,
+  type Judgement,
+  type JudgeTask,
+  judgementOf,
+  judging,
+  judgingHistory,
+  type Reading,
+} from './judging.ts';
 import { catalogueWith, isModel, isOwn } from './own.ts';
 import { type JudgeOptions, judgeInWorkers } from './workers.ts';
 
@@ -46,6 +55,25 @@ export interface JudgeRequest {
  * (`UNSUPPORTED_OPERATION`). A checker that fails in any other way is `unknown` in the results.
  */
 export async function judge(request: JudgeRequest, options: JudgeOptions = {}): Promise<Judgement> {
+  const { task, checkerByName } = taskOf(request);
+  options.signal?.throwIfAborted();
+  if (task.imports.some(isOutOfReach)) return judgementOf(judging(task, checkerByName));
+  const judgement = options.entry === undefined ? judgeAtOnce(task, checkerByName) : null;
+  if (judgement) return judgement;
+  return await judgeInWorkers(task, options).catch((error: unknown) => {
+    if (error instanceof OrdealError && error.code === 'CANNOT_IMPORT')
+      return judgementOf(judging(task, checkerByName));
+    throw error;
+  });
+}
+
+/** Judges this history instead of the file of the request, in the calling thread. */
+export function judgeInMemory(history: History, request: JudgeRequest): Judgement {
+  const { task, checkerByName } = taskOf(request);
+  return judgementOf(judgingHistory(history, task, checkerByName));
+}
+
+function taskOf(request: JudgeRequest): { readonly task: JudgeTask; readonly checkerByName: CheckerByName } {
   const {
     file,
     reading = {},
@@ -71,16 +99,7 @@ export async function judge(request: JudgeRequest, options: JudgeOptions = {}): 
     budget,
     earlier: [],
   };
-  const checkerByName = catalogueWith(own);
-  options.signal?.throwIfAborted();
-  if (task.imports.some(isOutOfReach)) return judgementOf(judging(task, checkerByName));
-  const judgement = options.entry === undefined ? judgeAtOnce(task, checkerByName) : null;
-  if (judgement) return judgement;
-  return await judgeInWorkers(task, options).catch((error: unknown) => {
-    if (error instanceof OrdealError && error.code === 'CANNOT_IMPORT')
-      return judgementOf(judging(task, checkerByName));
-    throw error;
-  });
+  return { task, checkerByName: catalogueWith(own) };
 }
 
 /** Whether a worker cannot import the object: its module is unknown, or is the running script, which would start again. */

@@ -41,6 +41,8 @@ export interface FinalReadsOptions {
   readonly signal: AbortSignal;
   /** The keys that were used while faults were active. */
   readonly keys: readonly Key[];
+  /** Operations that have succeeded meanwhile, where the workload asks for them. @default none */
+  readonly acknowledged?: readonly Invocation[];
   readonly firstProcess: number;
 }
 
@@ -69,7 +71,7 @@ export async function finalReads(options: FinalReadsOptions): Promise<void> {
     const inOrder = [...reads.slice(first), ...reads.slice(0, first)];
     firstProcess = await askEveryNode({ ...options, firstProcess }, { reads: inOrder, standings });
     standings.take({ time: clock.now(), copies: await recordCopies(options) });
-    if (haveAgreed(standings, wanted)) return;
+    if (haveAgreed(standings, wanted) && isAccountedFor(standings, options)) return;
     const missingBefore = missing;
     missing = unansweredReads(standings, wanted);
     const roundMs = Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
@@ -78,6 +80,11 @@ export async function finalReads(options: FinalReadsOptions): Promise<void> {
     if (waitedMs >= plan.convergenceDeadlineMs * (missing > 0 ? forTheSilent : 1)) return;
     await sleep(clock, pauseMs, signal).catch(() => undefined);
   }
+}
+
+function isAccountedFor({ subjects }: Standings, { workload, acknowledged = [] }: FinalReadsOptions): boolean {
+  const answers = [...subjects.values()].flatMap(({ f, said }) => (f === 'replica' ? [] : [...said.values()]));
+  return answers.every(({ value }) => workload.accountsFor?.(value, acknowledged) ?? true);
 }
 
 interface Round {

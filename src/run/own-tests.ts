@@ -8,6 +8,7 @@
 import type { NodeName, ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import { type Clock, nanosPerMs } from '../base/time.ts';
+import type { OtherRuns } from '../checker/properties/properties.ts';
 import type { Generator } from '../generator/generator.ts';
 import { drawCommand, type DrawnCommand } from '../generator/test-commands/draw-command.ts';
 import { eachThread } from '../generator/threads.ts';
@@ -23,7 +24,8 @@ import { interpret } from './interpreter/interpreter.ts';
 import type { Plan } from './plan.ts';
 
 export interface OwnTestsOptions {
-  readonly plan: Pick<Plan, 'concurrency' | 'timeLimitMs' | 'operationTimeoutMs' | 'round'>;
+  readonly plan: Pick<Plan, 'concurrency' | 'timeLimitMs' | 'operationTimeoutMs' | 'seed'>;
+  readonly otherRuns?: OtherRuns;
   readonly workload: Workload;
   readonly open: Pick<OpenSystem, 'connect'>;
   readonly tests: OwnTests;
@@ -86,11 +88,16 @@ export class OwnTestsRun {
 
   /** The command at the end, when all faults are healed. */
   async last(): Promise<void> {
-    const { tests, random } = this.options;
+    const { tests, random, otherRuns } = this.options;
     await tests.killAll();
     const planned = this.kindOfEnd();
     const kind = planned === 'finally' && this.wasKilled ? 'eventually' : planned;
     if (kind !== planned) this.notes.push('no finally_ command ran, because another one had not ended by itself');
+    const [other] = ofKind(tests.commands, planned === 'finally' ? 'eventually' : 'finally');
+    const isOnlyRun = otherRuns?.moreToCome === false && otherRuns.earlier.length === 0;
+    if (other && kind === planned && isOnlyRun) {
+      this.notes.push(`${other.name} did not run, because a run has one of the two kinds of ends; --runs 2 has both`);
+    }
     const command = kind && drawCommand(random.fork('last'), ofKind(tests.commands, kind));
     if (!command) return;
     await this.runAlone(command);
@@ -110,7 +117,9 @@ export class OwnTestsRun {
   private kindOfEnd(): 'eventually' | 'finally' | null {
     const { plan, tests } = this.options;
     const kinds = (['eventually', 'finally'] as const).filter(kind => ofKind(tests.commands, kind).length > 0);
-    return kinds[(plan.round ?? 0) % kinds.length] ?? null;
+    // The second run of a call has the seed `SEED-2`, so the seed alone repeats the choice.
+    const number = Number(/-([1-9]\d{0,4})$/.exec(plan.seed)?.[1] ?? 1);
+    return kinds[(number - 1) % kinds.length] ?? null;
   }
 
   private async runAlone({ invocation, container }: DrawnCommand): Promise<void> {

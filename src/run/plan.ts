@@ -41,16 +41,33 @@ export interface Plan {
   readonly consistency?: string;
   /** How many clients work at the same time. */
   readonly concurrency: number;
+  /** How many keys are in use at a time. @default as the workload sees fit */
+  readonly activeKeys?: number;
   /** Operations per second over all clients, on average; 0 means as fast as they are answered. */
   readonly rate: number;
   readonly timeLimitMs: number;
   readonly operationTimeoutMs: number;
   /** How long the replicas may take to agree after healing, once all of them answer; a silent one is given three times as long. */
   readonly convergenceDeadlineMs: number;
-  /** Which run of its call this is, counted from 0: tests that a system brings along have two kinds of ends. @default 0 */
-  readonly round?: number;
   /** What must hold even if no answer was wrong: `latency_p99 < 2s`. @default none */
   readonly thresholds?: readonly string[];
+  /** Which episode of its call this is, counted from 1. Left out for any other run. */
+  readonly episode?: number;
+  /** What this plan is known to find. It changes nothing about the run. */
+  readonly failure?: KnownFailure;
+}
+
+/** A finding, and how often a plan has shown it. */
+export interface KnownFailure {
+  readonly signature: string;
+  readonly title: string;
+  /** In so many of `runs` it was found. */
+  readonly failed: number;
+  readonly runs: number;
+  /** Runs without it since it was last found. They are not among `runs`. */
+  readonly clean: number;
+  /** `2027-01-31` */
+  readonly foundOn: string;
 }
 
 /** A plan and the objects that it names. */

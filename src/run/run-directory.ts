@@ -4,7 +4,16 @@
  * `plan.json` and `host.json` are written before anything starts, `history.jsonl` grows during the run, and `verdict.json`
  * comes last. So a directory without a verdict belongs to a run that was killed, and its history can still be judged.
  */
-import { mkdirSync, renameSync, rmSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { arch, cpus, platform, release, totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { exitCode, OrdealError } from '../base/errors.ts';
@@ -33,6 +42,8 @@ export interface RunDirectory {
   readonly report: string;
   /** The same facts as Markdown. */
   readonly summary: string;
+  /** The smallest plan that `ordeal minimise` has made of this run. */
+  readonly minimalPlan: string;
 }
 
 /** Makes `<root>/runs/<time>-<system>-<workload>-<seed>/`, writes the plan and the host, and points `<root>/latest` to it. */
@@ -41,13 +52,25 @@ export function createRunDirectory(root: string, plan: Plan): RunDirectory {
     .replace(/[-:]/g, '')
     .replace('T', '-')
     .replace(/\.(\d+)Z$/, '$1');
-  const name = `${stamp}-${plan.system.name}-${plan.workload}-${plan.seed}`.replace(/[^\w.-]/g, '_');
+  const usual = `${stamp}-${plan.system.name}-${plan.workload}-${plan.seed}`.replace(/[^\w.-]/g, '_');
+  let name = usual;
+  // Repetitions of a plan may begin in the same millisecond.
+  for (let copy = 2; existsSync(join(root, 'runs', name)); copy++) name = `${usual}-${copy}`;
   const directory = runDirectory(join(root, 'runs', name));
-  try {
+  makeOutput(root, () => {
     mkdirSync(directory.logs, { recursive: true });
     writeJson(directory.plan, plan);
     writeJson(directory.host, hostFacts());
     pointLatest(root, join('runs', name));
+  });
+  return directory;
+}
+
+/** Makes the folder that keeps the runs, and writes something into it. Errors: `OUTPUT_NOT_WRITABLE`. */
+export function makeOutput(root: string, write: () => void): void {
+  try {
+    mkdirSync(root, { recursive: true });
+    write();
   } catch (error) {
     throw new OrdealError(`cannot write to the output directory ${root}: ${reasonOf(error)}`, {
       code: 'OUTPUT_NOT_WRITABLE',
@@ -55,7 +78,6 @@ export function createRunDirectory(root: string, plan: Plan): RunDirectory {
       exit: exitOf(error),
     });
   }
-  return directory;
 }
 
 /** The paths in a run directory, whether or not the files exist. */
@@ -73,7 +95,15 @@ export function runDirectory(path: string): RunDirectory {
     messages: join(path, 'messages.jsonl'),
     report: join(path, 'report.html'),
     summary: join(path, 'summary.md'),
+    minimalPlan: join(path, 'minimal-plan.json'),
   };
+}
+
+/** Removes everything but the plan, the verdict, and what they were made with. */
+export function removeRecordings({ path, plan, verdict, host, environment }: RunDirectory): void {
+  for (const file of readdirSync(path).map(name => join(path, name))) {
+    if (![plan, verdict, host, environment].includes(file)) rmSync(file, { recursive: true, force: true });
+  }
 }
 
 /** A reader sees the whole file or none. */

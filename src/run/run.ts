@@ -5,6 +5,7 @@
  * A run records and never judges. However it ends (in time, by an error, by Ctrl-C, because a node died), the same steps
  * follow: heal, stop the nodes, close the history. Nothing waits without a deadline.
  */
+import { present } from '../base/assert.ts';
 import type { Key, ProcessId } from '../base/names.ts';
 import { Random } from '../base/random.ts';
 import { hideIn } from '../base/secrets/secrets.ts';
@@ -14,7 +15,7 @@ import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.t
 import { stagger, timeLimit } from '../generator/timing.ts';
 import type { SelfTest } from '../generator/trial.ts';
 import { keysOf } from '../generator/workload.ts';
-import type { HistoryEvent } from '../history/event.ts';
+import type { HistoryEvent, Invocation } from '../history/event.ts';
 import type { ReportedText } from '../history/own-tests/recorded-operations.ts';
 import { Recorder } from '../history/record/recorder.ts';
 import type { SkippedFault } from '../history/skipped-fault.ts';
@@ -61,6 +62,8 @@ export interface RunFacts {
   readonly interrupted: boolean;
   /** Why the run ended before its time limit; absent when it did not. */
   readonly endedEarly?: string;
+  /** How it showed that this machine was too busy meanwhile. Only runs that stand side by side are watched for that. */
+  readonly starved?: string;
   /** Faults of the schedule that never began. */
   readonly skipped: readonly SkippedFault[];
   /** What a reader must know about the run, in sentences. Left out when there is nothing. */
@@ -174,6 +177,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
 
   const notes = leaderNote(plan, open);
   for (const note of notes) acts.onNotice?.(note);
+  notes.push(...(open.notes ?? []));
   const { carryOut, selfTest } = askedOperations(workload, acts.system);
   const tests = open.tests ? new OwnTestsRun({ ...acts, tests: open.tests, signal }) : null;
   const firstProcess = await checkClient(acts, { test: selfTest, signal });
@@ -213,8 +217,8 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   if (!signal.aborted && isHealed) {
     recorder.phase('settle');
     await settle(acts, signal);
-    const { keys, nextProcess } = safety ?? { keys: [], nextProcess: firstProcess };
-    await finalReads({ plan, workload, open, recorder, clock, signal, keys, firstProcess: nextProcess });
+    const { nextProcess, ...used } = safety ?? { keys: [], nextProcess: firstProcess };
+    await finalReads({ plan, workload, open, recorder, clock, signal, ...used, firstProcess: nextProcess });
     await tests?.last();
   }
   await tests?.collect();
@@ -271,6 +275,7 @@ interface SafetyOptions {
 /** What the second act must know about the first. */
 interface SafetyOutcome {
   readonly keys: readonly Key[];
+  readonly acknowledged: readonly Invocation[];
   readonly nextProcess: ProcessId;
 }
 
@@ -279,15 +284,17 @@ async function safetyAct(acts: Acts, { signal, firstProcess, onAnswer }: SafetyO
   const { plan, workload, open, recorder, clock } = acts;
   const random = acts.random.fork('workload');
   const keys = new Set<Key>();
-  const main = workload.main({ random, nodes: plan.nodes, concurrency: plan.concurrency });
+  const [asked, acknowledged] = [new Map<ProcessId, Invocation>(), [] as Invocation[]];
+  const { nodes, concurrency, activeKeys } = plan;
+  const main = workload.main({ random, nodes, concurrency, activeKeys });
   const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
   const { nextProcess } = await interpret({
     generator: timeLimit(
       plan.timeLimitMs * nanosPerMs,
       stagger({ meanIntervalNanos, random: random.fork('stagger') }, main),
     ),
-    threads: plan.concurrency,
-    nodes: plan.nodes,
+    threads: concurrency,
+    nodes,
     connect: (node, process) => open.connect(node, process),
     recorder,
     clock,
@@ -297,7 +304,10 @@ async function safetyAct(acts: Acts, { signal, firstProcess, onAnswer }: SafetyO
     onEvent(event) {
       if (event.type === 'invoke') for (const key of keysOf(workload, event)) keys.add(key);
       if (event.type === 'ok') onAnswer();
+      if (!workload.accountsFor) return;
+      if (event.type === 'invoke') asked.set(event.process, event);
+      if (event.type === 'ok') acknowledged.push(present(asked.get(event.process)));
     },
   });
-  return { keys: [...keys].slice(-mostFinalKeys), nextProcess };
+  return { keys: [...keys].slice(-mostFinalKeys), acknowledged, nextProcess };
 }

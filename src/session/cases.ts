@@ -98,10 +98,10 @@ function remember({ name, expect, exit, run }: CaseOutcome): void {
 }
 
 /** What a system did wrong is never tried again: a race that shows once in ten runs is still a bug. */
-async function tryCase(
+export async function tryCase(
   planned: PlannedCase,
   recorded: ReadonlyMap<string, FinishedRun>,
-  options: CasesOptions,
+  options: Omit<CasesOptions, 'onOutcome'>,
 ): Promise<CaseOutcome> {
   for (let left = options.retries ?? 0; ; left--) {
     const outcome = await runCase(planned, recorded, options);
@@ -113,7 +113,7 @@ async function tryCase(
 async function runCase(
   planned: PlannedCase,
   recorded: ReadonlyMap<string, FinishedRun>,
-  { clock, run, signal }: CasesOptions,
+  { clock, run, signal }: Pick<CasesOptions, 'clock' | 'run' | 'signal'>,
 ): Promise<CaseOutcome> {
   const begin = clock.now();
   const seconds = (): number => (clock.now() - begin) / nanosPerSecond;

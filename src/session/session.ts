@@ -14,7 +14,7 @@ import { type RunFacts, run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { judgeRun } from './judge-run.ts';
 import { watchAnswers } from './watch-answers.ts';
-import { writeReport } from './write-report.ts';
+import { keepVerdictOnly, writeReport } from './write-report.ts';
 import { type JudgedRun, writeFailedStart } from './write-verdict.ts';
 
 export interface SessionOptions {
@@ -26,6 +26,10 @@ export interface SessionOptions {
   readonly signal?: AbortSignal;
   /** Whether the run ends as soon as an answer cannot be explained. @default false */
   readonly bail?: boolean;
+  /** `failures`: a run that passes gets no report, and keeps only its plan and its verdict. @default 'everything' */
+  readonly keep?: 'everything' | 'failures';
+  /** Asked when the run has ended: how it showed that this machine was too busy meanwhile, or null. */
+  readonly starvation?: () => string | null;
   /** Called when the run has a directory, which it keeps even if it cannot start. */
   readonly onDirectory?: (directory: RunDirectory) => void;
   /** Called with every event of the history as it is recorded. */
@@ -56,14 +60,17 @@ export async function runAndJudge(planned: PlannedRun, options: SessionOptions =
     options.onEvent?.(event);
   };
   try {
-    const facts = await runWatched(planned, { ...options, onEvent, clock, signal, directory });
+    const recorded = await runWatched(planned, { ...options, onEvent, clock, signal, directory });
+    const starved = options.starvation?.();
+    const facts = starved ? { ...recorded, starved } : recorded;
     const full = facts.crashed === null ? null : fullDisk(directory);
     options.onProgress?.('judging');
     // A node that dies of a full disk is not to blame, but what was recorded before may be.
     const judged = await judgeRun({ ...planned, directory, facts: full ? { ...facts, crashed: null } : facts });
     if (full && judged.verdict.verdict !== 'fail') throw full;
     options.onProgress?.('writing the report');
-    const reportError = writeReport(directory, judged);
+    const isBrief = options.keep === 'failures' && judged.verdict.verdict === 'pass';
+    const reportError = isBrief ? keepVerdictOnly(directory, judged) : writeReport(directory, judged);
     const seconds = (clock.now() - begin) / nanosPerSecond;
     return { ...planned, ...judged, directory, seconds, reportError };
   } catch (thrown) {

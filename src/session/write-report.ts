@@ -8,7 +8,7 @@ import { shownPath } from '../base/shown-path.ts';
 import type { Report } from '../report/data.ts';
 import { writeWhole } from '../report/page/page.ts';
 import { readRun, runReport, writePage } from '../report/run-report/run-report.ts';
-import type { RunDirectory } from '../run/run-directory.ts';
+import { type RunDirectory, removeRecordings } from '../run/run-directory.ts';
 import { type JudgedRun, writeVerdict } from './write-verdict.ts';
 
 /** Returns null, or why there is no report. */
@@ -17,6 +17,17 @@ export function writeReport(directory: RunDirectory, judged: JudgedRun): string 
     writeVerdict(directory.verdict, judged);
     writeReportFiles(directory, runReport(readRun(directory), hide(shownPath(directory.plan))));
     return null;
+  } catch (error) {
+    return reasonOf(error);
+  }
+}
+
+/** Returns why there is no report. */
+export function keepVerdictOnly(directory: RunDirectory, judged: JudgedRun): string {
+  try {
+    removeRecordings(directory);
+    writeVerdict(directory.verdict, judged);
+    return 'the run has passed, and only failures are kept';
   } catch (error) {
     return reasonOf(error);
   }

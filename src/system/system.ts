@@ -31,6 +31,10 @@ export interface System extends Importable {
   readonly clientIsKnown?: boolean;
   /** The states that a fault can wait for. Left out: they are known when the system was opened. */
   readonly states?: readonly AwaitedState[];
+  /** Whether an open system may serve one run after the other, each with keys of its own. @default false */
+  readonly isReusable?: boolean;
+  /** Whether several of its clusters can exist at a time: they have neither fixed addresses nor fixed ports. @default false */
+  readonly runsSideBySide?: boolean;
   /** How long opening may take. @default 30_000 */
   readonly openDeadlineMs?: number;
   open(options: OpenOptions): Promise<OpenSystem>;
@@ -69,6 +73,8 @@ export interface OpenOptions {
 export interface OpenSystem extends AsyncDisposable {
   readonly cluster: Cluster;
   readonly environment?: RuntimeEnvironment;
+  /** What a reader of the run must know about the cluster, in sentences. */
+  readonly notes?: readonly string[];
   /** Set when the system is tested by what it brings along, and not by clients that ask for data. */
   readonly tests?: OwnTests;
   connect(node: NodeName, process: ProcessId): Promise<Client>;

@@ -38,12 +38,11 @@ test('every service is a node, unless faults spare it or others wait for its end
   write('.env', 'TAG=of-the-file\n');
   vi.stubEnv('TAG', 'of-the-caller');
   const { request } = loadOwnTests(folder);
-  const plan = makePlan({ ...request, seed: '1', round: 1 });
+  const plan = makePlan({ ...request, seed: '1' });
   expect(plan.nodes).toEqual(['store', 'cache']);
   expect(plan).toMatchObject({
     workload: 'own-tests',
     nemesis: ['partition-with-rests'],
-    round: 1,
     system: {
       described: {
         pods: { pods: { store: { image: { name: 'store:of-the-file' }, healthy: { test: ['CMD', 'ask'] } } } },

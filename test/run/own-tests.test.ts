@@ -12,7 +12,7 @@ import { OwnTestsRun } from '../../src/run/own-tests.ts';
 import { FakeClock } from '../fake-clock.ts';
 
 /** The names of the commands that have run when each driver ends like this after a second. */
-async function commandsRun(end: Completion): Promise<readonly string[]> {
+async function commandsRun(end: Completion, seed = 'a-2'): Promise<readonly string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-own-tests-'));
   const clock = new FakeClock();
   const recorder = Recorder.create({ path: join(folder, 'history.jsonl'), header: unknownHeader, clock });
@@ -22,7 +22,7 @@ async function commandsRun(end: Completion): Promise<readonly string[]> {
     containers: ['c'],
   }));
   const run = new OwnTestsRun({
-    plan: { concurrency: 1, timeLimitMs: 3_500, operationTimeoutMs: 60_000, round: 1 },
+    plan: { concurrency: 1, timeLimitMs: 3_500, operationTimeoutMs: 60_000, seed },
     workload: ownTests,
     open: {
       connect: async () => ({
@@ -63,4 +63,11 @@ test('finally_ runs after commands that have ended by themselves, well or not', 
 test('eventually_ runs in its place when a command was killed, by us or with its container', async () => {
   expect((await commandsRun({ type: 'info', error: 'killed' })).at(-1)).toBe('eventually_check');
   expect((await commandsRun({ type: 'fail', error: exitedWith(137) })).at(-1)).toBe('eventually_check');
+});
+
+test('the seed that a run prints decides which of the two ends it has', async () => {
+  const ends = await Promise.all(
+    ['a', 'a-1', 'a-2', 'a-3'].map(async seed => (await commandsRun({ type: 'ok' }, seed)).at(-1)),
+  );
+  expect(ends).toEqual(['eventually_check', 'eventually_check', 'finally_check', 'eventually_check']);
 });

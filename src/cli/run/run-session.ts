@@ -256,7 +256,7 @@ async function planRounds(
       const planOf = (asked: RunRequest): Promise<PlannedRun> => {
         const seed = asked.seed ?? shared;
         return planRun(
-          asked.plan === undefined ? { ...asked, round, seed: runs === 1 ? seed : `${seed}-${round + 1}` } : asked,
+          asked.plan === undefined ? { ...asked, seed: runs === 1 ? seed : `${seed}-${round + 1}` } : asked,
         );
       };
       if (cases !== null) {

@@ -2,6 +2,7 @@
  * Reads a saved `plan.json`. It holds every choice, so nothing else may be chosen beside it.
  */
 import { readFileSync } from 'node:fs';
+import { sep } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunRequest } from '../request.ts';
@@ -30,6 +31,19 @@ export function loadPlan(request: RunRequest): Plan {
   });
 }
 
+/** Stands for the current folder at the beginning of a path. */
+const here = '{cwd}';
+
+/** A plan that also works in another checkout of the project: its paths below the current folder do not name that folder. */
+export function portable(plan: Plan): unknown {
+  return JSON.parse(JSON.stringify(plan), replacing({ from: process.cwd(), to: here }));
+}
+
+function replacing({ from, to }: { readonly from: string; readonly to: string }) {
+  return (_: string, value: unknown): unknown =>
+    typeof value === 'string' && `${value}${sep}`.startsWith(`${from}${sep}`) ? to + value.slice(from.length) : value;
+}
+
 /** As a user has written it. */
 function flagOf(choice: string): string {
   const names: Readonly<Record<string, string>> = {
@@ -44,7 +58,7 @@ function flagOf(choice: string): string {
 
 function readJson(file: string): unknown {
   try {
-    return JSON.parse(readFileSync(file, 'utf8'));
+    return JSON.parse(readFileSync(file, 'utf8'), replacing({ from: here, to: process.cwd() }));
   } catch (error) {
     throw new OrdealError(`cannot read the plan: ${(error as Error).message}`, {
       code: 'UNREADABLE_PLAN',

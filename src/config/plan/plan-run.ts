@@ -70,7 +70,7 @@ function secretsNotice({ system }: Plan): readonly string[] {
 }
 
 /** The object that a module exports, when the choice is the path of a module. */
-async function imported<T extends Importable>(type: Import['type'], choice: string | T): Promise<string | T> {
+export async function imported<T extends Importable>(type: Import['type'], choice: string | T): Promise<string | T> {
   if (typeof choice === 'object' || !/\.[cm]?[jt]s$/i.test(choice)) return choice;
   return (await importOnly(type, choice)) as T;
 }

@@ -17,7 +17,6 @@ import { scheduleOf } from '../../fault/schedule.ts';
 import { parseThreshold } from '../../gate/thresholds.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { workloadByName, workloads } from '../../generator/workloads/catalogue.ts';
-import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { Latency } from '../../runtime/link/link-state.ts';
 import { describedNodes } from '../../system/described/described.ts';
@@ -80,7 +79,6 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     timeLimitMs,
     operationTimeoutMs: duration(request, 'timeout', defaults.operationTimeoutMs ?? 1_000),
     convergenceDeadlineMs: duration(request, 'convergeWithin', defaults.convergenceDeadlineMs ?? 10_000),
-    ...(request.round && workload.name === ownTestsWorkload ? { round: request.round } : {}),
   };
 }
 

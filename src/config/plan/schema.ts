@@ -64,10 +64,22 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   topology: z.enum(topologyNames).exactOptional(),
   consistency: z.string().refine(isConsistency, 'must list levels, such as sequential').exactOptional(),
   concurrency: z.int().positive(),
+  activeKeys: z.int().positive().exactOptional(),
   rate: z.number().nonnegative(),
   timeLimitMs: milliseconds,
   operationTimeoutMs: milliseconds.positive(),
   convergenceDeadlineMs: milliseconds,
-  round: z.int().nonnegative().exactOptional(),
   thresholds: names.exactOptional(),
+  episode: z.int().positive().exactOptional(),
+  failure: z
+    .strictObject({
+      signature: z.string(),
+      title: z.string(),
+      failed: z.int().nonnegative(),
+      runs: z.int().positive(),
+      clean: z.int().nonnegative(),
+      foundOn: z.iso.date(),
+    })
+    .refine(({ failed, runs }) => failed <= runs, 'failed must not be more than runs')
+    .exactOptional(),
 });

@@ -19,6 +19,7 @@ export const diskStall: FaultKind = {
   summary: 'makes everything wait that is written to the disk with the data; kill: true kills the node meanwhile',
   holds: 'process',
   forgets: 'memory',
+  needsFreshCluster: true,
   schema,
   needs: () => ['stall'],
   prepare: (context, parameters) => stallFault(context, schema.parse(parameters).kill),

@@ -22,6 +22,7 @@ export const exec: FaultKind = {
   summary: 'runs a command of your own inside of nodes, and at the end the one that undoes it',
   holds: 'process',
   forgets: 'memory',
+  needsFreshCluster: true,
   schema,
   needs: () => ['exec'],
   trial: { parameters: { begin: 'touch /tmp/fault', end: 'rm -f /tmp/fault', proof: 'test -e /tmp/fault' } },

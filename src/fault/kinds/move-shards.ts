@@ -16,6 +16,7 @@ export const moveShards: FaultKind = {
   summary: 'moves shards of the targets to other nodes while clients use them',
   holds: 'shards',
   forgets: 'nothing',
+  needsFreshCluster: true,
   defaultTarget: () => 'all',
   needs: () => ['move-shards'],
   impossible: (_, nodeCount) => (nodeCount < 2 ? 'there is no other node for a shard' : null),

@@ -15,6 +15,7 @@ export const powerLoss: FaultKind = {
   summary: 'kills processes and takes away what they have not synced to the disk, and restarts them at the end',
   holds: 'disk',
   forgets: 'memory',
+  needsFreshCluster: true,
   needs: () => ['kill', 'power'],
   prepare: powerLossFault,
 };

@@ -17,6 +17,7 @@ export const replaceMember: FaultKind = {
   summary: 'removes a member from the cluster, deletes its data, and adds it as a new member at the end',
   holds: 'disk',
   forgets: 'disk',
+  needsFreshCluster: true,
   needs: () => ['kill', 'members'],
   impossible: ({ target }, nodeCount) => {
     if (nodeCount < 3) return 'replacing a member needs 3 nodes';

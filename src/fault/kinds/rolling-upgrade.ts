@@ -29,6 +29,7 @@ export const rollingUpgrade: FaultKind = {
   summary: 'restarts node after node with another version; with back: true, they go back at the end',
   holds: 'process',
   forgets: 'memory',
+  needsFreshCluster: true,
   schema,
   defaultTarget: () => 'all',
   needs: () => ['terminate', 'upgrade'],

@@ -20,6 +20,7 @@ export const wipe: FaultKind = {
   summary: 'kills processes and deletes their data, and restarts them from nothing at the end',
   holds: 'disk',
   forgets: 'disk',
+  needsFreshCluster: true,
   needs: () => ['kill', 'wipe'],
   contradiction: ({ target }) =>
     tooMany.includes(target) ? `${target} may be a majority, and no system survives the loss of its data` : null,

@@ -20,7 +20,7 @@ import type { Workload } from '../workload.ts';
 import { linKv } from './lin-kv.ts';
 
 /** Few, so that the attempts to create a file follow each other closely. */
-const activeKeys = 2;
+const usualKeys = 2;
 /** Few, because a file can be created only once. */
 const operationsPerKey = 40;
 /** A file begins with this many attempts to create it. */
@@ -31,7 +31,7 @@ export const fileRegister: Workload = {
   name: 'file-register',
   summary: 'files that are read, written and created exclusively; of several clients that create one, exactly one wins',
   operationsOf: 'lin-kv',
-  main: ({ random }) =>
+  main: ({ random, activeKeys = usualKeys }) =>
     onKeys({
       random,
       activeKeys,
@@ -69,6 +69,6 @@ function trials(round: number): readonly Trial[] {
     returned({ f: 'read', key: key + 1 }, 104),
     notFound({ f: 'read', key: key + 2 }),
     plain({ f: 'write', key, value: 105 }, casRegister),
-    ...Array.from({ length: activeKeys }, (_, used) => untouched({ f: 'read', key: used })),
+    ...Array.from({ length: usualKeys }, (_, used) => untouched({ f: 'read', key: used })),
   ];
 }

@@ -16,7 +16,7 @@ import { onKeys } from '../keys.ts';
 import { accepted, notFound, plain, refused, returned, type Trial, untouched, unusedNumber } from '../trial.ts';
 import type { Workload, WorkloadOptions } from '../workload.ts';
 
-const activeKeys = 5;
+const usualKeys = 5;
 /** Between half as many and this many: enough to catch a stale read, few enough to be judged quickly. */
 const operationsPerKey = 120;
 
@@ -56,7 +56,7 @@ export const rwKv: Workload = {
   selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
 };
 
-function registers({ random }: WorkloadOptions, shares: Shares): Generator<Invocation> {
+function registers({ random, activeKeys = usualKeys }: WorkloadOptions, shares: Shares): Generator<Invocation> {
   return onKeys({
     random,
     activeKeys,
@@ -77,7 +77,7 @@ function trials(round: number, more: (key: Key) => readonly Trial[]): readonly T
     ...more(key),
     notFound({ f: 'read', key: key + 1 }),
     plain({ f: 'write', key, value: 105 }, casRegister),
-    ...Array.from({ length: activeKeys }, (_, used) => untouched({ f: 'read', key: used })),
+    ...Array.from({ length: usualKeys }, (_, used) => untouched({ f: 'read', key: used })),
   ];
 }
 

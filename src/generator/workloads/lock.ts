@@ -14,7 +14,7 @@ import { onKeys } from '../keys.ts';
 import { accepted, unusedNumber } from '../trial.ts';
 import type { CarryOut, Workload } from '../workload.ts';
 
-const activeLocks = 2;
+const usualLocks = 2;
 const operationsPerLock = 120;
 
 export const lock: Workload = {
@@ -26,10 +26,10 @@ export const lock: Workload = {
   through: { 'lin-kv': byParity },
   model: null,
   checkers: ['lock'],
-  main: ({ random }) =>
+  main: ({ random, activeKeys = usualLocks }) =>
     onKeys({
       random,
-      activeKeys: activeLocks,
+      activeKeys,
       operationsPerKey: operationsPerLock,
       shortest: 0.5,
       keys: serial => serial,

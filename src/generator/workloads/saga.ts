@@ -26,6 +26,10 @@ export const saga: Workload = {
     map(each => (each.f === 'start' ? start(Number(each.value) + 1) : each), growing({ f: 'start', random })),
   selfTest: { isRecorded: true, trials },
   finalReads: () => [readAll],
+  accountsFor(steps, acknowledged) {
+    const listed = new Set(Array.isArray(steps) ? steps.map(step => Math.abs(Number(step))) : []);
+    return acknowledged.every(({ f, value }) => f !== 'start' || listed.has(Number(value)));
+  },
 };
 
 function start(value: number): Invocation {

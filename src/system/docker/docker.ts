@@ -12,8 +12,8 @@ import type { ClusterContext } from '../../client/protocol.ts';
 import type { Endpoint } from '../../runtime/docker/spec.ts';
 import { giveLibrary } from '../own-tests/library.ts';
 import { missingHealth, ownTests, type RunningTests } from '../own-tests/own-tests.ts';
+import { firstFreeKey, withOwnKeys } from '../own-keys.ts';
 import type { OpenOptions, OpenSystem, System } from '../system.ts';
-import { attachedClient, firstFreeKey } from './attached-client.ts';
 import { clientRoles } from './client-roles.ts';
 import type { DockerDescription, PodContext } from './description.ts';
 import { memberControl } from './membership.ts';
@@ -30,6 +30,8 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
       ...(description.role || description.clientTellsRole ? (['new-primary'] as const) : []),
       ...(description.leadsAlone ? (['primary-alone'] as const) : []),
     ],
+    isReusable: !description.hasOwnTests,
+    runsSideBySide: description.fixedAddresses === undefined,
     // Images may have to be built or pulled first.
     openDeadlineMs: 15 * 60_000 + (description.readyDeadlineMs ?? 0),
     open: options => open(description, settings, options),
@@ -186,7 +188,7 @@ function connector(description: DockerDescription, cluster: DockerCluster, { con
       spawn: (name, program) => cluster.clientProcesses.spawn(name, program),
     });
     if (attach === undefined) return client;
-    return attachedClient(client, { firstKey, hasMoved: () => cluster.peerOf(node) !== peer });
+    return withOwnKeys(client, { firstKey, hasMoved: () => cluster.peerOf(node) !== peer });
   };
 }
 

@@ -50,6 +50,7 @@ export function maelstromSystem(options: MaelstromSystemOptions): System {
     workloads: options.workloads ?? maelstromWorkloads,
     // The protocol is fixed, so an answer that breaks it is the node's doing.
     clientIsKnown: true,
+    runsSideBySide: true,
     open: open => openCluster(options, open),
   };
 }

@@ -1,8 +1,8 @@
 /** Clients of a cluster that was there before the run. */
 import { expect, test } from 'vitest';
-import type { Client } from '../../../src/client/client.ts';
-import type { Invocation } from '../../../src/history/event.ts';
-import { attachedClient } from '../../../src/system/docker/attached-client.ts';
+import type { Client } from '../../src/client/client.ts';
+import type { Invocation } from '../../src/history/event.ts';
+import { ownPart, withOwnKeys } from '../../src/system/own-keys.ts';
 
 test('use keys that no other run has, and are replaced when their node has moved', async () => {
   const asked: Invocation[] = [];
@@ -14,11 +14,23 @@ test('use keys that no other run has, and are replaced when their node has moved
     async [Symbol.asyncDispose]() {},
   };
   let hasMoved = false;
-  await using attached = attachedClient(client, { firstKey: 7_000, hasMoved: () => hasMoved });
+  await using attached = withOwnKeys(client, { firstKey: 7_000, hasMoved: () => hasMoved });
   const { signal } = new AbortController();
   for (const key of [0, 12, 'k', null]) await attached.invoke({ f: 'read', key, value: null }, { signal });
   expect(asked.map(({ key }) => key)).toEqual([7_000, 7_012, '7000-k', null]);
   expect(attached.ended).toBe(false);
   hasMoved = true;
   expect(attached.ended).toBe(true);
+});
+
+test('of what a node stores, a run sees its own keys, as its history counts them', () => {
+  const copy = {
+    3: 'earlier',
+    7000: 'first',
+    7004: 'fifth',
+    '7000-x': 'named',
+    '0-x': 'earlier',
+    8000: 'of the self-test',
+  };
+  expect(ownPart(copy, { firstKey: 7_000, endKey: 8_000 })).toEqual({ 0: 'first', 4: 'fifth', x: 'named' });
 });

@@ -1,0 +1,21 @@
+/**
+ * When a failure that shows only now and then may be called fixed.
+ */
+import type { KnownFailure } from '../run/plan.ts';
+
+/** That a failure which is still there would have stayed away so often by chance. */
+const acceptedChance = 0.01;
+/** A rate from fewer runs is taken as if the missing ones had passed: the first failure of a plan says little. */
+const leastRuns = 10;
+/** A single run is never enough. */
+const highestRate = 0.9;
+
+/** 2 at 18 of 20, and 44 at 1 of 10. */
+export function cleanRunsNeeded({ failed, runs }: Pick<KnownFailure, 'failed' | 'runs'>): number {
+  const rate = Math.min(highestRate, Math.max(1, failed) / Math.max(leastRuns, runs));
+  return Math.ceil(Math.log(acceptedChance) / Math.log(1 - rate) - 1e-9);
+}
+
+export function isFixed(failure: Pick<KnownFailure, 'failed' | 'runs' | 'clean'>): boolean {
+  return failure.clean >= cleanRunsNeeded(failure);
+}
