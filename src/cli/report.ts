@@ -5,11 +5,12 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
-import { OrdealError } from '../base/errors.ts';
+import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
 import { gravest } from '../gate/verdict.ts';
-import { findRuns } from '../report/many-runs/find-runs.ts';
+import { runsThatCount } from '../report/many-runs/cells.ts';
+import { findRuns, findShardRecords } from '../report/many-runs/find-runs.ts';
 import { makeIndex, writeIndex } from '../report/many-runs/many-runs.ts';
 import { indexText } from '../report/many-runs/terminal.ts';
 import {
@@ -63,16 +64,19 @@ export function reportCommand(): Command {
       '-o, --out <file>',
       'the file to write (default: report.html in the run directory, or index.html in the first directory)',
     )
-    .option('--exit-code', 'end with the exit code of the gravest run; what a case expected counts')
+    .option(
+      '--exit-code',
+      'end with the exit code of the gravest run; what a case expected counts, and so does a missing shard',
+    )
     .addHelpText('after', examples)
     .action(async (paths: readonly string[], flags: ReportFlags) => {
       const [first = '.ordeal/latest', ...others] = paths;
       // Another run may become the latest while this one is read.
       const isOne = others.length === 0 && isRun(runDirectory(first));
-      const runs = isOne
-        ? [await reportRun(runDirectory(realpathSync(first)), flags)]
+      const exits = isOne
+        ? [exitOfRun(await reportRun(runDirectory(realpathSync(first)), flags))]
         : await reportMany([first, ...others], flags);
-      if (flags.exitCode) process.exitCode = gravest(runs.map(exitOfRun));
+      if (flags.exitCode) process.exitCode = gravest(exits);
     });
 }
 
@@ -109,19 +113,21 @@ function runText(run: RecordedRun): string {
   });
 }
 
+/** Returns the exit codes of the runs, and one for each sentence about missing shards. */
 async function reportMany(
   paths: readonly [string, ...string[]],
   { format, out }: ReportFlags,
-): Promise<readonly RunDirectory[]> {
+): Promise<readonly ExitCode[]> {
   for (const path of paths) refuseFile(path);
   const runs = findRuns(paths).map(runDirectory);
   const path = out ?? join(paths[0], 'index.html');
   if (format === 'html') await writeMissingReports(runs);
-  const index = format === 'html' ? writeIndex({ runs, path }) : makeIndex({ runs, path });
+  const index = (format === 'html' ? writeIndex : makeIndex)({ runs, path, shardRecords: findShardRecords(paths) });
   const text = indexText(index, { colour: usesColour() });
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);
-  return runs;
+  const exits = runsThatCount(index.runs).map(run => exitOfRun(runDirectory(run.path)));
+  return [...exits, ...index.missingShards.map(() => exitCode.unknown)];
 }
 
 function refuseFile(path: string): void {

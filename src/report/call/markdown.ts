@@ -1,14 +1,23 @@
 /**
  * One call as Markdown: its runs in a table, and the whole summary of each that did not come out as expected.
  */
+import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { verdicts } from '../verdicts.ts';
 import { markdownLine } from '../markdown/escape.ts';
 import type { CallResult, CallRun } from './call.ts';
 
+const mostRows = 100;
+
 /** `summaryOf`: the Markdown that a run has left in its directory; null when there is none. */
 export function callMarkdown({ runs }: CallResult, summaryOf: (run: CallRun) => string | null): string {
   const bad = runs.filter(({ asExpected }) => !asExpected);
-  const shown = runs.length === 1 ? runs : bad;
+  const isLong = runs.length > mostRows;
+  // Of many runs, one for each thing that went wrong.
+  const examples = isLong
+    ? Array.from(groupBy(bad, run => `${run.system} ${run.title}`).values(), ([first]) => present(first))
+    : bad;
+  const shown = runs.length === 1 ? runs : examples;
   const details = shown.map(run => summaryOf(run) ?? withoutSummary(run));
   if (runs.length === 1) return details.join('');
   const good = runs.length - bad.length;
@@ -17,7 +26,7 @@ export function callMarkdown({ runs }: CallResult, summaryOf: (run: CallRun) => 
     '',
     '| | run | expected | got | |',
     '| --- | --- | --- | --- | --- |',
-    ...runs.map(row),
+    ...(isLong ? examples : runs).map(row),
     '',
     ...details,
   ].join('\n');

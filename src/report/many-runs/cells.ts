@@ -36,10 +36,18 @@ export function lastNightRuns({ runs, nights }: Runs): IndexData['runs'] {
 }
 
 /** The gravest verdict of last night. A failure because of a planted bug only counts if there was nothing else. */
-export function lastNightVerdict(data: Runs): AnyVerdict {
-  const last = lastNightRuns(data);
+export function lastNightVerdict(data: Runs & Pick<IndexData, 'missingShards'>): AnyVerdict {
+  const last = runsThatCount(lastNightRuns(data));
   const unexpected = last.filter(run => run.verdict !== 'fail' || !data.combinations[run.combination]?.planted);
-  return (countVerdicts(unexpected)[0] ?? countVerdicts(last)[0])?.verdict ?? 'unfinished';
+  const missing = data.missingShards.map(() => ({ verdict: 'unfinished' }) as const);
+  return (countVerdicts([...unexpected, ...missing])[0] ?? countVerdicts(last)[0])?.verdict ?? 'unfinished';
+}
+
+/** Without episodes that tested nothing, where another run of the same night and combination has passed or failed. */
+export function runsThatCount(runs: readonly IndexRun[]): readonly IndexRun[] {
+  const cellOf = ({ night, combination }: IndexRun): string => `${night} ${combination}`;
+  const tested = new Set(runs.filter(({ verdict }) => verdict === 'pass' || verdict === 'fail').map(cellOf));
+  return runs.filter(run => !(run.isEpisode && run.verdict === 'vacuous' && tested.has(cellOf(run))));
 }
 
 /** Combinations with a planted bug that was not found last night. */
@@ -71,7 +79,7 @@ export function failedLastNight(data: Runs): readonly FailedCell[] {
     .flatMap((nights, at): readonly FailedCell[] => {
       const runs = (nights.at(-1) ?? []).map(run => data.runs[run] as IndexRun);
       const counts = countVerdicts(runs);
-      const gravest = counts[0]?.verdict ?? 'pass';
+      const gravest = countVerdicts(runsThatCount(runs))[0]?.verdict ?? 'pass';
       if (gravest === 'pass') return [];
       const reason = runs.find(({ verdict }) => verdict === gravest)?.reasons[0] ?? '';
       return [{ combination: data.combinations[at] as Combination, counts, reason }];

@@ -22,6 +22,8 @@ export interface IndexData {
   readonly runs: readonly IndexRun[];
   /** The most newsworthy first. */
   readonly findings: readonly Finding[];
+  /** Sentences about shards of last night that did not come back, or did not get to their end. */
+  readonly missingShards: readonly string[];
   /** How many runs have the duration of their plan, because their verdict does not say how long they took. */
   readonly plannedDurations: number;
   /** The content of the index as Markdown. */
@@ -52,6 +54,8 @@ export interface IndexRun {
   readonly startedAt: string | null;
   readonly seed: string;
   readonly verdict: AnyVerdict;
+  /** Whether it is an episode, which is so short that it may test nothing by chance. */
+  readonly isEpisode?: true;
   /** The first few reasons for the verdict. */
   readonly reasons: readonly string[];
   /** How many more there are in `verdict.json`. */
@@ -90,8 +94,9 @@ export interface Measures {
  * - `still`: seen last night and in the last night before that tested for it.
  * - `untested`: last night did not test for it.
  * - `quiet`: last night tested for it and did not see it.
+ * - `fixed`: and it has stayed away for so many runs that this is hardly chance.
  */
-export type FindingStatus = 'single' | 'new' | 'back' | 'first-look' | 'still' | 'untested' | 'quiet';
+export type FindingStatus = 'single' | 'new' | 'back' | 'first-look' | 'still' | 'untested' | 'quiet' | 'fixed';
 
 /** A defect: findings with the same signature on the same system. */
 export interface Finding {
@@ -114,6 +119,18 @@ export interface Finding {
   readonly before: RunSum;
   /** Runs of `tested` after it was last seen. */
   readonly since: RunSum;
+  /** Null if no plan of its runs can be read. */
+  readonly smallest: SmallPlan | null;
+}
+
+/** A plan that has shown a finding. */
+export interface SmallPlan {
+  /** `1 fault, 3 nodes, 3 clients, 100/s, 2s` */
+  readonly size: string;
+  readonly timeLimitMs: number;
+  /** How often it fails; null if nobody has counted that. */
+  readonly rate: { readonly failed: number; readonly runs: number } | null;
+  readonly command: string;
 }
 
 export interface RunSum {

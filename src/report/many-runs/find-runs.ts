@@ -7,6 +7,7 @@
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
+import { isShardRecord } from './shards.ts';
 
 /** Directories between a given directory and a run: `night/shard/.ordeal/runs/`. */
 const deepest = 4;
@@ -31,6 +32,20 @@ export function findRuns(paths: readonly string[]): readonly string[] {
     });
   }
   return [...found.values()].toSorted();
+}
+
+/** The records of shards lie in their output directories, beside `runs/`. */
+export function findShardRecords(paths: readonly string[], depth = 0): readonly string[] {
+  return paths.flatMap(path => {
+    const entries = entriesOf(path) ?? [];
+    if (depth > deepest || looksLikeRun(path, entries)) return [];
+    const folders = entries.filter(
+      entry => entry.isDirectory() && entry.name !== 'runs' && !neverSearched.has(entry.name),
+    );
+    const own = entries.filter(({ name }) => isShardRecord(name));
+    const pathOf = ({ name }: Dirent): string => join(path, name);
+    return [...own.map(pathOf), ...findShardRecords(folders.map(pathOf), depth + 1)];
+  });
 }
 
 function assertDirectory(path: string): void {

@@ -2,7 +2,7 @@
  * A finding in words: whether it is news, how often it was seen, and when.
  */
 import { countOf, showCount } from '../../base/text.ts';
-import type { Finding, RunSum } from './data.ts';
+import type { Finding, RunSum, SmallPlan } from './data.ts';
 import { hourMs, showHours, showMinute } from './show.ts';
 import type { IndexFacts } from './words.ts';
 
@@ -14,6 +14,7 @@ export const statusWords = {
   still: 'still there',
   untested: 'not tested',
   quiet: 'not seen again',
+  fixed: 'fixed',
 } as const satisfies Record<Finding['status'], string>;
 
 /** Whether it belongs at the top of the page. Findings of planted bugs do not. */
@@ -61,6 +62,26 @@ export function frequencyInWords({ runs, tested }: Finding): string {
   if (hours < 1) return share;
   const rate = runs.length / hours;
   return `${share}, ${rate >= 10 ? rate.toFixed(0) : rate >= 0.1 ? rate.toFixed(1) : rate.toPrecision(1)} per hour`;
+}
+
+/**
+ * `probably in 4 to 40 % of such runs; first found after 12 min (7 runs)`. The range is Wilson's interval for a confidence of 95 %.
+ */
+export function chanceInWords({ runs, tested, before, since, status }: Finding): string {
+  const count = Math.max(runs.length, tested.runs - (status === 'fixed' ? since.runs : 0));
+  const [rate, squared] = [runs.length / count, 1.96 ** 2 / count];
+  const spread = Math.sqrt(squared * (rate * (1 - rate) + squared / 4));
+  const [low, high] = [-spread, spread].map(side =>
+    Number(((100 * (rate + squared / 2 + side)) / (1 + squared)).toPrecision(2)),
+  );
+  const first = before.runs === 0 ? 'the first of them found it' : `first found after ${sumWords(before)}`;
+  // The status of a new finding says how long it took.
+  return `probably in ${low} to ${high} % of such runs${status === 'new' ? '' : `; ${first}`}`;
+}
+
+/** `smallest plan: 1 fault, 3 nodes, 3 clients, 100/s, 2s; it fails in 18 of 20 runs` */
+export function planInWords({ size, rate }: SmallPlan): string {
+  return `smallest plan: ${size}${rate ? `; it fails in ${rate.failed} of ${countOf(rate.runs, 'run')}` : ''}`;
 }
 
 /** `2026-11-19 23:00 to 2026-11-22 01:00`; for a single run only its time. */

@@ -6,6 +6,7 @@
  * unless it was seen more often before.
  */
 import { violations } from '../../checker/violations.ts';
+import { isFixed } from '../../gate/fixed.ts';
 import type { Combination, Finding, FindingStatus, RunSum } from './data.ts';
 import type { ReadFinding, ReadRun } from './read-run.ts';
 
@@ -61,6 +62,10 @@ function findingOf(
     seen: seen.filter(at => nightOf(at) === night).length,
     tested: tested.filter(at => nightOf(at) === night).length,
   }));
+  const since = tested.filter(at => at > last);
+  const status = statusOf(nights);
+  const counts = { failed: seen.length, runs: tested.length - since.length, clean: since.length };
+  const plans = seen.flatMap(at => runs[at]?.run.findings.find(found => found.signature === signature)?.plan ?? []);
   return {
     system,
     planted,
@@ -68,11 +73,12 @@ function findingOf(
     signature,
     combinations: [...where].toSorted((left, right) => left - right),
     runs: seen,
-    status: statusOf(nights),
+    status: status === 'quiet' && isFixed(counts) ? 'fixed' : status,
     tested: sum(tested),
     nights,
     before: sum(tested.filter(at => at < first)),
-    since: sum(tested.filter(at => at > last)),
+    since: sum(since),
+    smallest: plans.toSorted((left, right) => left.timeLimitMs - right.timeLimitMs)[0] ?? null,
   };
 }
 
@@ -87,7 +93,16 @@ function statusOf(nights: Finding['nights']): FindingStatus {
   return earlier.some(({ seen }) => seen > 0) ? 'back' : 'new';
 }
 
-const newsFirst: readonly FindingStatus[] = ['single', 'new', 'back', 'first-look', 'still', 'untested', 'quiet'];
+const newsFirst: readonly FindingStatus[] = [
+  'single',
+  'new',
+  'back',
+  'first-look',
+  'still',
+  'untested',
+  'quiet',
+  'fixed',
+];
 
 const names = violations.map(({ name }): string => name);
 

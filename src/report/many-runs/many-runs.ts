@@ -13,10 +13,13 @@ import { findingsOf } from './findings.ts';
 import { indexMarkdown } from './markdown.ts';
 import { nightOf } from './night.ts';
 import { type ReadRun, readRun } from './read-run.ts';
+import { missingShards } from './shards.ts';
 import { headline } from './words.ts';
 
 export interface IndexSource {
   readonly runs: readonly RunDirectory[];
+  /** Files in which shards have recorded their beginning and their end. @default none */
+  readonly shardRecords?: readonly string[];
   /** Where the index will be written. Links to the reports are relative to it. */
   readonly path: string;
 }
@@ -33,8 +36,8 @@ export function indexHtml(data: IndexData, assets: Pick<Page, 'assets'> = {}): s
   return pageHtml({ ...assets, viewer: 'index', title, payload: encodeIndex(data), text: data.markdown });
 }
 
-export function makeIndex({ runs, path }: IndexSource): IndexData {
-  return indexOfRuns({ read: runs.map(readRun), path, madeAt: wallTime() });
+export function makeIndex({ runs, ...source }: IndexSource): IndexData {
+  return indexOfRuns({ ...source, read: runs.map(readRun), madeAt: wallTime() });
 }
 
 /** Exported for tests. `madeAt` is ISO 8601. */
@@ -42,9 +45,9 @@ export function indexOfRuns({
   read,
   path,
   madeAt,
-}: {
+  shardRecords = [],
+}: Omit<IndexSource, 'runs'> & {
   readonly read: readonly ReadRun[];
-  readonly path: string;
   readonly madeAt: string;
 }): IndexData {
   const ordered = read.toSorted(byTime);
@@ -73,6 +76,7 @@ export function indexOfRuns({
       return { ...rest, report, night, combination, findings: found };
     }),
     findings,
+    missingShards: missingShards(shardRecords, nights.findLast(night => night !== undated) ?? ''),
     plannedDurations: ordered.filter(({ isPlannedDuration }) => isPlannedDuration).length,
   };
   return { ...data, markdown: indexMarkdown(data) };

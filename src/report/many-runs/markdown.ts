@@ -4,7 +4,15 @@
 import { markdownLine } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
 import { failedLastNight, lastNightVerdict } from './cells.ts';
-import { findingTitle, frequencyInWords, seenInWords, statusInWords, statusWords } from './finding-words.ts';
+import {
+  chanceInWords,
+  findingTitle,
+  frequencyInWords,
+  planInWords,
+  seenInWords,
+  statusInWords,
+  statusWords,
+} from './finding-words.ts';
 import { newsLines } from './news.ts';
 import { outliers } from './trends.ts';
 import { combinationName, countMarks, headline, type IndexFacts, lastNightInWords, verdictsInWords } from './words.ts';
@@ -20,10 +28,13 @@ export function indexMarkdown(index: IndexFacts): string {
   const findings = index.findings.map(finding => [
     statusWords[finding.status],
     findingTitle(finding),
-    frequencyInWords(finding),
+    `${frequencyInWords(finding)}; ${chanceInWords(finding)}`,
     seenInWords(finding, index),
     statusInWords(finding),
   ]);
+  const plans = index.findings.flatMap(finding =>
+    finding.smallest ? [[findingTitle(finding), planInWords(finding.smallest), finding.smallest.command]] : [],
+  );
   const failed = failedLastNight(index).map(({ combination, counts, reason }) => [
     countMarks(counts),
     combinationName(combination),
@@ -37,6 +48,7 @@ export function indexMarkdown(index: IndexFacts): string {
     `In all: ${verdictsInWords(index, index.runs)}.`,
     ...(news.length === 0 ? [] : ['', ...news]),
     ...table('Findings', ['', 'finding', 'how often', 'seen', ''], findings),
+    ...table('To see them again', ['finding', '', 'command'], plans),
     ...table('Not passed last night', ['runs', 'system, workload, nemesis', 'reason'], failed),
     '',
   ].join('\n');

@@ -20,12 +20,19 @@ export interface NewsLine {
 
 const mostOutliers = 5;
 
-/** The worst first. Empty if there is only one night. */
+/** The worst first. If there is only one night, nothing is compared. */
 export function newsLines(index: IndexFacts, outliers: readonly Outlier[]): readonly NewsLine[] {
-  if (index.nights.filter(night => night !== undated).length < 2) return [];
+  const shards = index.missingShards.map((text): NewsLine => ({ weight: 'doubt', text }));
+  if (index.nights.filter(night => night !== undated).length < 2) return shards;
   const found = index.findings.flatMap((finding, at): readonly NewsLine[] =>
     isNews(finding)
       ? [{ weight: 'bad', finding: at, text: `${statusWords[finding.status]}: ${finding.title} on ${finding.system}` }]
+      : [],
+  );
+  const fixed = index.findings.flatMap(({ status, title, system, nights }, at): readonly NewsLine[] =>
+    // For a week, so that old successes do not pile up.
+    status === 'fixed' && nights.slice(-8).some(({ seen }) => seen > 0)
+      ? [{ weight: 'good', finding: at, text: `fixed: ${title} on ${system}` }]
       : [],
   );
   const unusual = outliers.slice(0, mostOutliers).map(
@@ -38,6 +45,8 @@ export function newsLines(index: IndexFacts, outliers: readonly Outlier[]): read
   const more = outliers.length - unusual.length;
   return [
     ...(found.length > 0 ? found : [{ weight: 'good', text: 'nothing new was found' } as const]),
+    ...shards,
+    ...fixed,
     ...combinationLine(index, 'planted bug not found', missedLastNight(index)),
     ...combinationLine(index, 'not run last night, but the night before', droppedLastNight(index)),
     ...unusual,

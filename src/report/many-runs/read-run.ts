@@ -9,7 +9,7 @@ import { nodeDied } from '../../checker/violations.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { runAgain } from '../run-report/run-report.ts';
 import { planSchema, type ReadPlan, type ReadVerdict, verdictSchema } from '../run-report/stored.ts';
-import type { Combination, IndexRun } from './data.ts';
+import type { Combination, IndexRun, SmallPlan } from './data.ts';
 import { readJsonFile, startInHistory, startInName } from './read-files.ts';
 
 /** A run before it is compared with others. */
@@ -27,6 +27,8 @@ export interface ReadFinding {
   readonly checker: string;
   readonly title: string;
   readonly signature: string;
+  /** The plan that `ordeal minimise` has made for it, or else that of the run. */
+  readonly plan?: SmallPlan;
 }
 
 /** Stands for a checker when the run itself noticed the problem. */
@@ -42,13 +44,33 @@ export function readRun(directory: RunDirectory): ReadRun {
     path: directory.path,
     hasReport: existsSync(directory.report),
     about: aboutOf(plan.value),
+    ...(plan.value?.episode === undefined ? {} : { isEpisode: true as const }),
     seed: plan.value?.seed ?? '',
     setup: plan.value === null ? '' : setupOf(plan.value),
     reproduce: plan.value === null ? null : runAgain(directory.plan),
     startedAt: verdict.value?.history?.startedAt ?? startInHistory(directory.history) ?? startInName(directory.path),
   };
-  if (plan.value !== null && verdict.value !== null) return { ...common, ...resultOf(verdict.value, plan.value) };
-  return { ...common, ...noResult, reasons: [cut(plan.problem ?? verdict.problem ?? '', longestReason)] };
+  if (plan.value === null || verdict.value === null) {
+    return { ...common, ...noResult, reasons: [cut(plan.problem ?? verdict.problem ?? '', longestReason)] };
+  }
+  const [own, result] = [plan.value, resultOf(verdict.value, plan.value)];
+  const findings = result.findings.map(found => {
+    const minimal = readJsonFile(directory.minimalPlan, planSchema).value;
+    const isMinimal = minimal?.failure?.signature === found.signature;
+    const small = isMinimal ? smallPlan(minimal, directory.minimalPlan, found) : smallPlan(own, directory.plan, found);
+    return { ...found, plan: small };
+  });
+  return { ...common, ...result, findings };
+}
+
+function smallPlan(plan: ReadPlan, path: string, { signature }: ReadFinding): SmallPlan {
+  const { schedule, timeLimitMs, failure } = plan;
+  return {
+    size: `${countOf(schedule.length, 'fault')}, ${setupOf(plan)}`,
+    timeLimitMs,
+    rate: failure?.signature === signature ? { failed: failure.failed, runs: failure.runs } : null,
+    command: runAgain(path),
+  };
 }
 
 const noResult = {
@@ -123,7 +145,7 @@ function aboutOf(plan: ReadPlan | null): Combination {
   if (plan === null) return { system: 'unreadable plan', workload: '-', nemesis: '-', planted: false };
   const { system, workload, consistency, network, nemesis } = plan;
   // Default settings would bury the others.
-  const settings = Object.entries(system.settings ?? {}).filter(([, value]) => value !== '' && value !== 'built-in');
+  const settings = Object.entries(system.settings ?? {}).filter(([name]) => system.chosen?.includes(name));
   const words = [
     system.name,
     ...system.bugs.map(bug => `with ${bug}`),

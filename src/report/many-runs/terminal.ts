@@ -7,7 +7,15 @@ import { verdictLabel } from '../terminal/verdict-label.ts';
 import { verdicts } from '../verdicts.ts';
 import { failedLastNight, lastNightVerdict } from './cells.ts';
 import type { IndexData } from './data.ts';
-import { findingTitle, frequencyInWords, seenInWords, statusInWords, statusWords } from './finding-words.ts';
+import {
+  chanceInWords,
+  findingTitle,
+  frequencyInWords,
+  planInWords,
+  seenInWords,
+  statusInWords,
+  statusWords,
+} from './finding-words.ts';
 import { newsLines } from './news.ts';
 import { outliers } from './trends.ts';
 import { combinationName, countMarks, headline, lastNightInWords, verdictsInWords } from './words.ts';
@@ -22,7 +30,9 @@ export function indexText(data: IndexData, { colour }: { readonly colour: boolea
     row(statusWords[finding.status], [
       findingTitle(finding),
       `${frequencyInWords(finding)}; ${seenInWords(finding, data)}`,
+      chanceInWords(finding),
       statusInWords(finding),
+      ...(finding.smallest ? [planInWords(finding.smallest), finding.smallest.command] : []),
       data.runs[finding.runs.at(-1) ?? -1]?.path ?? '',
     ]),
   );

@@ -11,6 +11,7 @@ export const planSchema = z.object({
     name: z.string(),
     bugs: z.array(z.string()).default([]),
     settings: z.record(z.string(), z.string()).optional(),
+    chosen: z.array(z.string()).optional(),
     command: z.array(z.string()).optional(),
   }),
   nodes: z.array(z.string()),
@@ -22,6 +23,8 @@ export const planSchema = z.object({
   concurrency: z.number(),
   rate: z.number(),
   timeLimitMs: z.number(),
+  episode: z.number().optional(),
+  failure: z.object({ signature: z.string(), failed: z.number(), runs: z.number() }).optional(),
 });
 export type ReadPlan = z.infer<typeof planSchema>;
 

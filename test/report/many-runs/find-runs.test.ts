@@ -15,7 +15,7 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 const plan = {
   version: 1,
   seed: 's1',
-  system: { name: 'etcd', bugs: [], settings: { reads: 'serializable' } },
+  system: { name: 'etcd', bugs: [], settings: { reads: 'serializable', adds: 'plain' }, chosen: ['reads'] },
   nodes: ['n1', 'n2', 'n3'],
   workload: 'lin-kv',
   nemesis: ['kill-one', 'pause-one'],
@@ -98,6 +98,8 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     'verdict.json': { ...verdict, history: { operations: 499, durationMs: 95_000, startedAt: '2026-11-21T23:00:00Z' } },
     'report.html': '',
   });
+  const command = `npx ordeal run --plan '${path.replace("'", "'\\''")}/plan.json'`;
+  const small = { size: '0 faults, 3 nodes, 6 clients, unlimited rate, 90s', timeLimitMs: 90_000, rate: null, command };
   expect(readRun(runDirectory(path))).toEqual({
     path,
     hasReport: true,
@@ -109,7 +111,7 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     },
     seed: 's1',
     setup: '3 nodes, 6 clients, unlimited rate, 90s',
-    reproduce: `npx ordeal run --plan '${path.replace("'", "'\\''")}/plan.json'`,
+    reproduce: command,
     startedAt: '2026-11-21T23:00:00Z',
     verdict: 'fail',
     reasons: ['one', 'two', 'three'],
@@ -119,8 +121,8 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     measures: { operations: 499, okPerSecond: 83.7, p99Ms: 351.1, recoveryMs: 303, convergedMs: null },
     faults: { begun: 3, effective: 2 },
     findings: [
-      { checker: 'linearizable', title: 'Stale reads', signature: 'stale-read:lin-kv' },
-      { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv' },
+      { checker: 'linearizable', title: 'Stale reads', signature: 'stale-read:lin-kv', plan: small },
+      { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv', plan: small },
     ],
     decidedCheckers: ['availability', 'coverage', 'linearizable', 'convergence', 'run'],
   });
@@ -129,7 +131,7 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
 test('an older run has no diagnosis, and is known by what its checkers found', () => {
   const { diagnosis: _, ...older } = verdict;
   const path = directory('without a diagnosis', { 'plan.json': plan, 'verdict.json': older });
-  expect(readRun(runDirectory(path)).findings[0]).toEqual({
+  expect(readRun(runDirectory(path)).findings[0]).toMatchObject({
     checker: 'linearizable',
     title: 'not-linearizable',
     signature: 'linearizable:cas-register:stale-read',

@@ -130,14 +130,17 @@ test('the terminal shows findings, runs that did not pass, and at the end what i
     findings
       new                  Stale reads on redis-sentinel
                            1 of 3 runs in 3.0 h, 0.3 per hour; 2026-11-22 01:00
+                           probably in 6.1 to 79 % of such runs
                            seen last night for the first time, after 2.0 h (2 runs) without it
                            runs/2026-11-22T01:00-i
       not seen again       Acknowledged writes were lost on redis-sentinel
                            1 of 3 runs in 3.0 h, 0.3 per hour; 2026-11-19 23:00
+                           probably in 6.1 to 79 % of such runs; the first of them found it
                            not seen since, in 2.0 h (2 runs)
                            runs/2026-11-19T23:00-b
       not seen again       Stale reads on toy with stale-read (planted)
                            1 of 2 runs in 2.0 h, 0.5 per hour; 2026-11-20 23:40
+                           probably in 9.5 to 91 % of such runs; the first of them found it
                            not seen since, in 60 min (1 run)
                            runs/2026-11-20T23:40-f
 
@@ -169,9 +172,9 @@ test('Markdown has the same facts, and foreign text cannot be markup', () => {
 
     |  | finding | how often | seen |  |
     | --- | --- | --- | --- | --- |
-    | new | Stale reads on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour | 2026-11-22 01:00 | seen last night for the first time, after 2.0 h (2 runs) without it |
-    | not seen again | Acknowledged writes were lost on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour | 2026-11-19 23:00 | not seen since, in 2.0 h (2 runs) |
-    | not seen again | Stale reads on toy with stale-read (planted) | 1 of 2 runs in 2.0 h, 0.5 per hour | 2026-11-20 23:40 | not seen since, in 60 min (1 run) |
+    | new | Stale reads on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour; probably in 6.1 to 79 % of such runs | 2026-11-22 01:00 | seen last night for the first time, after 2.0 h (2 runs) without it |
+    | not seen again | Acknowledged writes were lost on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour; probably in 6.1 to 79 % of such runs; the first of them found it | 2026-11-19 23:00 | not seen since, in 2.0 h (2 runs) |
+    | not seen again | Stale reads on toy with stale-read (planted) | 1 of 2 runs in 2.0 h, 0.5 per hour; probably in 9.5 to 91 % of such runs; the first of them found it | 2026-11-20 23:40 | not seen since, in 60 min (1 run) |
 
     ### Not passed last night
 

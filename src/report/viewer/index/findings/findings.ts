@@ -4,9 +4,17 @@
 import { countOf } from '../../../../base/text.ts';
 import { showForeign } from '../../../format.ts';
 import type { Combination, Finding, IndexData, IndexRun } from '../../../many-runs/data.ts';
-import { frequencyInWords, isNews, statusInWords, statusWords } from '../../../many-runs/finding-words.ts';
+import {
+  chanceInWords,
+  frequencyInWords,
+  isNews,
+  planInWords,
+  statusInWords,
+  statusWords,
+} from '../../../many-runs/finding-words.ts';
 import { nightLabel } from '../../../many-runs/night.ts';
 import { showMinute } from '../../../many-runs/show.ts';
+import { command } from '../../parts/copy.ts';
 import { button, element, svg, tableHead } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { type Context, placeName, showRuns } from '../panel.ts';
@@ -41,7 +49,7 @@ export function findings({ data, state }: Context): HTMLElement | null {
 }
 
 function findingRow(finding: Finding, { data, state }: Pick<Context, 'data' | 'state'>): HTMLElement {
-  const { status, title, signature, planted, runs } = finding;
+  const { status, title, signature, planted, runs, smallest } = finding;
   const [first, last] = [data.runs[runs[0] ?? -1], data.runs[runs.at(-1) ?? -1]];
   const showThem = button(
     `show ${countOf(runs.length, 'run')}`,
@@ -64,8 +72,16 @@ function findingRow(finding: Finding, { data, state }: Pick<Context, 'data' | 's
       planted ? element('span', { class: 'tag' }, 'planted bug') : null,
       ...combinationLines(finding, data).map(line => element('div', { class: 'faint' }, line)),
       element('div', { class: 'faint' }, element('code', {}, showForeign(signature, 160))),
+      smallest && element('div', { class: 'faint smallest' }, planInWords(smallest)),
+      smallest && element('p', { class: 'actions' }, ...command(smallest.command)),
     ),
-    element('td', {}, frequencyInWords(finding), element('div', { class: 'faint' }, statusInWords(finding)), showThem),
+    element(
+      'td',
+      {},
+      frequencyInWords(finding),
+      ...[chanceInWords(finding), statusInWords(finding)].map(line => element('div', { class: 'faint' }, line)),
+      showThem,
+    ),
     element(
       'td',
       { class: 'when' },

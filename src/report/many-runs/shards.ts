@@ -1,0 +1,51 @@
+/**
+ * Which shards did not come back. Each shard says how many there were, so one that came back is enough to miss the others.
+ */
+import { z } from 'zod';
+import { groupBy } from '../../base/group-by.ts';
+import { enumerate } from '../../base/text.ts';
+import { nightOf } from './night.ts';
+import { readJsonFile } from './read-files.ts';
+
+const recordSchema = z.object({
+  seed: z.string(),
+  /** From 1 to `count`. */
+  index: z.int().positive(),
+  count: z.int().positive().max(10_000),
+  startedAt: z.iso.datetime(),
+  /** False while it runs, and when it was killed or interrupted. */
+  hasEnded: z.boolean(),
+});
+export type ShardRecord = z.infer<typeof recordSchema>;
+
+export function isShardRecord(name: string): boolean {
+  return /^shard-\d+-of-\d+-.*\.json$/.test(name);
+}
+
+/** Sentences about the calls that began in this night or later. A record that cannot be read counts as missing. */
+export function missingShards(files: readonly string[], night: string): readonly string[] {
+  const records = files.flatMap(file => readJsonFile(file, recordSchema).value ?? []);
+  return [...groupBy(records, ({ seed, count }) => `${count} ${seed}`).values()].flatMap(call => {
+    const [{ seed, count }] = call as [ShardRecord];
+    if (call.every(({ startedAt }) => (nightOf(startedAt) ?? '') < night)) return [];
+    const all = Array.from({ length: count }, (_, at) => at + 1);
+    const recordsOf = (index: number) => call.filter(record => record.index === index);
+    const unended = all.filter(index => !recordsOf(index).some(({ hasEnded }) => hasEnded));
+    const sentence = (which: readonly number[], what: string): readonly string[] =>
+      which.length === 0
+        ? []
+        : [
+            `${which.length === 1 ? 'shard' : 'shards'} ${enumerate(which.map(String), 20)} of ${count} ${what} (seed ${seed})`,
+          ];
+    return [
+      ...sentence(
+        unended.filter(index => recordsOf(index).length === 0),
+        'did not come back',
+      ),
+      ...sentence(
+        unended.filter(index => recordsOf(index).length > 0),
+        'did not get to the end',
+      ),
+    ];
+  });
+}

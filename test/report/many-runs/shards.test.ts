@@ -1,0 +1,55 @@
+/**
+ * What the page of many runs makes of shards and episodes.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { lastNightVerdict } from '../../../src/report/many-runs/cells.ts';
+import { findShardRecords } from '../../../src/report/many-runs/find-runs.ts';
+import { indexOfRuns } from '../../../src/report/many-runs/many-runs.ts';
+import { newsLines } from '../../../src/report/many-runs/news.ts';
+import { Workplace } from '../../promises/ordeal.ts';
+import { indexOf, staleRead, told } from './runs.ts';
+
+const at = '2026-11-21T23:00';
+
+test('shards of last night that did not come back, or not to their end, are named, and the night does not pass', () => {
+  using workplace = new Workplace();
+  const record = (index: number, over: object = {}): void => {
+    const content = { seed: 'a', index, count: 5, startedAt: `${at}:00.000Z`, hasEnded: true, ...over };
+    const folder = join(workplace.out, `${content.seed}-${index}`, '.ordeal');
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, `shard-${index}-of-5-${content.seed}.json`), JSON.stringify(content));
+  };
+  record(1);
+  record(3, { hasEnded: false });
+  record(5);
+  record(1, { seed: 'earlier', startedAt: '2026-11-20T23:00:00.000Z' });
+  const shardRecords = findShardRecords([workplace.out]);
+  const index = indexOfRuns({ read: [told({ at })], path: 'index.html', madeAt: `${at}:00.000Z`, shardRecords });
+  expect([lastNightVerdict(index), ...newsLines(index, []).map(({ text }) => text)]).toEqual([
+    'unfinished',
+    'shards 2 and 4 of 5 did not come back (seed a)',
+    'shard 3 of 5 did not get to the end (seed a)',
+  ]);
+});
+
+test('an episode that tested nothing counts only if none of its kind tested something', () => {
+  const vacuous = { at, verdict: 'vacuous', isEpisode: true } as const;
+  const verdicts = [
+    [told(vacuous), told({ at })],
+    [told(vacuous), told({ at, about: 'etcd, lin-kv, kill-one' })],
+    [told({ at, verdict: 'vacuous' }), told({ at })],
+  ].map(runs => lastNightVerdict(indexOf(runs)));
+  expect(verdicts).toEqual(['pass', 'vacuous', 'vacuous']);
+});
+
+test('a finding is fixed when it has stayed away for longer than chance explains', () => {
+  const before = Array.from({ length: 10 }, (_, run) =>
+    told({ at: '2026-11-20T23:00', found: run % 2 ? [staleRead] : [] }),
+  );
+  const after = (length: number) => indexOf([...before, ...Array.from({ length }, () => told({ at }))]);
+  expect([after(6), after(7)].map(({ findings }) => findings[0]?.status)).toEqual(['quiet', 'fixed']);
+  expect(after(7).markdown).toContain('fixed: Stale reads on toy');
+  expect(after(7).markdown).toContain('probably in 24 to 76 % of such runs; first found after 60 min');
+});
