@@ -29,6 +29,7 @@ import { override, type RunRequest } from './request.ts';
 import { objectSchema, some, text } from './forms.ts';
 import { type CaseChoices, caseSchema, casesOf, type RunCase } from './run-cases.ts';
 import { choicesOf, type RunChoices, runKeyDefinitions, runKeySchemas } from './run-keys.ts';
+import { type MatrixChoices, matrixOf, matrixSchema } from './run-matrix.ts';
 import { parseYaml, type YamlDocument } from './yaml/document.ts';
 import {
   entriesOf,
@@ -45,6 +46,8 @@ import {
 /** A whole configuration as a program may write it; see `run-module.ts`. */
 export interface RunConfiguration extends RunChoices {
   readonly cases?: readonly CaseChoices[];
+  /** Several values for some of the choices; each combination is one more case. */
+  readonly matrix?: MatrixChoices;
   /** Other choices for another occasion, by name: `--profile nightly`. */
   readonly profiles?: Readonly<Record<string, RunChoices>>;
   /** Variables of the environment that anybody may see. */
@@ -58,6 +61,7 @@ const ownKeys: Readonly<Record<Exclude<keyof RunConfiguration, keyof RunChoices>
     minItems: 1,
     items: caseSchema,
   },
+  matrix: { description: 'several values for some of the choices; each combination is one more case', ...matrixSchema },
   profiles: {
     description: 'other choices for another occasion, by name: --profile nightly',
     type: 'object',
@@ -141,8 +145,12 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   const context: DescribedContext = { directory: folderOf(file), environment };
   const profile = profileOf(members.get('profiles'), { wanted: options.profile, file, context });
   const request = override(choicesOf(members, context), profile);
-  const cases = members.get('cases');
-  return { request, cases: cases ? casesOf(cases, request, context) : null };
+  const [listed, matrix] = [members.get('cases'), members.get('matrix')];
+  const cases = [
+    ...(listed ? casesOf(listed, request, context) : []),
+    ...(matrix ? matrixOf(matrix, request, context) : []),
+  ];
+  return { request, cases: cases.length > 0 ? cases : null };
 }
 
 function howToUseIt(composeFile: string): string {

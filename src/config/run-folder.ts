@@ -26,7 +26,7 @@ export function loadRunFolder(folder: string, options: RunFileOptions): RunFile 
     throw new OrdealError('there is no configuration in this folder', {
       code: 'NO_CONFIGURATION',
       place: { file: folder },
-      hint: 'ordeal init writes one; its name ends in .yaml',
+      hint: 'ordeal init writes one; its name ends in .yaml. A folder of test templates needs its compose file',
     });
   }
   return {
@@ -42,7 +42,7 @@ export function configurationsIn(folder: string): readonly string[] {
 }
 
 function isConfiguration(file: string): boolean {
-  return parse(file).name === 'ordeal' || /^(system|cases):/m.test(readFileSync(file, 'utf8'));
+  return parse(file).name === 'ordeal' || /^(system|cases|matrix):/m.test(readFileSync(file, 'utf8'));
 }
 
 function casesIn({ request, cases }: RunFile, file: string): readonly RunCase[] {

@@ -1,0 +1,55 @@
+/**
+ * The matrix of a run configuration: several values for some of the choices, and a case for each combination.
+ *
+ *     matrix:
+ *       system: [etcd, consul]
+ *       nemesis: [kill-one, [partition-primary, pause-one]]
+ */
+import { isJsonObject } from '../base/json-object.ts';
+import type { DescribedContext } from './described/described.ts';
+import { objectSchema } from './forms.ts';
+import { override, type RunRequest } from './request.ts';
+import type { RunCase } from './run-cases.ts';
+import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
+import { elementsOf, type Field, invalidValue, membersOf } from './yaml/field.ts';
+
+/** A matrix as a program may write it. */
+export type MatrixChoices = { readonly [K in keyof RunChoices]: readonly RunChoices[K][] };
+
+export const matrixSchema = objectSchema(
+  Object.fromEntries(Object.entries(runKeySchemas).map(([key, items]) => [key, { type: 'array', minItems: 1, items }])),
+);
+
+const mostCases = 1_000;
+
+/** The cases are named by their values: `etcd/kill-one`. */
+export function matrixOf(field: Field, common: RunRequest, context: DescribedContext): readonly RunCase[] {
+  const members = membersOf(field, Object.keys(runKeySchemas));
+  if (members.size === 0) throw invalidValue(field, 'is empty', 'nemesis: [kill-one, pause-one]');
+  let combinations: readonly ReadonlyMap<string, Field>[] = [new Map()];
+  for (const [key, member] of members) {
+    const values = elementsOf(member);
+    if (values.length === 0) throw invalidValue(member, 'has no value');
+    combinations = combinations.flatMap(chosen => values.map(value => new Map([...chosen, [key, value]])));
+    if (combinations.length > mostCases) throw invalidValue(field, `has more than ${mostCases} combinations`);
+  }
+  const cases = combinations.map(chosen => ({
+    name: Array.from(chosen, ([key, { value }]) => wordsFor(key, value)).join('/'),
+    request: override(common, choicesOf(chosen, context)),
+    expect: null,
+    sameHistoryAs: null,
+  }));
+  const twice = cases.find((each, at) => cases.findIndex(({ name }) => name === each.name) < at);
+  if (twice) throw invalidValue(field, `has the combination ${twice.name} twice`);
+  return cases;
+}
+
+/** `kill-one+pause-one`, `reads=serializable`, `nodes=3` */
+function wordsFor(key: string, value: unknown): string {
+  if (Array.isArray(value)) return value.map(each => wordsFor(key, each)).join('+') || `no-${key}`;
+  if (!isJsonObject(value)) return typeof value === 'string' ? value : `${key}=${JSON.stringify(value)}`;
+  const name = key === 'settings' ? undefined : (value['name'] ?? value['image'] ?? value['compose'] ?? value['build']);
+  if (typeof name === 'string') return name;
+  const entries = Object.entries(value).map(([setting, each]) => `${setting}=${String(each)}`);
+  return entries.join(',') || `no-${key}`;
+}
