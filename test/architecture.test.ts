@@ -140,6 +140,7 @@ describe('the architecture', () => {
       'runtime/docker/engine/go-program.ts': 'the Dockerfile of a program, which has its name and nothing else',
       'runtime/processes/process-log.ts':
         'a node writes it itself, and takes nothing from the environment by configuration',
+      'session/pool/warm-cluster.ts': 'copies logs, in which they are hidden',
       'system/toy/journal.ts': 'the data of a node, which does not outlive the run',
     };
     const writers = files.filter(({ text }) =>

@@ -1,23 +1,25 @@
 /**
  * The runs of one call as data for its reporters.
  */
-import { type ExitCode, formatPlace, type OrdealError } from '../base/errors.ts';
+import { type ExitCode, exitCode, formatPlace, type OrdealError } from '../base/errors.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import { isNew } from '../gate/quarantine.ts';
 import type { CallResult, CallRun } from '../report/call/call.ts';
-import { describeSystem } from '../run/plan.ts';
+import { describeSystem, type Plan } from '../run/plan.ts';
 import { type CaseOutcome, expectationInWords } from './cases.ts';
 
 export interface Call extends Pick<CallResult, 'startedAt' | 'seconds'> {
   readonly exit: ExitCode;
 }
 
-export function callResult(outcomes: readonly CaseOutcome[], call: Call): CallResult {
-  return hideInOwnWords({ version: 1, ordeal: ordealVersion(), ...call, runs: outcomes.map(callRun) });
+export function callResult(runs: readonly CallRun[], call: Call): CallResult {
+  return hideInOwnWords({ version: 1, ordeal: ordealVersion(), ...call, runs: [...runs] });
 }
 
-function callRun({ name, plan, got, expect, asExpected, exit, seconds, run, directory, error }: CaseOutcome): CallRun {
+/** Much smaller than the outcome, which has everything that the checkers found. */
+export function callRun(outcome: CaseOutcome): CallRun {
+  const { name, plan, got, expect, asExpected, exit, seconds, run, directory, error } = outcome;
   const { workload, nemesis, seed } = plan;
   return {
     name,
@@ -40,6 +42,33 @@ function callRun({ name, plan, got, expect, asExpected, exit, seconds, run, dire
       ...(isNew(finding) || !finding.quarantine ? {} : { quarantinedUntil: finding.quarantine.expires }),
     })),
     directory,
+  };
+}
+
+/** A short run may test nothing by chance. That counts against its case only if no other run of it has passed or failed. */
+export function excusingVacuous(runs: readonly CallRun[]): readonly CallRun[] {
+  const tested = new Set(runs.flatMap(({ name, verdict }) => (verdict === 'pass' || verdict === 'fail' ? [name] : [])));
+  return runs.map(run =>
+    run.verdict === 'vacuous' && tested.has(run.name) ? { ...run, asExpected: true, exit: exitCode.pass } : run,
+  );
+}
+
+/** What stands for runs for which no time was left, so that the call does not pass without them. */
+export function withoutTurn(name: string, plan: Plan): CallRun {
+  const { workload, nemesis, seed } = plan;
+  return {
+    ...{ name, workload, seed, system: describeSystem(plan), nemesis: [...nemesis] },
+    verdict: 'not run',
+    title: 'There was no time for it',
+    reasons: [
+      'the time of --for was used up by regression plans; give it more, or make these smaller with ordeal minimise',
+    ],
+    expected: null,
+    asExpected: false,
+    exit: exitCode.vacuous,
+    seconds: 0,
+    findings: [],
+    directory: null,
   };
 }
 

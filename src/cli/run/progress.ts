@@ -6,7 +6,7 @@ import { styleText } from 'node:util';
 import { createLogUpdate } from 'log-update';
 import { formatDurationMs } from '../../base/duration.ts';
 import type { ProcessId } from '../../base/names.ts';
-import { type Clock, nanosPerMs, nanosPerSecond } from '../../base/time.ts';
+import { type Clock, every, nanosPerMs, nanosPerSecond } from '../../base/time.ts';
 import { describeFault, type FaultRecord, type HistoryEvent, type Outcome } from '../../history/event.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
@@ -191,14 +191,4 @@ function emptyTally(): Tally {
 
 function seconds(time: number): string {
   return `${(time / nanosPerSecond).toFixed(1).padStart(5)} s`;
-}
-
-/** Calls back at this interval until the returned function is called. */
-function every(clock: Clock, intervalMs: number, callback: () => void): () => void {
-  let cancel = clock.schedule(intervalMs, tick);
-  function tick(): void {
-    callback();
-    cancel = clock.schedule(intervalMs, tick);
-  }
-  return () => cancel();
 }

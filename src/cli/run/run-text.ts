@@ -11,6 +11,7 @@ import { textReport } from '../../report/terminal/terminal.ts';
 import { describeSystem, type Plan } from '../../run/plan.ts';
 import { type CaseOutcome, expectationInWords } from '../../session/cases.ts';
 import type { FinishedRun } from '../../session/session.ts';
+import { describeError } from '../failure.ts';
 import { textWidth, usesColour } from '../screen.ts';
 
 /** `toy: 5 nodes, workload lin-kv, 10 clients, 15 s, 3 faults (partition-halves), seed 1f` */
@@ -44,6 +45,13 @@ export function runText({ directory, judgement, verdict, facts, reportError }: F
     colour: usesColour(),
     width: textWidth(),
   });
+}
+
+/** Of a case that did not come out as expected, the whole report. */
+export function caseText(outcome: CaseOutcome): string {
+  const { error, run, asExpected, got } = outcome;
+  const about = error ? `${describeError(error)}\n` : run && !asExpected && got !== 'interrupted' ? runText(run) : '';
+  return `${about}${outcomeLine(outcome)}\n`;
 }
 
 /** `✗ bad: pass, expected fail (lost-element), 12.3 s` */
@@ -91,7 +99,7 @@ export function scheduleTable({ schedule }: Plan): string {
   );
 }
 
-function inColumns(table: readonly (readonly string[])[]): string {
+export function inColumns(table: readonly (readonly string[])[]): string {
   const widths = (table[0] ?? []).map((_, column) => Math.max(...table.map(row => row[column]?.length ?? 0)));
   const line = (row: readonly string[]) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ');
   return table.map(row => line(row).trimEnd()).join('\n');

@@ -5,6 +5,8 @@ import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
+import type { Shard } from '../../session/episodes/draw.ts';
+import { collect, durationMs, wholeNumber } from '../flag-values.ts';
 import { reporters } from './reporters.ts';
 import { type RunFlags, runSession } from './run-session.ts';
 import { watchSession } from './watch.ts';
@@ -20,6 +22,7 @@ Examples:
   $ ordeal run my-store.yaml --case bad --runs 5   one of its cases, five times: how often is the bug caught?
   $ ordeal run gate --case my-store                a folder of configurations, or those of one of them
   $ ordeal run my-store.yaml --attach my-project   the cluster that docker compose has started already
+  $ ordeal run my-store.yaml --for 2h              as many short runs as fit into two hours, side by side
   $ ordeal run --plan .ordeal/latest/plan.json     the same choices again
 
 A configuration has the same words as the flags. It can also describe a store of your own:
@@ -40,6 +43,9 @@ A configuration has the same words as the flags. It can also describe a store of
   time-limit: 30s
   profiles:                        other choices for another occasion: --profile nightly
     nightly: {time-limit: 10m, nemesis: swarm}
+  matrix:                          a case for each combination
+    nemesis: [kill-one, pause-one]
+    settings: [{reads: local}, {reads: quorum}]
   cases:                           one run each; the exit code is 0 when all of them come out as expected
     - {name: good, expect: pass}
     - {name: bad, settings: {reads: local}, expect: {verdict: fail, anomaly: not-linearizable}}
@@ -111,7 +117,7 @@ export function runCommand(): Command {
         networkKinds,
       ),
     );
-  return showing(judging(command))
+  return showing(manyRuns(judging(command)))
     .addHelpText('after', examples)
     .action(async (named: string | undefined, { watch, ...flags }: RunFlags & { readonly watch?: boolean }) => {
       const target = named ?? configurationHere(flags);
@@ -142,6 +148,37 @@ function judging(command: Command): Command {
     )
     .option('--quarantine <file>', 'a YAML file with known findings, which do not fail the run (docs/gate.md)')
     .option('--bail', 'end the run at the first answer that no order explains (lin-kv only)');
+}
+
+function manyRuns(command: Command): Command {
+  const episodes = (flags: string, description: string) =>
+    new Option(flags, description).conflicts(['runs', 'plan', 'watch']);
+  return command
+    .optionsGroup('Many short runs, side by side (docs/nightly.md):')
+    .addOption(
+      episodes('--episodes <count>', 'so many runs of a few seconds, each with one to three faults').argParser(
+        wholeNumber(1, 1e6),
+      ),
+    )
+    .addOption(episodes('--for <duration>', 'begin episodes until this time has passed').argParser(durationMs))
+    .option('--shard <i/n>', 'only every n-th episode, from the i-th on; all shards need the same --seed', shardIn)
+    .option(
+      '--jobs <count>',
+      'runs side by side (default: as many as processors and memory allow)',
+      wholeNumber(1, 256),
+    )
+    .addOption(
+      new Option(
+        '--regressions <folder>',
+        'keep the plan of each new finding there, and first run those that are there',
+      ).conflicts('watch'),
+    );
+}
+
+function shardIn(text: string): Shard {
+  const [index = 0, count = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(text)?.slice(1).map(Number) ?? [];
+  if (index >= 1 && index <= count) return { index, count };
+  throw new InvalidArgumentError('It must be like 2/8: the second of eight shards, which are counted from 1.');
 }
 
 function showing(command: Command): Command {
@@ -175,16 +212,4 @@ const usualNames = ['ordeal.yaml', 'ordeal.yml', 'ordeal.config.js', 'ordeal.con
 function configurationHere({ bin, bug, plan }: RunFlags): string | undefined {
   if (bin !== undefined || bug !== undefined || plan !== undefined) return undefined;
   return usualNames.find(name => existsSync(name));
-}
-
-function collect(value: string, earlier: readonly string[] = []): readonly string[] {
-  return [...earlier, value];
-}
-
-function wholeNumber(low: number, high: number): (text: string) => number {
-  return text => {
-    const value = Number(text);
-    if (Number.isInteger(value) && value >= low && value <= high) return value;
-    throw new InvalidArgumentError(`It must be a whole number from ${low} to ${high}.`);
-  };
 }

@@ -22,12 +22,12 @@ export async function watchSession(target: string | undefined, flags: RunFlags):
   const files = new Set(target === undefined ? [] : filesIn(target));
   let bad: readonly CaseOutcome[] = [];
   const run = async (over: Partial<RunFlags>): Promise<ExitCode> => {
-    const done = (outcomes: readonly CaseOutcome[]): void => {
-      bad = outcomes.filter(({ asExpected }) => !asExpected);
-      for (const { plan } of outcomes) for (const word of partsOf(plan.system)) files.add(word);
-    };
+    const outcomes: CaseOutcome[] = [];
     // A configuration that is being written has mistakes.
-    return await runSession(target, { ...flags, ...over }, done).catch(printError);
+    const exit = await runSession(target, { ...flags, ...over }, outcome => outcomes.push(outcome)).catch(printError);
+    if (outcomes.length > 0) bad = outcomes.filter(({ asExpected }) => !asExpected);
+    for (const { plan } of outcomes) for (const word of partsOf(plan.system)) files.add(word);
+    return exit;
   };
   for (;;) {
     const began = wallMs();

@@ -1,0 +1,23 @@
+/**
+ * Readers for the values of flags, as commander takes them.
+ */
+import { InvalidArgumentError } from 'commander';
+import { parseDurationMs } from '../base/duration.ts';
+
+export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, value];
+}
+
+export function wholeNumber(low: number, high: number): (text: string) => number {
+  return text => {
+    const value = Number(text);
+    if (Number.isInteger(value) && value >= low && value <= high) return value;
+    throw new InvalidArgumentError(`It must be a whole number from ${low} to ${high}.`);
+  };
+}
+
+export function durationMs(text: string): number {
+  const value = parseDurationMs(text);
+  if (value !== null && value > 0) return value;
+  throw new InvalidArgumentError('It must be a number and a unit: 90s, 10m, 2h.');
+}

@@ -1,0 +1,97 @@
+/**
+ * What is printed about episodes: before the first, while they run, and after the last.
+ */
+import { formatDurationMs } from '../../base/duration.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import { countOf, shellWord, showCount } from '../../base/text.ts';
+import type { CallRun } from '../../report/call/call.ts';
+import { hourMs, showHours } from '../../report/many-runs/show.ts';
+import type { Drawing } from '../../session/episodes/draw.ts';
+import { inColumns } from './run-text.ts';
+
+/** `200 episodes of 3 cases, seed 1f`, `shard 2 of 8: episodes of etcd lin-kv for 2h, seed 1f` */
+export function openingLine(drawing: Drawing, forMs: number | undefined): string {
+  const { cases, seed, count, shard } = drawing;
+  const many = count === Infinity ? 'episodes' : countOf(ownCount(drawing), 'episode');
+  const of = cases.length === 1 ? cases[0]?.name : countOf(cases.length, 'case');
+  const time = forMs === undefined ? '' : ` for ${count === Infinity ? '' : 'at most '}${formatDurationMs(forMs)}`;
+  return `${shard.count > 1 ? `shard ${shard.index} of ${shard.count}: ` : ''}${many} of ${of}${time}, seed ${seed}`;
+}
+
+function ownCount({ count, shard }: Drawing): number {
+  return Math.floor((count - shard.index) / shard.count) + 1;
+}
+
+interface Status {
+  readonly drawing: Drawing;
+  /** What is left of the time; undefined when only their number ends the episodes. */
+  readonly leftMs: number | undefined;
+}
+
+export function statusLines(runs: readonly CallRun[], { drawing, leftMs }: Status): readonly string[] {
+  const left = [
+    ...(drawing.count === Infinity ? [] : [countOf(ownCount(drawing) - runs.length, 'episode')]),
+    ...(leftMs === undefined ? [] : [showHours(Math.max(0, leftMs))]),
+  ];
+  const found = [...failuresOf(runs)].map(([words, { length }]) => `found: ${words}, in ${countOf(length, 'episode')}`);
+  return [`${verdictsInWords(runs)}; ${left.join(' or ')} left`, ...found];
+}
+
+/** By the title of the verdict and the system. */
+function failuresOf(runs: readonly CallRun[]): ReadonlyMap<string, readonly CallRun[]> {
+  const failed = runs.filter(({ verdict }) => verdict === 'fail');
+  return groupBy(failed, ({ title, system }) => `${title} on ${system}`);
+}
+
+/** `190 passed, 7 failed, 3 vacuous` */
+function verdictsInWords(runs: readonly CallRun[]): string {
+  const others = groupBy(
+    runs.filter(({ verdict }) => verdict !== 'pass'),
+    ({ verdict }) => (verdict === 'fail' ? 'failed' : verdict),
+  );
+  const passed = runs.filter(({ verdict }) => verdict === 'pass').length;
+  return [
+    `${showCount(passed)} passed`,
+    ...Array.from(others, ([word, { length }]) => `${showCount(length)} ${word}`),
+  ].join(', ');
+}
+
+interface Closing {
+  readonly drawing: Drawing;
+  readonly out: string;
+  readonly elapsedMs: number;
+  /** How many starved episodes were repeated. */
+  readonly repeated: number;
+}
+
+export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs, repeated }: Closing): string {
+  const byCase = groupBy(runs, ({ name }) => name);
+  const rows = drawing.cases.flatMap(({ name }) => {
+    const own = byCase.get(name);
+    if (!own) return [[`· ${name}`, 'no episode had its turn']];
+    const vacuous = own.find(({ verdict, asExpected }) => verdict === 'vacuous' && !asExpected);
+    const why = vacuous ? `: ${vacuous.reasons[0]}` : '';
+    return [[`${own.every(({ asExpected }) => asExpected) ? '✓' : '✗'} ${name}`, verdictsInWords(own) + why]];
+  });
+  const found = [...failuresOf(runs)].flatMap(([words, own]) => {
+    const path = shownPath(own.toSorted((left, right) => left.seconds - right.seconds)[0]?.directory ?? '');
+    return [
+      '',
+      `${words}, in ${countOf(own.length, 'episode')}`,
+      `  the shortest:    ${path}/report.html`,
+      `  make it smaller: npx ordeal minimise ${shellWord(path)}`,
+    ];
+  });
+  const perHour = showCount(Math.round((runs.length / elapsedMs) * hourMs));
+  const starved = repeated === 0 ? '' : `; ${showCount(repeated)} had to be repeated because this machine was too busy`;
+  return [
+    '',
+    inColumns(rows),
+    ...found,
+    '',
+    `${countOf(runs.length, 'episode')} in ${showHours(elapsedMs)} (${perHour} an hour), seed ${drawing.seed}${starved}`,
+    `all runs on one page: npx ordeal report ${shownPath(out)}`,
+    '',
+  ].join('\n');
+}

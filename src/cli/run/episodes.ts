@@ -1,0 +1,107 @@
+/**
+ * `ordeal run --episodes 200` and `--for 2h`: many short runs side by side. Only what is new is printed while they run.
+ */
+import { OrdealError } from '../../base/errors.ts';
+import { enumerate } from '../../base/text.ts';
+import { freshSeed } from '../../config/plan/plan.ts';
+import { planRun } from '../../config/plan/plan-run.ts';
+import type { RunFile } from '../../config/run-file.ts';
+import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
+import type { CallRun } from '../../report/call/call.ts';
+import { callRun, excusingVacuous, withoutTurn } from '../../session/call-result.ts';
+import { type Drawing, drawEpisode, episodeNumbers, type Shard } from '../../session/episodes/draw.ts';
+import { runEpisodes } from '../../session/episodes/episodes.ts';
+import { shownPool } from '../shown-pool.ts';
+import { closingText, openingLine, statusLines } from './episodes-text.ts';
+import { caseText } from './run-text.ts';
+import type { ShownPlan, Work, WorkContext } from './work.ts';
+
+export interface EpisodeFlags {
+  readonly episodes?: number;
+  /** In milliseconds. */
+  readonly for?: number;
+  readonly shard?: Shard;
+  readonly dryRun?: boolean;
+}
+
+/** Of a call that only the time ends. */
+const shownInDryRun = 10;
+
+export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Work> {
+  const { episodes: count = Infinity, shard = { index: 1, count: 1 } } = flags;
+  const { seed = freshSeed() } = file.request;
+  if (flags.shard && file.request.seed === undefined) {
+    throw conflict(
+      'shards divide the episodes of one seed, and none was given',
+      'give all of them the same: --seed "$CI_PIPELINE_ID"',
+    );
+  }
+  if (count < shard.count) throw conflict(`${count} episodes are too few for ${shard.count} shards`, 'ask for more');
+  const plans = await plansOfCases(file, seed);
+  const drawing = { cases: plans, seed, count, shard };
+  const drawn = flags.dryRun ? episodeNumbers({ shard, count: flags.episodes ?? shownInDryRun * shard.count }) : null;
+  return {
+    plans: drawn ? await Promise.all(Array.from(drawn, number => drawEpisode(drawing, number))) : plans,
+    async run(context) {
+      const runs = await runShown(drawing, flags, context);
+      return runs.length > 0 || context.signal.aborted
+        ? runs
+        : plans.map(({ name, planned }) => withoutTurn(name, planned.plan));
+    },
+  };
+}
+
+/** A whole run of each case that can have episodes. */
+async function plansOfCases({ request, cases }: RunFile, seed: string): Promise<readonly Required<ShownPlan>[]> {
+  const all = cases ?? [{ name: '', request, expect: null, sameHistoryAs: null }];
+  const taken = all.filter(
+    ({ expect, sameHistoryAs }) => (expect?.verdict ?? 'pass') === 'pass' && sameHistoryAs === null,
+  );
+  const others = enumerate(all.flatMap(each => (taken.includes(each) ? [] : [each.name])));
+  const leftOut = `only cases that run and are expected to pass have episodes, and not ${others}`;
+  if (taken.length === 0) throw conflict(leftOut, '--runs 10 says how often a case comes out as expected');
+  const plans = await Promise.all(
+    taken.map(async each => {
+      const planned = await planRun({ ...each.request, seed });
+      const notices = [...(planned.notices ?? []), ...(taken.length < all.length ? [leftOut] : [])];
+      const name = each.name || `${planned.plan.system.name} ${planned.plan.workload}`;
+      return { ...each, name, planned: { ...planned, notices } };
+    }),
+  );
+  if (!plans.some(({ planned }) => planned.plan.workload === ownTestsWorkload)) return plans;
+  throw conflict('tests that a system brings along cannot be cut into episodes', 'repeat them instead: --runs 10');
+}
+
+function conflict(message: string, hint: string): OrdealError {
+  return new OrdealError(message, { code: 'CONFLICTING_FLAGS', hint });
+}
+
+async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkContext): Promise<readonly CallRun[]> {
+  const { out, stream, quiet, timeIsUp } = context;
+  const runs: CallRun[] = [];
+  const told = new Set<string>();
+  if (!quiet) process.stderr.write(`${openingLine(drawing, flags.for)}\n`);
+  const status = (): readonly string[] => statusLines(runs, { drawing, leftMs: context.leftMs() });
+  const shown = shownPool({ ...context, status });
+  context.onShown(shown.notice);
+  try {
+    await runEpisodes(drawing, {
+      pool: shown.pool,
+      timeIsUp,
+      onGivenUp: name => shown.notice(`${name} cannot be started, and has no more episodes`),
+      onOutcome(outcome) {
+        const run = callRun(outcome);
+        const what = run.verdict === 'fail' ? [run.system, run.title] : [run.name, run.verdict];
+        const isNews = !['pass', 'vacuous', 'interrupted'].includes(run.verdict) && !told.has(what.join());
+        told.add(what.join());
+        runs.push(run);
+        shown.write((isNews ? caseText(outcome) : '') + context.onOutcome(outcome), stream);
+      },
+    });
+  } finally {
+    await shown[Symbol.asyncDispose]();
+  }
+  const judged = excusingVacuous(runs);
+  stream.write(closingText(judged, { drawing, out, elapsedMs: shown.elapsedMs(), repeated: shown.pool.repeated }));
+  return judged;
+}

@@ -1,0 +1,69 @@
+/**
+ * What `ordeal run` was asked for: the configuration that it names, if any, with the flags laid over it.
+ */
+import { unknownName } from '../../base/by-name.ts';
+import { OrdealError } from '../../base/errors.ts';
+import { hasOwnTests, loadOwnTests } from '../../config/own-tests.ts';
+import { override, type RunRequest } from '../../config/request.ts';
+import type { RunCase } from '../../config/run-cases.ts';
+import { loadRunFile, type RunFile, type RunFileOptions } from '../../config/run-file.ts';
+import { isRunFolder, loadRunFolder } from '../../config/run-folder.ts';
+import { importRunFile } from '../../config/run-module.ts';
+
+export interface Overrides {
+  readonly over: RunRequest;
+  readonly profile: string | undefined;
+  /** Names of the cases to run; empty for all. */
+  readonly names: readonly string[];
+}
+
+/** What the configuration says, if there is one, overridden by the flags. */
+export async function readRequest(target: string | undefined, { over, profile, names }: Overrides): Promise<RunFile> {
+  const file = target === undefined ? null : await configurationAt(target, { environment: process.env, profile });
+  if (file === null) {
+    const flag = profile !== undefined ? 'profile' : names.length > 0 ? 'case' : null;
+    if (flag !== null) throw nothingToChoose(flag, `--${flag} chooses from a configuration, and none was given`);
+    return { request: { ...over, ...(target === undefined ? {} : { system: target }) }, cases: null };
+  }
+  const { request, cases } = file;
+  if (cases === null && names.length > 0) throw nothingToChoose('case', `${target} has no cases`);
+  const changed = cases?.map(each => ({ ...each, request: override(each.request, over) })) ?? null;
+  return { request: override(request, over), cases: changed && chosen(changed, names) };
+}
+
+/** Null when the target is the name of a system, or a module that exports one. */
+async function configurationAt(target: string, options: RunFileOptions): Promise<RunFile | null> {
+  if (isRunFolder(target)) return hasOwnTests(target) ? loadOwnTests(target) : loadRunFolder(target, options);
+  if (/\.ya?ml$/i.test(target)) return loadRunFile(target, options);
+  if (/\.[cm]?[jt]s$/i.test(target)) return await importRunFile(target, options);
+  if (!target.includes('/')) return null;
+  throw new OrdealError('there is no such folder', {
+    code: 'CANNOT_READ_CONFIGURATION',
+    place: { file: target },
+    hint: 'name a folder, a configuration (.yaml), a module, or a built-in system (ordeal list systems)',
+  });
+}
+
+function nothingToChoose(flag: 'case' | 'profile', message: string): OrdealError {
+  return new OrdealError(message, {
+    code: `NO_${flag.toUpperCase()}S`,
+    hint: `leave out --${flag}, or give a configuration with ${flag}s:`,
+  });
+}
+
+/**
+ * In the order of the file. `t1` stands for all cases of this file in a folder. A case that judges the history of another one brings
+ * that one along.
+ */
+function chosen(cases: readonly RunCase[], names: readonly string[]): readonly RunCase[] {
+  if (names.length === 0) return cases;
+  const isMeant = ({ name }: RunCase, asked: string): boolean => name === asked || name.startsWith(`${asked}/`);
+  const unknown = names.find(asked => !cases.some(each => isMeant(each, asked)));
+  if (unknown !== undefined)
+    throw unknownName(
+      { kind: 'case', name: unknown },
+      cases.map(({ name }) => name),
+    );
+  const wanted = cases.filter(each => names.some(asked => isMeant(each, asked)));
+  return cases.filter(each => wanted.includes(each) || wanted.some(({ sameHistoryAs }) => sameHistoryAs === each.name));
+}

@@ -1,0 +1,83 @@
+/**
+ * `ordeal run --regressions FOLDER`: the plans of earlier failures run first.
+ */
+import { existsSync } from 'node:fs';
+import { present } from '../../base/assert.ts';
+import { Random } from '../../base/random.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import { countOf } from '../../base/text.ts';
+import type { CallRun } from '../../report/call/call.ts';
+import { describeSystem, type KnownFailure } from '../../run/plan.ts';
+import { callRun, excusingVacuous, withoutTurn } from '../../session/call-result.ts';
+import type { CaseOutcome } from '../../session/cases.ts';
+import type { Shard } from '../../session/episodes/draw.ts';
+import { cleanRunsNeeded, isFixed } from '../../gate/fixed.ts';
+import { loadRegressions, type Regression, retry } from '../../session/regressions.ts';
+import { shownPool } from '../shown-pool.ts';
+import { caseText } from './run-text.ts';
+import type { Work, WorkContext } from './work.ts';
+
+export interface RegressionChoices {
+  readonly quarantine?: string;
+  readonly shard: Shard | undefined;
+}
+
+export async function regressionsOf(folder: string, { quarantine, shard }: RegressionChoices): Promise<Work> {
+  const { index, count } = shard ?? { index: 1, count: 1 };
+  const all = await loadRegressions(folder, quarantine);
+  if (!existsSync(folder))
+    process.stderr.write(`there is no folder ${folder} yet; it is made for the first regression plan\n`);
+  // By its name alone, because another shard may have added a plan.
+  const own = all.filter(({ name }) => Random.fromSeed(name).integer(1, count) === index);
+  return {
+    plans: own.map(({ name, planned }) => ({ name, planned, expect: null, sameHistoryAs: null })),
+    run: async context => (own.length === 0 ? [] : await retryAll(own, context)),
+  };
+}
+
+async function retryAll(regressions: readonly Regression[], context: WorkContext): Promise<readonly CallRun[]> {
+  const { stream, timeIsUp } = context;
+  const runs: CallRun[] = [];
+  let done = 0;
+  const status = () => [
+    `${done} of ${countOf(regressions.length, 'regression plan')} done, in ${countOf(runs.length, 'run')}`,
+  ];
+  await using shown = shownPool({ ...context, status });
+  context.onShown(shown.notice);
+  const verdictsOf = ({ name }: Regression) => runs.flatMap(run => (run.name === name ? [run.verdict] : []));
+  const tried = async (regression: Regression, atMost: number): Promise<Regression> => {
+    const onOutcome = (outcome: CaseOutcome): void => {
+      const isNews = !['pass', 'vacuous', ...verdictsOf(regression)].includes(outcome.got);
+      shown.write((isNews ? caseText(outcome) : '') + context.onOutcome(outcome), stream);
+      runs.push(callRun(outcome));
+    };
+    return { ...regression, failure: await retry(regression, { pool: shown.pool, atMost, timeIsUp, onOutcome }) };
+  };
+  // Each has one run before any has a second.
+  const once = await Promise.all(regressions.map(regression => tried(regression, 1)));
+  const finish = async (regression: Regression, at: number): Promise<void> => {
+    const before = present(regressions[at]);
+    const [first] = verdictsOf(regression);
+    const isOpen = (first === 'pass' || first === 'vacuous') && regression.failure.failed === before.failure.failed;
+    const { failure } = isOpen && !isFixed(regression.failure) ? await tried(regression, Infinity) : regression;
+    done++;
+    if (first !== undefined) return shown.write(`${stateInWords(before, failure)}\n`, stream);
+    if (context.signal.aborted) return;
+    runs.push(withoutTurn(regression.name, regression.planned.plan));
+    shown.write(`✗ not run, because the time was up: ${shownPath(regression.file)}\n`, stream);
+  };
+  await Promise.all(once.map(finish));
+  return excusingVacuous(runs);
+}
+
+function stateInWords({ file, planned, failure: before }: Regression, now: KnownFailure): string {
+  const what = `${now.title} on ${describeSystem(planned.plan)}`;
+  const rate = `${now.failed} of ${countOf(now.runs, 'run')}`;
+  const state =
+    now.failed > before.failed
+      ? `✗ ${isFixed(before) ? 'back again' : 'still there'}: ${what}, in ${rate} so far`
+      : isFixed(now)
+        ? `✓ ${isFixed(before) ? 'still fixed' : 'fixed'}: ${what}, after ${countOf(now.clean, 'clean run')}; it had been found in ${rate}`
+        : `? not seen: ${what}; ${now.clean} of the ${cleanRunsNeeded(now)} clean runs after which it is called fixed`;
+  return `${state} (${shownPath(file)})`;
+}

@@ -1,0 +1,97 @@
+/**
+ * The usual work of `ordeal run`: one run after the other, of each case, in as many rounds as `--runs` says.
+ */
+import { shownPath } from '../../base/shown-path.ts';
+import { wrap } from '../../base/text.ts';
+import { systemClock } from '../../base/time.ts';
+import { freshSeed } from '../../config/plan/plan.ts';
+import { planRun } from '../../config/plan/plan-run.ts';
+import type { RunRequest } from '../../config/request.ts';
+import type { RunFile } from '../../config/run-file.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { callRun } from '../../session/call-result.ts';
+import { type CaseOutcome, type CasesOptions, type PlannedCase, runCases } from '../../session/cases.ts';
+import { runAndJudge } from '../../session/session.ts';
+import { textWidth } from '../screen.ts';
+import { progressFor } from './progress.ts';
+import { caseText, casesTable, planLine, runText, successRates } from './run-text.ts';
+import type { Work, WorkContext } from './work.ts';
+
+type Rounds = readonly (readonly PlannedCase[])[];
+
+export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
+  const rounds = await planRounds(file, runs);
+  const [first = [], ...later] = rounds;
+  const isSingle = file.cases === null && runs === 1;
+  return {
+    plans: [
+      ...first.map((each, at) => ({ ...each, request: file.cases?.[at]?.request ?? file.request })),
+      ...later.flat(),
+    ],
+    async run(context) {
+      const { signal, retries, stream, onOutcome } = context;
+      const outcomes = await runCases(rounds, {
+        clock: systemClock(),
+        signal,
+        retries,
+        run: (planned, { onDirectory }) => runShown(planned, { ...context, onDirectory }),
+        onOutcome: outcome =>
+          void stream.write((isSingle ? singleText(outcome) : caseText(outcome)) + onOutcome(outcome)),
+      });
+      if (!isSingle) stream.write(closingText(outcomes, rounds, context));
+      return outcomes.map(callRun);
+    },
+  };
+}
+
+/** The cases of a round share a seed, so that they make the same choices; every round has another one. */
+async function planRounds({ request, cases }: RunFile, runs: number): Promise<Rounds> {
+  const shared = freshSeed();
+  return await Promise.all(
+    Array.from({ length: runs }, async (_, round) => {
+      const planOf = (asked: RunRequest): Promise<PlannedRun> => {
+        const seed = asked.seed ?? shared;
+        return planRun(
+          asked.plan === undefined ? { ...asked, seed: runs === 1 ? seed : `${seed}-${round + 1}` } : asked,
+        );
+      };
+      if (cases !== null) {
+        return await Promise.all(
+          cases.map(async ({ request: asked, ...rest }) => ({ ...rest, planned: await planOf(asked) })),
+        );
+      }
+      const planned = await planOf(request);
+      const name = `${planned.plan.system.name} ${planned.plan.workload}`;
+      return [{ name, planned, expect: null, sameHistoryAs: null }];
+    }),
+  );
+}
+
+async function runShown(planned: PlannedRun, context: WorkContext & Parameters<CasesOptions['run']>[1]) {
+  const { out, bail, signal, quiet, onDirectory } = context;
+  // The time in a history begins with its run.
+  const clock = systemClock();
+  if (!quiet) process.stderr.write(`${wrap(planLine(planned.plan), textWidth()).join('\n  ')}\n`);
+  const progress = progressFor({ plan: planned.plan, clock, stream: process.stderr, quiet });
+  context.onShown(progress.onProgress);
+  try {
+    return await runAndJudge(planned, { out, bail, clock, signal, onDirectory, ...progress });
+  } finally {
+    progress.close();
+  }
+}
+
+function singleText({ run }: CaseOutcome): string {
+  return run ? runText(run) : '';
+}
+
+function closingText(outcomes: readonly CaseOutcome[], rounds: Rounds, { out, signal }: WorkContext): string {
+  return [
+    '',
+    casesTable(outcomes),
+    ...(rounds.length > 1 ? ['', successRates(outcomes)] : []),
+    ...(signal.aborted ? [`interrupted: ${outcomes.length} of ${rounds.flat().length} cases were begun`] : []),
+    `all runs on one page: npx ordeal report ${shownPath(out)}`,
+    '',
+  ].join('\n');
+}

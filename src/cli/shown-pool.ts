@@ -1,0 +1,66 @@
+/**
+ * A pool whose progress is shown: a live panel on a terminal, elsewhere a line every 15 seconds.
+ */
+import { styleText } from 'node:util';
+import { createLogUpdate } from 'log-update';
+import { groupBy } from '../base/group-by.ts';
+import { every, nanosPerMs, systemClock } from '../base/time.ts';
+import { showHours } from '../report/many-runs/show.ts';
+import { Pool, type PoolOptions } from '../session/pool/pool.ts';
+
+export interface ShownPoolOptions extends Omit<PoolOptions, 'onNotice'> {
+  /** Whether only notices are shown. */
+  readonly quiet: boolean;
+  /** How far the work has come, in a few lines. */
+  readonly status: () => readonly string[];
+}
+
+export interface ShownPool extends AsyncDisposable {
+  readonly pool: Pool;
+  /** Writes what stays on the screen. */
+  readonly write: (text: string, stream?: NodeJS.WriteStream) => void;
+  /** Writes a sentence to standard error, once. */
+  readonly notice: (sentence: string) => void;
+  readonly elapsedMs: () => number;
+}
+
+const plainIntervalMs = 15_000;
+const panelIntervalMs = 500;
+
+export function shownPool({ quiet, status, ...options }: ShownPoolOptions): ShownPool {
+  const { stderr } = process;
+  const clock = systemClock();
+  const elapsedMs = (): number => clock.now() / nanosPerMs;
+  const panel = stderr.isTTY && !process.env['CI'] && !quiet ? createLogUpdate(stderr, { showCursor: true }) : null;
+  const write: ShownPool['write'] = (text, stream = stderr) => {
+    if (text === '') return;
+    panel?.clear();
+    stream.write(text);
+  };
+  const said = new Set<string>();
+  const notice = (sentence: string): void => {
+    if (!said.has(sentence)) write(`${sentence}\n`);
+    said.add(sentence);
+  };
+  const pool = new Pool({ ...options, onNotice: notice });
+  const stop = every(clock, panel ? panelIntervalMs : plainIntervalMs, () => {
+    const [time, running] = [showHours(elapsedMs()), runningLines(pool)];
+    if (panel)
+      panel([`${styleText('bold', time)}  ${status().join('\n')}`, ...running.map(line => `  ▶ ${line}`)].join('\n'));
+    else if (!quiet) write(`[${time}] ${[...status(), `running: ${running.join(', ') || 'nothing'}`].join('; ')}\n`);
+  });
+  return {
+    ...{ pool, write, notice, elapsedMs },
+    async [Symbol.asyncDispose]() {
+      stop();
+      panel?.clear();
+      await pool[Symbol.asyncDispose]();
+    },
+  };
+}
+
+/** `3 × etcd lin-kv`, `consul (building the image)` */
+function runningLines({ running }: Pool): readonly string[] {
+  const alike = groupBy([...running], ([{ name }, doing]) => (doing === null ? name : `${name} (${doing})`));
+  return Array.from(alike, ([words, { length }]) => (length === 1 ? words : `${length} × ${words}`));
+}

@@ -1,0 +1,59 @@
+/**
+ * Which episodes a call has. The seed and the number of an episode decide everything about it, so shards need not talk to each other.
+ *
+ * An episode is a short part of an ordinary run: one to three faults that follow each other in its schedule, with a moment before and after
+ * them. So it has the faults of the configuration, as long as they are meant to last.
+ */
+import { present } from '../../base/assert.ts';
+import { Random } from '../../base/random.ts';
+import { planRun } from '../../config/plan/plan-run.ts';
+import type { RunCase } from '../../config/run-cases.ts';
+import { lengthOf } from '../../fault/fault.ts';
+import { type Timetable, timetableOf } from '../../fault/part-of-schedule.ts';
+import type { PlannedCase } from '../cases.ts';
+
+/** `index` is from 1 to `count`. */
+export interface Shard {
+  readonly index: number;
+  readonly count: number;
+}
+
+export interface Drawing {
+  readonly cases: readonly Pick<RunCase, 'name' | 'request'>[];
+  readonly seed: string;
+  /** How many episodes all shards have together; `Infinity` when only the time ends them. */
+  readonly count: number;
+  readonly shard: Shard;
+}
+
+const mostFaults = 3;
+const withoutFaultsMs = 3_000;
+
+export function* episodeNumbers({ count, shard }: Pick<Drawing, 'count' | 'shard'>): Generator<number> {
+  for (let number = shard.index; number <= count; number += shard.count) yield number;
+}
+
+/** Cases are dealt like cards, shuffled for each round, so that all have their turn equally often. */
+export function caseOf({ cases, seed }: Pick<Drawing, 'cases' | 'seed'>, number: number): Drawing['cases'][number] {
+  const round = Random.fromSeed(seed).fork('cases', Math.floor((number - 1) / cases.length));
+  return present(round.shuffle(cases)[(number - 1) % cases.length]);
+}
+
+/** Rejects with an `OrdealError` for a choice that is not possible. */
+export async function drawEpisode(drawing: Pick<Drawing, 'cases' | 'seed'>, number: number): Promise<PlannedCase> {
+  const { name, request } = caseOf(drawing, number);
+  const seed = `${drawing.seed}-${number}`;
+  const whole = await planRun({ ...request, seed });
+  const plan = { ...whole.plan, ...partOf(whole.plan, Random.fromSeed(seed).fork('episode')), episode: number };
+  return { name, planned: { ...whole, plan }, expect: null, sameHistoryAs: null };
+}
+
+function partOf({ schedule, timeLimitMs }: Timetable, random: Random): Timetable {
+  if (schedule.length === 0) return { schedule, timeLimitMs: Math.min(timeLimitMs, withoutFaultsMs) };
+  const count = random.integer(1, Math.min(mostFaults, schedule.length));
+  const first = random.integer(0, schedule.length - count);
+  const faults = schedule.slice(first, first + count);
+  // Faults last as long as the system needs to react, so slow systems get more time around them, too.
+  const marginMs = Math.round(Math.min(5_000, Math.max(500, ...faults.map(fault => lengthOf(fault) / 4))));
+  return timetableOf(faults, { leadMs: marginMs, tailMs: marginMs });
+}

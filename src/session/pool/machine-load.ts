@@ -1,0 +1,86 @@
+/**
+ * How busy this machine is: whether one more run fits, and whether a run was starved.
+ *
+ * Two things are measured. The share of time in which the processors worked counts everything on the machine. How late our own timers
+ * are also shows a limit on our container, and that the one event loop which serves all clients is full.
+ *
+ * How it can mislead: a Docker Engine on another machine, or in a virtual one, may be starved while this machine idles.
+ */
+import { cpus } from 'node:os';
+import { type Clock, every, nanosPerMs } from '../../base/time.ts';
+
+/** Sums since some moment, in milliseconds. */
+export interface LoadSample {
+  readonly timeMs: number;
+  readonly busyMs: number;
+  readonly idleMs: number;
+  /** By how much timers were late. */
+  readonly lateMs: number;
+  /** How often one was so late that clients may have given up. */
+  readonly standstills: number;
+  readonly availableBytes: number;
+}
+
+/** Between two samples. Shares are from 0 to 1. */
+export interface Load {
+  readonly busyShare: number;
+  readonly lateShare: number;
+  readonly stoodStill: boolean;
+  readonly availableBytes: number;
+}
+
+export interface LoadMeter extends Disposable {
+  sample(): LoadSample;
+}
+
+const tickMs = 50;
+const standstillMs = 700;
+
+export function loadMeter(clock: Clock): LoadMeter {
+  const nowMs = (): number => clock.now() / nanosPerMs;
+  let [lateMs, standstills, dueMs] = [0, 0, nowMs() + tickMs];
+  const stop = every(clock, tickMs, () => {
+    const late = Math.max(0, nowMs() - dueMs);
+    lateMs += late;
+    if (late >= standstillMs) standstills++;
+    dueMs = nowMs() + tickMs;
+  });
+  return {
+    sample() {
+      const times = cpus().map(each => each.times);
+      const busyMs = times.reduce((sum, { user, nice, sys, irq }) => sum + user + nice + sys + irq, 0);
+      const idleMs = times.reduce((sum, { idle }) => sum + idle, 0);
+      return { timeMs: nowMs(), busyMs, idleMs, lateMs, standstills, availableBytes: process.availableMemory() };
+    },
+    [Symbol.dispose]: stop,
+  };
+}
+
+export function loadSince(before: LoadSample, meter: LoadMeter): Load {
+  const now = meter.sample();
+  const busyMs = now.busyMs - before.busyMs;
+  return {
+    busyShare: busyMs / Math.max(1, busyMs + now.idleMs - before.idleMs),
+    lateShare: (now.lateMs - before.lateMs) / Math.max(1, now.timeMs - before.timeMs),
+    stoodStill: now.standstills > before.standstills,
+    availableBytes: now.availableBytes,
+  };
+}
+
+/** How it shows that the machine was too busy; null when it was not. */
+export function starvationIn({ busyShare, lateShare, stoodStill }: Load): string | null {
+  if (stoodStill) return `ordeal itself stood still for more than ${standstillMs} ms`;
+  if (lateShare > 0.3) return `ordeal itself had to wait for a processor ${Math.round(lateShare * 100)} % of the time`;
+  return busyShare > 0.97 ? 'the processors of this machine were busy all the time' : null;
+}
+
+/** Enough for a cluster of Java servers. */
+const spareBytes = 2 * 1024 ** 3;
+
+export function hasRoom({ busyShare, lateShare, availableBytes }: Load): boolean {
+  return busyShare < 0.75 && lateShare < 0.15 && availableBytes > spareBytes;
+}
+
+export function isOverloaded(load: Load): boolean {
+  return starvationIn(load) !== null || load.availableBytes < spareBytes / 4;
+}

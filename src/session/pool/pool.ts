@@ -1,0 +1,171 @@
+/**
+ * Runs plans side by side, as many as the machine has room for, on clusters that stay warm.
+ *
+ * A *job* is a place for one run at a time, and keeps the cluster of its last run if that run has passed. Whoever waits for a warm
+ * cluster goes first. A run that was starved, and did not pass for a reason that depends on time, is repeated.
+ */
+import { rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { systemClock } from '../../base/time.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { type CaseOutcome, type PlannedCase, tryCase } from '../cases.ts';
+import { type FinishedRun, runAndJudge, type SessionOptions } from '../session.ts';
+import { hasRoom, isOverloaded, type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
+import { clusterKind, mustRunAlone, WarmCluster } from './warm-cluster.ts';
+
+export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
+  readonly out: string;
+  /** Aborting it ends the runs in order, and begins no more. */
+  readonly signal: AbortSignal;
+  /** How many runs stand side by side. @default as many as processors and memory allow */
+  readonly jobs?: number | undefined;
+  /** See `CasesOptions`. */
+  readonly retries?: number;
+  /** @default that of this machine */
+  readonly meter?: LoadMeter;
+}
+
+interface Waiting {
+  readonly planned: PlannedRun;
+  /** See `clusterKind`. */
+  readonly kind: string | null;
+  readonly unwanted: AbortSignal;
+  readonly admit: (job: WarmCluster | null) => void;
+}
+
+const adjustEveryMs = 2_000;
+const mostAttempts = 3;
+/** Runs mostly wait, but each has its clients and containers. */
+const mostJobsPerProcessor = 6;
+
+export class Pool implements AsyncDisposable {
+  /** What runs now, and what each run is busy with before its clients begin. */
+  readonly running = new Map<PlannedCase, string | null>();
+  /** How many starved runs were repeated. */
+  repeated = 0;
+  /** So many runs stand side by side at most. */
+  readonly mostJobs: number;
+  private readonly options: PoolOptions;
+  private readonly clock = systemClock();
+  private readonly meter: LoadMeter;
+  private readonly busy = new Map<WarmCluster, PlannedRun>();
+  private readonly closing: Promise<void>[] = [];
+  private idle: readonly WarmCluster[] = [];
+  private waiting: readonly Waiting[] = [];
+  private limit: number;
+  private stopAdjusting: () => void = () => undefined;
+
+  constructor(options: PoolOptions) {
+    this.options = options;
+    this.meter = options.meter ?? loadMeter(this.clock);
+    this.mostJobs = options.jobs ?? mostJobsPerProcessor * availableParallelism();
+    this.limit = options.jobs ?? Math.ceil(availableParallelism() / 2);
+    if (options.jobs === undefined) this.adjust();
+  }
+
+  /** Null when it was `unwanted`, or everything was aborted, before its turn came. */
+  async run(each: PlannedCase, unwanted: AbortSignal): Promise<CaseOutcome | null> {
+    const job = await new Promise<WarmCluster | null>(admit => {
+      this.waiting = [...this.waiting, { planned: each.planned, kind: clusterKind(each.planned), unwanted, admit }];
+      this.admit();
+    });
+    if (job === null) return null;
+    const shown = { ...each };
+    try {
+      for (let attempt = 1; ; attempt++) {
+        const { outcome, wasStarved } = await this.attempt(shown, job);
+        // A start that fails at once has not run out of time.
+        const isOpen = outcome.got === 'not run' ? outcome.seconds > 10 : ['unknown', 'error'].includes(outcome.got);
+        if (!wasStarved || !isOpen || attempt === mostAttempts || outcome.directory === null) return outcome;
+        rmSync(outcome.directory, { recursive: true, force: true });
+        this.repeated++;
+      }
+    } finally {
+      this.running.delete(shown);
+      this.busy.delete(job);
+      this.idle = [...this.idle, job];
+      // Whoever gets the outcome may no longer want what waits.
+      this.clock.schedule(0, () => this.admit());
+    }
+  }
+
+  /** When no run is under way any more. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.stopAdjusting();
+    this.meter[Symbol.dispose]();
+    this.close(this.idle);
+    await Promise.all(this.closing);
+  }
+
+  private async attempt(each: PlannedCase, job: WarmCluster): Promise<{ outcome: CaseOutcome; wasStarved: boolean }> {
+    const { clock, meter, running } = this;
+    const { out, signal, bail = false, retries = 0, onNotice = () => undefined } = this.options;
+    const before = meter.sample();
+    const starvation = (): string | null => starvationIn(loadSince(before, meter));
+    const run = async (planned: PlannedRun, { onDirectory }: Required<Pick<SessionOptions, 'onDirectory'>>) => {
+      let finished: FinishedRun | null = null;
+      running.set(each, 'starting');
+      try {
+        finished = await runAndJudge(
+          { ...planned, system: job.systemFor(planned) },
+          {
+            ...{ out, signal, bail, starvation, onDirectory, onNotice },
+            keep: 'failures',
+            onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
+            onEvent: event => event.type === 'phase' && event.name === 'main' && running.set(each, null),
+          },
+        );
+        return finished;
+      } finally {
+        // Only a pass shows that every fault was undone and that the replicas agree.
+        if (finished?.verdict.verdict !== 'pass') await job[Symbol.asyncDispose]();
+      }
+    };
+    const outcome = await tryCase(each, new Map(), { clock, signal, retries, run });
+    return { outcome, wasStarved: outcome.run ? outcome.run.facts.starved !== undefined : starvation() !== null };
+  }
+
+  private admit(): void {
+    const isUnwanted = ({ unwanted }: Waiting): boolean => unwanted.aborted || this.options.signal.aborted;
+    for (const { admit } of this.waiting.filter(isUnwanted)) admit(null);
+    this.waiting = this.waiting.filter(each => !isUnwanted(each));
+    const warmFor = ({ kind }: Waiting) => this.idle.find(job => kind !== null && job.kind === kind);
+    while (this.busy.size < this.limit && ![...this.busy.values()].some(mustRunAlone)) {
+      const next = this.waiting.find(warmFor) ?? this.waiting[0];
+      if (next === undefined || (mustRunAlone(next.planned) && this.busy.size > 0)) break;
+      const job = warmFor(next) ?? this.idle[0] ?? new WarmCluster({ out: this.options.out, clock: this.clock });
+      this.waiting = this.waiting.filter(other => other !== next);
+      this.idle = this.idle.filter(other => other !== job);
+      this.busy.set(job, next.planned);
+      next.admit(job);
+    }
+    // An idle cluster needs processor time, too.
+    this.close(this.idle.slice(Math.max(0, this.limit - this.busy.size)));
+  }
+
+  private close(jobs: readonly WarmCluster[]): void {
+    this.idle = this.idle.filter(job => !jobs.includes(job));
+    for (const job of jobs) {
+      const closed = job[Symbol.asyncDispose]();
+      // The failure is told when the pool is disposed of.
+      closed.catch(() => undefined);
+      this.closing.push(closed);
+    }
+  }
+
+  /** A cluster that starts needs much more than it will later, so the load says something only when none does. */
+  private adjust(): void {
+    const before = this.meter.sample();
+    const isStarting = (): boolean => [...this.running.values()].some(doing => doing !== null);
+    const wasStarting = isStarting();
+    this.stopAdjusting = this.clock.schedule(adjustEveryMs, () => {
+      const load = loadSince(before, this.meter);
+      const mayGrow = this.busy.size >= this.limit && this.limit < this.mostJobs;
+      if (mayGrow && hasRoom(load) && !isStarting()) this.limit++;
+      else if (isOverloaded(load) && !wasStarting && this.busy.size <= this.limit)
+        this.limit = Math.max(1, this.limit - 1);
+      this.admit();
+      this.adjust();
+    });
+  }
+}

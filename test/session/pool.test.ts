@@ -1,0 +1,123 @@
+/**
+ * Runs side by side: which of them share a cluster, and what becomes of one that was starved.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { present } from '../../src/base/assert.ts';
+import { OrdealError } from '../../src/base/errors.ts';
+import type { CaseOutcome } from '../../src/session/cases.ts';
+import { runEpisodes } from '../../src/session/episodes/episodes.ts';
+import { Pool, type PoolOptions } from '../../src/session/pool/pool.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { MemoryStore, meterOf } from './memory-store.ts';
+
+const { signal } = new AbortController();
+
+function poolIn({ out }: Workplace, options: Partial<PoolOptions> = {}): Pool {
+  return new Pool({ out, signal, jobs: 1, meter: meterOf(), ...options });
+}
+
+async function runOn(pool: Pool, store: MemoryStore): Promise<CaseOutcome> {
+  return present(await pool.run(await store.planned(), signal));
+}
+
+describe('a warm cluster', () => {
+  test('serves runs that pass, although each expects empty keys, and is removed with the pool', async () => {
+    using workplace = new Workplace();
+    const store = new MemoryStore();
+    {
+      await using pool = poolIn(workplace);
+      const outcomes = await Promise.all([1, 2, 3].map(() => runOn(pool, store)));
+      expect(outcomes.map(({ got }) => got)).toEqual(['pass', 'pass', 'pass']);
+      expect(readdirSync(present(outcomes[2]?.directory)).toSorted()).toEqual([
+        'host.json',
+        'plan.json',
+        'verdict.json',
+      ]);
+    }
+    expect(store.clusters).toEqual({ started: 1, open: 0, mostOpen: 1 });
+    expect(readdirSync(workplace.out).toSorted()).toEqual(['latest', 'runs']);
+  });
+
+  test('gives a run that fails its own part of the logs, and serves no other one', async () => {
+    using workplace = new Workplace();
+    const store = new MemoryStore();
+    await using pool = poolIn(workplace);
+    await runOn(pool, store);
+    store.bug = 'stale';
+    const { got, run, directory } = await runOn(pool, store);
+    expect([got, run?.facts.notes]).toEqual(['fail', ['the cluster had served 1 other run before, with other keys']]);
+    const log = readFileSync(join(present(directory), 'nodes/n1.log'), 'utf8');
+    expect(new Set(log.trim().replaceAll(/\d\d$/gm, '').split('\n'))).toEqual(new Set(['key 100000']));
+    expect(store.clusters.open).toBe(0);
+  });
+
+  test('is compared node by node in every run', async () => {
+    using workplace = new Workplace();
+    const store = new MemoryStore();
+    await using pool = poolIn(workplace);
+    await runOn(pool, store);
+    store.bug = 'diverges';
+    expect((await runOn(pool, store)).anomaly).toBe('not-converged');
+  });
+
+  test('is not kept for a system that does not offer it, and some systems run alone', async () => {
+    using workplace = new Workplace();
+    const [fresh, alone] = [new MemoryStore({ isReusable: false }), new MemoryStore({ runsSideBySide: false })];
+    await using pool = poolIn(workplace, { jobs: 3 });
+    for (const store of [fresh, alone]) await Promise.all([1, 2, 3].map(() => runOn(pool, store)));
+    expect([fresh.clusters.started, alone.clusters]).toEqual([3, { started: 3, open: 0, mostOpen: 1 }]);
+  });
+});
+
+describe('a starved run', () => {
+  test('fails for a wrong answer like any other', async () => {
+    using workplace = new Workplace();
+    const store = Object.assign(new MemoryStore(), { bug: 'stale' });
+    await using pool = poolIn(workplace, { meter: meterOf(() => true) });
+    expect([(await runOn(pool, store)).got, pool.repeated]).toEqual(['fail', 0]);
+  });
+
+  test('is repeated when its replicas did not converge, and then only the repetition counts', async () => {
+    using workplace = new Workplace();
+    const store = Object.assign(new MemoryStore(), { bug: 'diverges' });
+    await using pool = poolIn(workplace, { meter: meterOf(() => store.clusters.started < 2) });
+    expect([(await runOn(pool, store)).got, pool.repeated]).toEqual(['fail', 1]);
+    expect(readdirSync(join(workplace.out, 'runs'))).toHaveLength(1);
+  });
+
+  test('is neither a pass nor a failure when the machine stays too busy', async () => {
+    using workplace = new Workplace();
+    const store = Object.assign(new MemoryStore(), { bug: 'diverges' });
+    await using pool = poolIn(workplace, { meter: meterOf(() => true) });
+    const { got, exit, run } = await runOn(pool, store);
+    expect([got, exit, pool.repeated, run?.verdict.reasons[0]]).toEqual([
+      'unknown',
+      2,
+      2,
+      'the processors of this machine were busy all the time, so what depends on time was not judged',
+    ]);
+  });
+});
+
+test('a case that cannot be started is given up, and the others have their episodes', async () => {
+  using workplace = new Workplace();
+  const broken = new MemoryStore({ open: () => Promise.reject(new OrdealError('no image', { code: 'NO_IMAGE' })) });
+  const cases = [
+    { name: 'broken', request: { ...broken.request(), nodes: 1 } },
+    { name: 'well', request: new MemoryStore().request() },
+  ];
+  const said: string[] = [];
+  await using pool = poolIn(workplace);
+  await runEpisodes(
+    { cases, seed: 's', count: 6, shard: { index: 1, count: 1 } },
+    {
+      pool,
+      timeIsUp: signal,
+      onOutcome: ({ name, got }) => said.push(`${name}: ${got}`),
+      onGivenUp: name => said.push(`${name}: given up`),
+    },
+  );
+  expect(said.toSorted()).toEqual(['broken: given up', 'broken: not run', 'well: pass', 'well: pass', 'well: pass']);
+});

@@ -1,0 +1,105 @@
+/**
+ * The life of a regression plan: found, still there, fixed, and back again.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { present } from '../../src/base/assert.ts';
+import { loadPlan } from '../../src/config/plan/load-plan.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
+import { cleanRunsNeeded, isFixed } from '../../src/gate/fixed.ts';
+import type { KnownFailure } from '../../src/run/plan.ts';
+import { Pool } from '../../src/session/pool/pool.ts';
+import { keepFailure, keepPlan, loadRegressions, retry } from '../../src/session/regressions.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { MemoryStore, meterOf } from './memory-store.ts';
+
+const { signal } = new AbortController();
+const known = { signature: 'lost-write:lin-kv', title: 'Lost', failed: 18, runs: 20, clean: 0, foundOn: '2026-01-01' };
+
+test.each([
+  [18, 20, 2],
+  [1, 10, 44],
+  [1, 1, 44],
+  [20, 20, 2],
+  [5, 10, 7],
+])('a failure in %i of %i runs is fixed after %i clean ones', (failed, runs, needed) => {
+  expect(cleanRunsNeeded({ failed, runs })).toBe(needed);
+});
+
+test('a failure is kept once, and its file counts what later calls have seen', async () => {
+  using workplace = new Workplace();
+  const store = new MemoryStore();
+  const each = await store.planned();
+  await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
+  expect(keepFailure(workplace.out, present(await pool.run(each, signal)))).toBeNull();
+  store.bug = 'stale';
+  const outcome = present(await pool.run(each, signal));
+  const file = present(keepFailure(workplace.out, outcome));
+  expect(keepFailure(workplace.out, outcome)).toBeNull();
+
+  const stored = (): KnownFailure => present(loadPlan({ plan: file }).failure);
+  expect(stored()).toMatchObject({ failed: 1, runs: 1, clean: 0 });
+  keepPlan(workplace.out, { ...each.planned.plan, failure: { ...stored(), failed: 18, runs: 20 } });
+  const call = async (bug: MemoryStore['bug']): Promise<string> => {
+    store.bug = bug;
+    let count = 0;
+    const regression = { file, name: 'kept', planned: each.planned, failure: stored() };
+    await retry(regression, { pool, atMost: Infinity, timeIsUp: signal, onOutcome: () => count++ });
+    const { failed, runs } = stored();
+    return `${count} run, ${failed} of ${runs}${isFixed(stored()) ? ', fixed' : ''}`;
+  };
+  expect([await call('stale'), await call(null), await call(null), await call('stale')]).toEqual([
+    '1 run, 19 of 21',
+    '2 run, 19 of 21, fixed',
+    '1 run, 19 of 21, fixed',
+    '1 run, 20 of 22',
+  ]);
+});
+
+test('a finding that is quarantined, so that its runs pass, is not fixed', async () => {
+  using workplace = new Workplace();
+  const quarantine = join(workplace.out, 'known.yaml');
+  const entry = {
+    system: 'memory',
+    nemesis: 'none',
+    reason: 'known',
+    issue: 'https://example.org/1',
+    owner: 'me',
+    expires: '2999-01-01',
+  };
+  const store = Object.assign(new MemoryStore(), { bug: 'diverges' });
+  const failure = { ...known, signature: 'not-converged:rw-kv' };
+  writeFileSync(quarantine, JSON.stringify([{ ...entry, signature: failure.signature }]));
+  const { planned } = await store.planned({ quarantine });
+  await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
+  const verdicts: string[] = [];
+  const after = await retry(
+    { file: join(workplace.out, 'kept.json'), name: 'kept', planned, failure },
+    { pool, atMost: Infinity, timeIsUp: signal, onOutcome: ({ got }) => verdicts.push(got) },
+  );
+  expect([verdicts, after]).toEqual([['pass'], { ...failure, failed: 19, runs: 21 }]);
+});
+
+test('plans that fail run first, then quick ones, then old ones', async () => {
+  using workplace = new Workplace();
+  const keep = (title: string, timeLimit: string, over: Partial<KnownFailure> = {}) =>
+    keepPlan(workplace.out, { ...makePlan({ timeLimit }), failure: { ...known, title, signature: title, ...over } });
+  keep('a fixed', '1s', { clean: 2 });
+  keep('b slow', '9s');
+  keep('c young', '2s', { foundOn: '2026-02-01' });
+  keep('d old', '2s');
+  const titles = (await loadRegressions(workplace.out)).map(({ failure }) => failure.title);
+  expect(titles).toEqual(['d old', 'c young', 'b slow', 'a fixed']);
+
+  writeFileSync(join(workplace.out, 'plain.json'), JSON.stringify(makePlan({})));
+  await expect(loadRegressions(workplace.out)).rejects.toThrow('this plan does not say what it has found');
+});
+
+test('a kept plan does not name the folder of this checkout', () => {
+  using workplace = new Workplace();
+  const plan = { ...makePlan({ bin: join(process.cwd(), 'node.py') }), failure: known };
+  const file = keepPlan(workplace.out, plan);
+  expect(readFileSync(file, 'utf8')).not.toContain(process.cwd());
+  expect(loadPlan({ plan: file })).toEqual(plan);
+});
