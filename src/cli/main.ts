@@ -49,6 +49,16 @@ const commands: readonly CommandEntry[] = [
     load: async () => (await import('./report.ts')).reportCommand(),
   },
   {
+    name: 'minimise',
+    summary: 'make a failure smaller: a plan that fails again, and the smallest history',
+    load: async () => (await import('./minimise/minimise.ts')).minimiseCommand(),
+  },
+  {
+    name: 'replay',
+    summary: 'feed one node its recorded messages, under a debugger',
+    load: async () => (await import('./replay.ts')).replayCommand(),
+  },
+  {
     name: 'convert',
     summary: 'write a recorded history in another format',
     load: async () => (await import('./convert.ts')).convertCommand(),

@@ -1,0 +1,177 @@
+/**
+ * What `ordeal minimise` does: first the plan of a run, then the history of a failure of that plan.
+ */
+import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import { countOf } from '../../base/text.ts';
+import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
+import { consistencyOf } from '../../config/consistency.ts';
+import { imported, planRun } from '../../config/plan/plan-run.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { showHours } from '../../report/many-runs/show.ts';
+import { requireWritable } from '../../report/page/page.ts';
+import { readRun, runAgain } from '../../report/run-report/run-report.ts';
+import { runDirectory, writeJson } from '../../run/run-directory.ts';
+import { plannedCheckers } from '../../session/judge-run.ts';
+import { type MinimalPlan, type MinimiseOptions, minimisePlan } from '../../session/minimise/minimise-plan.ts';
+import { type Counts, failuresOf } from '../../session/pool/repeat.ts';
+import { keepPlan } from '../../session/regressions.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { onInterrupt } from '../interrupt.ts';
+import { type ReadingFlags, readingOf } from '../reading.ts';
+import { planLine, scheduleTable } from '../run/run-text.ts';
+import { shownPool } from '../shown-pool.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { nothingFound, smallestHistory } from './smallest-history.ts';
+
+export interface MinimiseFlags extends ReadingFlags {
+  /** In milliseconds. */
+  readonly budget: number;
+  readonly out?: string;
+  readonly quiet?: boolean;
+  readonly runs: number;
+  readonly jobs?: number;
+  readonly regressions?: string;
+  readonly model?: string;
+  readonly consistency?: string;
+  readonly checker?: readonly string[];
+}
+
+interface Limits {
+  readonly signal: AbortSignal;
+  readonly budget: AbortSignal;
+}
+
+export async function minimiseSession(target: string, flags: MinimiseFlags): Promise<ExitCode> {
+  const isRun = statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? target === '.ordeal/latest';
+  const unfit = (isRun ? (['model', 'consistency', 'checker'] as const) : (['regressions', 'jobs'] as const)).find(
+    flag => flag in flags,
+  );
+  if (unfit) {
+    throw new OrdealError(
+      `--${unfit} is for ${isRun ? 'a history alone, and a run has its plan' : 'a run, and this is a history'}`,
+      {
+        code: 'CONFLICTING_FLAGS',
+        hint: `leave it out, or name ${isRun ? 'history.jsonl of the run' : 'the run directory'}`,
+      },
+    );
+  }
+  using interrupt = onInterrupt(() => process.stderr.write('interrupted: keeping what has been reached\n'));
+  using time = signalAfter(systemClock(), flags.budget);
+  const limits = { signal: interrupt.signal, budget: AbortSignal.any([interrupt.signal, time.signal]) };
+  await (isRun ? minimiseRun : minimiseFile)(target, flags, limits);
+  return interrupt.signal.aborted ? exitCode.interrupted : exitCode.pass;
+}
+
+async function minimiseFile(file: string, flags: MinimiseFlags, { signal, budget }: Limits): Promise<void> {
+  const { model, consistency, checker, out = '.' } = flags;
+  const request = {
+    file,
+    reading: readingOf(flags),
+    ...(model === undefined ? {} : { model }),
+    ...(consistency === undefined ? {} : { consistency: consistencyOf(consistency) }),
+    ...(checker && { checkers: await Promise.all(checker.map(name => imported<Checker>('checker', name))) }),
+  };
+  process.stdout.write(await smallestHistory(request, { out: writable(out), signal, budget, reproduce: null }));
+}
+
+async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): Promise<void> {
+  const directory = runDirectory(existsSync(path) ? realpathSync(path) : path);
+  if (!existsSync(directory.plan)) {
+    throw new OrdealError('this is not the directory of a run', {
+      code: 'NOT_A_RUN',
+      place: { file: path },
+      hint: 'runs are in .ordeal/runs, and .ordeal/latest is the last one; npx ordeal report .ordeal lists those that failed',
+    });
+  }
+  if (existsSync(directory.verdict) && !existsSync(directory.history)) throw nothingFound(directory.verdict);
+  const { verdict, diagnosis, facts, plan: whole } = readRun(directory);
+  const [found] = verdict.verdict === 'fail' ? failuresOf({ diagnosis, facts, plan: whole }) : [];
+  if (!found) throw nothingFound(directory.verdict);
+  const out = writable(flags.out ?? directory.path);
+  const regressions = flags.regressions === undefined ? null : writable(flags.regressions);
+  const planned = await planRun({ plan: directory.plan });
+  const { signature, title } = found;
+  if (!flags.quiet) process.stderr.write(`${title}\n${planLine(planned.plan)}\n`);
+
+  using trials = temporaryFolder('minimise');
+  const suspects = diagnosis.findings.find(each => each.signature === signature)?.cases[0].faults ?? [];
+  const minimal = await shownSteps(planned, { ...flags, ...limits, out: trials.path, signature, suspects });
+  const { before, after, example, elapsedMs } = minimal;
+  if (example === null && limits.signal.aborted) return;
+  const { episode: _, ...smallest } = minimal.plan;
+  // The run that is minimised has failed, too.
+  const rate = example ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };
+  const plan = { ...smallest, failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 10) } };
+  const file = join(out, basename(directory.minimalPlan));
+  writeJson(file, plan);
+
+  const request = {
+    file: (example?.run?.directory ?? directory).history,
+    checkers: plannedCheckers(planned),
+    ...(planned.workload.model && { model: planned.workload.model }),
+  };
+  using time = signalAfter(systemClock(), historyBudgetMs);
+  const reproduce = runAgain(shownPath(file));
+  // That a node has died is in no history.
+  const isInHistory = diagnosis.findings.some(each => each.signature === signature);
+  const history = isInHistory ? await smallestHistory(request, { out, signature, reproduce, budget: time.signal }) : '';
+  const lines = [
+    planLine(plan),
+    ...(plan.schedule.length > 0 ? [scheduleTable(plan)] : []),
+    example
+      ? `It fails in ${inWords(after)}${before ? `; the plan of the run failed in ${inWords(before)}` : ''}. This took ${showHours(elapsedMs)}.`
+      : `It did not fail again in ${countOf(after.runs, 'run')}, and neither did a smaller plan. Try more: --runs ${5 * flags.runs}`,
+    ...(minimal.isCutShort ? ['There was no time for more steps: give it a greater --budget.'] : []),
+    `  run it again: ${reproduce}`,
+    // What is there already may be better than a plan that did not fail again, or whose steps were interrupted.
+    ...(regressions === null || example === null || limits.signal.aborted
+      ? []
+      : [`  kept as:      ${shownPath(keepPlan(regressions, plan))}`]),
+  ];
+  process.stdout.write(`${history}\n${lines.join('\n')}\n`);
+}
+
+/** The budget of the steps may be used up, and a small history is worth a minute more. */
+const historyBudgetMs = 60_000;
+
+type StepsOptions = Omit<MinimiseOptions, 'pool' | 'onTry' | 'onStep'> &
+  Pick<MinimiseFlags, 'jobs' | 'quiet'> & { readonly out: string };
+
+async function shownSteps(
+  planned: PlannedRun,
+  options: StepsOptions,
+): Promise<MinimalPlan & { readonly elapsedMs: number; readonly isCutShort: boolean }> {
+  const { quiet = false } = options;
+  let [trying, isCutShort] = ['', false];
+  await using shown = shownPool({ ...options, quiet, status: () => [`trying ${trying}`] });
+  const minimal = await minimisePlan(planned, {
+    ...options,
+    pool: shown.pool,
+    onTry(words) {
+      trying = words;
+    },
+    onStep(words, counts, isTaken) {
+      isCutShort = options.budget.aborted && !options.signal.aborted;
+      if (!quiet && counts.runs > 0) shown.write(`  ${isTaken ? '✓' : '·'} ${words}: fails in ${inWords(counts)}\n`);
+    },
+  });
+  return { ...minimal, elapsedMs: shown.elapsedMs(), isCutShort };
+}
+
+function inWords({ failed, runs }: Counts): string {
+  return `${failed} of ${countOf(runs, 'run')}`;
+}
+
+/** Finds out before the work that the results can be written. */
+function writable(folder: string): string {
+  try {
+    mkdirSync(folder, { recursive: true });
+  } catch {
+    // The next line says what is wrong.
+  }
+  requireWritable(join(folder, 'minimal.html'));
+  return folder;
+}

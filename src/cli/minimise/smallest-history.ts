@@ -1,0 +1,66 @@
+/**
+ * Writes the smallest part of a history that still shows its finding, and the page of that part.
+ */
+import { join } from 'node:path';
+import { OrdealError } from '../../base/errors.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import { countOf, shellWord, showCount } from '../../base/text.ts';
+import { conclude } from '../../gate/verdict.ts';
+import { fileName, readHistory } from '../../history/read/read.ts';
+import { jsonLines } from '../../history/write/jsonl.ts';
+import { type JudgeRequest, judge, judgeInMemory } from '../../judge/judge.ts';
+import { writeWhole } from '../../report/page/page.ts';
+import { historyReport } from '../../report/report.ts';
+import { writePage } from '../../report/run-report/run-report.ts';
+import { textReport } from '../../report/terminal/terminal.ts';
+import { minimiseHistory } from '../../session/minimise/minimise-history.ts';
+import { textWidth, usesColour } from '../screen.ts';
+
+export interface SmallestOptions {
+  readonly out: string;
+  /** @default that of the gravest finding */
+  readonly signature?: string;
+  /** The command that makes such a history again; null when there is none. */
+  readonly reproduce: string | null;
+  /** Ends the judging of the whole history. */
+  readonly signal?: AbortSignal;
+  readonly budget: AbortSignal;
+}
+
+/** For each part. One that takes longer is not worth it. */
+const partBudget = { timeMs: 2_000, states: 500_000 };
+
+/** Returns what is to be printed. Errors: `NOTHING_TO_MINIMISE`, and those of judging. */
+export async function smallestHistory(request: JudgeRequest, options: SmallestOptions): Promise<string> {
+  const { out, signature, signal, budget } = options;
+  const { findings } = (await judge(request, signal ? { signal } : {})).diagnosis;
+  const wanted = findings.find(found => found.signature === (signature ?? found.signature));
+  if (!wanted) throw nothingFound(request.file);
+  const whole = readHistory(request.file, { ...request.reading, header: 'optional' });
+  const history = await minimiseHistory(whole, {
+    findings: [wanted, ...findings],
+    findingsIn: part => judgeInMemory(part, { ...request, budget: partBudget }).diagnosis.findings,
+    budget,
+  });
+
+  const [file, page] = [join(out, 'minimal-history.jsonl'), join(out, 'minimal.html')];
+  writeWhole(file, [...jsonLines(history)].join(''));
+  const all = judgeInMemory(history, request);
+  // What a part has measured, or has not covered, says nothing.
+  const judgement = { ...all, results: all.results.filter(({ validity }) => validity === 'invalid') };
+  const verdict = conclude(judgement, null);
+  const size = `${showCount(history.operations.length)} of ${countOf(whole.operations.length, 'operation')}`;
+  const title = `${size} of ${options.reproduce === null ? fileName(request.file) : whole.header.system}`;
+  const reproduce = options.reproduce ?? ['npx ordeal', ...process.argv.slice(2).map(shellWord)].join(' ');
+  writePage(page, historyReport({ ...judgement, title, history, verdict, reproduce }));
+  const closing = [`history: ${shownPath(file)}`, `report:  ${shownPath(page)}`];
+  return textReport({ title, judgement, verdict, closing, colour: usesColour(), width: textWidth() });
+}
+
+export function nothingFound(file: string): OrdealError {
+  return new OrdealError('no violation was found here, so there is nothing to minimise', {
+    code: 'NOTHING_TO_MINIMISE',
+    place: { file: shownPath(file) },
+    hint: 'name a run that has failed; npx ordeal report .ordeal lists them',
+  });
+}

@@ -1,0 +1,69 @@
+/**
+ * `ordeal replay`: one node of a recorded run again, alone, so that it can run under a debugger.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { Command } from 'commander';
+import { unknownName } from '../base/by-name.ts';
+import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
+import { countOf } from '../base/text.ts';
+import { systemClock } from '../base/time.ts';
+import { loadPlan } from '../config/plan/load-plan.ts';
+import { runDirectory } from '../run/run-directory.ts';
+import { feed, receivedBy } from '../runtime/stdio/replay.ts';
+import { onInterrupt } from './interrupt.ts';
+
+const examples = `
+Examples:
+  $ ordeal replay .ordeal/latest --node n1 -- python3 node.py
+  $ ordeal replay .ordeal/latest --node n1 -- node --inspect-brk node.js
+
+For nodes that speak the Maelstrom protocol (--bin). The program reads what the node has received, at the same pace, and what it
+sends goes to standard output. Nobody reacts to that: the answers of other nodes are the recorded ones. After the last message its
+input ends, and ordeal waits until it exits. Where the node was killed and started again, the program is started again.
+`;
+
+export function replayCommand(): Command {
+  return new Command('replay')
+    .description('Feeds a program the messages that a node has received in a run, so that it can run under a debugger.')
+    .argument('<run>', 'a run directory')
+    .argument('<command...>', 'the program and its arguments, after --')
+    .requiredOption('--node <name>', 'whose messages it gets')
+    .addHelpText('after', examples)
+    .action(async (run: string, command: [string, ...string[]], { node }: { readonly node: string }) => {
+      process.exitCode = await replay(run, { node, command });
+    });
+}
+
+interface Replay {
+  readonly node: string;
+  readonly command: readonly [string, ...string[]];
+}
+
+async function replay(run: string, { node, command }: Replay): Promise<ExitCode> {
+  const directory = runDirectory(run);
+  const { nodes } = loadPlan({ plan: directory.plan });
+  if (!nodes.includes(node)) throw unknownName({ kind: 'node', name: node }, nodes);
+  if (!existsSync(directory.messages)) {
+    throw new OrdealError('this run has no recorded messages', {
+      code: 'NO_MESSAGES',
+      place: { file: run },
+      hint: 'they are recorded between nodes that are started by --bin, and of episodes only those that did not pass keep them',
+    });
+  }
+  const { lives, isCutShort } = receivedBy(node, readFileSync(directory.messages, 'utf8'));
+  const say = (sentence: string): void => void process.stderr.write(`ordeal: ${sentence}\n`);
+  using interrupt = onInterrupt(() => say('interrupted'));
+  const { signal } = interrupt;
+  for (const [at, messages] of lives.entries()) {
+    say(
+      `${node} ${at === 0 ? 'starts' : 'is started again'}, and gets ${countOf(messages.length, 'message')} as soon as it has answered init`,
+    );
+    const { count, failure } = await feed(messages, { command, clock: systemClock(), signal, output: process.stdout });
+    if (signal.aborted) return exitCode.interrupted;
+    if (count === messages.length && failure === null) continue;
+    say(`the program has ended after ${countOf(count, 'message')}${failure === null ? '' : `, with ${failure}`}`);
+    return exitCode.fail;
+  }
+  if (isCutShort) say('later messages were too many or too long to be recorded; ordeal minimise makes a run shorter');
+  return exitCode.pass;
+}

@@ -1,0 +1,154 @@
+/**
+ * The plans that are one step smaller than a plan, the boldest steps first.
+ */
+import { formatDurationMs } from '../../base/duration.ts';
+import { countOf } from '../../base/text.ts';
+import type { AwaitedState } from '../../fault/awaited-state.ts';
+import { lengthOf, type ScheduledFault } from '../../fault/fault.ts';
+import { faultKind } from '../../fault/kinds/catalogue.ts';
+import { type Margins, timetableOf } from '../../fault/part-of-schedule.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
+import { describedNodes } from '../../system/described/described.ts';
+
+export interface Step {
+  /** For people: `3 nodes instead of 5`. */
+  readonly words: string;
+  readonly plan: Plan;
+}
+
+/** One way to make a plan smaller. `suspects` are the ids of the faults that the diagnosis of its last failure names. */
+export type Reduction = (planned: PlannedRun, suspects: readonly number[]) => readonly Step[];
+
+/** Time comes first, because every later step is tried faster then. */
+export const reductions: readonly Reduction[] = [
+  fewerFaults,
+  shorter,
+  fewerNodes,
+  fewerClients,
+  fewerKeys,
+  fewerOperations,
+];
+
+const margins: Margins = { leadMs: 1_000, tailMs: 1_000 };
+const shortestMs = 200;
+
+export function fewerFaults({ plan }: PlannedRun, suspects: readonly number[]): readonly Step[] {
+  const { schedule } = plan;
+  const half = Math.ceil(schedule.length / 2);
+  const blamed = schedule.filter(({ id }) => suspects.includes(id));
+  const subsets = [
+    blamed.filter(({ id }) => id === suspects[0]),
+    blamed,
+    schedule.slice(0, half),
+    schedule.slice(half),
+    ...schedule.map(fault => schedule.filter(other => other !== fault)),
+  ].filter(({ length }) => length > 0 && length < schedule.length);
+  const steps = subsets.map(faults => ({
+    words: `${countOf(faults.length, 'fault')} instead of ${schedule.length} (${faults.map(({ id }) => `#${id}`).join(', ')})`,
+    plan: { ...plan, ...timetableOf(faults, marginsOf({ ...plan, schedule: faults }, margins)) },
+  }));
+  const none = { words: 'no faults', plan: { ...plan, schedule: [], nemesis: [] } };
+  return schedule.length === 0 ? [] : suspects.length === 0 ? [none, ...steps] : [...steps, none];
+}
+
+/** Those of the plan, where they are shorter already. */
+function marginsOf({ schedule, timeLimitMs }: Plan, most: Margins): Margins {
+  const tailMs = timeLimitMs - Math.max(...schedule.map(({ endMs }) => endMs));
+  return {
+    leadMs: Math.min(most.leadMs, ...schedule.map(({ beginMs }) => beginMs)),
+    tailMs: Math.min(most.tailMs, tailMs),
+  };
+}
+
+function shorter({ plan }: PlannedRun): readonly Step[] {
+  const half = (timeMs: number): number => Math.min(timeMs, Math.max(shortestMs, Math.round(timeMs / 2)));
+  const halved = plan.schedule.map(fault => {
+    const [beginMs, endMs] = [fault.beginMs, fault.endMs].map(timeMs => Math.round(timeMs / 2)) as [number, number];
+    return {
+      ...fault,
+      beginMs,
+      endMs,
+      ...(fault.when && { when: { ...fault.when, forMs: Math.round(fault.when.forMs / 2) } }),
+    };
+  });
+  const timetables = [
+    ...(halved.every(fault => lengthOf(fault) >= shortestMs)
+      ? [{ schedule: halved, timeLimitMs: half(plan.timeLimitMs) }]
+      : []),
+    ...(halved.length > 0 ? [timetableOf(plan.schedule, marginsOf(plan, { leadMs: 400, tailMs: shortestMs }))] : []),
+  ];
+  return timetables
+    .filter(({ timeLimitMs }) => timeLimitMs < plan.timeLimitMs * 0.9)
+    .map(timetable => ({
+      words: `${formatDurationMs(timetable.timeLimitMs)} instead of ${formatDurationMs(plan.timeLimitMs)}`,
+      plan: { ...plan, ...timetable },
+    }));
+}
+
+function fewerNodes({ plan, faults }: PlannedRun): readonly Step[] {
+  const isFixed =
+    plan.attach !== undefined || ('described' in plan.system && describedNodes(plan.system.described) !== null);
+  const fits = (fault: ScheduledFault, count: number): boolean =>
+    faultKind(fault.kind, faults).impossible(fault, count) === null;
+  return (isFixed ? [] : [1, 3, 5])
+    .filter(count => count < plan.nodes.length && plan.schedule.every(fault => fits(fault, count)))
+    .map(count => ({
+      words: `${countOf(count, 'node')} instead of ${plan.nodes.length}`,
+      plan: {
+        ...plan,
+        nodes: plan.nodes.slice(0, count),
+        concurrency: Math.ceil((plan.concurrency * count) / plan.nodes.length),
+      },
+    }));
+}
+
+/** Clients are dealt to the nodes, so with fewer clients than nodes, some are never asked. */
+function fewerClients({ plan }: PlannedRun): readonly Step[] {
+  return [plan.nodes.length, Math.ceil(plan.concurrency / 2)]
+    .filter(concurrency => concurrency < plan.concurrency)
+    .map(concurrency => ({
+      words: `${countOf(concurrency, 'client')} instead of ${plan.concurrency}`,
+      plan: { ...plan, concurrency },
+    }));
+}
+
+function fewerKeys({ plan, workload }: PlannedRun): readonly Step[] {
+  return workload.isKeyed && plan.activeKeys !== 1
+    ? [{ words: 'one key at a time', plan: { ...plan, activeKeys: 1 } }]
+    : [];
+}
+
+const lowestRate = 10;
+
+function fewerOperations({ plan }: PlannedRun): readonly Step[] {
+  const rate = plan.rate === 0 ? 500 : Math.round(plan.rate / 2);
+  return rate < lowestRate ? [] : [{ words: `${rate} operations a second`, plan: { ...plan, rate } }];
+}
+
+/** How long a fault waits for its state before it is skipped. */
+const patienceMs = 2_000;
+
+/** Not smaller, but perhaps more certain: a fault hits whoever leads, or waits for an event instead of its time. */
+export function surerPlans({ plan, system }: PlannedRun): readonly Step[] {
+  const changed = (fault: ScheduledFault, change: Partial<ScheduledFault>): Plan => ({
+    ...plan,
+    schedule: plan.schedule.map(other => (other === fault ? { ...fault, ...change } : other)),
+    timeLimitMs: plan.timeLimitMs + (change.when ? patienceMs : 0),
+  });
+  const states: readonly AwaitedState[] = system.states ?? ['new-primary'];
+  return plan.schedule.flatMap((fault, at) => [
+    ...(fault.target === 'one' && states.length > 0 ? ['primaries', 'followers'] : []).map(target => ({
+      words: `fault #${fault.id} hits ${target}`,
+      plan: changed(fault, { target }),
+    })),
+    // An earlier fault brings the state about.
+    ...(fault.when || at === 0 ? [] : states).map(state => ({
+      words: `fault #${fault.id} waits for ${state}`,
+      plan: changed(fault, {
+        beginMs: plan.schedule[at - 1]?.beginMs ?? 0,
+        endMs: fault.endMs + patienceMs,
+        when: { state, forMs: lengthOf(fault) },
+      }),
+    })),
+  ]);
+}

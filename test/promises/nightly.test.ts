@@ -1,0 +1,122 @@
+/**
+ * A night from the command line: episodes find a bug, its plan is kept and made smaller, a node is replayed, and shards are merged.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { present } from '../../src/base/assert.ts';
+import { repeatUntil, systemClock } from '../../src/base/time.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
+import { keepPlan } from '../../src/session/regressions.ts';
+import type { Plan } from '../../src/run/plan.ts';
+import { Workplace } from './ordeal.ts';
+
+test.concurrent('a failure of an episode is kept, run first by the next call, and made smaller', async () => {
+  using workplace = new Workplace();
+  const flags = ['toy', '--bug', 'stale-read', '--nodes', '3', '--seed', 'a', '--regressions', 'kept'];
+  const night = await workplace.ordeal('run', ...flags, '--episodes', '2');
+  expect(night.exit, night.stdout + night.stderr).toBe(1);
+  const run = present(/make it smaller: npx ordeal minimise (\S+)/.exec(night.stdout)?.[1]);
+
+  const gate = await workplace.ordeal(
+    'run',
+    '--nodes',
+    '1',
+    '--nemesis',
+    'none',
+    '--time-limit',
+    '2s',
+    '--regressions',
+    'kept',
+  );
+  expect(gate.exit, gate.stdout + gate.stderr).toBe(1);
+  expect(gate.stdout).toMatch(/✗ still there: Stale reads on toy with stale-read, in [^]*PASS/);
+
+  const small = await workplace.ordeal('minimise', run, '--runs', '1', '--budget', '10s', '--regressions', 'kept');
+  expect(small.exit, small.stdout + small.stderr).toBe(0);
+  expect(small.stdout).toMatch(/FAIL Stale reads\n {2}\d of [\d,]+ operations of toy with stale-read\n/);
+  const [kept, ...others] = readdirSync(join(workplace.out, 'kept'));
+  expect([kept, others]).toEqual(['toy-with-stale-read-stale-read-lin-kv.json', []]);
+  const plan = JSON.parse(readFileSync(join(workplace.out, 'kept', present(kept)), 'utf8')) as Plan;
+  expect(plan.failure).toMatchObject({ signature: 'stale-read:lin-kv', title: 'Stale reads' });
+  const history = await workplace.ordeal('check', join(run, 'minimal-history.jsonl'));
+  expect([history.exit, history.stdout]).toEqual([1, expect.stringContaining('FAIL Stale reads')]);
+  expect((await workplace.ordeal('report', '.', '--format', 'text')).stdout).toContain('smallest plan: ');
+
+  expect(workplace.processes()).toEqual([]);
+});
+
+test.concurrent('a shard that is interrupted leaves results that merge, and the report names it and the one that is missing', async () => {
+  using workplace = new Workplace();
+  const flags = ['run', '--nodes', '1', '--nemesis', 'none', '--time-limit', '2s', '--seed', 'a', '--jobs', '1'];
+  const first = await workplace.ordeal(...flags, '--episodes', '3', '--shard', '1/3');
+  expect(first.exit, first.stdout + first.stderr).toBe(0);
+  const second = workplace.start(...flags, '--for', '1h', '--shard', '2/3');
+  const runs = async () => readdirSync(join(workplace.out, 'runs')).length;
+  await repeatUntil({ clock: systemClock(), withinMs: 120_000, everyMs: 100 }, runs, count => count >= 3);
+  second.kill('SIGINT');
+  expect((await second).exitCode).toBe(130);
+  const { exit, stdout } = await workplace.ordeal('report', '.', '--exit-code');
+  expect(exit).not.toBe(0);
+  expect(stdout).toContain(
+    '? shard 3 of 3 did not come back (seed a)\n  ? shard 2 of 3 did not get to the end (seed a)\n',
+  );
+  expect(workplace.processes()).toEqual([]);
+});
+
+test.concurrent('a night that has no time for a regression plan, or for any episode, does not pass', async () => {
+  using workplace = new Workplace();
+  const plan = makePlan({ nodes: 1, nemesis: ['none'], timeLimit: '3s' });
+  for (const title of ['a', 'b']) {
+    const failure = { signature: title, title, failed: 1, runs: 1, clean: 0, foundOn: '2026-01-01' };
+    keepPlan(join(workplace.out, 'kept'), { ...plan, failure });
+  }
+  const { exit, stdout } = await workplace.ordeal('run', '--for', '2s', '--jobs', '1', '--regressions', 'kept');
+  expect([exit, stdout]).toEqual([
+    3,
+    expect.stringMatching(/not run, because the time was up: kept.toy-b.json[^]*no episode had its turn/),
+  ]);
+});
+
+test.concurrent('a node that is replayed gives the answers that it gave in the run', async () => {
+  using workplace = new Workplace();
+  const program = fileURLToPath(new URL('../../examples/node.py', import.meta.url));
+  await workplace.ordeal('run', '--bin', `python3 ${program}`, '--nodes', '1', '--time-limit', '1s');
+  const lines = (text: string) =>
+    text
+      .trim()
+      .split('\n')
+      .map(line => JSON.parse(line) as { from?: string; body: unknown });
+  const sent = lines(readFileSync(workplace.latest('messages.jsonl'), 'utf8')).filter(({ from }) => from === 'n0');
+  const again = await workplace.ordeal('replay', 'latest', '--node', 'n0', '--', 'python3', program);
+  expect(again.exit, again.stderr).toBe(0);
+  expect(sent.length).toBeGreaterThan(3);
+  // The run may have ended before the last answers.
+  expect(lines(again.stdout).map(({ body }) => body)).toEqual(expect.arrayContaining(sent.map(({ body }) => body)));
+  const crashing = await workplace.ordeal(
+    'replay',
+    'latest',
+    '--node',
+    'n0',
+    '--',
+    'sh',
+    '-c',
+    `python3 ${program}; exit 3`,
+  );
+  expect([crashing.exit, crashing.stderr]).toEqual([1, expect.stringContaining('with exit code 3')]);
+  const missing = await workplace.ordeal('replay', 'latest', '--node', 'n0', '--', 'no-such-program');
+  expect([missing.exit, missing.stderr]).toEqual([64, expect.stringContaining('no-such-program cannot be started')]);
+});
+
+test.concurrent.each([
+  [['--shard', '1/2'], '--shard is for episodes, and there are none'],
+  [['--shard', '1/2', '--episodes', '4'], 'shards divide the episodes of one seed, and none was given'],
+  [['--shard', '0/2', '--episodes', '4'], 'It must be like 2/8'],
+  [['--for', '2'], 'It must be a number and a unit'],
+  [['--episodes', '2', '--runs', '2'], 'cannot be used with'],
+])('run %j is refused', async (flags, words) => {
+  using workplace = new Workplace();
+  const { exit, stderr } = await workplace.ordeal('run', ...flags);
+  expect([exit, stderr]).toEqual([64, expect.stringContaining(words)]);
+});
