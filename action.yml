@@ -5,6 +5,9 @@ inputs:
   run:
     description: What follows "ordeal run" - a configuration or a built-in system, and flags.
     default: ordeal.yaml
+  report:
+    description: A folder with the runs of shards. They are merged and judged, and nothing is run.
+    default: ''
   artifact:
     description: Name of the artifact with the reports of all runs. Each run of a matrix needs its own.
     default: ordeal
@@ -29,15 +32,19 @@ runs:
         ARTIFACT: ${{ inputs.artifact }}
     - name: Images of earlier jobs
       id: cache
+      if: inputs.report == ''
       uses: actions/cache/restore@v4
       with:
         path: ${{ steps.paths.outputs.images }}
         key: ordeal-images
         restore-keys: ordeal-images-
     - name: Run
+      if: inputs.report == ''
       shell: bash
       run: |
         mkdir -p "$OUT"
+        # The upload follows links, so the last run would be in the artifact twice.
+        trap 'rm -f "$OUT/latest"' EXIT
         [ ! -e "$IMAGES" ] || docker load --quiet --input "$IMAGES"
         # The words of the input are flags, and may have quotes.
         eval "words=($WORDS)"
@@ -47,9 +54,17 @@ runs:
         WORDS: ${{ inputs.run }}
         OUT: ${{ steps.paths.outputs.out }}
         IMAGES: ${{ steps.paths.outputs.images }}
+    - name: Merge
+      if: inputs.report != ''
+      shell: bash
+      run: |
+        node "$GITHUB_ACTION_PATH/dist/ordeal.js" report "$FOLDER"
+        node "$GITHUB_ACTION_PATH/dist/ordeal.js" report "$FOLDER" --format markdown --exit-code >>"$GITHUB_STEP_SUMMARY"
+      env:
+        FOLDER: ${{ inputs.report }}
     - name: New images
       id: images
-      if: always()
+      if: always() && inputs.report == ''
       shell: bash
       run: |
         # A runner without a Docker Engine has no images.
@@ -71,4 +86,4 @@ runs:
       uses: actions/upload-artifact@v4
       with:
         name: ${{ inputs.artifact }}
-        path: ${{ steps.paths.outputs.out }}
+        path: ${{ inputs.report || steps.paths.outputs.out }}

@@ -4,5 +4,6 @@ runs:
   using: composite
   steps:
     - shell: bash
-      run: mkdir -p "$STORE/artifacts/$NAME" && cp -R "$FROM/." "$STORE/artifacts/$NAME"
+      # Like the original, it follows links.
+      run: mkdir -p "$STORE/artifacts/$NAME" && cp -RL "$FROM/." "$STORE/artifacts/$NAME"
       env: {NAME: "${{ inputs.name }}", FROM: "${{ inputs.path }}"}
