@@ -1,0 +1,51 @@
+# GitHub Actions: save it as .github/workflows/ordeal-nightly.yml. The job "report" has the summary of the night, and its artifact
+# the whole reports. It fails when a shard found something or did not come back.
+name: ordeal-nightly
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+    inputs:
+      run:
+        description: What follows "ordeal run"
+      shards:
+        description: Number of shards
+env:
+  ORDEAL_RUN: ${{ inputs.run || 'ordeal.yaml --for 2h' }}
+  SHARDS: ${{ inputs.shards || 4 }}
+jobs:
+  plan:
+    runs-on: ubuntu-latest
+    outputs:
+      shards: ${{ steps.list.outputs.shards }}
+    steps:
+      - id: list
+        run: echo "shards=[$(seq -s, "$SHARDS")]" >>"$GITHUB_OUTPUT"
+  shard:
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: ${{ fromJSON(needs.plan.outputs.shards) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+      - uses: owner/ordeal@v1        # the address of the repository of ordeal
+        with:
+          run: --seed ${{ github.run_id }} --shard ${{ matrix.shard }}/${{ env.SHARDS }} ${{ env.ORDEAL_RUN }}
+          artifact: ordeal-shard-${{ matrix.shard }}
+  report:
+    needs: shard
+    if: always()
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: ordeal-shard-*
+          path: night
+      - uses: owner/ordeal@v1
+        with:
+          report: night
+          artifact: ordeal-night

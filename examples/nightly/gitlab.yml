@@ -1,0 +1,37 @@
+# GitLab CI: save it as .gitlab/ordeal-nightly.yml, add a pipeline schedule, and write in .gitlab-ci.yml:
+#   include:
+#     - local: .gitlab/ordeal-nightly.yml
+#       inputs: {shards: 8}
+# The job "ordeal-report" keeps the whole reports. It fails when a shard found something or did not come back.
+spec:
+  inputs:
+    run:
+      description: What follows "ordeal run"
+      default: ordeal.yaml --for 2h
+    shards:
+      type: number
+      default: 4
+---
+ordeal-shard:
+  image: node:22
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  parallel: $[[ inputs.shards ]]
+  timeout: 3h
+  script:
+    - npx ordeal run --seed "$CI_PIPELINE_ID" --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" --out "night/shard-${CI_NODE_INDEX:-1}" $[[ inputs.run ]]
+  artifacts:
+    when: always
+    paths: [night/]
+
+ordeal-report:
+  image: node:22
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+      when: always
+  needs: [ordeal-shard]
+  script:
+    - npx ordeal report night --exit-code
+  artifacts:
+    when: always
+    paths: [night/]
