@@ -1,0 +1,36 @@
+# shellcheck shell=bash disable=SC2154
+# What .ci/workflows and .ci/swarm have in common. The output of the last command is in $scratch/log.
+
+# usage: expect WORD COMMAND...; the word is what the runs came to: pass, fail, or unfinished when a shard is missing.
+expect() {
+  local word=$1 status=0 begin=$SECONDS
+  shift
+  "$@" >"$scratch/log" 2>&1 || status=$?
+  echo "$word: $1, $((SECONDS - begin)) s"
+  case "$word:$status" in pass:0 | fail:[1-9]* | unfinished:[1-9]*) ;; *) complain "expected $word, got exit code $status" ;; esac
+}
+
+# usage: logged PATTERN
+logged() {
+  grep -qE -- "$1" "$scratch/log" || complain "the output lacks: $1"
+}
+
+complain() {
+  tail -60 "$scratch/log"
+  echo "$1"
+  return 1
+}
+
+# usage: short_night WORD; writes ordeal.yaml, and sets what follows "ordeal run" and what the report of two shards must say.
+# Episodes are counted and not timed, so that a slow machine runs the same ones.
+# shellcheck disable=SC2034
+short_night() {
+  local bug=''
+  case $1 in
+    pass) night_says='(tested|In all): 2 pass' ;;
+    fail) night_says='Stale reads' bug='bug: stale-read' ;;
+    unfinished) night_says='shard 2 of 2 did not come back' ;;
+  esac
+  printf 'system: toy\nnodes: 3\n%s\n' "$bug" >ordeal.yaml
+  night_run='ordeal.yaml --episodes 2 --seed 1'
+}
