@@ -2,7 +2,7 @@
  * Finds run directories: the given directories themselves, or those below them (an output directory, shards, nights).
  *
  * A directory that looks like a run but is damaged counts too, so that nothing that was tested disappears silently.
- * Links are not followed, because `latest` would be counted twice.
+ * Links are not followed, because `latest` would be counted twice. Nor is `latest` read where an upload has made a copy of it.
  */
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -62,8 +62,9 @@ function search(path: string, depth: number): readonly string[] {
   // A directory that cannot be read may be a run. It is listed with the error.
   if (entries === null || looksLikeRun(path, entries)) return [path];
   if (depth > deepest) return [];
+  const hasRuns = entries.some(({ name }) => name === 'runs');
   return entries
-    .filter(entry => entry.isDirectory() && !neverSearched.has(entry.name))
+    .filter(entry => entry.isDirectory() && !neverSearched.has(entry.name) && !(hasRuns && entry.name === 'latest'))
     .flatMap(({ name }) => search(join(path, name), depth + 1));
 }
 

@@ -64,19 +64,23 @@ export function indexOfRuns({
     combination: names.indexOf(nameOf(run.about)),
   }));
   const findings = findingsOf({ runs: placed, combinations: [...combinations.values()], nightCount: nights.length });
+  const night = nights.findLast(name => name !== undated) ?? '';
   const data: Omit<IndexData, 'markdown'> = {
     ordeal: ordealVersion(),
     madeAt,
     nights,
     combinations: [...combinations.values()],
-    runs: placed.map(({ run, night, combination }, at): IndexRun => {
+    runs: placed.map(({ run, ...place }, at): IndexRun => {
       const { about: _, hasReport, isPlannedDuration: __, findings: ___, decidedCheckers: ____, ...rest } = run;
       const report = hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
       const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
-      return { ...rest, report, night, combination, findings: found };
+      return { ...rest, ...place, report, findings: found };
     }),
     findings,
-    missingShards: missingShards(shardRecords, nights.findLast(night => night !== undated) ?? ''),
+    missingShards: missingShards(shardRecords, {
+      night,
+      seeds: ordered.flatMap(run => (nightName(run) === night ? [run.seed] : [])),
+    }),
     plannedDurations: ordered.filter(({ isPlannedDuration }) => isPlannedDuration).length,
   };
   return { ...data, markdown: indexMarkdown(data) };

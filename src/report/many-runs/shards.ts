@@ -22,12 +22,19 @@ export function isShardRecord(name: string): boolean {
   return /^shard-\d+-of-\d+-.*\.json$/.test(name);
 }
 
-/** Sentences about the calls that began in this night or later. A record that cannot be read counts as missing. */
-export function missingShards(files: readonly string[], night: string): readonly string[] {
+export interface LastNight {
+  readonly night: string;
+  /** Those of its runs. An episode has the seed of its call, and its number. */
+  readonly seeds: readonly string[];
+}
+
+/** Sentences about the calls that began in this night or later, or went on in it. A record that cannot be read counts as missing. */
+export function missingShards(files: readonly string[], { night, seeds }: LastNight): readonly string[] {
   const records = files.flatMap(file => readJsonFile(file, recordSchema).value ?? []);
   return [...groupBy(records, ({ seed, count }) => `${count} ${seed}`).values()].flatMap(call => {
     const [{ seed, count }] = call as [ShardRecord];
-    if (call.every(({ startedAt }) => (nightOf(startedAt) ?? '') < night)) return [];
+    const beganEarlier = call.every(({ startedAt }) => (nightOf(startedAt) ?? '') < night);
+    if (beganEarlier && !seeds.some(each => each.startsWith(`${seed}-`))) return [];
     const all = Array.from({ length: count }, (_, at) => at + 1);
     const recordsOf = (index: number) => call.filter(record => record.index === index);
     const unended = all.filter(index => !recordsOf(index).some(({ hasEnded }) => hasEnded));

@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { lastNightVerdict } from '../../../src/report/many-runs/cells.ts';
-import { findShardRecords } from '../../../src/report/many-runs/find-runs.ts';
+import { findRuns, findShardRecords } from '../../../src/report/many-runs/find-runs.ts';
 import { indexOfRuns } from '../../../src/report/many-runs/many-runs.ts';
 import { newsLines } from '../../../src/report/many-runs/news.ts';
 import { Workplace } from '../../promises/ordeal.ts';
@@ -24,14 +24,30 @@ test('shards of last night that did not come back, or not to their end, are name
   record(1);
   record(3, { hasEnded: false });
   record(5);
+  record(1, { seed: 'noon', count: 2, startedAt: '2026-11-21T11:59:00.000Z' });
   record(1, { seed: 'earlier', startedAt: '2026-11-20T23:00:00.000Z' });
   const shardRecords = findShardRecords([workplace.out]);
-  const index = indexOfRuns({ read: [told({ at })], path: 'index.html', madeAt: `${at}:00.000Z`, shardRecords });
+  const index = indexOfRuns({
+    read: [told({ at, seed: 'noon-7' })],
+    path: 'index.html',
+    madeAt: `${at}:00.000Z`,
+    shardRecords,
+  });
   expect([lastNightVerdict(index), ...newsLines(index, []).map(({ text }) => text)]).toEqual([
     'unfinished',
     'shards 2 and 4 of 5 did not come back (seed a)',
     'shard 3 of 5 did not get to the end (seed a)',
+    'shard 2 of 2 did not come back (seed noon)',
   ]);
+});
+
+test('the last run counts once, also where its link has become a copy', () => {
+  using workplace = new Workplace();
+  for (const folder of ['latest', 'runs/one'].map(name => join(workplace.out, name))) {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, 'plan.json'), '{}');
+  }
+  expect(findRuns([workplace.out])).toEqual([join(workplace.out, 'runs/one')]);
 });
 
 test('an episode that tested nothing counts only if none of its kind tested something', () => {
@@ -46,7 +62,7 @@ test('an episode that tested nothing counts only if none of its kind tested some
 
 test('a finding is fixed when it has stayed away for longer than chance explains', () => {
   const before = Array.from({ length: 10 }, (_, run) =>
-    told({ at: '2026-11-20T23:00', found: run % 2 ? [staleRead] : [] }),
+    told({ at: `2026-11-20T23:0${run}`, found: run % 2 ? [staleRead] : [] }),
   );
   const after = (length: number) => indexOf([...before, ...Array.from({ length }, () => told({ at }))]);
   expect([after(6), after(7)].map(({ findings }) => findings[0]?.status)).toEqual(['quiet', 'fixed']);
