@@ -8,6 +8,7 @@ import { present } from '../../src/base/assert.ts';
 import { OrdealError } from '../../src/base/errors.ts';
 import type { CaseOutcome } from '../../src/session/cases.ts';
 import { runEpisodes } from '../../src/session/episodes/episodes.ts';
+import { jobLimit } from '../../src/session/pool/job-limit.ts';
 import { Pool, type PoolOptions } from '../../src/session/pool/pool.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
@@ -99,6 +100,16 @@ describe('a starved run', () => {
       'the processors of this machine were busy all the time, so what depends on time was not judged',
     ]);
   });
+});
+
+test('the number of jobs grows while there is room, falls when there is none, and then stays for a while', () => {
+  let limit = 1;
+  const next = jobLimit(
+    meterOf(() => limit > 3),
+    { first: limit, most: 12 },
+  );
+  const limits = Array.from({ length: 40 }, () => (limit = next({ running: limit, isStarting: false })));
+  expect(limits.join('')).toBe('122334444'.padEnd(40, '3'));
 });
 
 test('a case that cannot be started is given up, and the others have their episodes', async () => {

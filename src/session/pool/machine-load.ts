@@ -78,7 +78,7 @@ export function starvationIn({ busyShare, lateShare, stoodStill }: Load): string
 const spareBytes = 2 * 1024 ** 3;
 
 export function hasRoom({ busyShare, lateShare, availableBytes }: Load): boolean {
-  return busyShare < 0.75 && lateShare < 0.15 && availableBytes > spareBytes;
+  return busyShare < 0.7 && lateShare < 0.15 && availableBytes > spareBytes;
 }
 
 export function isOverloaded(load: Load): boolean {

@@ -6,11 +6,12 @@
  */
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { systemClock } from '../../base/time.ts';
+import { every, systemClock } from '../../base/time.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { type CaseOutcome, type PlannedCase, tryCase } from '../cases.ts';
 import { type FinishedRun, runAndJudge, type SessionOptions } from '../session.ts';
-import { hasRoom, isOverloaded, type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
+import { adjustEveryMs, jobLimit } from './job-limit.ts';
+import { type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
 import { clusterKind, mustRunAlone, WarmCluster } from './warm-cluster.ts';
 
 export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
@@ -33,7 +34,6 @@ interface Waiting {
   readonly admit: (job: WarmCluster | null) => void;
 }
 
-const adjustEveryMs = 2_000;
 const mostAttempts = 3;
 /** Runs mostly wait, but each has its clients and containers. */
 const mostJobsPerProcessor = 6;
@@ -53,14 +53,19 @@ export class Pool implements AsyncDisposable {
   private idle: readonly WarmCluster[] = [];
   private waiting: readonly Waiting[] = [];
   private limit: number;
-  private stopAdjusting: () => void = () => undefined;
+  private readonly stopAdjusting: () => void;
 
   constructor(options: PoolOptions) {
     this.options = options;
     this.meter = options.meter ?? loadMeter(this.clock);
     this.mostJobs = options.jobs ?? mostJobsPerProcessor * availableParallelism();
     this.limit = options.jobs ?? Math.ceil(availableParallelism() / 2);
-    if (options.jobs === undefined) this.adjust();
+    const nextLimit = jobLimit(this.meter, { first: this.limit, most: this.mostJobs });
+    this.stopAdjusting = every(this.clock, adjustEveryMs, () => {
+      const isStarting = [...this.running.values()].some(doing => doing !== null);
+      this.limit = options.jobs ?? nextLimit({ running: this.busy.size, isStarting });
+      this.admit();
+    });
   }
 
   /** Null when it was `unwanted`, or everything was aborted, before its turn came. */
@@ -151,21 +156,5 @@ export class Pool implements AsyncDisposable {
       closed.catch(() => undefined);
       this.closing.push(closed);
     }
-  }
-
-  /** A cluster that starts needs much more than it will later, so the load says something only when none does. */
-  private adjust(): void {
-    const before = this.meter.sample();
-    const isStarting = (): boolean => [...this.running.values()].some(doing => doing !== null);
-    const wasStarting = isStarting();
-    this.stopAdjusting = this.clock.schedule(adjustEveryMs, () => {
-      const load = loadSince(before, this.meter);
-      const mayGrow = this.busy.size >= this.limit && this.limit < this.mostJobs;
-      if (mayGrow && hasRoom(load) && !isStarting()) this.limit++;
-      else if (isOverloaded(load) && !wasStarting && this.busy.size <= this.limit)
-        this.limit = Math.max(1, this.limit - 1);
-      this.admit();
-      this.adjust();
-    });
   }
 }
