@@ -43,7 +43,7 @@ interface Tried {
 }
 
 /** So many steps are tried before the plan itself is repeated. */
-const boldSteps = 3;
+const boldSteps = 6;
 
 /** Rejects with the error of the plan if that cannot be run at all. */
 export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions): Promise<MinimalPlan> {

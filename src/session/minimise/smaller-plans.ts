@@ -32,23 +32,51 @@ export const reductions: readonly Reduction[] = [
 const margins: Margins = { leadMs: 1_000, tailMs: 1_000 };
 const shortestMs = 200;
 
-export function fewerFaults({ plan }: PlannedRun, suspects: readonly number[]): readonly Step[] {
+export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): readonly Step[] {
+  const { plan } = planned;
   const { schedule } = plan;
+  if (schedule.length === 0) return [];
+  const stepsTo = (subsets: readonly (readonly ScheduledFault[])[]): readonly Step[] =>
+    subsets
+      .filter(({ length }) => length > 0 && length < schedule.length)
+      .map(faults => ({
+        words: `${countOf(faults.length, 'fault')} instead of ${schedule.length} (${faults.map(({ id }) => `#${id}`).join(', ')})`,
+        plan: { ...plan, ...timetableOf(faults, marginsOf({ ...plan, schedule: faults }, margins)) },
+      }));
   const half = Math.ceil(schedule.length / 2);
   const blamed = schedule.filter(({ id }) => suspects.includes(id));
-  const subsets = [
+  const bold = stepsTo([
     blamed.filter(({ id }) => id === suspects[0]),
     blamed,
     schedule.slice(0, half),
     schedule.slice(half),
-    ...schedule.map(fault => schedule.filter(other => other !== fault)),
-  ].filter(({ length }) => length > 0 && length < schedule.length);
-  const steps = subsets.map(faults => ({
-    words: `${countOf(faults.length, 'fault')} instead of ${schedule.length} (${faults.map(({ id }) => `#${id}`).join(', ')})`,
-    plan: { ...plan, ...timetableOf(faults, marginsOf({ ...plan, schedule: faults }, margins)) },
-  }));
+  ]);
+  const steps = [
+    ...bold.flatMap(step => withMoreChances(step, planned)),
+    ...stepsTo(schedule.map(fault => schedule.filter(other => other !== fault))),
+  ];
   const none = { words: 'no faults', plan: { ...plan, schedule: [], nemesis: [] } };
-  return schedule.length === 0 ? [] : suspects.length === 0 ? [none, ...steps] : [...steps, none];
+  return suspects.length === 0 ? [none, ...steps] : [...steps, none];
+}
+
+const manyClientsPerNode = 6;
+const manyKeys = 30;
+
+/**
+ * Fewer faults have fewer chances to show the finding, and these make up for that; later steps take back what is not needed. A client that
+ * waits for an answer sees nothing, so more clients see more. A loss shows only on a key that nobody writes again, which is likelier
+ * among many keys, and when nothing follows the last fault.
+ */
+function withMoreChances({ words, plan }: Step, { workload }: PlannedRun): readonly Step[] {
+  const crowded = { ...plan, concurrency: Math.max(plan.concurrency, manyClientsPerNode * plan.nodes.length) };
+  const timeLimitMs = Math.max(...plan.schedule.map(({ endMs }) => endMs));
+  return [
+    { words: `${words}, with ${countOf(crowded.concurrency, 'client')}`, plan: crowded },
+    {
+      words: `${words}, at the very end`,
+      plan: { ...crowded, timeLimitMs, ...(workload.isKeyed && { activeKeys: manyKeys }) },
+    },
+  ];
 }
 
 /** Those of the plan, where they are shorter already. */
