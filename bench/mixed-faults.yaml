@@ -1,6 +1,6 @@
 # Each store with its default settings, under a mix of the faults that its README says it survives. No run may fail.
 #
-#     npx ordeal run bench/mixed-faults.yaml --runs 10 --reporter record=docs/stores.md
+#     npx ordeal run bench/mixed-faults.yaml --runs 10
 time-limit: 15s
 cases:
   - name: memcached-ring
