@@ -71,6 +71,7 @@ test('a finding says whether it is new and how often it was seen, and a button s
       .then(text => text.replaceAll(/\s+/g, ' ').trim()),
   ).toBe(
     'new Stale reads on redis-sentinel lin-kv, pause-one stale-read:lin-kv 1 of 4 runs in 4.0 h, 0.3 per hour ' +
+      'probably in 4.6 to 70 % of such runs ' +
       'seen last night for the first time, after 2.0 h (2 runs) without it show 1 run seen 2026-11-22 01:00',
   );
   expect(await rows.locator('.badge').allInnerTexts()).toEqual(['new', 'not seen again']);
