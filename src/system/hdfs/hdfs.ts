@@ -1,5 +1,5 @@
 /**
- * HDFS 3.4: the first node is the NameNode, which knows the names of the files, and the others are DataNodes, which have their
+ * HDFS 3.5: the first node is the NameNode, which knows the names of the files, and the others are DataNodes, which have their
  * contents. README.md says what passes and what fails.
  */
 import { z } from 'zod';
@@ -19,7 +19,7 @@ type Settings = z.output<typeof settings>;
 export const hdfs = {
   ...webHdfsProtocol,
   name: 'hdfs',
-  summary: 'HDFS 3.4: one NameNode, and DataNodes that each have a copy of every file',
+  summary: 'HDFS 3.5: one NameNode, and DataNodes that each have a copy of every file',
   expected: {
     keeps: 'every file that was written and then renamed, and one winner of each exclusive create',
     breaks: { finds: 'reads of empty files', nemesis: 'none', settings: { writes: 'in-place' } },

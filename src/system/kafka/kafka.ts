@@ -10,13 +10,17 @@ import type { DockerDescription, NodeSpec, PodContext } from '../docker/descript
 import { noUpgrade, upgradeOf } from '../docker/version.ts';
 import { members } from './members.ts';
 
+const builtIn = '3.9.1';
+const newest = '4.4.0';
+
 const settings = kafkaProtocol.settings.extend({
   controllers: z
     .enum(['combined', 'dedicated'])
     .default('combined')
     .describe('who chooses the leaders: the nodes themselves, or a container of its own, which no fault touches'),
+  version: z.enum([builtIn, newest]).default(builtIn).describe('the version of Kafka, from Maven Central'),
   'upgrade-to': z
-    .enum([noUpgrade, '4.1.1'])
+    .enum([noUpgrade, newest])
     .default(noUpgrade)
     .describe('the version of Kafka to which rolling-upgrade changes the nodes'),
 });
@@ -65,10 +69,15 @@ const dedicatedVoter = `${dedicated.number}@${dedicated.name}:${controllerPort}`
 const dataPath = '/data';
 const images = packageFile('src/system/kafka/image');
 
-function pod({ node, nodes, settings: { controllers, 'upgrade-to': upgradeTo } }: PodContext<Settings>): NodeSpec {
+function pod({
+  node,
+  nodes,
+  settings: { controllers, version, 'upgrade-to': upgradeTo },
+}: PodContext<Settings>): NodeSpec {
   const isCombined = controllers === 'combined';
   const voters = nodes.map(({ peerAddress }, index) => `${index + 1}@${peerAddress}:${controllerPort}`);
   const server = serverSpec({
+    version,
     number: nodes.findIndex(({ name }) => name === node.name) + 1,
     voters: isCombined ? voters.join(',') : dedicatedVoter,
     properties: [
@@ -84,12 +93,14 @@ function pod({ node, nodes, settings: { controllers, 'upgrade-to': upgradeTo } }
 }
 
 function imageOf({ version }: { readonly version: string }): ImageSpec {
+  if (version === builtIn) return { name: 'kafka', build: { directory: images } };
   return { name: `kafka-${version}`, build: { directory: images, dockerfile: `${version}.Dockerfile` } };
 }
 
-function support({ controllers }: Settings): SupportSpec {
+function support({ controllers, version }: Settings): SupportSpec {
   if (controllers === 'combined') return {};
   const server = serverSpec({
+    version,
     number: dedicated.number,
     voters: dedicatedVoter,
     properties: ['process.roles=controller', `listeners=${controllerListener}`],
@@ -98,6 +109,7 @@ function support({ controllers }: Settings): SupportSpec {
 }
 
 interface ServerOptions {
+  readonly version: string;
   readonly number: number;
   readonly voters: string;
   readonly properties: readonly string[];
@@ -107,7 +119,7 @@ const propertiesFile = '/ordeal/kafka.properties';
 const metaFile = '/ordeal/meta.properties';
 const formatOnce = `{ test -e ${dataPath}/meta.properties || cp ${metaFile} ${dataPath}; }`;
 
-function serverSpec({ number, voters, properties }: ServerOptions): ContainerSpec {
+function serverSpec({ version, number, voters, properties }: ServerOptions): ContainerSpec {
   const common = [
     `node.id=${number}`,
     `controller.quorum.voters=${voters}`,
@@ -124,7 +136,7 @@ function serverSpec({ number, voters, properties }: ServerOptions): ContainerSpe
   // What Kafka's own tool writes when it formats the storage, for which it would start Java once more.
   const meta = ['version=1', 'cluster.id=b3JkZWFsLW9yZGVhbC1vcg', `node.id=${number}`];
   return {
-    image: { name: 'kafka', build: { directory: images } },
+    image: imageOf({ version }),
     // `exec` puts Java in the place of the shell, so that signals reach it.
     entrypoint: ['sh', '-c', `${formatOnce} && exec java kafka.Kafka ${propertiesFile}`],
     command: [],

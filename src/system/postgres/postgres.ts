@@ -16,6 +16,10 @@ const settings = postgresProtocol.settings.extend({
     .enum(['on', 'off'])
     .default('on')
     .describe('whether a transaction is in the log on disk before it is acknowledged (synchronous_commit)'),
+  image: z
+    .string()
+    .default('')
+    .describe('an image to use, such as postgres:18; empty: PostgreSQL of Debian, built locally'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -52,7 +56,7 @@ export const postgres = {
 function pod({
   node,
   nodes,
-  settings: { standby, 'synchronous-commit': synchronous },
+  settings: { image, standby, 'synchronous-commit': synchronous },
 }: PodContext<Settings>): NodeSpec {
   const [first] = nodes;
   const expected = standby === 'on' ? 2 : 1;
@@ -66,6 +70,7 @@ function pod({
     );
   }
   return server({
+    image,
     primary: node.name === first.name ? '' : first.peerAddress,
     parameters: { synchronous_commit: synchronous },
   });

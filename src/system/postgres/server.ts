@@ -1,5 +1,6 @@
 /**
- * How a PostgreSQL server is started. A new one copies the empty database of the image, or the one of its primary.
+ * How a PostgreSQL server is started. A new one copies the database of its primary, or else the empty one of our image. In another image it
+ * creates one.
  */
 import { packageFile } from '../../base/package-files.ts';
 import type { NodeSpec } from '../docker/description.ts';
@@ -10,7 +11,9 @@ const folder = '/data/postgres';
 const start = [
   `if [ ! -e ${folder} ]; then`,
   'rm -rf /data/new;',
-  'if [ -z "$PRIMARY" ]; then cp -r /var/lib/postgresql/empty /data/new;',
+  'if [ -z "$PRIMARY" ]; then cp -r /var/lib/postgresql/empty /data/new 2>/dev/null || {',
+  'initdb --pgdata=/data/new --auth=trust --encoding=UTF8 --locale=C --no-sync &&',
+  'printf "host %s all all trust\\n" all replication >> /data/new/pg_hba.conf; };',
   'else until pg_basebackup --host="$PRIMARY" --pgdata=/data/new --write-recovery-conf --checkpoint=fast; do sleep 0.2; done; fi;',
   `chmod 700 /data/new; mv /data/new ${folder};`,
   'fi;',
@@ -19,16 +22,23 @@ const start = [
   `exec postgres -D ${folder} "$@"`,
 ].join(' ');
 
+const builtIn = {
+  image: { name: 'postgres', build: { directory: packageFile('src/system/postgres/image') } },
+  faketimeLibrary: '/usr/local/lib/libfaketimeMT.so.1',
+};
+
 export interface ServerOptions {
+  /** Empty for the built-in one. */
+  readonly image?: string;
   /** The address of the server that this one follows; empty when it follows none. */
   readonly primary?: string;
   /** By their names in postgresql.conf. */
   readonly parameters: Readonly<Record<string, string | number>>;
 }
 
-export function server({ primary = '', parameters }: ServerOptions): NodeSpec {
+export function server({ image = '', primary = '', parameters }: ServerOptions): NodeSpec {
   return {
-    image: { name: 'postgres', build: { directory: packageFile('src/system/postgres/image') } },
+    ...(image === '' ? builtIn : { image: { name: image } }),
     // From the beginning, because the library that sets the clock must not be used by two users.
     user: 'postgres',
     entrypoint: ['sh', '-c', start, 'sh'],
@@ -48,6 +58,5 @@ export function server({ primary = '', parameters }: ServerOptions): NodeSpec {
     }).flatMap(([name, value]) => ['-c', `${name}=${value}`]),
     environment: { PRIMARY: primary },
     data: { path: '/data' },
-    faketimeLibrary: '/usr/local/lib/libfaketimeMT.so.1',
   };
 }

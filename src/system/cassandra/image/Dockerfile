@@ -1,5 +1,5 @@
-# Cassandra 5.0.6 and the libraries that it needs, from Maven Central: what `mvn dependency:copy-dependencies` copies for
-# org.apache.cassandra:cassandra-all:5.0.6, without what is for other systems than Linux. The engine downloads them, not a container.
+# Cassandra 5.0.9 and the libraries that it needs, from Maven Central: what `mvn dependency:copy-dependencies` copies for
+# org.apache.cassandra:cassandra-all:5.0.9, without what is for other systems than Linux. The engine downloads them, not a container.
 FROM debian:bookworm-slim
 # The same words as for Kafka, so that both images share what they install.
 RUN apt-get update \
@@ -12,8 +12,8 @@ RUN apt-get update \
  && ln -s /usr/lib/*/faketime/libfaketimeMT.so.1 /usr/local/lib/libfaketimeMT.so.1
 ADD \
   https://repo1.maven.org/maven2/ch/obermuhlner/big-math/2.3.0/big-math-2.3.0.jar \
-  https://repo1.maven.org/maven2/ch/qos/logback/logback-classic/1.2.12/logback-classic-1.2.12.jar \
-  https://repo1.maven.org/maven2/ch/qos/logback/logback-core/1.2.12/logback-core-1.2.12.jar \
+  https://repo1.maven.org/maven2/ch/qos/logback/logback-classic/1.5.18/logback-classic-1.5.18.jar \
+  https://repo1.maven.org/maven2/ch/qos/logback/logback-core/1.5.18/logback-core-1.5.18.jar \
   https://repo1.maven.org/maven2/com/beust/jcommander/1.30/jcommander-1.30.jar \
   https://repo1.maven.org/maven2/com/boundary/high-scale-lib/1.0.6/high-scale-lib-1.0.6.jar \
   https://repo1.maven.org/maven2/com/carrotsearch/hppc/0.8.1/hppc-0.8.1.jar \
@@ -44,25 +44,25 @@ ADD \
   https://repo1.maven.org/maven2/io/dropwizard/metrics/metrics-jvm/4.2.19/metrics-jvm-4.2.19.jar \
   https://repo1.maven.org/maven2/io/dropwizard/metrics/metrics-logback/4.2.19/metrics-logback-4.2.19.jar \
   https://repo1.maven.org/maven2/io/github/jbellis/jvector/1.0.2/jvector-1.0.2.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-all/4.1.119.Final/netty-all-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-buffer/4.1.119.Final/netty-buffer-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-codec/4.1.119.Final/netty-codec-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-common/4.1.119.Final/netty-common-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-handler-proxy/4.1.119.Final/netty-handler-proxy-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-handler-ssl-ocsp/4.1.119.Final/netty-handler-ssl-ocsp-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-handler/4.1.119.Final/netty-handler-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-resolver/4.1.119.Final/netty-resolver-4.1.119.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-all/4.1.130.Final/netty-all-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-buffer/4.1.130.Final/netty-buffer-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-codec/4.1.130.Final/netty-codec-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-common/4.1.130.Final/netty-common-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-handler-proxy/4.1.130.Final/netty-handler-proxy-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-handler-ssl-ocsp/4.1.130.Final/netty-handler-ssl-ocsp-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-handler/4.1.130.Final/netty-handler-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-resolver/4.1.130.Final/netty-resolver-4.1.130.Final.jar \
   https://repo1.maven.org/maven2/io/netty/netty-tcnative-boringssl-static/2.0.70.Final/netty-tcnative-boringssl-static-2.0.70.Final-linux-aarch_64.jar \
   https://repo1.maven.org/maven2/io/netty/netty-tcnative-boringssl-static/2.0.70.Final/netty-tcnative-boringssl-static-2.0.70.Final-linux-x86_64.jar \
   https://repo1.maven.org/maven2/io/netty/netty-tcnative-boringssl-static/2.0.70.Final/netty-tcnative-boringssl-static-2.0.70.Final.jar \
   https://repo1.maven.org/maven2/io/netty/netty-tcnative-classes/2.0.70.Final/netty-tcnative-classes-2.0.70.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-transport-classes-epoll/4.1.119.Final/netty-transport-classes-epoll-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-transport-classes-kqueue/4.1.119.Final/netty-transport-classes-kqueue-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-transport-native-epoll/4.1.119.Final/netty-transport-native-epoll-4.1.119.Final-linux-aarch_64.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-transport-native-epoll/4.1.119.Final/netty-transport-native-epoll-4.1.119.Final-linux-x86_64.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-transport-native-epoll/4.1.119.Final/netty-transport-native-epoll-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-transport-native-unix-common/4.1.119.Final/netty-transport-native-unix-common-4.1.119.Final.jar \
-  https://repo1.maven.org/maven2/io/netty/netty-transport/4.1.119.Final/netty-transport-4.1.119.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-transport-classes-epoll/4.1.130.Final/netty-transport-classes-epoll-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-transport-classes-kqueue/4.1.130.Final/netty-transport-classes-kqueue-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-transport-native-epoll/4.1.130.Final/netty-transport-native-epoll-4.1.130.Final-linux-aarch_64.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-transport-native-epoll/4.1.130.Final/netty-transport-native-epoll-4.1.130.Final-linux-x86_64.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-transport-native-epoll/4.1.130.Final/netty-transport-native-epoll-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-transport-native-unix-common/4.1.130.Final/netty-transport-native-unix-common-4.1.130.Final.jar \
+  https://repo1.maven.org/maven2/io/netty/netty-transport/4.1.130.Final/netty-transport-4.1.130.Final.jar \
   https://repo1.maven.org/maven2/javax/inject/javax.inject/1/javax.inject-1.jar \
   https://repo1.maven.org/maven2/net/java/dev/jna/jna-platform/5.13.0/jna-platform-5.13.0.jar \
   https://repo1.maven.org/maven2/net/java/dev/jna/jna/5.13.0/jna-5.13.0.jar \
@@ -76,7 +76,7 @@ ADD \
   https://repo1.maven.org/maven2/org/agrona/agrona/1.17.1/agrona-1.17.1.jar \
   https://repo1.maven.org/maven2/org/antlr/ST4/4.0.8/ST4-4.0.8.jar \
   https://repo1.maven.org/maven2/org/antlr/antlr-runtime/3.5.2/antlr-runtime-3.5.2.jar \
-  https://repo1.maven.org/maven2/org/apache/cassandra/cassandra-all/5.0.6/cassandra-all-5.0.6.jar \
+  https://repo1.maven.org/maven2/org/apache/cassandra/cassandra-all/5.0.9/cassandra-all-5.0.9.jar \
   https://repo1.maven.org/maven2/org/apache/cassandra/cassandra-driver-core/3.12.1/cassandra-driver-core-3.12.1-shaded.jar \
   https://repo1.maven.org/maven2/org/apache/commons/commons-lang3/3.18.0/commons-lang3-3.18.0.jar \
   https://repo1.maven.org/maven2/org/apache/commons/commons-math3/3.2/commons-math3-3.2.jar \
@@ -94,13 +94,13 @@ ADD \
   https://repo1.maven.org/maven2/org/gridkit/lab/jvm-attach-api/1.5/jvm-attach-api-1.5.jar \
   https://repo1.maven.org/maven2/org/hdrhistogram/HdrHistogram/2.1.12/HdrHistogram-2.1.12.jar \
   https://repo1.maven.org/maven2/org/jctools/jctools-core/3.1.0/jctools-core-3.1.0.jar \
-  https://repo1.maven.org/maven2/org/lz4/lz4-java/1.8.0/lz4-java-1.8.0.jar \
+  https://repo1.maven.org/maven2/at/yawk/lz4/lz4-java/1.10.1/lz4-java-1.10.1.jar \
   https://repo1.maven.org/maven2/org/mindrot/jbcrypt/0.4/jbcrypt-0.4.jar \
   https://repo1.maven.org/maven2/org/ow2/asm/asm/9.4/asm-9.4.jar \
   https://repo1.maven.org/maven2/org/psjava/psjava/0.1.19/psjava-0.1.19.jar \
-  https://repo1.maven.org/maven2/org/slf4j/jcl-over-slf4j/1.7.36/jcl-over-slf4j-1.7.36.jar \
-  https://repo1.maven.org/maven2/org/slf4j/log4j-over-slf4j/1.7.36/log4j-over-slf4j-1.7.36.jar \
-  https://repo1.maven.org/maven2/org/slf4j/slf4j-api/1.7.36/slf4j-api-1.7.36.jar \
+  https://repo1.maven.org/maven2/org/slf4j/jcl-over-slf4j/2.0.17/jcl-over-slf4j-2.0.17.jar \
+  https://repo1.maven.org/maven2/org/slf4j/log4j-over-slf4j/2.0.17/log4j-over-slf4j-2.0.17.jar \
+  https://repo1.maven.org/maven2/org/slf4j/slf4j-api/2.0.17/slf4j-api-2.0.17.jar \
   https://repo1.maven.org/maven2/org/xerial/snappy/snappy-java/1.1.10.4/snappy-java-1.1.10.4.jar \
   https://repo1.maven.org/maven2/org/yaml/snakeyaml/2.1/snakeyaml-2.1.jar \
   /opt/cassandra/lib/
