@@ -23,9 +23,9 @@ export const filesProtocol = {
   },
 } satisfies Protocol;
 
-/** Null when every mount can look for a file; otherwise it rejects with what an agent says. */
+/** Null when every mount reaches all its servers and can look for a file; otherwise it rejects with what an agent says. */
 export async function filesMissing(context: ClusterContext<unknown>): Promise<null> {
-  for (const node of context.nodes) await ask({ ...context, node }, 'none');
+  for (const node of context.nodes) for (const name of ['', 'none']) await ask({ ...context, node }, name);
   return null;
 }
 

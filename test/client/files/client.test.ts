@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, expect, test } from 'vitest';
 import { packageFile } from '../../../src/base/package-files.ts';
-import { filesProtocol } from '../../../src/client/files/files.ts';
+import { filesMissing, filesProtocol } from '../../../src/client/files/files.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 
@@ -15,7 +15,12 @@ const folder = mkdtempSync(join(tmpdir(), 'ordeal-files-'));
 let port = 0;
 
 beforeAll(async () => {
-  const agent = spawn('python3', [packageFile('src/system/glusterfs/image/agent.py'), folder, '0']);
+  const agent = spawn('python3', [
+    packageFile('src/system/glusterfs/image/agent.py'),
+    folder,
+    '0',
+    'test ! -e cut-off',
+  ]);
   const [line] = (await once(createInterface(agent.stdout), 'line')) as [string];
   port = Number(line.split(' ').at(-1));
   return () => {
@@ -43,6 +48,15 @@ test('of several clients that create a file, one wins, and no draft is left', as
   expect(outcomes.toSorted()).toEqual(['fail "refused": the file exists', 'fail "refused": the file exists', 'ok']);
   expect(await ask({ f: 'read', key: 2 })).toBe(`ok ${outcomes.indexOf('ok')}`);
   expect(readdirSync(folder).filter(name => name.startsWith('.'))).toEqual([]);
+});
+
+test('a cluster has not settled while a mount does not reach all its servers', async () => {
+  const endpoint = () => ({ host: '127.0.0.1', port, proxied: false });
+  const context = contextOf(filesProtocol, { workload: 'file-register', endpoint });
+  mkdirSync(join(folder, 'cut-off'));
+  await expect(filesMissing(context)).rejects.toThrow('ENOTCONN: the mount does not reach all servers');
+  rmSync(join(folder, 'cut-off'), { recursive: true });
+  expect(await filesMissing(context)).toBeNull();
 });
 
 test('a file that cannot be opened was not changed, and is not taken for a missing one', async () => {

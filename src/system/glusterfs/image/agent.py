@@ -1,4 +1,6 @@
-"""Reads and writes the files of one folder for clients that ask by HTTP: agent.py FOLDER PORT.
+"""Reads and writes the files of one folder for clients that ask by HTTP: agent.py FOLDER PORT [CHECK].
+
+CHECK is a shell command that succeeds when the mount reaches all its servers. It is run for each request for the folder itself.
 
 It suits every file system that has hard links. src/client/files/client.ts describes the requests. It never repeats a call that
 has failed, and keeps neither contents nor open files.
@@ -6,6 +8,7 @@ has failed, and keeps neither contents nor open files.
 import contextlib
 import errno
 import os
+import subprocess
 import sys
 import uuid
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -40,6 +43,11 @@ class Handler(BaseHTTPRequestHandler):
         content = self.rfile.read(int(self.headers['Content-Length']))
         change = self.create if self.headers['If-None-Match'] == '*' else self.write
         self.answer(lambda name: change(name, content) if len(content) <= SIZE else (413, b'too long'))
+
+    def check(self):
+        if len(sys.argv) > 3 and subprocess.call(sys.argv[3], shell=True) != 0:
+            raise OSError(errno.ENOTCONN, 'the mount does not reach all servers')
+        return 200, b''
 
     def read(self, name):
         with contextlib.ExitStack() as stack:
@@ -77,7 +85,7 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self, operation):
         self.may_have_changed = False
         try:
-            status, body = operation(os.path.basename(self.path)) if self.path != '/' else (200, b'')
+            status, body = operation(os.path.basename(self.path)) if self.path != '/' else self.check()
         except OSError as error:
             status = 500 if self.may_have_changed else 503
             body = f'{errno.errorcode[error.errno]}: {error.strerror}'.encode()

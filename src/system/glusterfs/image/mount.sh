@@ -4,5 +4,6 @@ port=$1
 shift
 until gluster --remote-host=127.0.0.1 volume info files 2>&1 | grep -q 'Status: Started'; do sleep 0.5; done
 glusterfs --no-daemon --log-file=- --volfile-server=127.0.0.1 --volfile-id=files "$@" /mnt &
-until bricks=$(grep -hs '^connected' /mnt/.meta/graphs/active/files-client-*/private) && ! echo "$bricks" | grep -q 0; do sleep 0.2; done
-exec python3 /opt/agent.py /mnt "$port"
+check='bricks=$(grep -hs ^connected /mnt/.meta/graphs/active/files-client-*/private) && ! echo "$bricks" | grep -q 0'
+until sh -c "$check"; do sleep 0.2; done
+exec python3 /opt/agent.py /mnt "$port" "$check"
