@@ -22,7 +22,9 @@ const subjects = [
     wanted: 'pass',
     flags: ['toy', '--workload', workload, '--nemesis', 'swarm'],
   })),
-  ...toyBugs.map(({ name, violation }) => ({ name, wanted: violation, flags: ['toy', '--bug', name] })),
+  ...toyBugs
+    .filter(({ needs }) => !needs)
+    .map(({ name, violation }) => ({ name, wanted: violation, flags: ['toy', '--bug', name] })),
 ].filter(({ name }) => names.length === 0 || names.includes(name));
 
 console.log('| subject | expected | as expected | with the fault | otherwise |');

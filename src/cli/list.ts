@@ -57,9 +57,9 @@ const topics: Readonly<Record<string, () => readonly Entry[]>> = {
   models: () => models,
   findings: () => violations.map(({ name, title, summary }) => ({ name, summary: `${title}: ${summary}` })),
   bugs: () =>
-    toyBugs.map(({ name, summary, violation, shows, workload, nemesis }) => ({
+    toyBugs.map(({ name, summary, violation, shows, workload, nemesis, needs }) => ({
       name,
-      summary: `${summary}\nshows: ${shows}\nfound: ${violationTitle(violation)} (${violation})\nwith:  npx ordeal run toy --bug ${name}   (workload ${workload}, nemesis ${nemesis.join(', ')})`,
+      summary: `${summary}\nshows: ${shows}${needs ? `\nrare:  ${needs}` : ''}\nfound: ${violationTitle(violation)} (${violation})\nwith:  npx ordeal run toy --bug ${name}${needs ? ' --nodes 3 --for 10m --learn' : ''}   (workload ${workload}, nemesis ${nemesis.join(', ')})`,
     })),
 };
 

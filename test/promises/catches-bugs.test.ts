@@ -12,21 +12,24 @@ import { Workplace } from './ordeal.ts';
 const seeds = ['1', '2', '3'];
 
 describe.concurrent('planted bugs', () => {
-  test.each(toyBugs.map(bug => [bug.name]))('%s is caught, with a small counterexample in words', async name => {
-    using workplace = new Workplace();
-    for (const seed of seeds) {
-      const { exit, stdout } = await workplace.ordeal('run', 'toy', '--bug', name, '--seed', seed);
-      if (exit !== 1 && seed !== seeds.at(-1)) continue;
-      expect(exit, stdout).toBe(1);
-      const { results } = workplace.json('verdict.json') as { results: CheckResult[] };
-      const anomalies = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
-      expect(anomalies.length).toBeGreaterThan(0);
-      expect(anomalies[0]?.operations.length, stdout).toBeLessThanOrEqual(8);
-      expect(stdout).toMatch(/^FAIL [A-Z]/m);
-      expect(stdout).toContain('run it again: npx ordeal run --plan');
-      return;
-    }
-  });
+  test.each(toyBugs.flatMap(({ name, needs }) => (needs ? [] : [name])))(
+    '%s is caught, with a small counterexample in words',
+    async name => {
+      using workplace = new Workplace();
+      for (const seed of seeds) {
+        const { exit, stdout } = await workplace.ordeal('run', 'toy', '--bug', name, '--seed', seed);
+        if (exit !== 1 && seed !== seeds.at(-1)) continue;
+        expect(exit, stdout).toBe(1);
+        const { results } = workplace.json('verdict.json') as { results: CheckResult[] };
+        const anomalies = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
+        expect(anomalies.length).toBeGreaterThan(0);
+        expect(anomalies[0]?.operations.length, stdout).toBeLessThanOrEqual(8);
+        expect(stdout).toMatch(/^FAIL [A-Z]/m);
+        expect(stdout).toContain('run it again: npx ordeal run --plan');
+        return;
+      }
+    },
+  );
 });
 
 describe.concurrent('correct stores', () => {

@@ -3,7 +3,7 @@
  *
  * Each is one `if` in the place where a real implementation would go wrong; search the sources for `BUG` and its name.
  * They exist to test the harness, which must find them all. With `workload` and `nemesis`, a bug shows in nearly every
- * run of 15 seconds; with others it may stay hidden.
+ * run of 15 seconds; with others it may stay hidden. The rare ones take many episodes even then.
  */
 
 export type StoreName = 'raft' | 'gossip';
@@ -20,6 +20,8 @@ interface BugShape {
   readonly violation: string;
   /** What a client observes. */
   readonly shows: string;
+  /** Of a rare bug: what has to happen, in this order. */
+  readonly needs?: string;
 }
 
 const table = [
@@ -130,6 +132,66 @@ const table = [
     summary: 'peers get increments and add them, so an increment that arrives twice counts twice',
     violation: 'wrong-count',
     shows: 'the final value of the counter is not possible with what was added',
+  },
+  {
+    name: 'cut-log',
+    store: 'raft',
+    workload: 'rw-kv',
+    nemesis: ['swarm-mixed'],
+    summary: 'a leader that was deposed with uncommitted entries cuts its log back to there when it leads again',
+    violation: 'lost-write',
+    shows: 'everything that the leader in between has acknowledged is lost',
+    needs: 'the leader is deposed, stays alive, and wins a later election',
+  },
+  {
+    name: 'old-snapshot',
+    store: 'raft',
+    workload: 'rw-kv',
+    nemesis: ['swarm-mixed'],
+    summary: 'a snapshot is installed even when newer entries were applied',
+    violation: 'not-converged',
+    shows: 'one replica lacks some writes for good',
+    needs: 'a node falls far behind, and its snapshot arrives late or twice',
+  },
+  {
+    name: 'forgotten-vote',
+    store: 'raft',
+    workload: 'rw-kv',
+    nemesis: ['swarm-mixed'],
+    summary: 'the vote and its term are not written to disk',
+    violation: 'lost-write',
+    shows: 'a deposed leader overwrites what its successor has acknowledged',
+    needs: 'another leader is elected, and a voter restarts and hears the old leader first',
+  },
+  {
+    name: 'long-lease',
+    store: 'raft',
+    workload: 'rw-kv',
+    nemesis: ['swarm-mixed'],
+    summary: 'the lease of the leader does not run out while its process is paused',
+    violation: 'stale-read',
+    shows: 'a deposed leader returns values that were already overwritten',
+    needs: 'the leader is paused, and is cut off when it resumes',
+  },
+  {
+    name: 'half-batch',
+    store: 'raft',
+    workload: 'rw-kv',
+    nemesis: ['swarm-mixed'],
+    summary: 'a follower acknowledges a large batch of entries, and writes only half of it to disk',
+    violation: 'lost-write',
+    shows: 'writes since the middle of the batch are lost',
+    needs: 'a node falls a little behind, restarts later, and then forms a majority with one that lacks entries too',
+  },
+  {
+    name: 'third-writer',
+    store: 'gossip',
+    workload: 'g-set',
+    nemesis: ['swarm-mixed'],
+    summary: 'a repair adopts the merge of two replicas, without what was written meanwhile',
+    violation: 'lost-write',
+    shows: 'an acknowledged element is lost',
+    needs: 'replicas differ, and an element is added during their repair and reaches no other replica',
   },
 ] as const satisfies readonly BugShape[];
 

@@ -18,6 +18,8 @@ import { RaftStore, type RaftStoreOptions } from './raft/raft-store.ts';
 
 export type ToyWorkload = 'rw-kv' | 'lin-kv' | 'lww-map' | 'g-set' | 'broadcast' | 'g-counter' | 'pn-counter';
 
+const neverAborted = new AbortController().signal;
+
 export interface ToyNodeOptions {
   readonly workload: ToyWorkload;
   readonly bugs?: readonly BugName[];
@@ -75,7 +77,7 @@ export function toyNode(machine: Machine, options: ToyNodeOptions): SimulatedNod
   const endpoint = { name: 'c1', rpc, [Symbol.dispose]: () => undefined };
   const client = maelstromClient({ endpoint, node: id, workload: options.workload });
   return {
-    request: operation => client.invoke(operation, { signal: new AbortController().signal }).catch(completionOfError),
+    request: operation => client.invoke(operation, { signal: neverAborted }).catch(completionOfError),
     receive: (src, body) => step(() => program.receive({ src, dest: id, body: body as Body })),
   };
 }

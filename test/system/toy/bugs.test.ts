@@ -25,6 +25,12 @@ describe('the table of bugs', () => {
       'gossip resurrect',
       'gossip clock-wins',
       'gossip counter-drift',
+      'raft cut-log',
+      'raft old-snapshot',
+      'raft forgotten-vote',
+      'raft long-lease',
+      'raft half-batch',
+      'gossip third-writer',
     ]);
     expect(toyBugs.every(({ name }) => isBugName(name))).toBe(true);
     expect(isBugName('stale-reads')).toBe(false);

@@ -52,7 +52,7 @@ describe('the correct store', () => {
 });
 
 describe('the bug', () => {
-  test.each(toyBugs)(
+  test.each(toyBugs.filter(({ needs }) => !needs))(
     '$name is found within 2000 episodes, shrunk to a few faults and operations, and fails again from its seed',
     async ({ name, workload }) => {
       // Two of three nodes are a majority, two of five are not.

@@ -38,7 +38,7 @@ export class Laws {
     if (leader === id) return;
     if (leader !== undefined) this.report(`election safety: ${leader} and ${id} both lead term ${raft.term}`);
     this.leaders.set(raft.term, id);
-    for (let index = 1; index < this.order.length; index++) {
+    for (let index = state.snapshot.index + 1; index < this.order.length; index++) {
       const same = index <= state.lastIndex && JSON.stringify(state.entryAt(index)) === this.order[index];
       if (!same) return this.report(`leader completeness: ${id} leads term ${raft.term} without entry ${index}`);
     }
@@ -51,8 +51,9 @@ export class Laws {
 
   private logsMatch({ state: a }: RaftStore, { state: b }: RaftStore): void {
     let index = Math.min(a.lastIndex, b.lastIndex);
-    while (index > 0 && a.termAt(index) !== b.termAt(index)) index--;
-    for (; index > 0; index--) {
+    const first = Math.max(a.snapshot.index, b.snapshot.index);
+    while (index > first && a.termAt(index) !== b.termAt(index)) index--;
+    for (; index > first; index--) {
       if (JSON.stringify(a.entryAt(index)) === JSON.stringify(b.entryAt(index))) continue;
       return this.report(`log matching: the logs agree later, but not at ${index}`);
     }

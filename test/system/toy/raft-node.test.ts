@@ -16,11 +16,14 @@ function scripted(options: { readonly terms?: readonly number[]; readonly term?:
     { from: 1, entries: entriesOf(terms) },
     { term, vote: null },
   ];
-  const state = new PersistentState<string>({
-    found,
-    append: record => void written.push(record),
-    flush: () => undefined,
-  });
+  const state = new PersistentState<string>(
+    {
+      found,
+      append: record => void written.push(record),
+      flush: () => undefined,
+    },
+    new Set(),
+  );
   const sent: (readonly [string, RaftMessage<string>])[] = [];
   const applied: number[] = [];
   const clock = { nowMs: 0 };
@@ -32,8 +35,11 @@ function scripted(options: { readonly terms?: readonly number[]; readonly term?:
     random: Random.fromSeed('scripted'),
     bugs: new Set(),
     send: (to, message) => void sent.push([to, message]),
-    apply: (_entry, index) => void applied.push(index),
-    reset: () => undefined,
+    machine: {
+      apply: (_entry, index) => void applied.push(index),
+      save: () => [...applied],
+      restore: saved => void applied.splice(0, Infinity, ...((saved ?? []) as number[])),
+    },
     log: () => undefined,
   });
   const pass = (durationMs: number): void => {
@@ -135,12 +141,12 @@ describe('elections', () => {
     const { node, pass, receive } = elected({});
     for (let heard = 0; heard < 10; heard++) {
       pass(400);
-      for (const peer of ['n2', 'n3']) receive(peer, { type: 'append_reply', term: 1, ok: true, index: 1 });
+      for (const peer of ['n2', 'n3']) receive(peer, { type: 'append_reply', term: 1, ok: true, index: 1, sentMs: 0 });
     }
     expect(node.role).toBe('leader');
     for (let heard = 0; heard < 10; heard++) {
       pass(400);
-      receive('n2', { type: 'append_reply', term: 1, ok: true, index: 1 });
+      receive('n2', { type: 'append_reply', term: 1, ok: true, index: 1, sentMs: 0 });
     }
     expect(node.role).not.toBe('leader');
   });
@@ -160,17 +166,18 @@ describe('elections', () => {
 describe('replication', () => {
   test('entries of an earlier term are not committed by counting replicas (figure 8 of the paper)', () => {
     const { node, receive, applied } = elected({ terms: [1, 2], term: 3 });
-    for (const peer of ['n2', 'n3', 'n4']) receive(peer, { type: 'append_reply', term: 4, ok: true, index: 2 });
+    for (const peer of ['n2', 'n3', 'n4'])
+      receive(peer, { type: 'append_reply', term: 4, ok: true, index: 2, sentMs: 0 });
     expect(node.commitIndex).toBe(0);
-    receive('n2', { type: 'append_reply', term: 4, ok: true, index: 3 });
+    receive('n2', { type: 'append_reply', term: 4, ok: true, index: 3, sentMs: 0 });
     expect(node.commitIndex).toBe(0);
-    receive('n3', { type: 'append_reply', term: 4, ok: true, index: 3 });
+    receive('n3', { type: 'append_reply', term: 4, ok: true, index: 3, sentMs: 0 });
     expect(applied).toEqual([1, 2, 3]);
   });
 
   test('a reply from an earlier term does not count', () => {
     const { node, receive } = elected({ terms: [1, 1], term: 1 });
-    for (const peer of ['n2', 'n3']) receive(peer, { type: 'append_reply', term: 1, ok: true, index: 3 });
+    for (const peer of ['n2', 'n3']) receive(peer, { type: 'append_reply', term: 1, ok: true, index: 3, sentMs: 0 });
     expect(node.commitIndex).toBe(0);
   });
 
@@ -211,6 +218,70 @@ describe('replication', () => {
   });
 });
 
+describe('snapshots', () => {
+  const snapshot = (index: number, term: number) =>
+    ({ type: 'install_snapshot', term: 3, snapshot: { index, term, saved: [index] }, sentMs: 0 }) as const;
+
+  test('a follower that is far behind gets one, and no second one before it has answered', () => {
+    const { receive, pass, sent } = elected({ terms: Array.from({ length: 40 }, () => 1) });
+    const reply = { type: 'append_reply', term: 2, sentMs: 0 } as const;
+    for (const peer of ['n2', 'n3']) receive(peer, { ...reply, ok: true, index: 41 });
+    receive('n4', { ...reply, ok: false, index: 1 });
+    pass(400);
+    const snapshots = sent.flatMap(([to, message]) =>
+      message.type === 'install_snapshot' ? [[to, message.snapshot.index]] : [],
+    );
+    expect(snapshots).toEqual([['n4', 41]]);
+  });
+
+  test('one replaces a log that lacks its last entry, and the log goes on after it', () => {
+    const { receive, state, applied, last, written } = scripted({ terms: [1, 1] });
+    receive('n2', snapshot(30, 2));
+    expect(last()).toMatchObject({ ok: true, index: 30 });
+    receive(
+      'n2',
+      appendEntries({ term: 3, previousIndex: 29, previousTerm: 2, entries: entriesOf([2, 3]), commitIndex: 31 }),
+    );
+    expect([state.lastIndex, applied]).toEqual([31, [30, 31]]);
+    const restarted = new PersistentState(
+      { found: written, append: () => undefined, flush: () => undefined },
+      new Set(),
+    );
+    expect([restarted.snapshot.index, restarted.lastIndex, restarted.lastTerm]).toEqual([30, 31, 3]);
+  });
+
+  test('a late one undoes nothing, and removes no entry', () => {
+    const { receive, state, applied } = scripted({ terms: [1, 1, 3, 3] });
+    receive('n2', appendEntries({ term: 3, previousIndex: 4, previousTerm: 3, commitIndex: 3 }));
+    receive('n2', snapshot(2, 1));
+    expect([state.lastIndex, applied]).toEqual([4, [1, 2, 3]]);
+  });
+});
+
+describe('the lease', () => {
+  test('counts from when a majority was asked, not from its answer, and needs a committed entry of this term', () => {
+    const { node, receive, clock } = elected({ terms: [1] });
+    const confirm = (index: number): void => {
+      for (const peer of ['n2', 'n3']) receive(peer, { type: 'append_reply', term: 2, ok: true, index, sentMs: 600 });
+    };
+    confirm(1);
+    expect(node.holdsLease()).toBe(false);
+    clock.nowMs = 840;
+    confirm(2);
+    expect(node.holdsLease()).toBe(true);
+    clock.nowMs = 850;
+    expect(node.holdsLease()).toBe(false);
+  });
+
+  test('is safe because a node that hears a leader neither votes nor enters the term of a candidate', () => {
+    const { receive, last, pass } = scripted({ term: 1 });
+    receive('n3', appendEntries({ term: 1 }));
+    pass(280);
+    receive('n2', { ...ask, term: 2 });
+    expect(last()).toMatchObject({ granted: false, term: 1 });
+  });
+});
+
 function appendEntries(
   fields: { readonly term: number } & Partial<Extract<RaftMessage<string>, { entries: unknown }>>,
 ) {
@@ -220,6 +291,7 @@ function appendEntries(
     previousTerm: 0,
     entries: [],
     commitIndex: 0,
+    sentMs: 0,
     ...fields,
   } as const;
 }

@@ -105,6 +105,8 @@ export class GossipNode<V> implements NodeProgram {
   private takeState(peer: string, { buckets, entries, reply }: StateMessage<V>): void {
     const { replaces, join } = this.options.type;
     if (replaces) this.replaceBuckets(buckets, entries, replaces);
+    // BUG third-writer: the answer has what both replicas had, but not what a third one or a client has added since.
+    else if (!reply && this.options.bugs.has('third-writer')) this.replaceBuckets(buckets, entries, () => true);
     else {
       const changed = this.mergeAll(entries, join);
       if (changed > 0) this.options.log(`repair: ${changed} of ${entries.length} entries from ${peer} were new`);
@@ -133,7 +135,7 @@ export class GossipNode<V> implements NodeProgram {
     return value;
   }
 
-  /** Happens only with the bug lossy-merge. */
+  /** Happens only with a bug. */
   private replaceBuckets(
     buckets: readonly number[],
     entries: readonly MapEntry<V>[],

@@ -1,6 +1,7 @@
 /**
  * What a leader knows about its followers: up to where their logs agree with its own, and when each last answered.
  */
+import type { BugName } from '../bugs.ts';
 import type { AppendReply } from './messages.ts';
 
 /** A leader steps down when it has not heard a majority for this long. */
@@ -14,6 +15,8 @@ export interface Progress {
   /** Entries were sent. The next ones follow after the answer, or with the next heartbeat. */
   waiting: boolean;
   heardMs: number;
+  /** When the last message was sent that the follower has answered. */
+  confirmedMs: number;
 }
 
 export class Followers {
@@ -30,7 +33,7 @@ export class Followers {
     this.progress.clear();
     for (const peer of options.peers) {
       const { nextIndex, nowMs } = options;
-      this.progress.set(peer, { nextIndex, matchIndex: 0, waiting: false, heardMs: nowMs });
+      this.progress.set(peer, { nextIndex, matchIndex: 0, waiting: false, heardMs: nowMs, confirmedMs: -Infinity });
     }
   }
 
@@ -43,6 +46,7 @@ export class Followers {
     const progress = this.progress.get(from.peer);
     if (progress === undefined) return;
     progress.heardMs = from.nowMs;
+    progress.confirmedMs = Math.max(progress.confirmedMs, reply.sentMs);
     progress.waiting = false;
     if (reply.ok) {
       progress.matchIndex = Math.max(progress.matchIndex, reply.index);
@@ -52,10 +56,12 @@ export class Followers {
 
   /** The last entry that a quorum has, when the leader itself has all up to `ownIndex`. */
   replicatedIndex(ownIndex: number): number {
-    const matches = [ownIndex];
-    for (const { matchIndex } of this.progress.values()) matches.push(matchIndex);
-    matches.sort((a, b) => b - a);
-    return matches[this.quorum - 1] ?? 0;
+    return this.ofQuorum(ownIndex, 'matchIndex');
+  }
+
+  /** The last moment at which a quorum certainly followed this leader. */
+  confirmedMs(nowMs: number): number {
+    return this.ofQuorum(nowMs, 'confirmedMs');
   }
 
   hearsQuorum(nowMs: number): boolean {
@@ -65,7 +71,19 @@ export class Followers {
   }
 
   /** Time in which this node did not run does not count as silence of its followers. */
-  forgive(stalledMs: number): void {
-    for (const progress of this.progress.values()) progress.heardMs += stalledMs;
+  forgive(stalledMs: number, bugs: ReadonlySet<BugName>): void {
+    for (const progress of this.progress.values()) {
+      progress.heardMs += stalledMs;
+      // BUG long-lease: the lease stands still with the process, while the others may elect another leader.
+      if (bugs.has('long-lease')) progress.confirmedMs += stalledMs;
+    }
+  }
+
+  /** The greatest value that a quorum has reached. */
+  private ofQuorum(own: number, what: 'matchIndex' | 'confirmedMs'): number {
+    const values = [own];
+    for (const progress of this.progress.values()) values.push(progress[what]);
+    values.sort((a, b) => b - a);
+    return values[this.quorum - 1] ?? 0;
   }
 }

@@ -24,9 +24,15 @@ export interface Command {
   readonly operation: Operation;
 }
 
+/** What a snapshot holds. */
+export interface Saved {
+  readonly values: readonly (readonly [Key, unknown])[];
+  readonly results: readonly (readonly [string, Result])[];
+}
+
 export class KeyValue {
-  readonly values = new Map<Key, unknown>();
-  private readonly results = new Map<string, Result>();
+  values = new Map<Key, unknown>();
+  private results = new Map<string, Result>();
 
   /** The result of a request that was already applied. */
   resultOf(request: string): Result | undefined {
@@ -41,9 +47,14 @@ export class KeyValue {
     return result;
   }
 
-  reset(): void {
-    this.values.clear();
-    this.results.clear();
+  save(): Saved {
+    return { values: [...this.values], results: [...this.results] };
+  }
+
+  /** Null is the empty state. */
+  restore(saved: Saved | null): void {
+    this.values = new Map(saved?.values);
+    this.results = new Map(saved?.results);
   }
 }
 

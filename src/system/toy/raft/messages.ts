@@ -1,5 +1,5 @@
 /** The messages between Raft nodes. Any of them may be lost, duplicated, delayed and reordered. */
-import type { Entry } from './persistent-state.ts';
+import type { Entry, Snapshot } from './persistent-state.ts';
 
 /** Asks for a vote. A preliminary request only asks whether the node would vote, and changes nothing. */
 export interface RequestVote {
@@ -29,6 +29,16 @@ export interface AppendEntries<C> {
   readonly previousTerm: number;
   readonly entries: readonly Entry<C>[];
   readonly commitIndex: number;
+  /** By the clock of the leader. */
+  readonly sentMs: number;
+}
+
+/** For a follower that is far behind. It is answered like `AppendEntries`. */
+export interface InstallSnapshot {
+  readonly type: 'install_snapshot';
+  readonly term: number;
+  readonly snapshot: Snapshot;
+  readonly sentMs: number;
 }
 
 export interface AppendReply {
@@ -37,6 +47,8 @@ export interface AppendReply {
   readonly ok: boolean;
   /** If `ok`, the logs agree up to this entry. Otherwise, the entry from which the leader should try again. */
   readonly index: number;
+  /** That of the message which is answered. The lease of the leader counts from there. */
+  readonly sentMs: number;
 }
 
-export type RaftMessage<C> = RequestVote | Vote | AppendEntries<C> | AppendReply;
+export type RaftMessage<C> = RequestVote | Vote | AppendEntries<C> | InstallSnapshot | AppendReply;

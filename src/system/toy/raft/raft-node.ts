@@ -2,9 +2,10 @@
  * One member of a Raft cluster: elections, replication, commitment.
  *
  * Follows Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014), without membership
- * changes and snapshots. Two additions from Ongaro's dissertation (2014) keep the cluster available under partial
- * partitions: a preliminary vote (9.6), so that a node that cannot win does not depose a working leader, and a leader
- * that steps down when it no longer hears a majority (6.2).
+ * changes. Two additions from Ongaro's dissertation (2014) keep the cluster available under partial partitions: a preliminary
+ * vote (9.6), so that a node that cannot win does not depose a working leader, and a leader that steps down when it no longer
+ * hears a majority (6.2). A third makes reads cheap: a node that has heard a leader votes for nobody for a while, which gives
+ * that leader a lease (6.4.1).
  *
  * The node has no side effects except through its options. The caller must flush the persistent state after each batch
  * of calls, before any message leaves. Time in which the process did not run, because it was paused or the machine was
@@ -12,37 +13,35 @@
  */
 import { assert } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
-import type { BugName } from '../bugs.ts';
 import { Followers, type Progress } from './followers.ts';
-import type { AppendEntries, RaftMessage, RequestVote, Vote } from './messages.ts';
-import type { Entry, PersistentState } from './persistent-state.ts';
+import type { AppendEntries, InstallSnapshot, RaftMessage, RequestVote, Vote } from './messages.ts';
+import type { Entry } from './persistent-state.ts';
+import { ReplicatedLog, type ReplicatedLogOptions } from './replicated-log.ts';
 
-export interface RaftOptions<C> {
+export interface RaftOptions<C> extends ReplicatedLogOptions<C> {
   readonly id: string;
   readonly peers: readonly string[];
-  readonly state: PersistentState<C>;
   readonly nowMs: () => number;
   readonly random: Random;
-  readonly bugs: ReadonlySet<BugName>;
   readonly send: (to: string, message: RaftMessage<C>) => void;
-  /** Called with each committed entry, once and in order. */
-  readonly apply: (entry: Entry<C>, index: number) => void;
-  /** Discards everything that was applied; the log is then applied again from its start. Only bugs make that happen. */
-  readonly reset: () => void;
-  readonly log: (text: string) => void;
 }
 
 export type Role = 'follower' | 'candidate' | 'leader';
 
 const electionMinMs = 300;
 const electionMaxMs = 600;
-/** Time from the start of a node to its first campaign. Short, because nodes that hear a leader refuse it anyway. */
+/** Shorter than the time for which followers refuse to vote, because clocks may run at different speeds. */
+const leaseMs = 250;
+/** Time from the first start of a node to its first campaign. Short, because nodes that hear a leader refuse it anyway. */
 const startMinMs = 100;
 const startMaxMs = 350;
+const longAgoMs = Number.MIN_SAFE_INTEGER;
 const heartbeatMs = 75;
 /** When two ticks are further apart than this, the process did not run in between. */
 const stallMs = 100;
 const maxEntriesPerMessage = 256;
+/** A follower gets a snapshot when it lacks more committed entries than this number, and than this share of them. */
+const farBehind = { entries: 16, share: 1 / 8 };
 
 interface Campaign {
   readonly term: number;
@@ -54,13 +53,14 @@ export class RaftNode<C> {
   role: Role = 'follower';
   /** The leader of the current term, if this node knows it. */
   leader: string | null = null;
-  commitIndex = 0;
   private readonly options: RaftOptions<C>;
-  private readonly state: PersistentState<C>;
+  private readonly state: RaftOptions<C>['state'];
+  private readonly log: ReplicatedLog<C>;
   private readonly quorum: number;
   private readonly followers: Followers;
   private campaign: Campaign | null = null;
-  private appliedIndex = 0;
+  /** The first entry that was not committed when this node last stepped down. */
+  private uncommittedFrom = Infinity;
   private heardLeaderMs = Number.NEGATIVE_INFINITY;
   private electionAtMs: number;
   private heartbeatAtMs = 0;
@@ -69,18 +69,34 @@ export class RaftNode<C> {
   constructor(options: RaftOptions<C>) {
     this.options = options;
     this.state = options.state;
+    this.log = new ReplicatedLog(options);
     this.quorum = Math.floor((options.peers.length + 1) / 2) + 1;
     // BUG split-brain: half of the nodes, rounded down, is not a majority.
     if (options.bugs.has('split-brain')) this.quorum = Math.max(1, this.quorum - 1);
     this.tickedMs = options.nowMs();
     this.followers = new Followers(this.quorum);
     this.electionAtMs = this.tickedMs + options.random.integer(startMinMs, startMaxMs);
-    const { term, lastIndex } = options.state;
-    if (term > 0) options.log(`restarts in term ${term} with ${lastIndex} entries in its log`);
+    const { life, term, lastIndex } = options.state;
+    if (life === 1) return;
+    options.log(`restarts in term ${term} with ${lastIndex} entries in its log`);
+    // It may have confirmed a lease just before it was killed.
+    this.heardLeaderMs = this.tickedMs;
+    this.postponeElection();
   }
 
   get term(): number {
     return this.state.term;
+  }
+
+  get commitIndex(): number {
+    return this.log.commitIndex;
+  }
+
+  /** Whether this node has applied every committed entry, and no other can have been elected yet. */
+  holdsLease(): boolean {
+    const now = this.options.nowMs();
+    const isUpToDate = this.role === 'leader' && this.state.termAt(this.commitIndex) === this.term;
+    return isUpToDate && now < this.followers.confirmedMs(now) + leaseMs;
   }
 
   tick(): void {
@@ -93,11 +109,11 @@ export class RaftNode<C> {
   }
 
   receive(from: string, message: RaftMessage<C>): void {
-    const hypothetical = message.type === 'request_vote' && message.preliminary;
-    if (message.term > this.term && !hypothetical) this.enterTerm(message.term);
+    const keepsTerm = message.type === 'request_vote' && (message.preliminary || this.hearsLeader());
+    if (message.term > this.term && !keepsTerm) this.enterTerm(message.term);
     if (message.type === 'request_vote') this.answerVote(from, message);
     else if (message.type === 'vote') this.countVote(from, message);
-    else if (message.type === 'append_entries') this.answerAppend(from, message);
+    else if (message.type !== 'append_reply') this.answerLeader(from, message);
     else if (this.role === 'leader' && message.term === this.term) {
       this.followers.learn(message, { peer: from, nowMs: this.options.nowMs() });
     }
@@ -138,7 +154,9 @@ export class RaftNode<C> {
   private answerVote(from: string, request: RequestVote): void {
     const { term: ballot, preliminary } = request;
     const granted =
-      this.logIsNoNewerThan(request) && (preliminary ? this.wouldVote(request) : this.mayVote(from, ballot));
+      !this.hearsLeader() &&
+      this.logIsNoNewerThan(request) &&
+      (preliminary ? this.wouldVote(request) : this.mayVote(from, ballot));
     if (granted && !preliminary) {
       if (this.state.vote === null) this.options.log(`votes for ${from} in term ${ballot}`);
       this.state.setTerm(ballot, from);
@@ -158,10 +176,12 @@ export class RaftNode<C> {
     return ballot === this.term && (this.state.vote === null || this.state.vote === candidate);
   }
 
-  /** A node that hears a leader, or is the leader, does not help to depose it. */
   private wouldVote(request: RequestVote): boolean {
-    const silenceMs = this.options.nowMs() - this.heardLeaderMs;
-    return request.term > this.term && this.role !== 'leader' && silenceMs >= electionMinMs;
+    return request.term > this.term && this.role !== 'leader';
+  }
+
+  private hearsLeader(): boolean {
+    return this.options.nowMs() - this.heardLeaderMs < electionMinMs;
   }
 
   private countVote(from: string, vote: Vote): void {
@@ -183,6 +203,10 @@ export class RaftNode<C> {
     this.leader = this.options.id;
     this.campaign = null;
     this.options.log(`leads term ${this.term}`);
+    // BUG cut-log: what it discards has long been replaced by the committed entries of another leader.
+    if (this.options.bugs.has('cut-log') && this.uncommittedFrom <= this.state.lastIndex) {
+      this.log.replaceFrom(Math.max(this.uncommittedFrom, this.state.snapshot.index + 1), []);
+    }
     this.followers.begin({ peers: this.options.peers, nextIndex: this.state.lastIndex + 1, nowMs: now });
     this.heartbeatAtMs = now + heartbeatMs;
     // Entries of earlier terms are committed only together with one of this term (5.4.2), so it needs one at once.
@@ -199,6 +223,7 @@ export class RaftNode<C> {
 
   private stepDown(reason: string): void {
     this.options.log(`no longer leads term ${this.term}: ${reason}`);
+    this.uncommittedFrom = this.commitIndex < this.state.lastIndex ? this.commitIndex + 1 : Infinity;
     this.role = 'follower';
     this.leader = null;
     this.postponeElection();
@@ -206,56 +231,27 @@ export class RaftNode<C> {
 
   // Replication, the follower's side
 
-  private answerAppend(from: string, message: AppendEntries<C>): void {
-    const { send } = this.options;
-    if (message.term < this.term) {
-      send(from, { type: 'append_reply', term: this.term, ok: false, index: 0 });
-      return;
-    }
+  private answerLeader(from: string, message: AppendEntries<C> | InstallSnapshot): void {
+    const reply = (ok: boolean, index: number, sentMs = message.sentMs): void =>
+      this.options.send(from, { type: 'append_reply', term: this.term, ok, index, sentMs });
+    // The sender may lead the newer term by now, with another clock, so this refusal must not confirm its lease.
+    if (message.term < this.term) return reply(false, 0, longAgoMs);
     if (this.leader !== from) this.options.log(`follows ${from} in term ${this.term}`);
     this.role = 'follower';
     this.campaign = null;
     this.leader = from;
     this.heardLeaderMs = this.options.nowMs();
     this.postponeElection();
-    const retryAt = this.disagreement(message);
-    if (retryAt === null) {
-      const index = message.previousIndex + message.entries.length;
-      this.adopt(message);
-      send(from, { type: 'append_reply', term: this.term, ok: true, index });
-      this.commitUpTo(Math.min(message.commitIndex, index));
-    } else send(from, { type: 'append_reply', term: this.term, ok: false, index: retryAt });
-  }
-
-  /** Null when the logs agree before the new entries; otherwise the index where the leader should try next (5.3). */
-  private disagreement({ previousIndex, previousTerm }: AppendEntries<C>): number | null {
-    if (previousIndex > this.state.lastIndex) return this.state.lastIndex + 1;
-    const term = this.state.termAt(previousIndex);
-    if (term === previousTerm) return null;
-    let index = previousIndex;
-    while (index > 1 && this.state.termAt(index - 1) === term) index--;
-    return index;
-  }
-
-  /** Only a conflict truncates the log. A late message that repeats old entries must not remove those after them. */
-  private adopt({ previousIndex, entries }: AppendEntries<C>): void {
-    const known = entries.findIndex((entry, offset) => {
-      const index = previousIndex + 1 + offset;
-      return index > this.state.lastIndex || this.state.termAt(index) !== entry.term;
-    });
-    if (known === -1) return;
-    const from = previousIndex + 1 + known;
-    if (from <= this.commitIndex) this.unapply(from);
-    this.state.replaceFrom(from, entries.slice(known));
-  }
-
-  /** A committed entry is replaced, which only a bug makes possible. The state then follows the log. */
-  private unapply(from: number): void {
-    this.options.log(`committed entry ${from} is overwritten`);
-    this.commitIndex = from - 1;
-    if (this.appliedIndex < from) return;
-    this.appliedIndex = 0;
-    this.options.reset();
+    if (message.type === 'install_snapshot') {
+      this.log.install(message.snapshot);
+      return reply(true, message.snapshot.index);
+    }
+    const retryAt = this.log.disagreement(message);
+    if (retryAt !== null) return reply(false, retryAt);
+    const index = message.previousIndex + message.entries.length;
+    this.log.adopt(message);
+    reply(true, index);
+    this.log.commitUpTo(Math.min(message.commitIndex, index));
   }
 
   // Replication, the leader's side
@@ -270,26 +266,27 @@ export class RaftNode<C> {
   }
 
   private sendEntries(peer: string, progress: Progress): void {
-    const previousIndex = progress.nextIndex - 1;
-    const entries = this.state.entriesFrom(progress.nextIndex, maxEntriesPerMessage);
-    progress.waiting = entries.length > 0;
-    const previousTerm = this.state.termAt(previousIndex);
-    const { term, commitIndex } = this;
-    this.options.send(peer, { type: 'append_entries', term, previousIndex, previousTerm, entries, commitIndex });
+    const { term, commitIndex, state } = this;
+    const { send, nowMs } = this.options;
+    const sentMs = nowMs();
+    const { nextIndex, waiting } = progress;
+    const lacks = commitIndex - nextIndex;
+    const needsSnapshot =
+      nextIndex <= state.snapshot.index || lacks > Math.max(farBehind.entries, farBehind.share * commitIndex);
+    progress.waiting = nextIndex <= state.lastIndex;
+    if (needsSnapshot && !waiting)
+      return send(peer, { type: 'install_snapshot', term, snapshot: this.log.snapshot(), sentMs });
+    // A snapshot is large. Until the follower answers, it is only asked whether it has what is committed.
+    const previousIndex = needsSnapshot ? commitIndex : nextIndex - 1;
+    const entries = needsSnapshot ? [] : state.entriesFrom(nextIndex, maxEntriesPerMessage);
+    const previousTerm = state.termAt(previousIndex);
+    send(peer, { type: 'append_entries', term, previousIndex, previousTerm, entries, commitIndex, sentMs });
   }
 
   private advanceCommit(): void {
     const replicated = this.followers.replicatedIndex(this.state.lastIndex);
     // Counting replicas commits only entries of the current term (5.4.2); earlier ones are committed with them.
-    if (replicated > this.commitIndex && this.state.termAt(replicated) === this.term) this.commitUpTo(replicated);
-  }
-
-  private commitUpTo(index: number): void {
-    this.commitIndex = Math.max(this.commitIndex, index);
-    while (this.appliedIndex < this.commitIndex) {
-      this.appliedIndex++;
-      this.options.apply(this.state.entryAt(this.appliedIndex), this.appliedIndex);
-    }
+    if (replicated > this.commitIndex && this.state.termAt(replicated) === this.term) this.log.commitUpTo(replicated);
   }
 
   // Time
@@ -303,6 +300,6 @@ export class RaftNode<C> {
     this.tickedMs = now;
     if (stalledMs < stallMs) return;
     this.electionAtMs += stalledMs;
-    this.followers.forgive(stalledMs);
+    this.followers.forgive(stalledMs, this.options.bugs);
   }
 }

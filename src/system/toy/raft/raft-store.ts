@@ -2,8 +2,8 @@
  * The key-value store on top of a Raft node: it takes requests from clients and forwards them to the leader.
  *
  * The node that a client talks to gives the request an id and forwards it, again and again until it gets the result.
- * The id keeps the request from being applied twice. All operations go through the log, even reads, so every result
- * belongs to one point in one order.
+ * The id keeps the request from being applied twice. Operations go through the log, so every result belongs to one point
+ * in one order. Only a leader that holds its lease answers reads from its own state.
  *
  *     client      n2 (follower)      n1 (leader)       n3
  *       | write ---> |                   |              |
@@ -22,7 +22,7 @@ import type { Body, Message } from '../../../runtime/stdio/message.ts';
 import type { BugName } from '../bugs.ts';
 import type { Journal } from '../journal.ts';
 import { answer, type NodeProgram, type Surroundings } from '../program.ts';
-import { type Command, execute, holds, KeyValue, type Operation, type Result } from './key-value.ts';
+import { type Command, execute, holds, KeyValue, type Operation, type Result, type Saved } from './key-value.ts';
 import type { RaftMessage } from './messages.ts';
 import { type Entry, PersistentState, type RaftRecord } from './persistent-state.ts';
 import { RaftNode } from './raft-node.ts';
@@ -67,7 +67,7 @@ export class RaftStore implements NodeProgram {
 
   constructor(options: RaftStoreOptions) {
     this.options = options;
-    this.state = new PersistentState(options.journal);
+    this.state = new PersistentState(options.journal, options.bugs);
     const { id, peers, nowMs, random, bugs, log, send } = options;
     this.flushedMs = nowMs();
     this.raft = new RaftNode<Command>({
@@ -78,8 +78,11 @@ export class RaftStore implements NodeProgram {
       random: random.fork('life', this.state.life),
       bugs,
       send: (to, message) => send(to, { ...message }),
-      apply: (entry, index) => this.apply(entry, index),
-      reset: () => this.keyValue.reset(),
+      machine: {
+        apply: (entry, index) => this.apply(entry, index),
+        save: () => this.keyValue.save(),
+        restore: saved => this.keyValue.restore(saved as Saved | null),
+      },
       log,
     });
   }
@@ -98,6 +101,7 @@ export class RaftStore implements NodeProgram {
       case 'request_vote':
       case 'vote':
       case 'append_entries':
+      case 'install_snapshot':
       case 'append_reply':
         return this.raft.receive(src, body as unknown as RaftMessage<Command>);
       case 'role':
@@ -190,6 +194,9 @@ export class RaftStore implements NodeProgram {
     // BUG dirty-read: the end of the log is not committed, and may never be.
     if (operation.f === 'read' && bugs.has('dirty-read')) {
       return this.sendResult(origin, request, this.speculate(operation));
+    }
+    if (operation.f === 'read' && this.raft.holdsLease()) {
+      return this.sendResult(origin, request, execute(this.keyValue.values, operation));
     }
     // BUG cas-race: the value may change between this comparison and the write's turn in the log.
     if (operation.f === 'cas' && bugs.has('cas-race')) {
