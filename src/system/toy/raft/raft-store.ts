@@ -195,7 +195,9 @@ export class RaftStore implements NodeProgram {
     if (operation.f === 'read' && bugs.has('dirty-read')) {
       return this.sendResult(origin, request, this.speculate(operation));
     }
-    if (operation.f === 'read' && this.raft.holdsLease()) {
+    // BUG lost-write: a write is acknowledged when only this node has it. Reads wait for it in the log, so it takes a fault to show that.
+    const acknowledgesEarly = bugs.has('lost-write');
+    if (operation.f === 'read' && !acknowledgesEarly && this.raft.holdsLease()) {
       return this.sendResult(origin, request, execute(this.keyValue.values, operation));
     }
     // BUG cas-race: the value may change between this comparison and the write's turn in the log.
@@ -208,8 +210,7 @@ export class RaftStore implements NodeProgram {
       return this.propose(origin, { request, operation: { f: 'write', key, value: to } });
     }
     this.propose(origin, command);
-    // BUG lost-write: so far only this node has the entry.
-    if (operation.f === 'write' && bugs.has('lost-write')) this.sendResult(origin, request, { ok: true, value: null });
+    if (operation.f === 'write' && acknowledgesEarly) this.sendResult(origin, request, { ok: true, value: null });
   }
 
   private propose(origin: string, command: Command): void {
