@@ -2,7 +2,7 @@
  * The overhead of the harness: how many operations per second it records against a real store, as a percentage of what the
  * same clients do in a plain loop. Needs Docker and a build.
  *
- *   node bench/overhead.mjs [seconds] [rounds]
+ *   node bench/overhead.mjs [seconds] [rounds] [systems...]
  *
  * Plain and recorded rounds alternate on the same node, so that both run under the same conditions.
  */
@@ -17,7 +17,8 @@ import { Recorder } from '../build/history/record/recorder.js';
 import { interpret } from '../build/run/interpreter/interpreter.js';
 import { systemFor } from '../build/system/catalogue.js';
 
-const [seconds = 2, rounds = 8] = process.argv.slice(2).map(Number);
+const [seconds = 2, rounds = 8] = process.argv.slice(2, 4).map(Number);
+const systems = process.argv.slice(4);
 const threads = 10;
 const clock = systemClock();
 const signal = new AbortController().signal;
@@ -67,7 +68,7 @@ async function recorded(open, directory, round) {
   return operations / seconds;
 }
 
-for (const name of ['etcd', 'redis']) {
+for (const name of systems.length > 0 ? systems : ['etcd', 'redis']) {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
   const open = await systemFor({ name, bugs: [] }).open({
     nodes,

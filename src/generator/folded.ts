@@ -48,7 +48,7 @@ function remembering<S, T>(fold: Fold<S, T>, memory: Memory<S, T>): Generator<T>
       const value = memory.asked[thread];
       if (value === null || value === undefined) return self;
       const state = fold.after(memory.state, { value, completion: event, thread });
-      return state === memory.state ? self : remembering(fold, { ...memory, state });
+      return state === memory.state ? self : remembering(fold, { state, index: memory.index, asked: memory.asked });
     },
   };
   return self;

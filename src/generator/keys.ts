@@ -87,7 +87,9 @@ function keyed<T>(options: KeysOptions<T>, ring: Keyring<T>): Generator<T> {
     },
     after(event, thread) {
       const slots = told(ring, event, thread);
-      return slots === ring.slots ? self : keyed(options, { ...ring, slots });
+      return slots === ring.slots
+        ? self
+        : keyed(options, { slots, begun: ring.begun, index: ring.index, owners: ring.owners });
     },
   };
   return self;

@@ -96,17 +96,17 @@ function register(key: Key, random: Random, { reads, writes }: Shares): Generato
     next(state, index) {
       const roll = random.fork(index).fraction();
       if (roll < reads) return { value: { f: 'read', key, value: null }, state };
+      const { written, seen } = state;
       const values = state.values + 1;
       // Some systems answer "not found" instead of "refused" for a missing key, so a cas never expects null.
-      if (roll < reads + writes || state.written === null) {
-        return { value: { f: 'write', key, value: values }, state: { ...state, values, written: values } };
+      if (roll < reads + writes || written === null) {
+        return { value: { f: 'write', key, value: values }, state: { values, written: values, seen } };
       }
-      const expected = state.seen ?? state.written;
-      return { value: { f: 'cas', key, value: [expected, values] }, state: { ...state, values } };
+      return { value: { f: 'cas', key, value: [seen ?? written, values] }, state: { values, written, seen } };
     },
     after(state, ended) {
       const seen = valueRead(ended);
-      return seen === null || seen === state.seen ? state : { ...state, seen };
+      return seen === null || seen === state.seen ? state : { values: state.values, written: state.written, seen };
     },
   });
 }

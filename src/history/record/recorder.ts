@@ -12,7 +12,7 @@
 
 import { createHash } from 'node:crypto';
 import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
-import { assert } from '../../base/assert.ts';
+import { AssertionError, assert } from '../../base/assert.ts';
 import { exitCode, OrdealError } from '../../base/errors.ts';
 import { reasonOf } from '../../base/host-error.ts';
 import { isJsonObject } from '../../base/json-object.ts';
@@ -109,29 +109,49 @@ export class Recorder implements AsyncDisposable {
   invoke(draft: Invocation & { readonly process: ProcessId; readonly node: NodeName | null }): InvokeEvent {
     const { process, node, f, key } = draft;
     const value = draft.value ?? null;
-    assert(Number.isInteger(process) && process >= 0 && process <= maximumProcess, `${process} is no process number`);
+    // This is done for every operation, so messages are put together only when they are needed.
+    if (!(Number.isInteger(process) && process >= 0 && process <= maximumProcess))
+      throw new AssertionError(`${process} is no process number`);
     assert(typeof f === 'string' && f !== '', 'an invocation names its function');
     assert(node === null || typeof node === 'string', 'a node is a name or null');
-    this.refuse(keyHindrance(key) ?? jsonHindrance(value, 'value'), `the invocation of "${f}"`);
+    const hindrance = keyHindrance(key) ?? jsonHindrance(value, 'value');
+    if (hindrance !== null) throw unrecordable(`the invocation of "${f}"`, hindrance);
     this.assertUsable();
     const id = this.ledger.invoke(process);
-    assert(typeof id === 'number', String(id));
-    const asked = { f, key: hideIn(key), value: hideIn(value) };
-    return this.record({ index: this.events, time: this.time(), process, type: 'invoke', ...asked, node });
+    if (typeof id === 'string') throw new AssertionError(id);
+    return this.record({
+      index: this.events,
+      time: this.time(),
+      process,
+      type: 'invoke',
+      f,
+      key: hideIn(key),
+      value: hideIn(value),
+      node,
+    });
   }
 
   /** Must be called after the answer has arrived. */
   complete(process: ProcessId, completion: Completion): CompletionEvent {
     const { type, value, error } = completion;
-    assert(type === 'ok' || type === 'fail' || type === 'info', `an operation does not end "${type}"`);
-    const hindrance = value === undefined ? null : jsonHindrance(value, 'value');
-    this.refuse(hindrance ?? errorHindrance(error), `the completion of process ${process}`);
+    if (type !== 'ok' && type !== 'fail' && type !== 'info')
+      throw new AssertionError(`an operation does not end "${String(type)}"`);
+    const hindrance = (value === undefined ? null : jsonHindrance(value, 'value')) ?? errorHindrance(error);
+    if (hindrance !== null) throw unrecordable(`the completion of process ${process}`, hindrance);
     this.assertUsable();
     const id = this.ledger.opened(process);
-    assert(typeof id === 'number', String(id));
+    if (typeof id === 'string') throw new AssertionError(id);
     this.ledger.complete(process, type);
-    const answer = { value: hideIn(value), error: hideIn(error) };
-    return this.record(completionEvent({ index: this.events, time: this.time(), process, type, ...answer }));
+    return this.record(
+      completionEvent({
+        index: this.events,
+        time: this.time(),
+        process,
+        type,
+        value: hideIn(value),
+        error: hideIn(error),
+      }),
+    );
   }
 
   /** A fault begins once, and ends at most once. */
@@ -145,7 +165,8 @@ export class Recorder implements AsyncDisposable {
   }
 
   replica(node: NodeName, state: Readonly<Record<string, unknown>>): ReplicaEvent {
-    this.refuse(isJsonObject(state) ? jsonHindrance(state, 'state') : 'state is not an object', `the state of ${node}`);
+    const hindrance = isJsonObject(state) ? jsonHindrance(state, 'state') : 'state is not an object';
+    if (hindrance !== null) throw unrecordable(`the state of ${node}`, hindrance);
     this.assertUsable();
     return this.record({ index: this.events, time: this.time(), type: 'replica', node, state: hideIn(state) });
   }
@@ -170,7 +191,7 @@ export class Recorder implements AsyncDisposable {
     try {
       if (this.failure === null) {
         this.flush();
-        this.write(encodeTrailer({ events: this.events, digest: this.digest.digest('hex') }));
+        this.write(Buffer.from(encodeTrailer({ events: this.events, digest: this.digest.digest('hex') })));
       }
     } finally {
       closeSync(this.file);
@@ -217,14 +238,14 @@ export class Recorder implements AsyncDisposable {
     const text = this.waiting;
     if (text === '') return;
     this.waiting = '';
-    this.write(text);
-    this.digest.update(text);
+    const bytes = Buffer.from(text);
+    this.write(bytes);
+    this.digest.update(bytes);
     this.options.onLines?.(text);
   }
 
   /** Writes whole lines. */
-  private write(text: string): void {
-    const bytes = Buffer.from(text);
+  private write(bytes: Buffer): void {
     let written = 0;
     try {
       while (written < bytes.length) written += writeSync(this.file, bytes, written);
@@ -254,14 +275,13 @@ export class Recorder implements AsyncDisposable {
     if (this.failure !== null) throw this.failure;
     assert(!this.closed, 'the recorder is closed');
   }
+}
 
-  private refuse(hindrance: string | null, what: string): void {
-    if (hindrance === null) return;
-    throw new OrdealError(`${what} cannot be recorded: ${hindrance}`, {
-      code: 'UNRECORDABLE_VALUE',
-      hint: 'a value must be JSON: null, booleans, numbers, strings, lists and plain objects of them',
-    });
-  }
+function unrecordable(what: string, hindrance: string): OrdealError {
+  return new OrdealError(`${what} cannot be recorded: ${hindrance}`, {
+    code: 'UNRECORDABLE_VALUE',
+    hint: 'a value must be JSON: null, booleans, numbers, strings, lists and plain objects of them',
+  });
 }
 
 function hideInFault(fault: FaultRecord): FaultRecord {
