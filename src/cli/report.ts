@@ -8,6 +8,7 @@ import { Command, Option } from 'commander';
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
+import { singleFaults } from '../config/nemesis/single-faults.ts';
 import { gravest } from '../gate/verdict.ts';
 import { runsThatCount } from '../report/many-runs/cells.ts';
 import { findRuns, findShardRecords } from '../report/many-runs/find-runs.ts';
@@ -122,7 +123,12 @@ async function reportMany(
   const runs = findRuns(paths).map(runDirectory);
   const path = out ?? join(paths[0], 'index.html');
   if (format === 'html') await writeMissingReports(runs);
-  const index = (format === 'html' ? writeIndex : makeIndex)({ runs, path, shardRecords: findShardRecords(paths) });
+  const index = (format === 'html' ? writeIndex : makeIndex)({
+    offers: singleFaults,
+    runs,
+    path,
+    shardRecords: findShardRecords(paths),
+  });
   const text = indexText(index, { colour: usesColour() });
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);

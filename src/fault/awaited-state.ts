@@ -6,12 +6,15 @@
  */
 import { exitCode, OrdealError } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
+import { primaryAhead, type Replicas } from './primary-ahead.ts';
 
 export const awaitedStates = [
   /** Another node leads than when the fault began to wait. */
   'new-primary',
   /** A node leads, and says that no follower is in sync with it. */
   'primary-alone',
+  /** A node leads, and stores a new write that no other node has. */
+  'primary-ahead',
 ] as const;
 export type AwaitedState = (typeof awaitedStates)[number];
 
@@ -21,6 +24,7 @@ export interface Leadership {
   readonly primaries?: () => Promise<readonly NodeName[]>;
   /** Whether any node says that it leads, and that no follower is in sync with it. */
   readonly primaryAlone?: () => Promise<boolean>;
+  readonly replicas?: Replicas;
 }
 
 export type StateQuestion = () => Promise<boolean>;
@@ -29,9 +33,13 @@ export type StateQuestion = () => Promise<boolean>;
  * Returns the question whether the state holds, to be asked for the first time when the fault begins to wait. Null when the
  * system cannot tell.
  */
-export function stateQuestion(state: AwaitedState, { primaries, primaryAlone }: Leadership): StateQuestion | null {
+export function stateQuestion(
+  state: AwaitedState,
+  { primaries, primaryAlone, replicas }: Leadership,
+): StateQuestion | null {
   if (state === 'primary-alone') return primaryAlone ?? null;
   if (!primaries) return null;
+  if (state === 'primary-ahead') return replicas ? primaryAhead(primaries, replicas) : null;
   let before: readonly NodeName[] = [];
   return async () => {
     const now = await primaries();

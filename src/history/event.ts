@@ -128,6 +128,10 @@ export interface Role {
   readonly term?: number;
 }
 
+/** The role of a node that a fault hits. `any`: the fault hits no node, or no node says that it leads. */
+export const hitRoles = ['leader', 'follower', 'any'] as const;
+export type HitRole = (typeof hitRoles)[number];
+
 /**
  * A node was asked for its role, and answered something else than before. A node that gives no answer keeps its role until its
  * process is dead: then it no longer leads.

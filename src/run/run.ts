@@ -5,25 +5,23 @@
  * A run records and never judges. However it ends (in time, by an error, by Ctrl-C, because a node died), the same steps
  * follow: heal, stop the nodes, close the history. Nothing waits without a deadline.
  */
-import { present } from '../base/assert.ts';
-import type { Key, ProcessId } from '../base/names.ts';
+import type { NodeName, ProcessId } from '../base/names.ts';
 import { Random } from '../base/random.ts';
 import { hideIn } from '../base/secrets/secrets.ts';
-import { type Clock, nanosPerMs, nanosPerSecond, repeatUntil, sleep, wallTime, withDeadline } from '../base/time.ts';
+import { type Clock, repeatUntil, sleep, wallTime, withDeadline } from '../base/time.ts';
 import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
-import { stagger, timeLimit } from '../generator/timing.ts';
+import type { Replicas } from '../fault/primary-ahead.ts';
 import type { SelfTest } from '../generator/trial.ts';
-import { keysOf } from '../generator/workload.ts';
-import type { HistoryEvent, Invocation } from '../history/event.ts';
+import type { HistoryEvent } from '../history/event.ts';
 import type { ReportedText } from '../history/own-tests/recorded-operations.ts';
 import { Recorder } from '../history/record/recorder.ts';
 import type { SkippedFault } from '../history/skipped-fault.ts';
 import type { OpenSystem, Traffic } from '../system/system.ts';
 import { askedOperations, carryOutBy } from './carried-out.ts';
 import { finalReads } from './final-reads.ts';
+import { type Hit, Hits } from './hits.ts';
 import { deadlines } from './nemesis/heal.ts';
-import { interpret } from './interpreter/interpreter.ts';
 import { Ledger } from './nemesis/ledger.ts';
 import { runNemesis } from './nemesis/nemesis.ts';
 import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
@@ -32,6 +30,7 @@ import { describeSystem, type PlannedRun } from './plan.ts';
 import { addRecorded } from './recorded-operations.ts';
 import { Roles } from './roles.ts';
 import { type RunDirectory, writeJson } from './run-directory.ts';
+import { safetyAct } from './safety-act.ts';
 import { testClient } from './self-test/self-test.ts';
 
 export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
@@ -72,12 +71,23 @@ export interface RunFacts {
   readonly traffic?: Traffic;
   /** The model of the operations that the tests of the system have recorded; missing when they have not. */
   readonly model?: string;
+  /** Missing when the run did not get to its end. */
+  readonly reach?: Reach;
+}
+
+/** What a run could have tested, and which faults it did. */
+export interface Reach {
+  readonly workloads: readonly string[];
+  /** Those of the cluster. */
+  readonly capabilities: readonly string[];
+  /** Whether nodes say that they lead. */
+  readonly tellsRoles: boolean;
+  readonly hits: readonly Hit[];
 }
 
 const openDeadlineMs = 30_000;
 const settleMs = 300;
-/** Final reads ask every node for every key. A long run uses many keys; the last ones are enough. */
-const mostFinalKeys = 250;
+const replicaMs = 400;
 
 /** Rejects with an `OrdealError` when the system does not start. What goes wrong later is in the facts. */
 export async function run(options: RunOptions): Promise<RunFacts> {
@@ -98,10 +108,14 @@ interface RecordedRun {
 async function record(options: RunOptions): Promise<RecordedRun> {
   const { plan, workload, directory, clock } = options;
   const random = Random.fromSeed(plan.seed);
+  const hits = new Hits();
   await using recorder = Recorder.create({
     path: directory.history,
     clock,
-    ...(options.onEvent ? { onEvent: options.onEvent } : {}),
+    onEvent(event) {
+      hits.see(event);
+      options.onEvent?.(event);
+    },
     ...(options.onLines ? { onLines: options.onLines } : {}),
     header: {
       ordeal: 1,
@@ -126,6 +140,12 @@ async function record(options: RunOptions): Promise<RecordedRun> {
       ...hideIn(facts),
       ...(open.traffic ? { traffic: open.traffic() } : {}),
       interrupted: signal.aborted,
+      reach: {
+        workloads: options.system.workloads,
+        capabilities: [...open.cluster.capabilities],
+        tellsRoles: hits.hasLeader,
+        hits: hits.all,
+      },
       ...(enough?.aborted ? { endedEarly: (enough.reason as Error).message } : {}),
     },
     recorded: open.tests?.recorded() ?? [],
@@ -197,6 +217,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     }),
     ...(roles && { primaries: () => roles.ask(), onChange: () => void roles.ask() }),
     ...(roles && leadsAlone && { primaryAlone: () => roles.anySays(leadsAlone) }),
+    ...(open.replica && { replicas: { nodes: plan.nodes, of: node => replicaOf(node, { open, clock, signal }) } }),
     recorder,
     ledger,
     clock,
@@ -207,7 +228,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     answer();
     open.tests.onQuiet = durationMs => nemesis.quiet(durationMs);
   }
-  const safety = tests ? null : await safetyAct(acts, { signal, firstProcess, onAnswer: answer });
+  const safety = tests ? null : await safetyAct({ ...acts, signal, firstProcess, onAnswer: answer });
   await tests?.main();
 
   recorder.phase('heal');
@@ -233,6 +254,15 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     skipped,
     ...(notes.length > 0 ? { notes } : {}),
   };
+}
+
+/** Null when the node does not tell at once. */
+function replicaOf(
+  node: NodeName,
+  { open, clock, signal }: Pick<Acts, 'open' | 'clock' | 'signal'>,
+): ReturnType<Replicas['of']> {
+  const limit = { clock, signal, deadlineMs: replicaMs, what: node };
+  return withDeadline(limit, async () => (await open.replica?.(node)) ?? null).catch(() => null);
 }
 
 /** Returns the number of the next process. Throws when the client does not understand the system. */
@@ -264,50 +294,4 @@ async function settle({ plan, open, clock }: Acts, signal: AbortSignal): Promise
   await sleep(clock, settleMs, signal)
     .then(() => repeatUntil(patience, missing, answer => answer === null))
     .catch(() => undefined);
-}
-
-interface SafetyOptions {
-  readonly signal: AbortSignal;
-  readonly firstProcess: ProcessId;
-  readonly onAnswer: () => void;
-}
-
-/** What the second act must know about the first. */
-interface SafetyOutcome {
-  readonly keys: readonly Key[];
-  readonly acknowledged: readonly Invocation[];
-  readonly nextProcess: ProcessId;
-}
-
-/** Lets the clients work until the time limit or the abort. */
-async function safetyAct(acts: Acts, { signal, firstProcess, onAnswer }: SafetyOptions): Promise<SafetyOutcome> {
-  const { plan, workload, open, recorder, clock } = acts;
-  const random = acts.random.fork('workload');
-  const keys = new Set<Key>();
-  const [asked, acknowledged] = [new Map<ProcessId, Invocation>(), [] as Invocation[]];
-  const { nodes, concurrency, activeKeys } = plan;
-  const main = workload.main({ random, nodes, concurrency, activeKeys });
-  const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
-  const { nextProcess } = await interpret({
-    generator: timeLimit(
-      plan.timeLimitMs * nanosPerMs,
-      stagger({ meanIntervalNanos, random: random.fork('stagger') }, main),
-    ),
-    threads: concurrency,
-    nodes,
-    connect: (node, process) => open.connect(node, process),
-    recorder,
-    clock,
-    operationTimeoutMs: plan.operationTimeoutMs,
-    signal,
-    firstProcess,
-    onEvent(event) {
-      if (event.type === 'invoke') for (const key of keysOf(workload, event)) keys.add(key);
-      if (event.type === 'ok') onAnswer();
-      if (!workload.accountsFor) return;
-      if (event.type === 'invoke') asked.set(event.process, event);
-      if (event.type === 'ok') acknowledged.push(present(asked.get(event.process)));
-    },
-  });
-  return { keys: [...keys].slice(-mostFinalKeys), acknowledged, nextProcess };
 }

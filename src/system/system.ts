@@ -2,7 +2,8 @@
  * A system under test: how to start it, how to talk to it, and what it can tell about itself.
  *
  * Optional members switch features on: `role` the fault targets `primaries` and `followers`, and who leads in the history;
- * `leadsAlone` faults that wait for `primary-alone`; `replica` the comparison of what the nodes store.
+ * `leadsAlone` faults that wait for `primary-alone`; `replica` the comparison of what the nodes store, and with `role`
+ * faults that wait for `primary-ahead`.
  */
 import type { NetworkKind } from '../runtime/docker/spec.ts';
 import type { Importable } from '../base/imports.ts';

@@ -12,6 +12,7 @@ import { githubAnnotations } from '../../report/call/github.ts';
 import { junitXml } from '../../report/call/junit.ts';
 import { callMarkdown } from '../../report/call/markdown.ts';
 import { withRecord } from '../../report/call/record.ts';
+import { singleFaults } from '../../config/nemesis/single-faults.ts';
 import { writeIndex } from '../../report/many-runs/many-runs.ts';
 import { requireWritable, writeWhole } from '../../report/page/page.ts';
 import { runDirectory } from '../../run/run-directory.ts';
@@ -45,7 +46,11 @@ export const reporters: Readonly<Record<string, ReporterKind>> = {
     summary: 'a page of the runs of this call',
     usualFile: 'ordeal.html',
     write: ({ runs }, file) =>
-      void writeIndex({ runs: runs.flatMap(({ directory }) => directory ?? []).map(runDirectory), path: file! }),
+      void writeIndex({
+        offers: singleFaults,
+        runs: runs.flatMap(({ directory }) => directory ?? []).map(runDirectory),
+        path: file!,
+      }),
   },
   record: {
     summary: 'a table in Markdown of how often each case came out as expected, which keeps the cases of other calls',

@@ -5,6 +5,7 @@
  * How it can mislead: runs are grouped by system, workload and nemesis. Two runs of a group may still differ in nodes,
  * clients, rate and length; see `setup`.
  */
+import type { HitRole } from '../../history/event.ts';
 import type { AnyVerdict } from '../verdicts.ts';
 
 export interface IndexData {
@@ -22,6 +23,8 @@ export interface IndexData {
   readonly runs: readonly IndexRun[];
   /** The most newsworthy first. */
   readonly findings: readonly Finding[];
+  /** For each system, what was tested and what never was. */
+  readonly tested: readonly Tested[];
   /** Sentences about shards of last night that did not come back, or did not get to their end. */
   readonly missingShards: readonly string[];
   /** How many runs have the duration of their plan, because their verdict does not say how long they took. */
@@ -54,6 +57,8 @@ export interface IndexRun {
   readonly startedAt: string | null;
   readonly seed: string;
   readonly verdict: AnyVerdict;
+  /** Missing where the system did not run from an image. */
+  readonly version?: Version;
   /** Whether it is an episode, which is so short that it may test nothing by chance. */
   readonly isEpisode?: true;
   /** The first few reasons for the verdict. */
@@ -71,6 +76,35 @@ export interface IndexRun {
   readonly setup: string;
   /** The command that repeats the run; null if the plan cannot be read. */
   readonly reproduce: string | null;
+}
+
+export interface Version {
+  /** The system without the settings that choose its version. */
+  readonly store: string;
+  /** `3.5.4`, or the name of the image. */
+  readonly name: string;
+  /** Tells images with the same name apart. */
+  readonly digest: string;
+}
+
+export interface Tested {
+  readonly system: string;
+  /** Runs this system: `npx ordeal run etcd --set reads=serializable`. */
+  readonly command: string;
+  /** All that it can run. */
+  readonly workloads: readonly string[];
+  /** All that it can have. */
+  readonly faults: readonly TestedFault[];
+}
+
+export interface TestedFault {
+  readonly kind: string;
+  /** Of the node that is hit. */
+  readonly role: HitRole;
+  /** One that has this fault. */
+  readonly nemesis: string;
+  /** For each workload, in how many runs it took effect. */
+  readonly runs: readonly number[];
 }
 
 /** Null for whatever was not measured. */

@@ -10,6 +10,7 @@ import { type Page, pageHtml, writeWhole } from '../page/page.ts';
 import { lastNightVerdict } from './cells.ts';
 import { type Combination, type IndexData, type IndexRun, undated } from './data.ts';
 import { findingsOf } from './findings.ts';
+import { type FaultOffers, testedBySystem } from './gaps.ts';
 import { indexMarkdown } from './markdown.ts';
 import { nightOf } from './night.ts';
 import { type ReadRun, readRun } from './read-run.ts';
@@ -20,6 +21,8 @@ export interface IndexSource {
   readonly runs: readonly RunDirectory[];
   /** Files in which shards have recorded their beginning and their end. @default none */
   readonly shardRecords?: readonly string[];
+  /** Which faults the systems could have had. @default none, and then nothing is said about what was never tested */
+  readonly offers?: FaultOffers;
   /** Where the index will be written. Links to the reports are relative to it. */
   readonly path: string;
 }
@@ -46,6 +49,7 @@ export function indexOfRuns({
   path,
   madeAt,
   shardRecords = [],
+  offers,
 }: Omit<IndexSource, 'runs'> & {
   readonly read: readonly ReadRun[];
   readonly madeAt: string;
@@ -71,12 +75,21 @@ export function indexOfRuns({
     nights,
     combinations: [...combinations.values()],
     runs: placed.map(({ run, ...place }, at): IndexRun => {
-      const { about: _, hasReport, isPlannedDuration: __, findings: ___, decidedCheckers: ____, ...rest } = run;
+      const {
+        about: _,
+        hasReport,
+        isPlannedDuration: __,
+        findings: ___,
+        decidedCheckers: ____,
+        reach: _____,
+        ...rest
+      } = run;
       const report = hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
       const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
       return { ...rest, ...place, report, findings: found };
     }),
     findings,
+    tested: offers ? testedBySystem(ordered, offers) : [],
     missingShards: missingShards(shardRecords, {
       night,
       seeds: ordered.flatMap(run => (nightName(run) === night ? [run.seed] : [])),

@@ -13,8 +13,10 @@ import {
   statusInWords,
   statusWords,
 } from './finding-words.ts';
+import { gapCommand, gapsOf, testedInWords } from './gap-words.ts';
 import { newsLines } from './news.ts';
 import { outliers } from './trends.ts';
+import { versionHeads, versionTables } from './versions.ts';
 import { combinationName, countMarks, headline, type IndexFacts, lastNightInWords, verdictsInWords } from './words.ts';
 
 const mostRows = 20;
@@ -40,6 +42,11 @@ export function indexMarkdown(index: IndexFacts): string {
     combinationName(combination),
     reason,
   ]);
+  const untested = index.tested.flatMap(tested =>
+    gapsOf(tested)
+      .slice(0, 1)
+      .map(gap => [tested.system, testedInWords(tested), gapCommand(tested, gap)]),
+  );
   return [
     `## ${worst.toUpperCase()}: ${headline(index)}`,
     '',
@@ -50,6 +57,10 @@ export function indexMarkdown(index: IndexFacts): string {
     ...table('Findings', ['', 'finding', 'how often', 'seen', ''], findings),
     ...table('To see them again', ['finding', '', 'command'], plans),
     ...table('Not passed last night', ['runs', 'system, workload, nemesis', 'reason'], failed),
+    ...versionTables(index).flatMap(({ title, rows }) =>
+      table(`By version: ${markdownLine(title)}`, versionHeads, rows),
+    ),
+    ...table('Never tested', ['system', 'workloads, faults and roles', 'the nearest gap is filled by'], untested),
     '',
   ].join('\n');
 }

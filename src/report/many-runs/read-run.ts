@@ -4,12 +4,13 @@
  */
 import { existsSync } from 'node:fs';
 import { formatDurationMs } from '../../base/duration.ts';
-import { countOf, cut } from '../../base/text.ts';
+import { countOf, cut, shellWord } from '../../base/text.ts';
 import { nodeDied } from '../../checker/violations.ts';
+import type { Reach as RunReach } from '../../run/run.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { runAgain } from '../run-report/run-report.ts';
-import { planSchema, type ReadPlan, type ReadVerdict, verdictSchema } from '../run-report/stored.ts';
-import type { Combination, IndexRun, SmallPlan } from './data.ts';
+import { environmentSchema, planSchema, type ReadPlan, type ReadVerdict, verdictSchema } from '../run-report/stored.ts';
+import type { Combination, IndexRun, SmallPlan, Version } from './data.ts';
 import { readJsonFile, startInHistory, startInName } from './read-files.ts';
 
 /** A run before it is compared with others. */
@@ -21,6 +22,15 @@ export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findi
   readonly findings: readonly ReadFinding[];
   /** Names of the checkers that came to a result. */
   readonly decidedCheckers: readonly string[];
+  /** Missing if the run did not get to its end, or is of an older version of ordeal. */
+  readonly reach?: Reach;
+}
+
+export interface Reach extends RunReach {
+  readonly workload: string;
+  readonly nodes: readonly string[];
+  /** Runs the same system. */
+  readonly command: string;
 }
 
 export interface ReadFinding {
@@ -60,7 +70,40 @@ export function readRun(directory: RunDirectory): ReadRun {
     const small = isMinimal ? smallPlan(minimal, directory.minimalPlan, found) : smallPlan(own, directory.plan, found);
     return { ...found, plan: small };
   });
-  return { ...common, ...result, findings };
+  const { reach } = verdict.value.facts;
+  const version = versionOf(own, directory);
+  return {
+    ...common,
+    ...result,
+    findings,
+    ...(version && { version }),
+    ...(reach && { reach: { ...reach, workload: own.workload, nodes: own.nodes, command: commandFor(own) } }),
+  };
+}
+
+function versionOf(plan: ReadPlan, { environment }: RunDirectory): Version | null {
+  const [image] = readJsonFile(environment, environmentSchema).value?.images ?? [];
+  if (!image) return null;
+  const { chosen = [], settings = {} } = plan.system;
+  const others = chosen.filter(name => name !== 'version' && name !== 'image');
+  return {
+    store: aboutOf({ ...plan, system: { ...plan.system, chosen: others } }).system,
+    name: (chosen.includes('version') ? settings['version'] : undefined) ?? image.name,
+    digest: (image.digest ?? '').replace(/^.*sha256:/, '').slice(0, 12),
+  };
+}
+
+/** A system that the user has described is found in the configuration of the current folder. */
+function commandFor({ system, nodes, network }: ReadPlan): string {
+  const { name, command, described, chosen = [], settings = {} } = system;
+  const own = command
+    ? ['--bin', command.map(shellWord).join(' ')]
+    : [name, ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`])];
+  const words = described === undefined ? [...own, '--nodes', String(nodes.length)] : [];
+  return [
+    'npx ordeal run',
+    ...[...words, ...(network === 'overlay' ? ['--network', network] : [])].map(shellWord),
+  ].join(' ');
 }
 
 function smallPlan(plan: ReadPlan, path: string, { signature }: ReadFinding): SmallPlan {

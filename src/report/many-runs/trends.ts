@@ -5,7 +5,7 @@
  * How it can mislead: the median of one run is that run. And among many combinations, something is always unusual by
  * chance.
  */
-import type { IndexData, Measures } from './data.ts';
+import type { IndexData, IndexRun, Measures } from './data.ts';
 
 export interface Measure {
   readonly name: Exclude<keyof Measures, 'operations'>;
@@ -33,18 +33,21 @@ export const measures: readonly Measure[] = [
 
 type Runs = Pick<IndexData, 'nights' | 'combinations' | 'runs'>;
 
-/** The median of each night, or null if nothing was measured. Runs that were broken or tested nothing do not count. */
+/** The median of each night, or null if nothing was measured. */
 export function nightMedians(
   { nights, runs: all }: Runs,
   { runs, measure }: { readonly runs: readonly number[]; readonly measure: Measure },
 ): readonly (number | null)[] {
-  const byNight = nights.map((): number[] => []);
-  for (const at of runs) {
-    const run = all[at];
-    const value = run?.measures[measure.name] ?? null;
-    if (run && value !== null && ['pass', 'fail', 'unknown'].includes(run.verdict)) byNight[run.night]?.push(value);
-  }
-  return byNight.map(median);
+  const byNight = nights.map((): IndexRun[] => []);
+  for (const run of runs.flatMap(at => all[at] ?? [])) byNight[run.night]?.push(run);
+  return byNight.map(own => medianOf(own, measure));
+}
+
+/** Runs that were broken or tested nothing do not count. */
+export function medianOf(runs: readonly IndexRun[], { name }: Measure): number | null {
+  return median(
+    runs.flatMap(run => (['pass', 'fail', 'unknown'].includes(run.verdict) ? (run.measures[name] ?? []) : [])),
+  );
 }
 
 export interface Outlier {

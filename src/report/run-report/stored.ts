@@ -4,6 +4,7 @@
  */
 import { z } from 'zod';
 import { runVerdicts } from '../../gate/run-verdict.ts';
+import { hitRoles } from '../../history/event.ts';
 
 export const planSchema = z.object({
   seed: z.string(),
@@ -13,6 +14,7 @@ export const planSchema = z.object({
     settings: z.record(z.string(), z.string()).optional(),
     chosen: z.array(z.string()).optional(),
     command: z.array(z.string()).optional(),
+    described: z.unknown().optional(),
   }),
   nodes: z.array(z.string()),
   workload: z.string(),
@@ -36,7 +38,19 @@ export const verdictSchema = z.object({
   /** Old runs do not have it. */
   title: z.string().optional(),
   reasons: z.array(z.string()),
-  facts: z.object({ crashed: z.string().nullable(), interrupted: z.boolean() }),
+  facts: z.object({
+    crashed: z.string().nullable(),
+    interrupted: z.boolean(),
+    /** Old runs do not have it. */
+    reach: z
+      .object({
+        workloads: z.array(z.string()),
+        capabilities: z.array(z.string()),
+        tellsRoles: z.boolean(),
+        hits: z.array(z.object({ kind: z.string(), role: z.enum(hitRoles) })),
+      })
+      .optional(),
+  }),
   results: z.array(
     z.object({
       checker: z.string(),
@@ -69,3 +83,7 @@ export type ReadVerdict = z.infer<typeof verdictSchema>;
 
 /** The first line of a history. */
 export const headerSchema = z.object({ startedAt: time });
+
+export const environmentSchema = z.object({
+  images: z.array(z.object({ name: z.string(), digest: z.string().nullish() })),
+});

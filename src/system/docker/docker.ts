@@ -28,6 +28,7 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
     workloads: description.workloads(settings),
     states: [
       ...(description.role || description.clientTellsRole ? (['new-primary'] as const) : []),
+      ...(description.role && description.replica ? (['primary-ahead'] as const) : []),
       ...(description.leadsAlone ? (['primary-alone'] as const) : []),
     ],
     isReusable: !description.hasOwnTests,

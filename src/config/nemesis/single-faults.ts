@@ -1,0 +1,33 @@
+/**
+ * The nemeses of the package that have one kind of fault only. They fill the gaps that the page of many runs shows.
+ */
+import { OrdealError } from '../../base/errors.ts';
+import { Random } from '../../base/random.ts';
+import { faultKind } from '../../fault/kinds/catalogue.ts';
+import { type Nemesis, scheduleOf } from '../../fault/schedule.ts';
+import type { FaultOffer, FaultOffers } from '../../report/many-runs/gaps.ts';
+import { listNemeses, nemesisByName } from './nemesis.ts';
+
+const timeLimitMs = 60_000;
+
+export const singleFaults: FaultOffers = ({ nodes, capabilities }) =>
+  listNemeses().flatMap(({ name }): readonly FaultOffer[] => {
+    const faults = faultsOf(nemesisByName(name), nodes);
+    const [first] = faults;
+    if (!first || faults.some(({ kind, when }) => kind !== first.kind || when)) return [];
+    const { needs, judgedBy, holds } = faultKind(first.kind);
+    const isPossible = faults.every(({ parameters }) => needs(parameters).every(need => capabilities.includes(need)));
+    if (!isPossible || judgedBy !== undefined) return [];
+    const targets = holds === 'clients' || holds === 'shards' ? [] : [...new Set(faults.map(({ target }) => target))];
+    return [{ nemesis: name, kind: first.kind, targets }];
+  });
+
+/** None where the cluster is too small. */
+function faultsOf(nemesis: Nemesis, nodes: readonly string[]): ReturnType<typeof scheduleOf> {
+  try {
+    return scheduleOf(nemesis, { random: Random.fromSeed(0), timeLimitMs, nodes });
+  } catch (error) {
+    if (error instanceof OrdealError) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * What was never tested, in words and as commands.
+ */
+import { countOf, enumerate, showCount } from '../../base/text.ts';
+import type { Tested, TestedFault } from './data.ts';
+
+export interface Gap {
+  readonly workload: string;
+  readonly fault: TestedFault;
+}
+
+/** The nearest first: those of workloads and of faults that were tested otherwise. */
+export function gapsOf({ workloads, faults }: Tested): readonly Gap[] {
+  const isUsed = (some: readonly TestedFault[], column?: number): boolean =>
+    some.some(({ runs }) => runs.some((count, at) => count > 0 && at === (column ?? at)));
+  return workloads
+    .flatMap((workload, column) =>
+      faults.flatMap(fault => {
+        const nearness =
+          2 * Number(isUsed(faults, column)) + Number(isUsed(faults.filter(({ kind }) => kind === fault.kind)));
+        return fault.runs[column] === 0 ? [{ workload, fault, nearness }] : [];
+      }),
+    )
+    .toSorted((left, right) => right.nearness - left.nearness);
+}
+
+/** `kill of the leader` */
+export function faultInWords({ kind, role }: TestedFault): string {
+  return { leader: `${kind} of the leader`, follower: `${kind} of a follower`, any: kind }[role];
+}
+
+/** Ten episodes have about twenty faults, so one that hits any node will also hit the leader. */
+export function gapCommand({ command }: Tested, { workload, fault }: Gap): string {
+  return `${command} --workload ${workload} --nemesis ${fault.nemesis} --episodes 10`;
+}
+
+const mostNames = 4;
+
+/** `6 of 84 combinations were tested; never the workload g-set; never the faults cpu, clock and 9 more` */
+export function testedInWords(tested: Tested): string {
+  const { workloads, faults } = tested;
+  const all = workloads.length * faults.length;
+  const never = (what: string, names: readonly string[]): readonly string[] => {
+    const more = names.length > mostNames ? [`${names.length - mostNames + 1} more`] : [];
+    const shown = enumerate([...names.slice(0, mostNames - more.length), ...more]);
+    return names.length === 0 ? [] : [`never the ${what}${names.length > 1 ? 's' : ''} ${shown}`];
+  };
+  const usedKinds = new Set(faults.flatMap(({ kind, runs }) => (runs.some(count => count > 0) ? [kind] : [])));
+  return [
+    `tested in ${showCount(all - gapsOf(tested).length)} of ${countOf(all, 'combination')}`,
+    ...never(
+      'workload',
+      workloads.filter((_, column) => faults.every(({ runs }) => runs[column] === 0)),
+    ),
+    ...never(
+      'fault',
+      [...new Set(faults.map(({ kind }) => kind))].filter(kind => !usedKinds.has(kind)),
+    ),
+  ].join('; ');
+}

@@ -1,0 +1,67 @@
+/**
+ * The first act of a run: the clients work while faults happen, and no answer may be wrong.
+ */
+import { present } from '../base/assert.ts';
+import type { Key, ProcessId } from '../base/names.ts';
+import type { Random } from '../base/random.ts';
+import { type Clock, nanosPerMs, nanosPerSecond } from '../base/time.ts';
+import { stagger, timeLimit } from '../generator/timing.ts';
+import { keysOf } from '../generator/workload.ts';
+import type { Invocation } from '../history/event.ts';
+import type { OpenSystem } from '../system/system.ts';
+import { interpret, type OperationRecorder } from './interpreter/interpreter.ts';
+import type { PlannedRun } from './plan.ts';
+
+export interface SafetyOptions extends Pick<PlannedRun, 'plan' | 'workload'> {
+  readonly open: OpenSystem;
+  readonly recorder: OperationRecorder;
+  readonly clock: Clock;
+  /** That of the run. */
+  readonly random: Random;
+  readonly signal: AbortSignal;
+  readonly firstProcess: ProcessId;
+  readonly onAnswer: () => void;
+}
+
+/** Final reads ask every node for every key. A long run uses many keys; the last ones are enough. */
+const mostFinalKeys = 250;
+
+/** What the second act must know about the first. */
+export interface SafetyOutcome {
+  readonly keys: readonly Key[];
+  readonly acknowledged: readonly Invocation[];
+  readonly nextProcess: ProcessId;
+}
+
+/** Lets the clients work until the time limit or the abort. */
+export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> {
+  const { plan, workload, open, recorder, clock, signal, firstProcess, onAnswer } = options;
+  const random = options.random.fork('workload');
+  const keys = new Set<Key>();
+  const [asked, acknowledged] = [new Map<ProcessId, Invocation>(), [] as Invocation[]];
+  const { nodes, concurrency, activeKeys } = plan;
+  const main = workload.main({ random, nodes, concurrency, activeKeys });
+  const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
+  const { nextProcess } = await interpret({
+    generator: timeLimit(
+      plan.timeLimitMs * nanosPerMs,
+      stagger({ meanIntervalNanos, random: random.fork('stagger') }, main),
+    ),
+    threads: concurrency,
+    nodes,
+    connect: (node, process) => open.connect(node, process),
+    recorder,
+    clock,
+    operationTimeoutMs: plan.operationTimeoutMs,
+    signal,
+    firstProcess,
+    onEvent(event) {
+      if (event.type === 'invoke') for (const key of keysOf(workload, event)) keys.add(key);
+      if (event.type === 'ok') onAnswer();
+      if (!workload.accountsFor) return;
+      if (event.type === 'invoke') asked.set(event.process, event);
+      if (event.type === 'ok') acknowledged.push(present(asked.get(event.process)));
+    },
+  });
+  return { keys: [...keys].slice(-mostFinalKeys), acknowledged, nextProcess };
+}

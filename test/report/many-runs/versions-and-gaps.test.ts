@@ -1,0 +1,95 @@
+/**
+ * What the page of many runs says of the versions of a store, and of what was never tested.
+ */
+import { expect, test } from 'vitest';
+import { singleFaults } from '../../../src/config/nemesis/single-faults.ts';
+import { gapCommand, gapsOf, testedInWords } from '../../../src/report/many-runs/gap-words.ts';
+import { testedBySystem } from '../../../src/report/many-runs/gaps.ts';
+import type { Reach } from '../../../src/report/many-runs/read-run.ts';
+import { versionTables } from '../../../src/report/many-runs/versions.ts';
+import { indexOf, type Told, told } from './runs.ts';
+
+const at = '2026-11-21T23:00';
+
+test('versions of a store stand side by side, and images with the same name are told apart', () => {
+  const run = (minute: number, name: string, digest: string, more: Partial<Told> = {}) =>
+    told({
+      at: `2026-11-21T23:0${minute}`,
+      about: 'mine, lin-kv, kill-one',
+      version: { store: 'mine', name, digest },
+      ...more,
+    });
+  const alone = told({ at, about: 'other, lin-kv, kill-one', version: { store: 'other', name: '1', digest: 'd' } });
+  const runs = [
+    run(0, '1.0', 'a'),
+    run(1, 'mine:dev', 'b', { found: ['stale-read'] }),
+    run(2, 'mine:dev', 'b'),
+    run(3, 'mine:dev', 'c'),
+  ];
+  expect(
+    versionTables(indexOf([...runs, alone])).map(({ title, rows }) => [
+      title,
+      ...rows.map(row => row.slice(0, 4).join(' | ')),
+    ]),
+  ).toMatchInlineSnapshot(`
+    [
+      [
+        "mine, lin-kv, kill-one",
+        "1.0 | 2026-11-21 23:00 | 1 pass | none",
+        "mine:dev (b) | 2026-11-21 23:01 | 1 fail, 1 pass | Stale reads in 1 of 2 runs",
+        "mine:dev (c) | 2026-11-21 23:03 | 1 pass | none",
+      ],
+    ]
+  `);
+});
+
+function testedAfter(...runs: readonly (Partial<Reach> & Pick<Partial<Told>, 'verdict' | 'planted'>)[]) {
+  const usual = {
+    workloads: ['lin-kv', 'g-set'],
+    workload: 'lin-kv',
+    nodes: ['n1', 'n2', 'n3'],
+    capabilities: ['pause', 'kill'],
+    tellsRoles: true,
+    hits: [],
+    command: 'npx ordeal run etcd',
+  };
+  return testedBySystem(
+    runs.map(({ verdict = 'pass', planted = false, ...reach }) =>
+      told({ at, verdict, planted, reach: { ...usual, ...reach } }),
+    ),
+    singleFaults,
+  );
+}
+
+test('a gap is a workload, a fault that the cluster can have and a role, and the nearest come first with their commands', () => {
+  const [tested] = testedAfter(
+    { hits: [{ kind: 'pause', role: 'follower' }] },
+    { verdict: 'vacuous', hits: [{ kind: 'kill', role: 'leader' }] },
+  );
+  expect(
+    tested && [testedInWords(tested), ...gapsOf(tested).map(gap => `${gap.fault.role}: ${gapCommand(tested, gap)}`)],
+  ).toMatchInlineSnapshot(`
+    [
+      "tested in 1 of 12 combinations; never the workload g-set; never the faults kill and restart-loop",
+      "leader: npx ordeal run etcd --workload lin-kv --nemesis pause-primary --episodes 10",
+      "leader: npx ordeal run etcd --workload lin-kv --nemesis kill-by-role --episodes 10",
+      "follower: npx ordeal run etcd --workload lin-kv --nemesis kill-by-role --episodes 10",
+      "leader: npx ordeal run etcd --workload lin-kv --nemesis restart-loop --episodes 10",
+      "follower: npx ordeal run etcd --workload lin-kv --nemesis restart-loop --episodes 10",
+      "leader: npx ordeal run etcd --workload g-set --nemesis pause-primary --episodes 10",
+      "follower: npx ordeal run etcd --workload g-set --nemesis pause-one --episodes 10",
+      "leader: npx ordeal run etcd --workload g-set --nemesis kill-by-role --episodes 10",
+      "follower: npx ordeal run etcd --workload g-set --nemesis kill-by-role --episodes 10",
+      "leader: npx ordeal run etcd --workload g-set --nemesis restart-loop --episodes 10",
+      "follower: npx ordeal run etcd --workload g-set --nemesis restart-loop --episodes 10",
+    ]
+  `);
+});
+
+test('a system without a leader has no roles, and one with a planted bug has no gaps', () => {
+  const [tested] = testedAfter({ tellsRoles: false, hits: [{ kind: 'kill', role: 'any' }] });
+  expect(tested?.faults.filter(({ kind }) => kind === 'kill')).toEqual([
+    { kind: 'kill', role: 'any', nemesis: 'kill-one', runs: [1, 0] },
+  ]);
+  expect(testedAfter({ planted: true })).toEqual([]);
+});
