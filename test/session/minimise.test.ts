@@ -13,7 +13,7 @@ import { readHistory } from '../../src/history/read/read.ts';
 import { type JudgeRequest, judgeInMemory } from '../../src/judge/judge.ts';
 import { minimiseHistory } from '../../src/session/minimise/minimise-history.ts';
 import { minimisePlan } from '../../src/session/minimise/minimise-plan.ts';
-import { reductions, surerPlans } from '../../src/session/minimise/smaller-plans.ts';
+import { largerAgain, reductions, surerPlans } from '../../src/session/minimise/smaller-plans.ts';
 import { Pool } from '../../src/session/pool/pool.ts';
 import { failuresIn } from '../../src/session/pool/repeat.ts';
 import { Story } from '../checker/story.ts';
@@ -79,6 +79,22 @@ describe('a plan', () => {
         words,
       ).toEqual([]);
     }
+  });
+
+  test('whose rate has fallen gets more clients, or its fault three times in a row', async () => {
+    const planned = await planRun({ system: 'toy', nemesis: ['kill-one'], nodes: 3, seed: '1' });
+    const small = present(reductions[0]?.(planned, [3])[0]).plan;
+    const steps = largerAgain({ ...small, concurrency: 2 }, planned.plan);
+    expect(steps.map(({ words }) => words)).toEqual([
+      '18 clients at the first rate',
+      'all of it 3 times',
+      'all of it 3 times, with 18 clients at the first rate',
+    ]);
+    const { schedule, timeLimitMs } = planSchema.parse(steps[1]?.plan);
+    expect(schedule.map(({ id, beginMs }) => [id, beginMs])).toEqual(
+      [0, 1, 2].map(round => [round + 1, 1_000 + round * small.timeLimitMs]),
+    );
+    expect(timeLimitMs).toBe(3 * small.timeLimitMs);
   });
 
   test('loses all that its failure does not need, and no more', async () => {

@@ -31,7 +31,7 @@ export interface MinimiseFlags extends ReadingFlags {
   readonly budget: number;
   readonly out?: string;
   readonly quiet?: boolean;
-  readonly runs: number;
+  readonly runs?: number;
   readonly jobs?: number;
   readonly regressions?: string;
   readonly model?: string;
@@ -46,9 +46,9 @@ interface Limits {
 
 export async function minimiseSession(target: string, flags: MinimiseFlags): Promise<ExitCode> {
   const isRun = statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? target === '.ordeal/latest';
-  const unfit = (isRun ? (['model', 'consistency', 'checker'] as const) : (['regressions', 'jobs'] as const)).find(
-    flag => flag in flags,
-  );
+  const unfit = (
+    isRun ? (['model', 'consistency', 'checker'] as const) : (['regressions', 'jobs', 'runs'] as const)
+  ).find(flag => flag in flags);
   if (unfit) {
     throw new OrdealError(
       `--${unfit} is for ${isRun ? 'a history alone, and a run has its plan' : 'a run, and this is a history'}`,
@@ -96,9 +96,10 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const { signature, title } = found;
   if (!flags.quiet) process.stderr.write(`${title}\n${planLine(planned.plan)}\n`);
 
+  const { runs = 10 } = flags;
   using trials = temporaryFolder('minimise');
   const suspects = diagnosis.findings.find(each => each.signature === signature)?.cases[0].faults ?? [];
-  const minimal = await shownSteps(planned, { ...flags, ...limits, out: trials.path, signature, suspects });
+  const minimal = await shownSteps(planned, { ...flags, ...limits, runs, out: trials.path, signature, suspects });
   const { before, after, example, elapsedMs } = minimal;
   if (example === null && limits.signal.aborted) return;
   const { episode: _, ...smallest } = minimal.plan;
@@ -123,7 +124,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     ...(plan.schedule.length > 0 ? [scheduleTable(plan)] : []),
     example
       ? `It fails in ${inWords(after)}${before ? `; the plan of the run failed in ${inWords(before)}` : ''}. This took ${showHours(elapsedMs)}.`
-      : `It did not fail again in ${countOf(after.runs, 'run')}, and neither did a smaller plan. Try more: --runs ${5 * flags.runs}`,
+      : `It did not fail again in ${countOf(after.runs, 'run')}, and neither did a smaller plan. Try more: --runs ${5 * runs}`,
     ...(minimal.isCutShort ? ['There was no time for more steps: give it a greater --budget.'] : []),
     `  run it again: ${reproduce}`,
     // What is there already may be better than a plan that did not fail again, or whose steps were interrupted.

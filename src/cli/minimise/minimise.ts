@@ -13,8 +13,8 @@ Examples:
   $ ordeal minimise history.edn --model cas-register   a history alone: nothing is run
 
 Of a run, it tries plans with fewer faults, nodes, clients, keys and operations, and less time. A step is taken if the gravest
-finding shows as often as before. The run directory gets minimal-plan.json, and like a history alone minimal-history.jsonl and
-minimal.html. The exit code is 0 when they were written. Ctrl-C keeps what has been reached.
+finding shows as often as before. The results are minimal-history.jsonl, minimal.html and, for a run,
+minimal-plan.json. The exit code is 0 when they were written. Ctrl-C keeps what has been reached.
 `;
 
 export function minimiseCommand(): Command {
@@ -33,9 +33,8 @@ export function minimiseCommand(): Command {
     .optionsGroup('For a run:')
     .option(
       '--runs <count>',
-      'repetitions by which each step is judged; more for a rare failure',
+      'repetitions by which each step is judged; more for a rare failure (default: 10)',
       wholeNumber(1, 1_000),
-      10,
     )
     .option(
       '--jobs <count>',

@@ -3,14 +3,15 @@
  *
  * A run fails by chance, so each step is judged by repetitions. They end as soon as too many have passed.
  *
- * How it can mislead: among many steps, some get through by luck. So the rate of the result is counted anew.
+ * How it can mislead: among many steps, some get through by luck. So the rate of the result is counted anew, and if it has fallen,
+ * a few plans are tried that are a little larger.
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome } from '../cases.ts';
 import type { Pool } from '../pool/pool.ts';
 import { type Counts, repeat, shows } from '../pool/repeat.ts';
-import { fewerFaults, reductions, type Step, surerPlans } from './smaller-plans.ts';
+import { fewerFaults, largerAgain, reductions, type Step, surerPlans } from './smaller-plans.ts';
 
 export interface MinimiseOptions {
   readonly pool: Pool;
@@ -79,16 +80,26 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
   const first = best;
   // A rate that has risen may fall a little, but never below the first one.
   const needed = (): number => Math.max(1, first.counts.failed, best.counts.failed - 1);
-  for (let last: Tried | null = null; last !== best; ) {
-    last = best;
+  for (let previous: Tried | null = null; previous !== best; ) {
+    previous = best;
     for (const reduce of reductions) while (await takeOne(reduce(now(), suspects()), needed()));
     while (await takeOne(surerPlans(now()), best.counts.failed + 2));
   }
   const before = isCertain ? null : first.counts;
   if (best.plan === planned.plan || signal.aborted) return { ...best, before, after: best.counts };
-  const result = await count({ words: 'the result', plan: best.plan }, { needed: 0, runs: 2 * runs, timeIsUp: signal });
+  const last = { runs: 2 * runs, timeIsUp: signal };
+  let result = await count({ words: 'the result', plan: best.plan }, { ...last, needed: 0 });
+  const asOften = Math.ceil((last.runs * first.counts.failed) / first.counts.runs);
+  if (result.counts.failed < asOften) onStep('the smallest plan, counted anew', result.counts, false);
+  for (const step of largerAgain(best.plan, planned.plan)) {
+    if (result.counts.failed >= asOften || signal.aborted) break;
+    const next = await count(step, { ...last, needed: result.counts.failed + 1 });
+    const isTaken = next.counts.failed > result.counts.failed;
+    onStep(step.words, next.counts, isTaken);
+    if (isTaken) result = next;
+  }
   const after = result.counts.runs > 0 ? result.counts : best.counts;
-  return { plan: best.plan, before, after, example: result.example ?? best.example };
+  return { plan: result.plan, before, after, example: result.example ?? best.example };
 }
 
 interface Limits {

@@ -19,11 +19,11 @@ export interface Step {
 /** One way to make a plan smaller. `suspects` are the ids of the faults that the diagnosis of its last failure names. */
 export type Reduction = (planned: PlannedRun, suspects: readonly number[]) => readonly Step[];
 
-/** Time comes first, because every later step is tried faster then. */
+/** Faults, nodes and time come first, because every later step is tried faster then. */
 export const reductions: readonly Reduction[] = [
   fewerFaults,
-  shorter,
   fewerNodes,
+  shorter,
   fewerClients,
   fewerKeys,
   fewerOperations,
@@ -31,6 +31,8 @@ export const reductions: readonly Reduction[] = [
 
 const margins: Margins = { leadMs: 1_000, tailMs: 1_000 };
 const shortestMs = 200;
+/** A plan with so many is still easy to understand. */
+const fewFaults = 3;
 
 export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): readonly Step[] {
   const { plan } = planned;
@@ -48,6 +50,7 @@ export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): r
   const bold = stepsTo([
     blamed.filter(({ id }) => id === suspects[0]),
     blamed,
+    schedule.slice(0, fewFaults),
     schedule.slice(0, half),
     schedule.slice(half),
   ]);
@@ -120,14 +123,14 @@ function fewerNodes({ plan, faults }: PlannedRun): readonly Step[] {
     faultKind(fault.kind, faults).impossible(fault, count) === null;
   return (isFixed ? [] : [1, 3, 5])
     .filter(count => count < plan.nodes.length && plan.schedule.every(fault => fits(fault, count)))
-    .map(count => ({
-      words: `${countOf(count, 'node')} instead of ${plan.nodes.length}`,
-      plan: {
-        ...plan,
-        nodes: plan.nodes.slice(0, count),
-        concurrency: Math.ceil((plan.concurrency * count) / plan.nodes.length),
-      },
-    }));
+    .flatMap(count => {
+      const words = `${countOf(count, 'node')} instead of ${plan.nodes.length}`;
+      const nodes = plan.nodes.slice(0, count);
+      const concurrency = Math.ceil((plan.concurrency * count) / plan.nodes.length);
+      // What is left of a small cluster has fewer clients to see the finding, unless they all stay.
+      const crowded = { words: `${words}, with all clients`, plan: { ...plan, nodes } };
+      return [{ words, plan: { ...plan, nodes, concurrency } }, ...(count > 1 ? [crowded] : [])];
+    });
 }
 
 /** Clients are dealt to the nodes, so with fewer clients than nodes, some are never asked. */
@@ -153,6 +156,35 @@ function fewerOperations({ plan }: PlannedRun): readonly Step[] {
   return rate < lowestRate ? [] : [{ words: `${rate} operations a second`, plan: { ...plan, rate } }];
 }
 
+/** For a result that fails less often than the whole plan did: a little larger again, the smallest first. */
+export function largerAgain(plan: Plan, whole: Plan): readonly Step[] {
+  const concurrency = Math.max(plan.concurrency, manyClientsPerNode * plan.nodes.length);
+  const busy = {
+    words: `${countOf(concurrency, 'client')} at the first rate`,
+    plan: { ...plan, concurrency, rate: whole.rate },
+  };
+  const times = Math.floor(fewFaults / Math.max(1, plan.schedule.length));
+  const repeated = ({ schedule, timeLimitMs, ...rest }: Plan): Plan => ({
+    ...rest,
+    timeLimitMs: times * timeLimitMs,
+    schedule: Array.from({ length: times }, (_, round) => round).flatMap(round =>
+      schedule.map(({ id, beginMs, endMs, ...fault }) => ({
+        ...fault,
+        id: id + round * schedule.length,
+        beginMs: beginMs + round * timeLimitMs,
+        endMs: endMs + round * timeLimitMs,
+      })),
+    ),
+  });
+  const longer = [
+    { words: `all of it ${times} times`, plan: repeated(plan) },
+    { words: `all of it ${times} times, with ${busy.words}`, plan: repeated(busy.plan) },
+  ];
+  const isBusy = concurrency === plan.concurrency && plan.rate === whole.rate;
+  const isLonger = times > 1 && times * plan.timeLimitMs < whole.timeLimitMs;
+  return [...(isBusy ? [] : [busy]), ...(isLonger ? longer.slice(0, isBusy ? 1 : 2) : [])];
+}
+
 /** How long a fault waits for its state before it is skipped. */
 const patienceMs = 2_000;
 
@@ -163,17 +195,17 @@ export function surerPlans({ plan, system }: PlannedRun): readonly Step[] {
     schedule: plan.schedule.map(other => (other === fault ? { ...fault, ...change } : other)),
     timeLimitMs: plan.timeLimitMs + (change.when ? patienceMs : 0),
   });
-  const states: readonly AwaitedState[] = system.states ?? ['new-primary'];
+  const states: readonly AwaitedState[] = system.states ?? ['new-primary', 'primary-ahead'];
   return plan.schedule.flatMap((fault, at) => [
     ...(fault.target === 'one' && states.length > 0 ? ['primaries', 'followers'] : []).map(target => ({
       words: `fault #${fault.id} hits ${target}`,
       plan: changed(fault, { target }),
     })),
-    // An earlier fault brings the state about.
-    ...(fault.when || at === 0 ? [] : states).map(state => ({
+    // It takes an earlier fault to bring another state about.
+    ...(fault.when ? [] : states.filter(state => at > 0 || state === 'primary-ahead')).map(state => ({
       words: `fault #${fault.id} waits for ${state}`,
       plan: changed(fault, {
-        beginMs: plan.schedule[at - 1]?.beginMs ?? 0,
+        beginMs: plan.schedule[at - 1]?.beginMs ?? fault.beginMs,
         endMs: fault.endMs + patienceMs,
         when: { state, forMs: lengthOf(fault) },
       }),
