@@ -32,6 +32,8 @@ export interface SessionOptions {
   readonly starvation?: () => string | null;
   /** Called when the run has a directory, which it keeps even if it cannot start. */
   readonly onDirectory?: (directory: RunDirectory) => void;
+  /** Called when everything is recorded and the nodes are stopped, before anything is judged or removed. */
+  readonly onRecorded?: (directory: RunDirectory) => void;
   /** Called with every event of the history as it is recorded. */
   readonly onEvent?: (event: HistoryEvent) => void;
   /** Called with what is being done beside the history: "building the image", "judging". */
@@ -62,6 +64,7 @@ export async function runAndJudge(planned: PlannedRun, options: SessionOptions =
   try {
     const recorded = await runWatched(planned, { ...options, onEvent, clock, signal, directory });
     const starved = options.starvation?.();
+    options.onRecorded?.(directory);
     const facts = starved ? { ...recorded, starved } : recorded;
     const full = facts.crashed === null ? null : fullDisk(directory);
     options.onProgress?.('judging');

@@ -72,7 +72,9 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     if (!own) return [[`· ${name}`, 'no episode had its turn']];
     const vacuous = own.find(({ verdict, asExpected }) => verdict === 'vacuous' && !asExpected);
     const why = vacuous ? `: ${vacuous.reasons[0]}` : '';
-    return [[`${own.every(({ asExpected }) => asExpected) ? '✓' : '✗'} ${name}`, verdictsInWords(own) + why]];
+    const ended = own.filter(({ verdict }) => verdict !== 'interrupted');
+    const mark = ended.length === 0 ? '·' : ended.every(({ asExpected }) => asExpected) ? '✓' : '✗';
+    return [[`${mark} ${name}`, verdictsInWords(own) + why]];
   });
   const found = [...failuresOf(runs)].flatMap(([words, own]) => {
     const path = shownPath(own.toSorted((left, right) => left.seconds - right.seconds)[0]?.directory ?? '');

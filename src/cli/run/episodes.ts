@@ -21,6 +21,7 @@ export interface EpisodeFlags {
   /** In milliseconds. */
   readonly for?: number;
   readonly shard?: Shard;
+  readonly learn?: boolean;
   readonly dryRun?: boolean;
 }
 
@@ -88,6 +89,7 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
     await runEpisodes(drawing, {
       pool: shown.pool,
       timeIsUp,
+      learn: flags.learn === true,
       onGivenUp: name => shown.notice(`${name} cannot be started, and has no more episodes`),
       onOutcome(outcome) {
         const run = callRun(outcome);

@@ -123,11 +123,13 @@ async function planWork(target: string | undefined, flags: WorkFlags): Promise<P
     episodes,
     for: forMs,
     shard,
+    learn,
     ...choices
   } = flags;
   const hasEpisodes = episodes !== undefined || forMs !== undefined;
-  if (!hasEpisodes && (shard !== undefined || (jobs !== undefined && regressions === undefined))) {
-    throw new OrdealError(`--${shard ? 'shard' : 'jobs'} is for episodes, and there are none`, {
+  const [needless] = [shard && 'shard', learn && 'learn', regressions === undefined && jobs && 'jobs'].filter(Boolean);
+  if (!hasEpisodes && needless) {
+    throw new OrdealError(`--${needless} is for episodes, and there are none`, {
       code: 'CONFLICTING_FLAGS',
       hint: 'add --episodes 200, or --for 1h',
     });

@@ -161,6 +161,12 @@ function manyRuns(command: Command): Command {
       ),
     )
     .addOption(episodes('--for <duration>', 'begin episodes until this time has passed').argParser(durationMs))
+    .addOption(
+      new Option(
+        '--learn',
+        'vary and combine the faults of episodes that showed something new; finds rare bugs sooner',
+      ).conflicts('dryRun'),
+    )
     .option('--shard <i/n>', 'only every n-th episode, from the i-th on; all shards need the same --seed', shardIn)
     .option(
       '--jobs <count>',

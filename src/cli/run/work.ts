@@ -23,10 +23,10 @@ export interface WorkContext extends Required<Omit<PoolOptions, 'meter' | 'onNot
   readonly stream: NodeJS.WriteStream;
   /** Aborted when the time of `--for` has passed. */
   readonly timeIsUp: AbortSignal;
-  /** Until then; undefined without `--for`. */
+  /** How much of the time of `--for` is left; undefined without that flag. */
   readonly leftMs: () => number | undefined;
-  /** Says what else should be known of an outcome, if anything. */
+  /** To be called after each run. Returns lines to print, such as the name of a new regression plan. */
   readonly onOutcome: (outcome: CaseOutcome) => string;
-  /** Takes whoever shows progress from now on. */
+  /** To be called with the function that prints a notice without disturbing the display of progress. */
   readonly onShown: (notice: (sentence: string) => void) => void;
 }

@@ -1,5 +1,6 @@
 /**
  * Which episodes a call has. The seed and the number of an episode decide everything about it, so shards need not talk to each other.
+ * With a search that learns, its faults also depend on what earlier episodes have shown.
  *
  * An episode is a short part of an ordinary run: one to three faults that follow each other in its schedule, with a moment before and after
  * them. So it has the faults of the configuration, as long as they are meant to last.
@@ -10,7 +11,11 @@ import { planRun } from '../../config/plan/plan-run.ts';
 import type { RunCase } from '../../config/run-cases.ts';
 import { lengthOf } from '../../fault/fault.ts';
 import { type Timetable, timetableOf } from '../../fault/part-of-schedule.ts';
-import type { PlannedCase } from '../cases.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import type { PooledCase } from '../pool/pool.ts';
+import { recordedBehaviour } from './learning/recorded-behaviour.ts';
+import type { Search } from './learning/search.ts';
+import { mostFaults } from './learning/variation.ts';
 
 /** `index` is from 1 to `count`. */
 export interface Shard {
@@ -26,7 +31,6 @@ export interface Drawing {
   readonly shard: Shard;
 }
 
-const mostFaults = 3;
 const withoutFaultsMs = 3_000;
 
 export function* episodeNumbers({ count, shard }: Pick<Drawing, 'count' | 'shard'>): Generator<number> {
@@ -40,19 +44,34 @@ export function caseOf({ cases, seed }: Pick<Drawing, 'cases' | 'seed'>, number:
 }
 
 /** Rejects with an `OrdealError` for a choice that is not possible. */
-export async function drawEpisode(drawing: Pick<Drawing, 'cases' | 'seed'>, number: number): Promise<PlannedCase> {
+export async function drawEpisode(
+  drawing: Pick<Drawing, 'cases' | 'seed'>,
+  number: number,
+  search?: Search,
+): Promise<PooledCase> {
   const { name, request } = caseOf(drawing, number);
   const seed = `${drawing.seed}-${number}`;
   const whole = await planRun({ ...request, seed });
-  const plan = { ...whole.plan, ...partOf(whole.plan, Random.fromSeed(seed).fork('episode')), episode: number };
-  return { name, planned: { ...whole, plan }, expect: null, sameHistoryAs: null };
+  const episode = (guide?: Search): PlannedRun => ({
+    ...whole,
+    plan: { ...whole.plan, ...partOf(whole.plan, Random.fromSeed(seed).fork('episode'), guide), episode: number },
+  });
+  const blind = { name, planned: episode(), expect: null, sameHistoryAs: null };
+  if (!search) return blind;
+  return {
+    ...blind,
+    decide: () => episode(search),
+    onRecorded: (directory, { schedule, nodes }) =>
+      search.learn(schedule, recordedBehaviour(directory, nodes).features),
+  };
 }
 
-function partOf({ schedule, timeLimitMs }: Timetable, random: Random): Timetable {
+/** Without a search, or when that has nothing to suggest, the faults are some that follow each other in the whole. */
+export function partOf({ schedule, timeLimitMs }: Timetable, random: Random, search?: Search): Timetable {
   if (schedule.length === 0) return { schedule, timeLimitMs: Math.min(timeLimitMs, withoutFaultsMs) };
   const count = random.integer(1, Math.min(mostFaults, schedule.length));
   const first = random.integer(0, schedule.length - count);
-  const faults = schedule.slice(first, first + count);
+  const faults = search?.next(schedule, random.fork('search')) ?? schedule.slice(first, first + count);
   // Faults last as long as the system needs to react, so slow systems get more time around them, too.
   const marginMs = Math.round(Math.min(5_000, Math.max(500, ...faults.map(fault => lengthOf(fault) / 4))));
   return timetableOf(faults, { leadMs: marginMs, tailMs: marginMs });

@@ -8,11 +8,14 @@ import type { RunCase } from '../../config/run-cases.ts';
 import type { CaseOutcome } from '../cases.ts';
 import type { Pool } from '../pool/pool.ts';
 import { caseOf, type Drawing, drawEpisode, episodeNumbers } from './draw.ts';
+import { Search } from './learning/search.ts';
 
 export interface EpisodesOptions {
   readonly pool: Pool;
   /** When it is aborted, no episode begins any more. Those under way go on. */
   readonly timeIsUp: AbortSignal;
+  /** Whether the faults of an episode depend on what earlier ones of its case have shown. @default false */
+  readonly learn?: boolean;
   readonly onOutcome: (outcome: CaseOutcome) => void;
   readonly onGivenUp: (name: RunCase['name']) => void;
 }
@@ -23,9 +26,14 @@ const aheadForEachCase = 8;
 const mostFailedStarts = 3;
 
 export async function runEpisodes(drawing: Drawing, options: EpisodesOptions): Promise<void> {
-  const { pool, timeIsUp, onOutcome, onGivenUp } = options;
+  const { pool, timeIsUp, learn = false, onOutcome, onGivenUp } = options;
   const numbers = episodeNumbers(drawing);
-  const states = new Map(drawing.cases.map(each => [each, { stop: new AbortController(), startsLeft: 1 }]));
+  const states = new Map(
+    drawing.cases.map(each => [
+      each,
+      { stop: new AbortController(), startsLeft: 1, search: learn ? new Search() : undefined },
+    ]),
+  );
   const stopAll = (): void => states.forEach(({ stop }) => stop.abort());
   timeIsUp.addEventListener('abort', stopAll);
   if (timeIsUp.aborted) stopAll();
@@ -35,7 +43,7 @@ export async function runEpisodes(drawing: Drawing, options: EpisodesOptions): P
       if ([...states.values()].every(({ stop }) => stop.signal.aborted)) return;
       const state = states.get(caseOf(drawing, next.value));
       if (!state || state.stop.signal.aborted) continue;
-      const outcome = await pool.run(await drawEpisode(drawing, next.value), state.stop.signal);
+      const outcome = await pool.run(await drawEpisode(drawing, next.value, state.search), state.stop.signal);
       if (outcome === null) continue;
       onOutcome(outcome);
       if (outcome.got !== 'not run') state.startsLeft = mostFailedStarts;

@@ -7,7 +7,8 @@
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { every, systemClock } from '../../base/time.ts';
-import type { PlannedRun } from '../../run/plan.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
+import type { RunDirectory } from '../../run/run-directory.ts';
 import { type CaseOutcome, type PlannedCase, tryCase } from '../cases.ts';
 import { type FinishedRun, runAndJudge, type SessionOptions } from '../session.ts';
 import { adjustEveryMs, jobLimit } from './job-limit.ts';
@@ -24,6 +25,13 @@ export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
   readonly retries?: number;
   /** @default that of this machine */
   readonly meter?: LoadMeter;
+}
+
+/** A run that is decided as late as possible. `planned` only tells on which cluster it would like to run. */
+export interface PooledCase extends PlannedCase {
+  /** Returns what is run instead, when its turn has come. */
+  readonly decide?: () => PlannedRun;
+  readonly onRecorded?: (directory: RunDirectory, plan: Plan) => void;
 }
 
 interface Waiting {
@@ -69,13 +77,13 @@ export class Pool implements AsyncDisposable {
   }
 
   /** Null when it was `unwanted`, or everything was aborted, before its turn came. */
-  async run(each: PlannedCase, unwanted: AbortSignal): Promise<CaseOutcome | null> {
+  async run(each: PooledCase, unwanted: AbortSignal): Promise<CaseOutcome | null> {
     const job = await new Promise<WarmCluster | null>(admit => {
       this.waiting = [...this.waiting, { planned: each.planned, kind: clusterKind(each.planned), unwanted, admit }];
       this.admit();
     });
     if (job === null) return null;
-    const shown = { ...each };
+    const shown = { ...each, planned: each.decide?.() ?? each.planned };
     try {
       for (let attempt = 1; ; attempt++) {
         const { outcome, wasStarved } = await this.attempt(shown, job);
@@ -102,7 +110,7 @@ export class Pool implements AsyncDisposable {
     await Promise.all(this.closing);
   }
 
-  private async attempt(each: PlannedCase, job: WarmCluster): Promise<{ outcome: CaseOutcome; wasStarved: boolean }> {
+  private async attempt(each: PooledCase, job: WarmCluster): Promise<{ outcome: CaseOutcome; wasStarved: boolean }> {
     const { clock, meter, running } = this;
     const { out, signal, bail = false, retries = 0, onNotice = () => undefined } = this.options;
     const before = meter.sample();
@@ -116,6 +124,7 @@ export class Pool implements AsyncDisposable {
           {
             ...{ out, signal, bail, starvation, onDirectory, onNotice },
             keep: 'failures',
+            onRecorded: directory => each.onRecorded?.(directory, planned.plan),
             onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
             onEvent: event => event.type === 'phase' && event.name === 'main' && running.set(each, null),
           },

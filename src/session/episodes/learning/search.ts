@@ -1,0 +1,58 @@
+/**
+ * A search that learns: schedules that have shown something rare are varied and combined, as a greybox fuzzer does with its inputs.
+ *
+ * Each feature (see `behaviour.ts`) counts the episodes that have shown it. A schedule weighs as much as its features are rare, so it
+ * loses weight when its variations show the same again. A share of the episodes stays blind.
+ *
+ * Source: Meng, Pîrlea, Roychoudhury, Sergey, "Greybox Fuzzing of Distributed Systems" (2023); the weights follow AFLFast (2016).
+ */
+import { present } from '../../../base/assert.ts';
+import type { Random } from '../../../base/random.ts';
+import type { ScheduledFault } from '../../../fault/fault.ts';
+import { variationOf } from './variation.ts';
+
+type Schedule = readonly ScheduledFault[];
+
+interface Count {
+  episodes: number;
+}
+
+interface Kept {
+  readonly schedule: Schedule;
+  readonly counts: readonly Count[];
+}
+
+const firstBlind = 8;
+const blindShare = 0.15;
+/** A schedule is kept when one of its features was shown by at most so many episodes. */
+const rareUpTo = 2;
+
+export class Search {
+  private readonly counts = new Map<string, Count>();
+  private readonly kept: Kept[] = [];
+  private episodes = 0;
+
+  learn(schedule: Schedule, features: Iterable<string>): void {
+    this.episodes++;
+    const counts = Array.from(features, feature => {
+      const count = this.counts.get(feature) ?? { episodes: 0 };
+      this.counts.set(feature, count);
+      count.episodes++;
+      return count;
+    });
+    if (schedule.length > 0 && counts.some(({ episodes }) => episodes <= rareUpTo))
+      this.kept.push({ schedule, counts });
+  }
+
+  /** The faults of the next episode; null when it is to be drawn blindly. `whole` is a schedule that the nemesis has just drawn. */
+  next(whole: Schedule, random: Random): Schedule | null {
+    if (this.episodes < firstBlind || this.kept.length === 0 || random.chance(blindShare)) return null;
+    const weights = this.kept.map(({ counts }) => counts.reduce((sum, { episodes }) => sum + episodes ** -2, 0));
+    const total = weights.reduce((sum, weight) => sum + weight, 0);
+    const pick = (): Schedule => {
+      let left = random.fraction() * total;
+      return present(this.kept[weights.findIndex(weight => (left -= weight) < 0)] ?? this.kept.at(-1)).schedule;
+    };
+    return variationOf({ schedule: pick(), other: pick(), whole }, random);
+  }
+}
