@@ -11,7 +11,8 @@ import { nemesisByName } from '../../build/config/nemesis/nemesis.js';
 import { scheduleOf } from '../../build/fault/schedule.js';
 import { partOf } from '../../build/session/episodes/draw.js';
 import { Behaviour } from '../../build/session/episodes/learning/behaviour.js';
-import { Search } from '../../build/session/episodes/learning/search.js';
+import { ScheduleSearch } from '../../build/session/episodes/learning/schedule-search.js';
+import { spacingMs } from '../../build/session/episodes/learning/spacing.js';
 import { toyBugs } from '../../build/system/toy/bugs.js';
 import { fails, nodes } from './simulated.mjs';
 
@@ -21,8 +22,9 @@ const mostEpisodes = 2000;
 const timeLimitMs = 15_000;
 
 async function episodesUntilFound({ name, workload, nemesis: [nemesis] }, way, seed) {
-  const search = way === 'learning' ? new Search() : undefined;
   const faults = nemesisByName(nemesis);
+  const long = scheduleOf(faults, { random: Random.fromSeed(seed), timeLimitMs: spacingMs, nodes });
+  const search = way === 'learning' ? new ScheduleSearch(long) : undefined;
   for (let drawn = 1, count = 0; count < mostEpisodes; drawn++) {
     const random = Random.fromSeed(`${seed}-${drawn}`);
     const schedule = scheduleOf(faults, { random, timeLimitMs, nodes });

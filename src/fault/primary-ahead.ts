@@ -4,7 +4,8 @@
  * The leader is asked before and after the others, so a write counts only if they lack it although they had time, and not because they
  * have a newer one.
  *
- * How it can mislead: a node that gives no answer counts as one that lacks the write.
+ * How it can mislead: a node that gives no answer counts as one that lacks the write. And a store may have a write in its log long
+ * before it shows it.
  */
 import { canonicalJson } from '../base/canonical-json.ts';
 import type { NodeName } from '../base/names.ts';

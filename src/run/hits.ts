@@ -1,7 +1,8 @@
 /**
  * Which faults of a run took effect, and on nodes in which role. The page of many runs tells from this what was never tested.
  *
- * How it can mislead: a role is what the node said last, up to a second before the fault began.
+ * How it can mislead: a role is what the node said last, up to a second before the fault began. A partition into halves counts as
+ * one that hits all nodes.
  */
 import type { NodeName } from '../base/names.ts';
 import type { HistoryEvent, HitRole } from '../history/event.ts';

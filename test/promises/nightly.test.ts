@@ -15,7 +15,7 @@ import { Workplace } from './ordeal.ts';
 test.concurrent('a failure of an episode is kept, run first by the next call, and made smaller', async () => {
   using workplace = new Workplace();
   const flags = ['toy', '--bug', 'stale-read', '--nodes', '3', '--seed', 'a', '--regressions', 'kept'];
-  const night = await workplace.ordeal('run', ...flags, '--episodes', '2');
+  const night = await workplace.ordeal('run', ...flags, '--episodes', '2', '--learn');
   expect(night.exit, night.stdout + night.stderr).toBe(1);
   const run = present(/make it smaller: npx ordeal minimise (\S+)/.exec(night.stdout)?.[1]);
 
@@ -42,7 +42,11 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
   expect(plan.failure).toMatchObject({ signature: 'stale-read:lin-kv', title: 'Stale reads' });
   const history = await workplace.ordeal('check', join(run, 'minimal-history.jsonl'));
   expect([history.exit, history.stdout]).toEqual([1, expect.stringContaining('FAIL Stale reads')]);
-  expect((await workplace.ordeal('report', '.', '--format', 'text')).stdout).toContain('smallest plan: ');
+  const { stdout: summary } = await workplace.ordeal('report', '.', '--format', 'markdown');
+  expect(summary).toContain('smallest plan: ');
+  expect(summary).toMatch(
+    /### Never tested\n[^]*npx ordeal run toy --nodes 1 --workload lin-kv --nemesis \S+ --episodes 10/,
+  );
 
   expect(workplace.processes()).toEqual([]);
 });

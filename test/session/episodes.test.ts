@@ -76,3 +76,11 @@ test.each([
 ])('%s is refused', (text, words) => {
   expect(complaint(() => read(text))).toContain(words);
 });
+
+test('an episode never parts a restore from its backup', async () => {
+  const restoring = read('cases: [{name: a, system: redis, workload: restored-set, nemesis: backup-and-restore}]');
+  for (const number of [1, 2, 3, 4, 5, 6]) {
+    const { planned } = await drawEpisode({ cases: restoring, seed: '1' }, number);
+    expect(planned.plan.schedule.slice(0, 2).map(({ kind }) => kind)).toEqual(['backup', 'restore']);
+  }
+});

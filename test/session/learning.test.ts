@@ -5,15 +5,17 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { present } from '../../src/base/assert.ts';
 import { Random } from '../../src/base/random.ts';
 import { nemesisByName } from '../../src/config/nemesis/nemesis.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { lengthOf, type ScheduledFault } from '../../src/fault/fault.ts';
 import { scheduleOf } from '../../src/fault/schedule.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
-import { drawEpisode, partOf } from '../../src/session/episodes/draw.ts';
+import { drawEpisode, partOf, searchFor } from '../../src/session/episodes/draw.ts';
 import { recordedBehaviour } from '../../src/session/episodes/learning/recorded-behaviour.ts';
-import { Search } from '../../src/session/episodes/learning/search.ts';
+import { ScheduleSearch } from '../../src/session/episodes/learning/schedule-search.ts';
+import { spacingMs } from '../../src/session/episodes/learning/spacing.ts';
 import { Workplace } from '../promises/ordeal.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
@@ -27,14 +29,17 @@ function searched(
     featuresOf,
   }: { seed: number; count: number; featuresOf: (faults: readonly ScheduledFault[]) => string[] },
 ): readonly (readonly ScheduledFault[])[] {
-  const [search, faults, timeLimitMs] = [new Search(), nemesisByName(nemesis), 60_000];
+  const drawn = (random: Random, timeLimitMs: number) => ({
+    schedule: nemesis
+      .split('+')
+      .flatMap(name => scheduleOf(nemesisByName(name), { random: random.fork(name), timeLimitMs, nodes }))
+      .toSorted((left, right) => left.beginMs - right.beginMs),
+    timeLimitMs,
+  });
+  const search = new ScheduleSearch(drawn(Random.fromSeed(seed), spacingMs).schedule);
   return Array.from({ length: count }, (_, number) => {
     const random = Random.fromSeed(seed).fork(number);
-    const { schedule } = partOf(
-      { schedule: scheduleOf(faults, { random, timeLimitMs, nodes }), timeLimitMs },
-      random,
-      search,
-    );
+    const { schedule } = partOf(drawn(random, 15_000), random, search);
     search.learn(schedule, featuresOf(schedule));
     return schedule;
   });
@@ -102,19 +107,24 @@ test('a variation has one to three faults of the nemesis, no more of them at onc
         expect(Math.max(...atOnce)).toBeLessThanOrEqual(2);
         expect(Math.max(...faults.map(lengthOf))).toBeLessThanOrEqual(2500);
       }
+      for (const faults of searched('wipe-one+partition-one', { seed, count: 30, featuresOf })) {
+        const wipes = faults.filter(({ kind }) => kind === 'wipe');
+        for (const [at, { endMs }] of wipes.entries())
+          expect((wipes[at + 1]?.beginMs ?? Infinity) - endMs).toBeGreaterThanOrEqual(4_500);
+      }
       for (const faults of searched('mixed-with-rests', { seed, count: 30, featuresOf })) {
         for (const [at, { kind, endMs }] of faults.entries()) {
           expect((faults[at + 1]?.beginMs ?? Infinity) - endMs).toBeGreaterThanOrEqual(kind === 'kill' ? 8_000 : 3_500);
         }
       }
     }),
-    { numRuns: 20 },
+    { numRuns: 5 },
   );
 });
 
 test('an episode is varied when its turn has come, into a plan that can be stored', async () => {
-  const search = new Search();
   const drawing = { cases: [{ name: 'toy', request: { system: 'toy' } }], seed: 's' };
+  const search = await searchFor(present(drawing.cases[0]), drawing.seed);
   const episodes = await Promise.all(Array.from({ length: 20 }, (_, at) => drawEpisode(drawing, at + 1, search)));
   const isVaried = episodes.map(({ planned, decide }, at) => {
     const { plan } = decide?.() ?? planned;

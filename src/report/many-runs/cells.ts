@@ -31,6 +31,11 @@ export function cellsOf(data: Runs, wanted: Iterable<number>): Cells {
   return cells;
 }
 
+/** Whether the run has tested something, and came to a result. */
+export function isJudged({ verdict }: Pick<IndexRun, 'verdict'>): boolean {
+  return ['pass', 'fail', 'limit'].includes(verdict);
+}
+
 export function lastNightRuns({ runs, nights }: Runs): IndexData['runs'] {
   return runs.filter(({ night }) => night === nights.length - 1);
 }

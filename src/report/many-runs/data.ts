@@ -89,10 +89,10 @@ export interface Version {
 
 export interface Tested {
   readonly system: string;
-  /** Runs this system: `npx ordeal run etcd --set reads=serializable`. */
-  readonly command: string;
   /** All that it can run. */
   readonly workloads: readonly string[];
+  /** For each workload: `npx ordeal run etcd --nodes 3 --workload lin-kv`. */
+  readonly commands: readonly string[];
   /** All that it can have. */
   readonly faults: readonly TestedFault[];
 }

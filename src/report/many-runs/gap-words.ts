@@ -30,8 +30,8 @@ export function faultInWords({ kind, role }: TestedFault): string {
 }
 
 /** Ten episodes have about twenty faults, so one that hits any node will also hit the leader. */
-export function gapCommand({ command }: Tested, { workload, fault }: Gap): string {
-  return `${command} --workload ${workload} --nemesis ${fault.nemesis} --episodes 10`;
+export function gapCommand({ commands, workloads }: Tested, { workload, fault }: Gap): string {
+  return `${commands[workloads.indexOf(workload)]} --nemesis ${fault.nemesis} --episodes 10`;
 }
 
 const mostNames = 4;

@@ -5,7 +5,9 @@
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { shellWord } from '../../base/text.ts';
 import type { HitRole } from '../../history/event.ts';
+import { isJudged } from './cells.ts';
 import type { Tested, TestedFault } from './data.ts';
 import type { ReadRun, Reach } from './read-run.ts';
 
@@ -25,29 +27,34 @@ export function testedBySystem(runs: readonly ReadRun[], offers: FaultOffers): r
   const known = runs.filter(({ about, reach }) => reach && !about.planted);
   return Array.from(
     groupBy(known, ({ about }) => about.system),
-    ([system, own]) => {
-      const reaches = own.map(({ reach }) => present(reach));
-      const last = present(reaches.at(-1));
-      // A run that came to no verdict has tested nothing.
-      const hits = own.flatMap(({ verdict, reach }) =>
-        ['pass', 'fail', 'limit'].includes(verdict)
-          ? present(reach).hits.map(hit => ({ ...hit, workload: present(reach).workload }))
-          : [],
-      );
-      const hasRoles = last.nodes.length > 1 && reaches.some(({ tellsRoles }) => tellsRoles);
-      const faults = [...groupBy(offers(last), ({ kind }) => kind)].flatMap(([kind, offered]) => {
-        const roles: readonly HitRole[] =
-          hasRoles && offered.some(({ targets }) => targets.length > 0) ? ['leader', 'follower'] : ['any'];
-        return roles.flatMap((role): readonly TestedFault[] => {
-          const nemesis = bestFor(role, offered);
-          const same = hits.filter(hit => hit.kind === kind && (role === 'any' || hit.role === role));
-          const counts = last.workloads.map(name => same.filter(({ workload }) => workload === name).length);
-          return nemesis === undefined ? [] : [{ kind, role, nemesis, runs: counts }];
-        });
-      });
-      return { system, command: last.command, workloads: last.workloads, faults };
-    },
+    ([system, own]) => ({ system, ...testedIn(own, offers) }),
   ).toSorted((left, right) => (left.system < right.system ? -1 : 1));
+}
+
+function testedIn(runs: readonly ReadRun[], offers: FaultOffers): Omit<Tested, 'system'> {
+  const reaches = runs.map(({ reach }) => present(reach));
+  const last = present(reaches.at(-1));
+  const workloads = [...new Set(reaches.flatMap(reach => reach.workloads))];
+  const judged = reaches.filter((_, at) => isJudged(present(runs[at])));
+  const hasRoles = last.nodes.length > 1 && reaches.some(({ tellsRoles }) => tellsRoles);
+  const faults = [...groupBy(offers(last), ({ kind }) => kind)].flatMap(([kind, offered]) => {
+    const roles: readonly HitRole[] =
+      hasRoles && offered.some(({ targets }) => targets.length > 0) ? ['leader', 'follower'] : ['any'];
+    return roles.flatMap((role): readonly TestedFault[] => {
+      const nemesis = bestFor(role, offered);
+      // Under a workload without a leader, any node is as good as another.
+      const same = judged.filter(({ hits, tellsRoles }) =>
+        hits.some(hit => hit.kind === kind && (role === 'any' || !tellsRoles || hit.role === role)),
+      );
+      const counts = workloads.map(name => same.filter(({ workload }) => workload === name).length);
+      return nemesis === undefined ? [] : [{ kind, role, nemesis, runs: counts }];
+    });
+  });
+  const commands = workloads.map(name => {
+    const { command, consistency } = reaches.findLast(({ workload }) => workload === name) ?? { command: last.command };
+    return `${command} --workload ${shellWord(name)}${consistency === undefined ? '' : ` --consistency ${shellWord(consistency)}`}`;
+  });
+  return { workloads, commands, faults };
 }
 
 /** Targets that hit a node in this role, the most certain first. */

@@ -29,6 +29,7 @@ export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findi
 export interface Reach extends RunReach {
   readonly workload: string;
   readonly nodes: readonly string[];
+  readonly consistency?: string | undefined;
   /** Runs the same system. */
   readonly command: string;
 }
@@ -77,8 +78,15 @@ export function readRun(directory: RunDirectory): ReadRun {
     ...result,
     findings,
     ...(version && { version }),
-    ...(reach && { reach: { ...reach, workload: own.workload, nodes: own.nodes, command: commandFor(own) } }),
+    ...(reach && { reach: reachOf(own, reach) }),
   };
+}
+
+function reachOf(plan: ReadPlan, recorded: RunReach): Reach {
+  const { system, workload, nodes, consistency } = plan;
+  // Nobody knows which other workloads a program of the user understands.
+  const workloads = system.command ? [workload] : recorded.workloads;
+  return { ...recorded, workloads, workload, nodes, consistency, command: commandFor(plan) };
 }
 
 function versionOf(plan: ReadPlan, { environment }: RunDirectory): Version | null {
@@ -94,16 +102,16 @@ function versionOf(plan: ReadPlan, { environment }: RunDirectory): Version | nul
 }
 
 /** A system that the user has described is found in the configuration of the current folder. */
-function commandFor({ system, nodes, network }: ReadPlan): string {
+function commandFor({ system, nodes, network, imports = [] }: ReadPlan): string {
   const { name, command, described, chosen = [], settings = {} } = system;
-  const own = command
-    ? ['--bin', command.map(shellWord).join(' ')]
-    : [name, ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`])];
-  const words = described === undefined ? [...own, '--nodes', String(nodes.length)] : [];
-  return [
-    'npx ordeal run',
-    ...[...words, ...(network === 'overlay' ? ['--network', network] : [])].map(shellWord),
-  ].join(' ');
+  const module = imports.find(({ type }) => type === 'system')?.module;
+  const target = command ? ['--bin', command.map(shellWord).join(' ')] : [module ?? name];
+  const words = [
+    ...(described === undefined ? [...target, '--nodes', String(nodes.length)] : []),
+    ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`]),
+    ...(network === 'overlay' ? ['--network', network] : []),
+  ];
+  return ['npx ordeal run', ...words.map(shellWord)].join(' ');
 }
 
 function smallPlan(plan: ReadPlan, path: string, { signature }: ReadFinding): SmallPlan {

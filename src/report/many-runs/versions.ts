@@ -1,11 +1,13 @@
 /**
  * The versions of a store side by side: what each has shown under the same workload and nemesis.
  *
- * How it can mislead: an image that was built again counts as another version, even if nothing in it matters.
+ * How it can mislead: an image that was built again counts as another version, even if nothing in it matters. And the runs may
+ * differ in nodes, clients, rate and length.
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, showCount } from '../../base/text.ts';
+import { isJudged } from './cells.ts';
 import type { IndexRun } from './data.ts';
 import { showMeasure, showMinute } from './show.ts';
 import { measures, medianOf } from './trends.ts';
@@ -46,13 +48,13 @@ function cellsOf(runs: readonly IndexRun[], index: IndexFacts): readonly string[
     runs.flatMap(({ findings }) => findings),
     at => present(index.findings[at]).title,
   );
+  const judged = runs.filter(isJudged).length;
   return [
     showMinute(runs[0]?.startedAt ?? null),
     verdictsInWords(index, runs),
-    Array.from(
-      found,
-      ([title, { length }]) => `${title} in ${showCount(length)} of ${countOf(runs.length, 'run')}`,
-    ).join('; ') || 'none',
+    Array.from(found, ([title, { length }]) => `${title} in ${showCount(length)} of ${countOf(judged, 'run')}`).join(
+      '; ',
+    ) || (judged > 0 ? 'none' : '-'),
     ...measures.map(measure => {
       const value = medianOf(runs, measure);
       return value === null ? '-' : showMeasure(measure.name, value);

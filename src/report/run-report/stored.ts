@@ -19,6 +19,7 @@ export const planSchema = z.object({
   nodes: z.array(z.string()),
   workload: z.string(),
   consistency: z.string().optional(),
+  imports: z.array(z.object({ type: z.string(), module: z.string().nullable() })).optional(),
   network: z.string().optional(),
   nemesis: z.array(z.string()),
   schedule: z.array(z.unknown()),

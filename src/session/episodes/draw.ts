@@ -10,11 +10,13 @@ import { Random } from '../../base/random.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
 import type { RunCase } from '../../config/run-cases.ts';
 import { lengthOf } from '../../fault/fault.ts';
+import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { type Timetable, timetableOf } from '../../fault/part-of-schedule.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import type { PooledCase } from '../pool/pool.ts';
 import { recordedBehaviour } from './learning/recorded-behaviour.ts';
-import type { Search } from './learning/search.ts';
+import { ScheduleSearch } from './learning/schedule-search.ts';
+import { spacingMs } from './learning/spacing.ts';
 import { mostFaults } from './learning/variation.ts';
 
 /** `index` is from 1 to `count`. */
@@ -43,19 +45,27 @@ export function caseOf({ cases, seed }: Pick<Drawing, 'cases' | 'seed'>, number:
   return present(round.shuffle(cases)[(number - 1) % cases.length]);
 }
 
+/** A search for the episodes of one case, which has learnt nothing yet. */
+export async function searchFor({ request }: Drawing['cases'][number], seed: string): Promise<ScheduleSearch> {
+  const { plan } = await planRun({ ...request, seed, timeLimit: `${spacingMs}ms` });
+  return new ScheduleSearch(plan.schedule);
+}
+
 /** Rejects with an `OrdealError` for a choice that is not possible. */
 export async function drawEpisode(
   drawing: Pick<Drawing, 'cases' | 'seed'>,
   number: number,
-  search?: Search,
+  search?: ScheduleSearch,
 ): Promise<PooledCase> {
   const { name, request } = caseOf(drawing, number);
   const seed = `${drawing.seed}-${number}`;
   const whole = await planRun({ ...request, seed });
-  const episode = (guide?: Search): PlannedRun => ({
-    ...whole,
-    plan: { ...whole.plan, ...partOf(whole.plan, Random.fromSeed(seed).fork('episode'), guide), episode: number },
-  });
+  // A restore means nothing without its backup.
+  const isIndivisible = whole.plan.schedule.some(({ kind }) => faultKind(kind, whole.faults).judgedBy !== undefined);
+  const episode = (guide?: ScheduleSearch): PlannedRun => {
+    const part = isIndivisible ? {} : partOf(whole.plan, Random.fromSeed(seed).fork('episode'), guide);
+    return { ...whole, plan: { ...whole.plan, ...part, episode: number } };
+  };
   const blind = { name, planned: episode(), expect: null, sameHistoryAs: null };
   if (!search) return blind;
   return {
@@ -67,7 +77,7 @@ export async function drawEpisode(
 }
 
 /** Without a search, or when that has nothing to suggest, the faults are some that follow each other in the whole. */
-export function partOf({ schedule, timeLimitMs }: Timetable, random: Random, search?: Search): Timetable {
+export function partOf({ schedule, timeLimitMs }: Timetable, random: Random, search?: ScheduleSearch): Timetable {
   if (schedule.length === 0) return { schedule, timeLimitMs: Math.min(timeLimitMs, withoutFaultsMs) };
   const count = random.integer(1, Math.min(mostFaults, schedule.length));
   const first = random.integer(0, schedule.length - count);

@@ -7,8 +7,7 @@
 import type { RunCase } from '../../config/run-cases.ts';
 import type { CaseOutcome } from '../cases.ts';
 import type { Pool } from '../pool/pool.ts';
-import { caseOf, type Drawing, drawEpisode, episodeNumbers } from './draw.ts';
-import { Search } from './learning/search.ts';
+import { caseOf, type Drawing, drawEpisode, episodeNumbers, searchFor } from './draw.ts';
 
 export interface EpisodesOptions {
   readonly pool: Pool;
@@ -28,11 +27,9 @@ const mostFailedStarts = 3;
 export async function runEpisodes(drawing: Drawing, options: EpisodesOptions): Promise<void> {
   const { pool, timeIsUp, learn = false, onOutcome, onGivenUp } = options;
   const numbers = episodeNumbers(drawing);
+  const searches = learn ? await Promise.all(drawing.cases.map(each => searchFor(each, drawing.seed))) : [];
   const states = new Map(
-    drawing.cases.map(each => [
-      each,
-      { stop: new AbortController(), startsLeft: 1, search: learn ? new Search() : undefined },
-    ]),
+    drawing.cases.map((each, at) => [each, { stop: new AbortController(), startsLeft: 1, search: searches[at] }]),
   );
   const stopAll = (): void => states.forEach(({ stop }) => stop.abort());
   timeIsUp.addEventListener('abort', stopAll);

@@ -93,3 +93,15 @@ test('a system without a leader has no roles, and one with a planted bug has no 
   ]);
   expect(testedAfter({ planted: true })).toEqual([]);
 });
+
+test('a workload without a leader is tested for both roles at once, and its gaps keep its consistency', () => {
+  const [tested] = testedAfter(
+    {},
+    { workload: 'g-set', consistency: 'eventual', tellsRoles: false, hits: [{ kind: 'kill', role: 'any' }] },
+  );
+  expect(tested?.faults.filter(({ kind }) => kind === 'kill').map(({ runs }) => runs)).toEqual([
+    [0, 1],
+    [0, 1],
+  ]);
+  expect(tested?.commands[1]).toBe('npx ordeal run etcd --workload g-set --consistency eventual');
+});

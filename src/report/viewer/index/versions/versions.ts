@@ -8,7 +8,8 @@ import { frame } from '../../parts/frame.ts';
 import type { Context } from '../panel.ts';
 
 const hint =
-  'Runs with the same workload and nemesis, by the version or the image of the store. Measurements are medians. The filters do not apply.';
+  'Runs with the same workload and nemesis, by the version or the image of the store. Measurements are medians, ' +
+  'of runs that may differ in nodes, rate and length. The filters do not apply.';
 
 export function versions({ data, state }: Context): HTMLElement | null {
   const tables = versionTables(data).flatMap(({ title, rows }) => {

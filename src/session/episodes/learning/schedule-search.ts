@@ -9,6 +9,7 @@
 import { present } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import type { ScheduledFault } from '../../../fault/fault.ts';
+import { Spacing } from './spacing.ts';
 import { variationOf } from './variation.ts';
 
 type Schedule = readonly ScheduledFault[];
@@ -27,10 +28,16 @@ const blindShare = 0.15;
 /** A schedule is kept when one of its features was shown by at most so many episodes. */
 const rareUpTo = 2;
 
-export class Search {
+export class ScheduleSearch {
   private readonly counts = new Map<string, Count>();
   private readonly kept: Kept[] = [];
+  private readonly spacing: Spacing;
   private episodes = 0;
+
+  /** `long` is a schedule of the nemesis for `spacingMs`. */
+  constructor(long: Schedule) {
+    this.spacing = new Spacing(long);
+  }
 
   learn(schedule: Schedule, features: Iterable<string>): void {
     this.episodes++;
@@ -44,8 +51,8 @@ export class Search {
       this.kept.push({ schedule, counts });
   }
 
-  /** The faults of the next episode; null when it is to be drawn blindly. `whole` is a schedule that the nemesis has just drawn. */
-  next(whole: Schedule, random: Random): Schedule | null {
+  /** The faults of the next episode; null when it is to be drawn blindly. `fresh` is a schedule that the nemesis has just drawn. */
+  next(fresh: Schedule, random: Random): Schedule | null {
     if (this.episodes < firstBlind || this.kept.length === 0 || random.chance(blindShare)) return null;
     const weights = this.kept.map(({ counts }) => counts.reduce((sum, { episodes }) => sum + episodes ** -2, 0));
     const total = weights.reduce((sum, weight) => sum + weight, 0);
@@ -53,6 +60,6 @@ export class Search {
       let left = random.fraction() * total;
       return present(this.kept[weights.findIndex(weight => (left -= weight) < 0)] ?? this.kept.at(-1)).schedule;
     };
-    return variationOf({ schedule: pick(), other: pick(), whole }, random);
+    return variationOf({ schedule: pick(), other: pick(), fresh }, { spacing: this.spacing, random });
   }
 }
