@@ -273,3 +273,27 @@ test('a print has all charts, light colours and no buttons', async () => {
   expect(await page.getAttribute('html', 'data-theme')).toBe('light');
   expect(await page.locator('.filter-bar, .open-run').filter({ visible: true }).count()).toBe(0);
 });
+
+test('versions stand side by side, and a click on a gap shows the command that fills it', async () => {
+  const run = (name: string) =>
+    told({ at: '2026-11-21T22:00', about: 'etcd, lin-kv, kill-one', version: { store: 'etcd', name, digest: name } });
+  const faults = [{ kind: 'kill', role: 'leader', nemesis: 'kill-by-role', runs: [2, 0] }] as const;
+  const commands = ['lin-kv', 'g-set'].map(workload => `npx ordeal run etcd --workload ${workload}`);
+  const tested = [
+    {
+      system: 'etcd',
+      workloads: ['lin-kv', 'g-set'],
+      commands,
+      faults: [...faults, { ...faults[0], role: 'follower' as const }],
+    },
+  ];
+  await using opened = await openIndex({ ...indexOf([run('3.5.4'), run('3.5.5')]), tested });
+  const { page } = opened;
+  expect(await page.locator('#versions td:first-child').allInnerTexts()).toEqual(['3.5.4', '3.5.5']);
+  expect(await words(page, '#gaps summary')).toBe('etcd: tested in 2 of 4 combinations; never the workload g-set');
+  await page.locator('#gaps summary').click();
+  await page.getByLabel('kill, on a follower under g-set was never tested').click();
+  expect(await words(page, '#gaps code')).toBe(
+    'npx ordeal run etcd --workload g-set --nemesis kill-by-role --episodes 10',
+  );
+});

@@ -63,7 +63,13 @@ describe('a run', () => {
     });
     const given = options(plan);
     const facts = await run({ ...given, system });
-    expect(facts).toEqual({ errors: [], crashed: null, interrupted: false, skipped: [] });
+    expect(facts).toEqual({
+      errors: [],
+      crashed: null,
+      interrupted: false,
+      skipped: [],
+      reach: { workloads: ['tickets'], capabilities: [], tellsRoles: false, hits: [] },
+    });
     const { operations, header } = readHistory(given.directory.history);
     expect(header).toMatchObject({ system: 'counter', workload: 'tickets', model: null });
     expect([...operations].map(({ output }) => output).toSorted((a, b) => Number(a) - Number(b))).toEqual(

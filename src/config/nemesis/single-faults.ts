@@ -11,16 +11,18 @@ import { listNemeses, nemesisByName } from './nemesis.ts';
 const timeLimitMs = 60_000;
 
 export const singleFaults: FaultOffers = ({ nodes, capabilities }) =>
-  listNemeses().flatMap(({ name }): readonly FaultOffer[] => {
-    const faults = faultsOf(nemesisByName(name), nodes);
-    const [first] = faults;
-    if (!first || faults.some(({ kind, when }) => kind !== first.kind || when)) return [];
-    const { needs, judgedBy, holds } = faultKind(first.kind);
-    const isPossible = faults.every(({ parameters }) => needs(parameters).every(need => capabilities.includes(need)));
-    if (!isPossible || judgedBy !== undefined) return [];
-    const targets = holds === 'clients' || holds === 'shards' ? [] : [...new Set(faults.map(({ target }) => target))];
-    return [{ nemesis: name, kind: first.kind, targets }];
-  });
+  listNemeses()
+    .flatMap(({ name }): readonly FaultOffer[] => {
+      const faults = faultsOf(nemesisByName(name), nodes);
+      const [first] = faults;
+      if (!first || faults.some(({ kind, when }) => kind !== first.kind || when)) return [];
+      const { needs, judgedBy, holds } = faultKind(first.kind);
+      const isPossible = faults.every(({ parameters }) => needs(parameters).every(need => capabilities.includes(need)));
+      if (!isPossible || judgedBy !== undefined) return [];
+      const targets = holds === 'clients' || holds === 'shards' ? [] : [...new Set(faults.map(({ target }) => target))];
+      return [{ nemesis: name, kind: first.kind, targets }];
+    })
+    .toSorted((left, right) => left.kind.localeCompare(right.kind, 'en'));
 
 /** None where the cluster is too small. */
 function faultsOf(nemesis: Nemesis, nodes: readonly string[]): ReturnType<typeof scheduleOf> {

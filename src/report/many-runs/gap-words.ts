@@ -24,9 +24,9 @@ export function gapsOf({ workloads, faults }: Tested): readonly Gap[] {
     .toSorted((left, right) => right.nearness - left.nearness);
 }
 
-/** `kill of the leader` */
+/** `kill, on the leader` */
 export function faultInWords({ kind, role }: TestedFault): string {
-  return { leader: `${kind} of the leader`, follower: `${kind} of a follower`, any: kind }[role];
+  return { leader: `${kind}, on the leader`, follower: `${kind}, on a follower`, any: kind }[role];
 }
 
 /** Ten episodes have about twenty faults, so one that hits any node will also hit the leader. */

@@ -279,7 +279,7 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
       INVALID_NEMESIS: unknown key "delayMs" at mine.yaml:4:20 (key steps[1].delayMs); did you mean "delay"?
       INVALID_NEMESIS: delay: must be at least 1ms at mine.yaml:4:27 (key steps[1].delay)
       INVALID_NEMESIS: within: must be at most 600000ms at mine.yaml:4:30 (key steps[1].within)
-      INVALID_NEMESIS: when: must be new-primary or primary-alone at mine.yaml:4:25 (key steps[1].when)"
+      INVALID_NEMESIS: when: must be new-primary or primary-alone or primary-ahead at mine.yaml:4:25 (key steps[1].when)"
     `);
   });
 
