@@ -53,10 +53,10 @@ export function encodeEvent(event: HistoryEvent): string {
   const start = `{"index":${event.index},"time":${event.time},`;
   switch (event.type) {
     case 'invoke': {
-      const key = event.key === null ? '' : `,"key":${json(event.key)}`;
-      const value = event.value === null || event.value === undefined ? '' : `,"value":${json(event.value)}`;
-      const node = event.node === null ? '' : `,"node":${quoted(event.node)}`;
-      return `${start}"process":${event.process},"type":"invoke","f":${quoted(event.f)}${key}${value}${node}}\n`;
+      const key = event.key === null ? '' : `,"key":${JSON.stringify(event.key)}`;
+      const value = event.value === null || event.value === undefined ? '' : `,"value":${JSON.stringify(event.value)}`;
+      const node = event.node === null ? '' : `,"node":${JSON.stringify(event.node)}`;
+      return `${start}"process":${event.process},"type":"invoke","f":${JSON.stringify(event.f)}${key}${value}${node}}\n`;
     }
     case 'fault':
       return `${start}"type":"fault","phase":"${event.phase}","fault":${JSON.stringify(event.fault, faultMembers)}}\n`;
@@ -67,25 +67,11 @@ export function encodeEvent(event: HistoryEvent): string {
     case 'phase':
       return `${start}"type":"phase","name":"${event.name}"}\n`;
     default: {
-      const value = event.value === undefined ? '' : `,"value":${json(event.value)}`;
+      const value = event.value === undefined ? '' : `,"value":${JSON.stringify(event.value)}`;
       const error = event.error === undefined ? '' : `,"error":${JSON.stringify(event.error)}`;
       return `${start}"process":${event.process},"type":"${event.type}"${value}${error}}\n`;
     }
   }
-}
-
-/** Most values are whole numbers, for which `JSON.stringify` takes several times as long. */
-function json(value: unknown): string {
-  return Number.isInteger(value) ? String(value) : JSON.stringify(value);
-}
-
-const quotedNames = new Map<string, string>();
-
-/** For the names of functions and nodes, of which there are few. */
-function quoted(name: string): string {
-  let text = quotedNames.get(name);
-  if (text === undefined) quotedNames.set(name, (text = JSON.stringify(name)));
-  return text;
 }
 
 /**
