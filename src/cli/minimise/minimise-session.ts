@@ -144,9 +144,9 @@ type StepsOptions = Omit<MinimiseOptions, 'pool' | 'onTry' | 'onStep'> &
 async function shownSteps(
   planned: PlannedRun,
   options: StepsOptions,
-): Promise<MinimalPlan & { readonly elapsedMs: number; readonly isCutShort: boolean }> {
+): Promise<MinimalPlan & { readonly elapsedMs: number }> {
   const { quiet = false } = options;
-  let [trying, isCutShort] = ['', false];
+  let trying = '';
   await using shown = shownPool({ ...options, quiet, status: () => [`trying ${trying}`] });
   const minimal = await minimisePlan(planned, {
     ...options,
@@ -155,11 +155,10 @@ async function shownSteps(
       trying = words;
     },
     onStep(words, counts, isTaken) {
-      isCutShort = options.budget.aborted && !options.signal.aborted;
       if (!quiet && counts.runs > 0) shown.write(`  ${isTaken ? '✓' : '·'} ${words}: fails in ${inWords(counts)}\n`);
     },
   });
-  return { ...minimal, elapsedMs: shown.elapsedMs(), isCutShort };
+  return { ...minimal, elapsedMs: shown.elapsedMs() };
 }
 
 function inWords({ failed, runs }: Counts): string {

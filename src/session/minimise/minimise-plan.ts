@@ -35,6 +35,8 @@ export interface MinimalPlan {
   readonly after: Counts;
   /** A run of `plan` that shows the finding; null when the plan is that of the first failure and has not failed again. */
   readonly example: CaseOutcome | null;
+  /** Whether the budget ended the steps. */
+  readonly isCutShort: boolean;
 }
 
 interface Tried {
@@ -85,8 +87,9 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
     for (const reduce of reductions) while (await takeOne(reduce(now(), suspects()), needed()));
     while (await takeOne(surerPlans(now()), best.counts.failed + 2));
   }
+  const isCutShort = budget.aborted && !signal.aborted;
   const before = isCertain ? null : first.counts;
-  if (best.plan === planned.plan || signal.aborted) return { ...best, before, after: best.counts };
+  if (best.plan === planned.plan || signal.aborted) return { ...best, before, after: best.counts, isCutShort };
   const last = { runs: 2 * runs, timeIsUp: signal };
   let result = await count({ words: 'the result', plan: best.plan }, { ...last, needed: 0 });
   const asOften = Math.ceil((last.runs * first.counts.failed) / first.counts.runs);
@@ -99,7 +102,7 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
     if (isTaken) result = next;
   }
   const after = result.counts.runs > 0 ? result.counts : best.counts;
-  return { plan: result.plan, before, after, example: result.example ?? best.example };
+  return { plan: result.plan, before, after, example: result.example ?? best.example, isCutShort };
 }
 
 interface Limits {
