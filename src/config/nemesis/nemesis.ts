@@ -55,7 +55,7 @@ function shipped(name: string): Nemesis {
   return parseNemesis({ text: readText(join(folder, file)), file: `nemesis/${file}`, name });
 }
 
-function nemesisNames(): string[] {
+export function nemesisNames(): string[] {
   return readdirSync(folder)
     .filter(file => file.endsWith('.yaml'))
     .map(file => file.slice(0, -'.yaml'.length))

@@ -6,13 +6,13 @@ import { Random } from '../../base/random.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { type Nemesis, scheduleOf } from '../../fault/schedule.ts';
 import type { FaultOffer, FaultOffers } from '../../report/many-runs/gaps.ts';
-import { listNemeses, nemesisByName } from './nemesis.ts';
+import { nemesisByName, nemesisNames } from './nemesis.ts';
 
 const timeLimitMs = 60_000;
 
 export const singleFaults: FaultOffers = ({ nodes, capabilities }) =>
-  listNemeses()
-    .flatMap(({ name }): readonly FaultOffer[] => {
+  nemesisNames()
+    .flatMap((name): readonly FaultOffer[] => {
       const faults = faultsOf(nemesisByName(name), nodes);
       const [first] = faults;
       if (!first || faults.some(({ kind, when }) => kind !== first.kind || when)) return [];

@@ -38,6 +38,7 @@ import { jsonHindrance } from '../json/storable.ts';
 import { ProcessLedger } from '../process-ledger.ts';
 import { completionEvent, encodeEvent, encodeHeader, encodeTrailer } from './codec.ts';
 import { maximumProcess } from './members.ts';
+import { errorHindrance, keyHindrance, unrecordable } from './unrecordable.ts';
 
 export interface RecorderOptions {
   /** The file must not exist, and its folder must. */
@@ -277,13 +278,6 @@ export class Recorder implements AsyncDisposable {
   }
 }
 
-function unrecordable(what: string, hindrance: string): OrdealError {
-  return new OrdealError(`${what} cannot be recorded: ${hindrance}`, {
-    code: 'UNRECORDABLE_VALUE',
-    hint: 'a value must be JSON: null, booleans, numbers, strings, lists and plain objects of them',
-  });
-}
-
 function hideInFault(fault: FaultRecord): FaultRecord {
   const { description, evidence } = fault;
   return { ...fault, description: hide(description), ...(evidence === undefined ? {} : { evidence: hide(evidence) }) };
@@ -295,16 +289,6 @@ function countLines(bytes: Buffer): number {
   let count = 0;
   for (let at = bytes.indexOf(lineEnd); at >= 0; at = bytes.indexOf(lineEnd, at + 1)) count++;
   return count;
-}
-
-function keyHindrance(key: unknown): string | null {
-  if (key !== null && typeof key !== 'string' && typeof key !== 'number') return 'key is neither a string nor a number';
-  return jsonHindrance(key, 'key');
-}
-
-/** The clients of users may not be checked by TypeScript. */
-function errorHindrance(error: unknown): string | null {
-  return error === undefined || typeof error === 'string' ? null : 'error is not a string';
 }
 
 function unwritable(path: string, cause: unknown, events = 0): OrdealError {

@@ -67,7 +67,7 @@ export async function drawEpisode(
     return { ...whole, plan: { ...whole.plan, ...part, episode: number } };
   };
   const blind = { name, planned: episode(), expect: null, sameHistoryAs: null };
-  if (!search) return blind;
+  if (!search || isIndivisible) return blind;
   return {
     ...blind,
     decide: () => episode(search),

@@ -14,8 +14,8 @@ const longestLine = 200;
 
 export class Behaviour {
   readonly features = new Set<string>();
-  /** By node: the faults that hit it, and its roles. */
-  private readonly stories = new Map<NodeName, string[]>();
+  /** By node: the last fault that hit it, or its last change of role. */
+  private readonly lastEvents = new Map<NodeName, string>();
   private readonly lines = new Map<NodeName, Set<string>>();
   private readonly lastMessages = new Map<NodeName, string>();
   private readonly leaders = new Set<NodeName>();
@@ -56,9 +56,9 @@ export class Behaviour {
   }
 
   private happened(node: NodeName, what: string): void {
-    const story = [...(this.stories.get(node) ?? []), what];
-    this.stories.set(node, story);
-    this.features.add(`node: ${story.slice(-2).join(', ')}`);
+    const last = this.lastEvents.get(node);
+    this.features.add(last === undefined ? `node: ${what}` : `node: ${last}, ${what}`);
+    this.lastEvents.set(node, what);
   }
 }
 
