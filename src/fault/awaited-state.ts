@@ -13,7 +13,7 @@ export const awaitedStates = [
   'new-primary',
   /** A node leads, and says that no follower is in sync with it. */
   'primary-alone',
-  /** A node leads, and stores a new write that no other node has. */
+  /** A node leads, and shows a new write that no other node shows. */
   'primary-ahead',
 ] as const;
 export type AwaitedState = (typeof awaitedStates)[number];

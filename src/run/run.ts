@@ -75,7 +75,7 @@ export interface RunFacts {
   readonly reach?: Reach;
 }
 
-/** What a run could have tested, and which faults it did. */
+/** Which workloads and faults were possible in a run, and which faults took effect. */
 export interface Reach {
   readonly workloads: readonly string[];
   /** Those of the cluster. */

@@ -86,9 +86,9 @@ describe('a plan', () => {
     const small = present(reductions[0]?.(planned, [3])[0]).plan;
     const steps = largerAgain({ ...small, concurrency: 2 }, planned.plan);
     expect(steps.map(({ words }) => words)).toEqual([
-      '18 clients at the first rate',
-      'all of it 3 times',
-      'all of it 3 times, with 18 clients at the first rate',
+      '18 clients and as many operations as before',
+      'the plan 3 times in a row',
+      'the plan 3 times in a row, with 18 clients and as many operations as before',
     ]);
     const { schedule, timeLimitMs } = planSchema.parse(steps[1]?.plan);
     expect(schedule.map(({ id, beginMs }) => [id, beginMs])).toEqual(

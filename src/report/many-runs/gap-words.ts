@@ -29,14 +29,14 @@ export function faultInWords({ kind, role }: TestedFault): string {
   return { leader: `${kind}, on the leader`, follower: `${kind}, on a follower`, any: kind }[role];
 }
 
-/** Ten episodes have about twenty faults, so one that hits any node will also hit the leader. */
+/** Ten episodes have about twenty faults, so one that hits any node will most likely also hit the leader. */
 export function gapCommand({ commands, workloads }: Tested, { workload, fault }: Gap): string {
   return `${commands[workloads.indexOf(workload)]} --nemesis ${fault.nemesis} --episodes 10`;
 }
 
 const mostNames = 4;
 
-/** `6 of 84 combinations were tested; never the workload g-set; never the faults cpu, clock and 9 more` */
+/** `tested in 6 of 84 combinations; never the workload g-set; never the faults cpu, clock and 9 more` */
 export function testedInWords(tested: Tested): string {
   const { workloads, faults } = tested;
   const all = workloads.length * faults.length;

@@ -1,7 +1,7 @@
 /**
  * What was never tested: for each system, its workloads by the faults that it could have had, by the role of the node that is hit.
  *
- * How it can mislead: a gap may be one on purpose. Not every system promises to survive every fault.
+ * How it can mislead: a gap may be intended. Not every system promises to survive every fault.
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
@@ -9,7 +9,7 @@ import { shellWord } from '../../base/text.ts';
 import type { HitRole } from '../../history/event.ts';
 import { isJudged } from './cells.ts';
 import type { Tested, TestedFault } from './data.ts';
-import type { ReadRun, Reach } from './read-run.ts';
+import type { ReadRun, ReadReach } from './read-run.ts';
 
 /** A nemesis that has one kind of fault. */
 export interface FaultOffer {
@@ -20,7 +20,7 @@ export interface FaultOffer {
 }
 
 /** What a cluster can have. */
-export type FaultOffers = (cluster: Pick<Reach, 'nodes' | 'capabilities'>) => readonly FaultOffer[];
+export type FaultOffers = (cluster: Pick<ReadReach, 'nodes' | 'capabilities'>) => readonly FaultOffer[];
 
 /** Leaves out systems with a planted bug, and runs that have not recorded what they could do. */
 export function testedBySystem(runs: readonly ReadRun[], offers: FaultOffers): readonly Tested[] {

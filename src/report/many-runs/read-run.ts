@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { formatDurationMs } from '../../base/duration.ts';
 import { countOf, cut, shellWord } from '../../base/text.ts';
 import { nodeDied } from '../../checker/violations.ts';
-import type { Reach as RunReach } from '../../run/run.ts';
+import type { Reach } from '../../run/run.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { runAgain } from '../run-report/run-report.ts';
 import { environmentSchema, planSchema, type ReadPlan, type ReadVerdict, verdictSchema } from '../run-report/stored.ts';
@@ -23,10 +23,10 @@ export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findi
   /** Names of the checkers that came to a result. */
   readonly decidedCheckers: readonly string[];
   /** Missing if the run did not get to its end, or is of an older version of ordeal. */
-  readonly reach?: Reach;
+  readonly reach?: ReadReach;
 }
 
-export interface Reach extends RunReach {
+export interface ReadReach extends Reach {
   readonly workload: string;
   readonly nodes: readonly string[];
   readonly consistency?: string | undefined;
@@ -82,7 +82,7 @@ export function readRun(directory: RunDirectory): ReadRun {
   };
 }
 
-function reachOf(plan: ReadPlan, recorded: RunReach): Reach {
+function reachOf(plan: ReadPlan, recorded: Reach): ReadReach {
   const { system, workload, nodes, consistency } = plan;
   // Nobody knows which other workloads a program of the user understands.
   const workloads = system.command ? [workload] : recorded.workloads;

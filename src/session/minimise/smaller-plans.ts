@@ -160,7 +160,7 @@ function fewerOperations({ plan }: PlannedRun): readonly Step[] {
 export function largerAgain(plan: Plan, whole: Plan): readonly Step[] {
   const concurrency = Math.max(plan.concurrency, manyClientsPerNode * plan.nodes.length);
   const busy = {
-    words: `${countOf(concurrency, 'client')} at the first rate`,
+    words: `${countOf(concurrency, 'client')} and as many operations as before`,
     plan: { ...plan, concurrency, rate: whole.rate },
   };
   const times = Math.floor(fewFaults / Math.max(1, plan.schedule.length));
@@ -177,8 +177,8 @@ export function largerAgain(plan: Plan, whole: Plan): readonly Step[] {
     ),
   });
   const longer = [
-    { words: `all of it ${times} times`, plan: repeated(plan) },
-    { words: `all of it ${times} times, with ${busy.words}`, plan: repeated(busy.plan) },
+    { words: `the plan ${times} times in a row`, plan: repeated(plan) },
+    { words: `the plan ${times} times in a row, with ${busy.words}`, plan: repeated(busy.plan) },
   ];
   const isBusy = concurrency === plan.concurrency && plan.rate === whole.rate;
   const isLonger = times > 1 && times * plan.timeLimitMs < whole.timeLimitMs;
@@ -201,7 +201,7 @@ export function surerPlans({ plan, system }: PlannedRun): readonly Step[] {
       words: `fault #${fault.id} hits ${target}`,
       plan: changed(fault, { target }),
     })),
-    // It takes an earlier fault to bring another state about.
+    // A primary may be ahead in a healthy cluster. The other states need an earlier fault.
     ...(fault.when ? [] : states.filter(state => at > 0 || state === 'primary-ahead')).map(state => ({
       words: `fault #${fault.id} waits for ${state}`,
       plan: changed(fault, {

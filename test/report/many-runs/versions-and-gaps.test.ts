@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { singleFaults } from '../../../src/config/nemesis/single-faults.ts';
 import { gapCommand, gapsOf, testedInWords } from '../../../src/report/many-runs/gap-words.ts';
 import { testedBySystem } from '../../../src/report/many-runs/gaps.ts';
-import type { Reach } from '../../../src/report/many-runs/read-run.ts';
+import type { ReadReach } from '../../../src/report/many-runs/read-run.ts';
 import { versionTables } from '../../../src/report/many-runs/versions.ts';
 import { indexOf, type Told, told } from './runs.ts';
 
@@ -43,7 +43,7 @@ test('versions of a store stand side by side, and images with the same name are 
   `);
 });
 
-function testedAfter(...runs: readonly (Partial<Reach> & Pick<Partial<Told>, 'verdict' | 'planted'>)[]) {
+function testedAfter(...runs: readonly (Partial<ReadReach> & Pick<Partial<Told>, 'verdict' | 'planted'>)[]) {
   const usual = {
     workloads: ['lin-kv', 'g-set'],
     workload: 'lin-kv',

@@ -55,7 +55,7 @@ export class RaftNode<C> {
   leader: string | null = null;
   private readonly options: RaftOptions<C>;
   private readonly state: RaftOptions<C>['state'];
-  private readonly log: ReplicatedLog<C>;
+  private readonly replicated: ReplicatedLog<C>;
   private readonly quorum: number;
   private readonly followers: Followers;
   private campaign: Campaign | null = null;
@@ -69,7 +69,7 @@ export class RaftNode<C> {
   constructor(options: RaftOptions<C>) {
     this.options = options;
     this.state = options.state;
-    this.log = new ReplicatedLog(options);
+    this.replicated = new ReplicatedLog(options);
     this.quorum = Math.floor((options.peers.length + 1) / 2) + 1;
     // BUG split-brain: half of the nodes, rounded down, is not a majority.
     if (options.bugs.has('split-brain')) this.quorum = Math.max(1, this.quorum - 1);
@@ -89,7 +89,7 @@ export class RaftNode<C> {
   }
 
   get commitIndex(): number {
-    return this.log.commitIndex;
+    return this.replicated.commitIndex;
   }
 
   /** Whether this node has applied every committed entry, and no other can have been elected yet. */
@@ -203,9 +203,9 @@ export class RaftNode<C> {
     this.leader = this.options.id;
     this.campaign = null;
     this.options.log(`leads term ${this.term}`);
-    // BUG cut-log: what it discards has long been replaced by the committed entries of another leader.
+    // BUG cut-log: the node discards what was uncommitted when it last led, but another leader has committed entries there since.
     if (this.options.bugs.has('cut-log') && this.uncommittedFrom <= this.state.lastIndex) {
-      this.log.replaceFrom(Math.max(this.uncommittedFrom, this.state.snapshot.index + 1), []);
+      this.replicated.replaceFrom(Math.max(this.uncommittedFrom, this.state.snapshot.index + 1), []);
     }
     this.followers.begin({ peers: this.options.peers, nextIndex: this.state.lastIndex + 1, nowMs: now });
     this.heartbeatAtMs = now + heartbeatMs;
@@ -243,15 +243,15 @@ export class RaftNode<C> {
     this.heardLeaderMs = this.options.nowMs();
     this.postponeElection();
     if (message.type === 'install_snapshot') {
-      this.log.install(message.snapshot);
+      this.replicated.install(message.snapshot);
       return reply(true, message.snapshot.index);
     }
-    const retryAt = this.log.disagreement(message);
+    const retryAt = this.replicated.disagreement(message);
     if (retryAt !== null) return reply(false, retryAt);
     const index = message.previousIndex + message.entries.length;
-    this.log.adopt(message);
+    this.replicated.adopt(message);
     reply(true, index);
-    this.log.commitUpTo(Math.min(message.commitIndex, index));
+    this.replicated.commitUpTo(Math.min(message.commitIndex, index));
   }
 
   // Replication, the leader's side
@@ -275,7 +275,7 @@ export class RaftNode<C> {
       nextIndex <= state.snapshot.index || lacks > Math.max(farBehind.entries, farBehind.share * commitIndex);
     progress.waiting = nextIndex <= state.lastIndex;
     if (needsSnapshot && !waiting)
-      return send(peer, { type: 'install_snapshot', term, snapshot: this.log.snapshot(), sentMs });
+      return send(peer, { type: 'install_snapshot', term, snapshot: this.replicated.snapshot(), sentMs });
     // A snapshot is large. Until the follower answers, it is only asked whether it has what is committed.
     const previousIndex = needsSnapshot ? commitIndex : nextIndex - 1;
     const entries = needsSnapshot ? [] : state.entriesFrom(nextIndex, maxEntriesPerMessage);
@@ -286,7 +286,8 @@ export class RaftNode<C> {
   private advanceCommit(): void {
     const replicated = this.followers.replicatedIndex(this.state.lastIndex);
     // Counting replicas commits only entries of the current term (5.4.2); earlier ones are committed with them.
-    if (replicated > this.commitIndex && this.state.termAt(replicated) === this.term) this.log.commitUpTo(replicated);
+    if (replicated > this.commitIndex && this.state.termAt(replicated) === this.term)
+      this.replicated.commitUpTo(replicated);
   }
 
   // Time
