@@ -8,7 +8,6 @@ import { Command, Option } from 'commander';
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
-import { singleFaults } from '../config/nemesis/single-faults.ts';
 import { gravest } from '../gate/verdict.ts';
 import { runsThatCount } from '../report/many-runs/cells.ts';
 import { findRuns, findShardRecords } from '../report/many-runs/find-runs.ts';
@@ -123,6 +122,8 @@ async function reportMany(
   const runs = findRuns(paths).map(runDirectory);
   const path = out ?? join(paths[0], 'index.html');
   if (format === 'html') await writeMissingReports(runs);
+  // Loads the faults, which the report of one run does not need.
+  const { singleFaults } = await import('../config/nemesis/single-faults.ts');
   const index = (format === 'html' ? writeIndex : makeIndex)({
     offers: singleFaults,
     runs,
