@@ -22,6 +22,7 @@ import {
   type Outcome,
   phases,
 } from '../event.ts';
+import { JsonBytes } from './json-bytes.ts';
 import { Members, maximumProcess } from './members.ts';
 
 const headerMembers = ['ordeal', 'system', 'workload', 'model', 'answers', 'consistency', 'seed', 'nodes', 'startedAt'];
@@ -48,30 +49,41 @@ export function encodeTrailer(trailer: HistoryTrailer): string {
   return `${JSON.stringify(trailer, ['events', 'digest'])}\n`;
 }
 
-/** Returns the line with its newline. The values of the event must be JSON: see `jsonHindrance`. */
-export function encodeEvent(event: HistoryEvent): string {
-  const start = `{"index":${event.index},"time":${event.time},`;
+/** Adds the line with its newline. The values of the event must be JSON: see `jsonHindrance`. */
+export function writeEvent(out: JsonBytes, event: HistoryEvent): JsonBytes {
+  out.ascii('{"index":').value(event.index).ascii(',"time":').value(event.time);
   switch (event.type) {
-    case 'invoke': {
-      const key = event.key === null ? '' : `,"key":${JSON.stringify(event.key)}`;
-      const value = event.value === null || event.value === undefined ? '' : `,"value":${JSON.stringify(event.value)}`;
-      const node = event.node === null ? '' : `,"node":${JSON.stringify(event.node)}`;
-      return `${start}"process":${event.process},"type":"invoke","f":${JSON.stringify(event.f)}${key}${value}${node}}\n`;
-    }
+    case 'invoke':
+      out.ascii(',"process":').value(event.process).ascii(',"type":"invoke","f":').value(event.f);
+      if (event.key !== null) out.ascii(',"key":').value(event.key);
+      if (event.value !== null && event.value !== undefined) out.ascii(',"value":').value(event.value);
+      if (event.node !== null) out.ascii(',"node":').value(event.node);
+      break;
     case 'fault':
-      return `${start}"type":"fault","phase":"${event.phase}","fault":${JSON.stringify(event.fault, faultMembers)}}\n`;
+      out.text(`,"type":"fault","phase":"${event.phase}","fault":${JSON.stringify(event.fault, faultMembers)}`);
+      break;
     case 'replica':
-      return `${start}"type":"replica","node":${JSON.stringify(event.node)},"state":${JSON.stringify(event.state)}}\n`;
+      out.ascii(',"type":"replica","node":').value(event.node).ascii(',"state":').value(event.state);
+      break;
     case 'role':
-      return `${start}${JSON.stringify(event, roleMembers).slice(1)}\n`;
+      out.text(`,${JSON.stringify(event, roleMembers).slice(1, -1)}`);
+      break;
     case 'phase':
-      return `${start}"type":"phase","name":"${event.name}"}\n`;
-    default: {
-      const value = event.value === undefined ? '' : `,"value":${JSON.stringify(event.value)}`;
-      const error = event.error === undefined ? '' : `,"error":${JSON.stringify(event.error)}`;
-      return `${start}"process":${event.process},"type":"${event.type}"${value}${error}}\n`;
-    }
+      out.ascii(',"type":"phase","name":').value(event.name);
+      break;
+    default:
+      out.ascii(',"process":').value(event.process).ascii(',"type":').value(event.type);
+      if (event.value !== undefined) out.ascii(',"value":').value(event.value);
+      if (event.error !== undefined) out.ascii(',"error":').value(event.error);
   }
+  return out.ascii('}\n');
+}
+
+const oneLine = new JsonBytes();
+
+/** The line of `writeEvent` as a string. */
+export function encodeEvent(event: HistoryEvent): string {
+  return writeEvent(oneLine, event).take().toString();
 }
 
 /**

@@ -1,8 +1,8 @@
 /**
  * Writes the history of a run, and gives the events their order.
  *
- * All events of a few milliseconds are written with one synchronous call, because a call for each event would slow down
- * a fast store. If ordeal is killed, only these last events are lost, and the file still has a consistent beginning of
+ * Events are collected for up to 50 ms and written with one synchronous call, because more calls slow down the clients
+ * of a fast store. If ordeal is killed, only these last events are lost, and the file still has a consistent beginning of
  * the history: whoever saw the effect of an operation is recorded after it. The recorder keeps only open operations in
  * memory.
  *
@@ -36,7 +36,8 @@ import type {
 } from '../event.ts';
 import { jsonHindrance } from '../json/storable.ts';
 import { ProcessLedger } from '../process-ledger.ts';
-import { completionEvent, encodeEvent, encodeHeader, encodeTrailer } from './codec.ts';
+import { completionEvent, encodeHeader, encodeTrailer, writeEvent } from './codec.ts';
+import { JsonBytes } from './json-bytes.ts';
 import { maximumProcess } from './members.ts';
 import { errorHindrance, keyHindrance, unrecordable } from './unrecordable.ts';
 
@@ -52,9 +53,9 @@ export interface RecorderOptions {
 }
 
 /** Events are written after this time at the latest, */
-const longestWaitMs = 5;
-/** or as soon as there are so many characters. */
-const mostWaiting = 64 * 1024;
+const longestWaitMs = 50;
+/** or as soon as there are so many bytes. */
+const mostWaiting = 256 * 1024;
 
 /**
  * Writes one history. The methods throw:
@@ -72,7 +73,7 @@ export class Recorder implements AsyncDisposable {
   private readonly faults = new Map<number, 'begin' | 'end'>();
   private readonly digest = createHash('sha256');
   /** Whole lines that are not written yet. */
-  private waiting = '';
+  private readonly waiting = new JsonBytes();
   private cancelFlush: (() => void) | null = null;
   /** The bytes of all whole lines in the file, and the number of these lines. */
   private length = 0;
@@ -97,7 +98,7 @@ export class Recorder implements AsyncDisposable {
     }
     const recorder = new Recorder(options, file);
     try {
-      recorder.append(encodeHeader(options.header));
+      recorder.waiting.text(encodeHeader(options.header));
       recorder.flush();
     } catch (error) {
       closeSync(file);
@@ -208,18 +209,12 @@ export class Recorder implements AsyncDisposable {
   }
 
   private record<E extends HistoryEvent>(event: E): E {
-    this.append(encodeEvent(event));
+    this.cancelFlush ??= this.options.clock.schedule(longestWaitMs, () => this.flushLater());
+    if (writeEvent(this.waiting, event).length >= mostWaiting) this.flush();
     this.events++;
     this.lastTime = event.time;
     this.options.onEvent?.(event);
     return event;
-  }
-
-  /** Schedules a line to be written and added to the digest. */
-  private append(line: string): void {
-    this.cancelFlush ??= this.options.clock.schedule(longestWaitMs, () => this.flushLater());
-    this.waiting += line;
-    if (this.waiting.length >= mostWaiting) this.flush();
   }
 
   /** Keeps a failure, which the next call that records an event then throws. */
@@ -236,13 +231,11 @@ export class Recorder implements AsyncDisposable {
   private flush(): void {
     this.cancelFlush?.();
     this.cancelFlush = null;
-    const text = this.waiting;
-    if (text === '') return;
-    this.waiting = '';
-    const bytes = Buffer.from(text);
+    const bytes = this.waiting.take();
+    if (bytes.length === 0) return;
     this.write(bytes);
     this.digest.update(bytes);
-    this.options.onLines?.(text);
+    this.options.onLines?.(bytes.toString());
   }
 
   /** Writes whole lines. */
