@@ -23,13 +23,13 @@ export class Random {
 
   /** The root stream of a seed. */
   static fromSeed(seed: string | number): Random {
-    return new Random(mix(0x6f72_6465, String(seed)));
+    return new Random(mix(0x6f72_6465, seed));
   }
 
   /** Returns the stream with this name. The numbers that this stream has drawn do not matter. */
   fork(...labels: readonly (string | number)[]): Random {
     let hash = this.hash;
-    for (const label of labels) hash = mix(hash, String(label));
+    for (const label of labels) hash = mix(hash, label);
     return new Random(hash);
   }
 
@@ -70,11 +70,24 @@ export class Random {
 }
 
 /** FNV-1a over the label and then the finaliser of MurmurHash3, so that `a/1` and `a/2` give unrelated streams. */
-function mix(hash: number, label: string): number {
+function mix(hash: number, label: string | number): number {
   let value = (hash ^ 0x811c_9dc5) | 0;
-  for (let index = 0; index < label.length; index++) value = Math.imul(value ^ label.charCodeAt(index), 0x0100_0193);
-  value = Math.imul(value ^ 0x2f, 0x0100_0193);
+  if (typeof label === 'number' && label >= 0 && label === (label | 0)) value = withDigits(value, label);
+  else {
+    const text = String(label);
+    for (let index = 0; index < text.length; index++) value = withCharacter(value, text.charCodeAt(index));
+  }
+  value = withCharacter(value, 0x2f);
   value = Math.imul(value ^ (value >>> 16), 0x85eb_ca6b);
   value = Math.imul(value ^ (value >>> 13), 0xc2b2_ae35);
   return (value ^ (value >>> 16)) | 0;
+}
+
+/** Hashes a counter as its text. Every operation forks by counters, and making their strings is slow. */
+function withDigits(hash: number, counter: number): number {
+  return withCharacter(counter < 10 ? hash : withDigits(hash, (counter / 10) | 0), 0x30 + (counter % 10));
+}
+
+function withCharacter(hash: number, code: number): number {
+  return Math.imul(hash ^ code, 0x0100_0193);
 }
