@@ -23,7 +23,9 @@ const threads = 10;
 const clock = systemClock();
 const signal = new AbortController().signal;
 const nodes = ['n1'];
-const mix = ['write', 'read', 'read', 'cas', 'read', 'write', 'read', 'cas', 'read', 'write'];
+/** The shares of lin-kv: 40 % reads, 15 % writes, and 45 % compare-and-sets, of which a third succeed. */
+const shares = { write: 3, cas: 3, read: 8, refused: 6 };
+const mix = Random.fromSeed('mix').shuffle(Object.entries(shares).flatMap(([kind, count]) => Array(count).fill(kind)));
 
 /** The same mix of operations as the workload, on one key per thread, without generator, recorder and deadlines. */
 async function bare(open, round) {
@@ -34,9 +36,12 @@ async function bare(open, round) {
       const client = await open.connect('n1', round * 1000 + thread);
       const context = { signal };
       const key = 1_000_000 + thread;
+      let held = 1;
       for (let value = 1; performance.now() < until; value++) {
-        for (const f of mix) {
-          const argument = f === 'read' ? null : f === 'write' ? value : [value, value];
+        for (const kind of mix) {
+          const f = kind === 'refused' ? 'cas' : kind;
+          const argument = f === 'read' ? null : f === 'write' ? value : [kind === 'cas' ? held : 0, value];
+          if (kind === 'write' || kind === 'cas') held = value;
           await client.invoke({ f, key, value: argument }, context);
         }
         operations += mix.length;
