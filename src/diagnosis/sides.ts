@@ -2,7 +2,7 @@
  * Which nodes a fault had cut off from the majority, and when.
  *
  * What such a node acknowledges may be unknown to all others. With two halves of the same size there is no majority, and no node
- * counts as cut off.
+ * counts as cut off. Nor does any in a bridge or a ring, where each node belongs to some majority.
  */
 import type { NodeName } from '../base/names.ts';
 import type { History } from '../history/history.ts';
@@ -25,10 +25,10 @@ export function sidesIn({ faults, header: { nodes } }: History): Sides {
   const real = faults.filter(({ fault }) => fault.tookEffect !== false);
   const cuts = new Map<NodeName | null, readonly Cut[]>();
   for (const { fault, beginTime, endTime } of real) {
-    const majority = fault.groups?.find(group => group.length > nodes.length / 2);
-    if (!majority) continue;
+    const connected = (fault.groups ?? []).filter(group => group.length > nodes.length / 2).flat();
+    if (connected.length === 0) continue;
     const cut = { from: fault.cutFrom ?? beginTime, until: fault.cutUntil ?? endTime };
-    for (const node of nodes) if (!majority.includes(node)) cuts.set(node, [...(cuts.get(node) ?? []), cut]);
+    for (const node of nodes) if (!connected.includes(node)) cuts.set(node, [...(cuts.get(node) ?? []), cut]);
   }
   return {
     isCutOff: ({ node, callTime, returnTime }, answer) => {

@@ -115,6 +115,22 @@ test('a read of what an isolated node could not pass on is dirty, even if it too
   `);
 });
 
+test.each(['n1,n3|n2,n3', 'n2,n3|n1,n3'])('each side of a bridge has a majority, so no read is dirty: %s', groups => {
+  const { findings } = diagnosisOf(`
+    fault begin 1 partition ${groups}
+    ${ran('p1@n1', 'write x 1')}
+    ${ran('p1@n1', 'write x 2')}
+    ${ran('p4@n2', 'read x', '1')}
+    p2@n2 invoke write x 3
+    ${ran('p4@n2', 'read x', '3')}
+    p2 ok
+    ${ran('p4@n2', 'write x 4')}
+    fault end 1 partition ${groups} took-effect 9 messages dropped
+    ${ran('p3@n3', 'read x', '4')}
+  `);
+  expect(findings.map(({ violation }) => violation)).toEqual(['stale-read']);
+});
+
 test('a value that an isolated node returned, and that replaces a later write of the others, loses nothing', () => {
   expect(
     told(`
