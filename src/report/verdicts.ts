@@ -4,7 +4,7 @@
 import type { CheckResult } from '../checker/checker.ts';
 import type { RunVerdict } from '../gate/run-verdict.ts';
 
-/** `unfinished`: there is no verdict, because the run was killed, still goes on, or has files that cannot be read. */
+/** `unfinished`: the run was killed or interrupted before it found anything, still goes on, or has files that cannot be read. */
 export type AnyVerdict = RunVerdict | 'unfinished';
 
 export const verdicts = {
@@ -25,7 +25,7 @@ export const verdicts = {
     tone: 'doubt',
     mark: '…',
     emoji: '…',
-    meaning: 'There is no verdict: the run was killed, still goes on, or is damaged.',
+    meaning: 'The run was killed or interrupted before it found anything, still goes on, or is damaged.',
   },
   vacuous: { tone: 'doubt', mark: '∅', emoji: '∅', meaning: 'Nothing was tested, so this is not a pass.' },
   limit: {

@@ -45,6 +45,8 @@ export interface ReadFinding {
 /** Stands for a checker when the run itself noticed the problem. */
 const theRun = 'run';
 
+const wasInterrupted = 'the run was interrupted';
+
 const mostReasons = 3;
 const longestReason = 300;
 
@@ -65,6 +67,11 @@ export function readRun(directory: RunDirectory): ReadRun {
     return { ...common, ...noResult, reasons: [cut(plan.problem ?? verdict.problem ?? '', longestReason)] };
   }
   const [own, result] = [plan.value, resultOf(verdict.value, plan.value)];
+  if (verdict.value.facts.interrupted && result.verdict !== 'fail') {
+    const { reasons, reasonsLeftOut } = result;
+    const why = result.verdict === 'error' ? { reasons, reasonsLeftOut } : { reasons: [wasInterrupted] };
+    return { ...common, ...noResult, ...why };
+  }
   const findings = result.findings.map(found => {
     const minimal = readJsonFile(directory.minimalPlan, planSchema).value;
     const isMinimal = minimal?.failure?.signature === found.signature;
@@ -139,7 +146,7 @@ function resultOf(
   { verdict, reasons: given, facts, results, diagnosis, history }: ReadVerdict,
   plan: ReadPlan,
 ): Omit<ReadRun, 'path' | 'hasReport' | 'about' | 'seed' | 'setup' | 'reproduce' | 'startedAt'> {
-  const reasons = [...given, ...(facts.interrupted ? ['the run was interrupted'] : [])];
+  const reasons = [...given, ...(facts.interrupted ? [wasInterrupted] : [])];
   const found = [
     ...(diagnosis?.findings ?? results.flatMap(anomaliesOf)),
     ...(facts.crashed

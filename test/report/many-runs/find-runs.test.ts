@@ -168,6 +168,16 @@ test.each([
   expect(run.reasons).toEqual([expect.stringMatching(reason) as string]);
 });
 
+test.each([
+  ['pass', 'unfinished', ['the run was interrupted']],
+  ['error', 'unfinished', ['one', 'the run was interrupted']],
+  ['fail', 'fail', ['one', 'the run was interrupted']],
+])('an interrupted run whose verdict is %s is listed as %s', (stored, listed, reasons) => {
+  const facts = { ...verdict.facts, crashed: null, interrupted: true };
+  const files = { 'plan.json': plan, 'verdict.json': { ...verdict, verdict: stored, reasons: ['one'], facts } };
+  expect(readRun(runDirectory(directory(`interrupted/${stored}`, files)))).toMatchObject({ verdict: listed, reasons });
+});
+
 test('a run that was killed before it wrote anything is found by its name', () => {
   const path = directory('early/runs/20261121-210358858-toy-lin-kv-s1/nodes', {});
   expect(findRuns([join(root, 'early')])).toEqual([join(path, '..')]);
