@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { OrdealError } from '../../../src/base/errors.ts';
 import { keepSecret } from '../../../src/base/secrets/secrets.ts';
+import { shownPath } from '../../../src/base/shown-path.ts';
 import { systemClock } from '../../../src/base/time.ts';
 import { LocalClientProcesses } from '../../../src/runtime/processes/client-processes.ts';
 
@@ -26,7 +27,9 @@ async function outcomeOf(...command: readonly string[]) {
     for await (const line of pipe.lines) lines.push(line);
   } catch (error) {
     if (!(error instanceof OrdealError)) return { lines, error: (error as Error).message };
-    return { error: `${error.message} (${error.hint})`.replaceAll(directory, 'DIR') };
+    return {
+      error: `${error.message} (${error.hint})`.replaceAll(directory, 'DIR').replaceAll(shownPath(directory), 'DIR'),
+    };
   }
   await pipe[Symbol.asyncDispose]();
   const files = readdirSync(logs).map(name => `${name}: ${readFileSync(join(logs, name), 'utf8')}`);
