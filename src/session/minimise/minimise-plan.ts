@@ -63,7 +63,8 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
       if (budget.aborted || needed > runs || needed >= (missed.get(text) ?? Infinity)) continue;
       const next = await count(step, { needed, runs, timeIsUp: budget });
       const isTaken = next.counts.failed >= needed;
-      onStep(step.words, next.counts, isTaken);
+      // The end of the budget says nothing against a step.
+      if (isTaken || !budget.aborted) onStep(step.words, next.counts, isTaken);
       if (isTaken) best = next;
       if (isTaken) return true;
       missed.set(text, needed);
