@@ -2,7 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { AssertionError } from '../../../src/base/assert.ts';
 import { OrdealError } from '../../../src/base/errors.ts';
 import { Random } from '../../../src/base/random.ts';
-import { type Clock, nanosPerMs, nanosPerSecond, sleep, systemClock } from '../../../src/base/time.ts';
+import {
+  type Clock,
+  nanosPerMs,
+  nanosPerSecond,
+  sleep,
+  systemClock,
+  yieldToEventLoop,
+} from '../../../src/base/time.ts';
 import { type Client, DefiniteError, type InvokeContext } from '../../../src/client/client.ts';
 import type { Generator } from '../../../src/generator/generator.ts';
 import { limit } from '../../../src/generator/limits.ts';
@@ -634,6 +641,28 @@ describe('the real clock', () => {
     cancel();
     expect(result.aborted).toBe(true);
     expect(recorder.events).toHaveLength(2 * result.operations);
+  });
+
+  test('a client that blocks does not keep the answers of another one from arriving', async () => {
+    const clock = systemClock();
+    const recorder = new FakeRecorder(clock);
+    const answers = {
+      n1: async () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2),
+      n2: yieldToEventLoop,
+    };
+    await interpret({
+      generator: limit(40, numbered),
+      threads: 2,
+      nodes: ['n1', 'n2'],
+      connect: async node => ({
+        invoke: () => answers[node as 'n1' | 'n2']().then(() => ({ type: 'ok' })),
+        [Symbol.asyncDispose]: async () => undefined,
+      }),
+      recorder,
+      clock,
+      operationTimeoutMs: 60_000,
+    });
+    expect(recorder.lines.filter(line => line.includes('n2')).length).toBeGreaterThan(5);
   });
 
   test('it waits in real time, and not longer than necessary', async () => {
