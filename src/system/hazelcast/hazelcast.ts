@@ -42,21 +42,21 @@ function pod({ node, nodes, settings: chosen }: PodContext<z.output<typeof setti
     command: [`-Dhazelcast.config=${file}`, 'com.hazelcast.core.server.HazelcastMemberStarter'],
     files: {
       [file]: stringify({
-        hazelcast: configuration({ clusterName: chosen['cluster-name'], own: node.peerAddress, members }),
+        hazelcast: configuration({ chosen, own: node.peerAddress, members }),
       }),
     },
   };
 }
 
 interface Member {
-  readonly clusterName: string;
+  readonly chosen: z.output<typeof settings>;
   readonly own: string;
   readonly members: readonly string[];
 }
 
-function configuration({ clusterName, own, members }: Member): object {
+function configuration({ chosen, own, members }: Member): object {
   return {
-    'cluster-name': clusterName,
+    'cluster-name': chosen['cluster-name'],
     properties: {
       // A member that is not heard of for 4 s leaves the cluster, instead of 60 s, and two clusters that find each other become one after
       // 5 s, not 5 minutes.
@@ -80,8 +80,8 @@ function configuration({ clusterName, own, members }: Member): object {
     // Every member has a copy of everything, as in the CP subsystem.
     map: { default: { 'backup-count': Math.min(members.length, 3) - 1 } },
     'cp-subsystem': {
-      // With fewer than three it is off, and keeps its data as maps do.
-      'cp-member-count': members.length < 3 ? 0 : members.length,
+      // With fewer than three it is off, and keeps its data as maps do. Newer free editions start only without it.
+      'cp-member-count': members.length < 3 || chosen.data === 'map' ? 0 : members.length,
       'fail-on-indeterminate-operation-state': true,
       // A lock is free again when its holder was not heard of for 10 s, instead of 60 s.
       'session-time-to-live-seconds': 10,
