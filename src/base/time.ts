@@ -135,17 +135,40 @@ export async function withDeadline<T>(
   task: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   given?.throwIfAborted();
-  const late = new AbortController();
-  const signal = given ? AbortSignal.any([late.signal, given]) : late.signal;
+  const stop = new AbortController();
+  const { signal } = stop;
   const aborted = new Promise<never>((_, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
   });
-  const cancel = clock.schedule(deadlineMs, () => late.abort(new DeadlineError(what, deadlineMs)));
+  const cancel = clock.schedule(deadlineMs, () => stop.abort(new DeadlineError(what, deadlineMs)));
+  const unfollow = given && follow(given, stop);
   try {
     return await Promise.race([task(signal), aborted]);
   } finally {
     cancel();
+    unfollow?.();
   }
+}
+
+/** All followers of a signal share one listener, because Node warns of more than ten. */
+const followers = new WeakMap<AbortSignal, Set<AbortController>>();
+
+/**
+ * Aborts the follower with the signal, until the returned function is called. `AbortSignal.any` cannot be undone: Node keeps something of
+ * each call for as long as the signal lives, which may be hours.
+ */
+function follow(signal: AbortSignal, follower: AbortController): () => void {
+  const all = followers.get(signal) ?? new Set();
+  followers.set(signal, all.add(follower));
+  signal.addEventListener('abort', abortFollowers);
+  return () => {
+    all.delete(follower);
+    if (all.size === 0) signal.removeEventListener('abort', abortFollowers);
+  };
+}
+
+function abortFollowers(this: AbortSignal): void {
+  for (const follower of followers.get(this) ?? []) follower.abort(this.reason);
 }
 
 export const nanosPerMs = 1e6;
