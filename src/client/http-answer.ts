@@ -1,6 +1,7 @@
 /**
- * What an answer means: the declared outcomes are tried in order, and the first one that matches decides. An answer that matches
- * none is `info`. So an outcome that is missing can only hide bugs; a `fail` that is wrong invents them.
+ * What an answer means: the declared outcomes are tried in order, and the first one that matches decides; but one that has nothing but
+ * a status of success comes last, since it would hide those that look at the body. An answer that matches none is `info`. So an outcome
+ * that is missing can only hide bugs; a `fail` that is wrong invents them.
  *
  * Some stores answer everything with 200 and report errors in the body. An answer that is `ok` only by its status, and whose
  * body reports an error, is `info`: taken for a success, it would make the store lose a write that it never accepted. Nor does it
@@ -68,14 +69,15 @@ export const unlisted = 'no declared outcome matches: ';
 /** How the operation `f` ends with this answer. After an `ok` without a value, its next step follows, if it has one. */
 export function completionOf(outcomes: readonly HttpOutcome[], f: string, answer: HttpAnswer): Completion {
   const json = jsonOf(answer);
-  const matched = outcomes.find(outcome => matches(outcome, answer, json));
+  const matching = outcomes.filter(outcome => matches(outcome, answer, json));
+  const matched = (answer.status < 300 ? matching.find(looksAtBody) : undefined) ?? matching[0];
   const said = inWords(answer);
   if (!matched) return { type: 'info', error: `${unlisted}${said}` };
   if (matched.outcome !== 'ok' && timeout.test(answer.body)) {
     const error = `after a timeout nobody knows whether it took effect, whatever the configuration says: ${said}`;
     return { type: 'info', error };
   }
-  const reported = matched.json === undefined && matched.body === undefined && reportsError(json());
+  const reported = !looksAtBody(matched) && reportsError(json());
   if (matched.outcome === 'refused' && !(reported && answer.status < 300)) {
     return { type: 'fail', value: 'refused', error: `refused: ${said}` };
   }
@@ -120,6 +122,10 @@ function reportsError(document: unknown): boolean {
     if (/^(ok|success)$/i.test(name)) return value === false;
     return /^(err|errors?)$/i.test(name) && Boolean(Array.isArray(value) ? value.length : value);
   });
+}
+
+function looksAtBody({ json, body }: HttpOutcome): boolean {
+  return json !== undefined || body !== undefined;
 }
 
 function matches({ status, json, body }: HttpOutcome, answer: HttpAnswer, parsed: () => unknown): boolean {

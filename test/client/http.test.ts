@@ -311,6 +311,21 @@ describe('outcomes', () => {
     });
   });
 
+  test('that name only a status of success do not hide later ones that look at the body', () => {
+    const rules = declared(
+      { outcome: 'ok', status: [200] },
+      { outcome: 'fail', status: [503] },
+      { outcome: 'fail', status: [], body: 'locked' },
+      { outcome: 'ok', status: [], body: 'done' },
+    );
+    const typeOf = (status: number, body: string) => completionOf(rules, 'write', { status, headers: {}, body }).type;
+    expect([typeOf(200, 'database is locked'), typeOf(200, ''), typeOf(503, 'not done')]).toEqual([
+      'fail',
+      'ok',
+      'fail',
+    ]);
+  });
+
   test('that name only a status do not make a success of an answer that reports an error', () => {
     const typeFor = (rule: HttpOutcome, body: string) =>
       completionOf(declared(rule), 'write', { status: 200, headers: {}, body }).type;

@@ -14,7 +14,7 @@
  *           refused: 409
  *           fail: [400, 503]
  *
- * The first outcome that matches counts, in the order of the file. Without a match, the operation is `info`; a read is
+ * `client/http-answer.ts` says which outcome counts when several match. Without a match, the operation is `info`; a read is
  * `fail`. An operation may also be a list of steps, which `keep` parts of their answers for later ones.
  */
 import { readFileSync } from 'node:fs';
@@ -171,6 +171,7 @@ export function requestOf(field: Field): DeclaredRequest {
   if (!isJsonObject(field.value)) {
     const match = /^([A-Z]+)\s+(\/\S*)$/.exec(textOf(field).trim());
     if (match) return { method: match[1] as string, path: match[2] as string };
+    if (/^[A-Z]+\s+\//.test(textOf(field).trim())) throw invalidValue(field, 'has a space in its path', 'write %20');
     throw invalidValue(
       field,
       'must be a method and a path',

@@ -371,6 +371,7 @@ describe('mistakes in a description', () => {
     ['{functions: {read: {request: GET /, ok: {status: 200, value: body}}}}', 'port is missing'],
     ['{port: 1, functions: {raed: {}}}', 'unknown key "raed"'],
     ['{port: 1, functions: {read: {ok: 200}}}', 'request is missing'],
+    ['{port: 1, functions: {read: {request: GET /a b, ok: 200}}}', 'request: has a space in its path'],
     ['{port: 1, functions: {read: {request: GET x, ok: 200}}}', 'request: must be a method and a path'],
     [
       "{port: 1, functions: {read: {request: 'GET /{kye}', ok: 200}}}",
