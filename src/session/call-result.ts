@@ -8,6 +8,7 @@ import { isNew } from '../gate/quarantine.ts';
 import type { CallResult, CallRun } from '../report/call/call.ts';
 import { describeSystem, type Plan } from '../run/plan.ts';
 import { type CaseOutcome, expectationInWords } from './cases.ts';
+import { unlistedAnswers } from './unlisted-answers.ts';
 
 export interface Call extends Pick<CallResult, 'startedAt' | 'seconds'> {
   readonly exit: ExitCode;
@@ -21,6 +22,7 @@ export function callResult(runs: readonly CallRun[], call: Call): CallResult {
 export function callRun(outcome: CaseOutcome): CallRun {
   const { name, plan, got, expect, asExpected, exit, seconds, run, directory, error } = outcome;
   const { workload, nemesis, seed } = plan;
+  const warnings = run ? unlistedAnswers(run.judgement) : [];
   return {
     name,
     system: describeSystem(plan),
@@ -34,6 +36,7 @@ export function callRun(outcome: CaseOutcome): CallRun {
     asExpected,
     exit,
     seconds: Number(seconds.toFixed(3)),
+    ...(warnings.length > 0 && { warnings: [...warnings] }),
     findings: (run?.judgement.diagnosis.findings ?? []).map(finding => ({
       signature: finding.signature,
       title: finding.title,

@@ -1,6 +1,7 @@
 /** A gap in the description of an HTTP client weakens a run: the run says which answer it is, and which line is missing. */
 import { expect, test } from 'vitest';
 import { coverageOf } from '../../src/checker/measure/coverage.ts';
+import { warningsText } from '../../src/cli/run/run-text.ts';
 import { completionOf } from '../../src/client/http-answer.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import { unlistedAnswers } from '../../src/session/unlisted-answers.ts';
@@ -61,4 +62,14 @@ test('after an error of the server or a timeout nobody knows, so no line is miss
       [200, '{"error":"timed out"}'],
     ]),
   ).toEqual([]);
+});
+
+test('after several runs it is said once for each case', () => {
+  const runs = [
+    { name: 'a', warnings: ['3 were odd'] },
+    { name: 'a', warnings: ['5 were odd'] },
+    { name: 'a' },
+    { name: 'b' },
+  ];
+  expect(warningsText(runs)).toBe('note: in a run of a, 5 were odd\n');
 });

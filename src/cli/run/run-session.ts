@@ -21,7 +21,7 @@ import { readRequest } from './read-request.ts';
 import { regressionsOf } from './regressions.ts';
 import { chosenReporters, ownsOutput, reportCall } from './reporters.ts';
 import { roundsOf } from './rounds.ts';
-import { originsTable, planLine, scheduleTable } from './run-text.ts';
+import { originsTable, planLine, scheduleTable, warningsText } from './run-text.ts';
 import type { ShownPlan, Work, WorkContext } from './work.ts';
 
 /** Flags that choose something about the run. Most are named like the members of `RunRequest`. */
@@ -96,6 +96,7 @@ export async function runSession(
   const endShard = flags.shard && beginShard(out, { seed: present(seed), shard: flags.shard });
   let runs: readonly CallRun[] = [];
   for (const work of works) runs = [...runs, ...(await work.run(context))];
+  if (!isSingle) stream.write(warningsText(runs));
   // A run without a directory is in no report, so its shard must not look complete.
   if (!signal.aborted && runs.every(({ directory }) => directory !== null)) endShard?.();
   const exit = signal.aborted ? exitCode.interrupted : gravest(runs.map(each => each.exit as ExitCode));

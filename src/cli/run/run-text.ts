@@ -3,8 +3,9 @@
  * configuration came out.
  */
 import { shownPath } from '../../base/shown-path.ts';
-import { countOf } from '../../base/text.ts';
+import { countOf, wrap } from '../../base/text.ts';
 import type { Origin } from '../../config/plan/origins.ts';
+import type { CallRun } from '../../report/call/call.ts';
 import { runAgain, titleOf } from '../../report/run-report/run-report.ts';
 import { remarksOn } from '../../report/terminal/remarks.ts';
 import { textReport } from '../../report/terminal/terminal.ts';
@@ -115,6 +116,15 @@ export function successRates(outcomes: readonly CaseOutcome[]): string {
       return `${name}: ${good} of ${runs.length} ${runs[0]?.expect === null ? 'passed' : 'as expected'}`;
     })
     .join('\n');
+}
+
+/** Those of one run for each case: the runs of a case have the same client, and so the same gaps. */
+export function warningsText(runs: readonly Pick<CallRun, 'name' | 'warnings'>[]): string {
+  const ofCase = new Map(runs.flatMap(({ name, warnings }) => (warnings ? [[name, warnings] as const] : [])));
+  return [...ofCase]
+    .flatMap(([name, warnings]) => warnings.map(warning => `note: in a run of ${name}, ${warning}`))
+    .map(note => `${wrap(note, textWidth()).join('\n  ')}\n`)
+    .join('');
 }
 
 function mark(asExpected: boolean): string {

@@ -26,6 +26,7 @@ const run = z.strictObject({
   asExpected: z.boolean(),
   exit: z.int().describe('0 when it came out as expected'),
   seconds: z.number(),
+  warnings: z.array(z.string()).exactOptional().describe('gaps in the description of the client, which can hide bugs'),
   findings: z.array(finding).describe('the gravest first'),
   directory: z
     .string()
