@@ -2,6 +2,7 @@
  * Which operations the clients of a system are asked for: those of the workload, or others by which they are carried out.
  */
 import { OrdealError } from '../base/errors.ts';
+import { enumerate } from '../base/text.ts';
 import type { Client } from '../client/client.ts';
 import type { SelfTest } from '../generator/trial.ts';
 import type { CarryOut, Workload } from '../generator/workload.ts';
@@ -31,7 +32,7 @@ export function askedOperations(workload: Workload, system: System): AskedOperat
   if (found) return { of: found[0], carryOut: found[1], selfTest: builtIn(found[0])?.selfTest ?? null };
   throw new OrdealError(`${system.name} cannot run the workload ${name}`, {
     code: 'WORKLOAD_NOT_SUPPORTED',
-    hint: `it can run: ${system.workloads.join(', ')}`,
+    hint: `${name} needs ${enumerate(workload.functions)}; it can run: ${system.workloads.join(', ')}`,
   });
 }
 

@@ -11,7 +11,8 @@ import type Docker from 'dockerode';
 import { HiddenLines } from '../../../base/secrets/hidden-lines.ts';
 import { wallTime } from '../../../base/time.ts';
 
-const keptLines = 10;
+const keptLines = 100;
+const shownLines = 10;
 const longestLine = 500;
 
 export class ContainerLog implements AsyncDisposable {
@@ -81,9 +82,7 @@ export class ContainerLog implements AsyncDisposable {
 
   /** The last lines since the last start, as the end of a sentence. */
   lastWords(): string {
-    const [only = '', ...more] = this.lines;
-    if (this.lines.length === 0) return 'it printed nothing';
-    return more.length === 0 ? only : `the last lines of its log:\n${this.lines.join('\n')}`;
+    return lastWordsOf(this.lines);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -91,4 +90,12 @@ export class ContainerLog implements AsyncDisposable {
     await this.following;
     await new Promise<void>(resolve => this.file.end(resolve));
   }
+}
+
+/** A program that is called wrongly prints an error and then its usage, so an error just before the last lines is shown too. */
+export function lastWordsOf(lines: readonly string[]): string {
+  if (lines.length <= 1) return lines[0] ?? 'it printed nothing';
+  const at = lines.findLastIndex(line => /^(error|fatal|panic)\b/i.test(line));
+  const error = at >= 0 && at < lines.length - shownLines ? [lines[at], '...'] : [];
+  return `the last lines of its log:\n${[...error, ...lines.slice(-shownLines)].join('\n')}`;
 }
