@@ -54,6 +54,7 @@ export function loadOwnTests(folder: string): RunFile {
         ? { support: Object.fromEntries(support.map(([name, service]) => [name, supportOf(service)])) }
         : {}),
       ...(compose.fixedAddresses ? { fixedAddresses: compose.fixedAddresses } : {}),
+      ...(compose.ipv6 && { ipv6: true }),
       client: { type: 'own-tests' },
       workloads: [],
     },

@@ -16,7 +16,7 @@ const fromN1: Link = { from: 'n1', to: everyClient };
 describe('a cluster in Docker', () => {
   let fixture: TextCluster;
   beforeAll(async () => {
-    fixture = await textCluster();
+    fixture = await textCluster({ ipv6: true });
   });
   afterAll(async () => {
     await fixture.cluster[Symbol.asyncDispose]();

@@ -44,6 +44,7 @@ export interface Compose {
   readonly replicas: ReadonlyMap<string, readonly string[]>;
   /** Null when no service has one. */
   readonly fixedAddresses: FixedAddresses | null;
+  readonly ipv6: boolean;
   /** Options at the top level that have no effect. */
   readonly withoutEffect: readonly WithoutEffect[];
 }
@@ -101,6 +102,7 @@ export function loadCompose(source: ComposeFile): Compose {
     replicas,
     services: startOrder(services, memberOf(top, 'services')),
     fixedAddresses,
+    ipv6: networks.ipv6,
     withoutEffect: [...volumes.withoutEffect, ...ofNetworks],
   };
 }

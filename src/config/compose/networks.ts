@@ -14,10 +14,12 @@ export interface DeclaredNetworks {
   readonly host: ReadonlySet<string>;
   /** The subnets that are given, by the name of the network: `10.0.0.0/24`. */
   readonly subnets: ReadonlyMap<string, string>;
+  /** Whether any of them has IPv6. */
+  readonly ipv6: boolean;
   readonly withoutEffect: readonly WithoutEffect[];
 }
 
-const harmless = ['name', 'labels', 'external', 'attachable'];
+const harmless = ['name', 'labels', 'external', 'attachable', 'enable_ipv6'];
 
 /** The networks at the top level. */
 export function declaredNetworks(field: Field | undefined): DeclaredNetworks {
@@ -29,6 +31,7 @@ export function declaredNetworks(field: Field | undefined): DeclaredNetworks {
     names: new Set(['default', ...networks.map(([name]) => name)]),
     host: new Set(['host', ...networks.filter(isHost).map(([name]) => name)]),
     subnets: new Map(networks.flatMap(([name, network]) => subnetsOf(network).map(subnet => [name, subnet] as const))),
+    ipv6: options.some(([key, value]) => key === 'enable_ipv6' && value === true),
     withoutEffect: options
       .filter(([key, value]) => !harmless.includes(key) && value !== 'bridge')
       .map(([key]) => ({ key: `networks: ${key}`, why: whyNoNetworkOptions })),

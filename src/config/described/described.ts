@@ -136,6 +136,7 @@ export function describedOf(field: Field, context: DescribedContext): Described 
     ]),
     ...(nodes.support ? { support: nodes.support } : {}),
     ...(nodes.fixedAddresses ? { fixedAddresses: nodes.fixedAddresses } : {}),
+    ...(nodes.ipv6 && { ipv6: true }),
     client,
     ...(ready ? { ready } : {}),
     ...(primary ? { primary } : {}),
@@ -163,6 +164,7 @@ interface Nodes {
   readonly pods: DescribedSystem['pods'];
   readonly support?: SupportSpec;
   readonly fixedAddresses?: FixedAddresses;
+  readonly ipv6?: boolean;
   /** The ports of the first node in the file. */
   readonly ports: readonly number[];
   readonly notices: readonly string[];
@@ -240,6 +242,7 @@ function composeNodes(members: ReadonlyMap<string, Field>, owner: Field, context
       ? { support: Object.fromEntries(support.map(([name, service]) => [name, supportOf(service)])) }
       : {}),
     ...(compose.fixedAddresses ? { fixedAddresses: compose.fixedAddresses } : {}),
+    ...(compose.ipv6 && { ipv6: true }),
     ports: compose.services.get(names[0] ?? '')?.ports ?? [],
     notices: started.notices,
   };

@@ -111,6 +111,7 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
   ]),
   support: z.record(z.string(), z.strictObject(container)).exactOptional(),
   fixedAddresses: z.strictObject({ subnet: z.string(), of: texts }).exactOptional(),
+  ipv6: z.boolean().exactOptional(),
   client: z.union([
     z.strictObject({ type: z.literal('built-in'), system: z.string(), ports, directory: z.string().exactOptional() }),
     z.strictObject({ type: z.literal('http'), http }),

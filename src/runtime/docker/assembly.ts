@@ -21,24 +21,22 @@ import type { Engine } from './engine/engine.ts';
 import { ensureImage } from './engine/image.ts';
 import { labelsOf } from './labels.ts';
 import { answers, hasAddress } from './network/reach.ts';
-import { createRunNetwork, type RunNetwork } from './network/run-network.ts';
+import { createRunNetwork, type NetworkWishes, type RunNetwork } from './network/run-network.ts';
 import { addressesIn, overlayAddress } from './network/subnet.ts';
 import { clockFile } from './pod/controls.ts';
 import { defaultDataBytes, type Holder, holderClock, holderData, startHolder } from './pod/holder.ts';
 import { holderImage } from './pod/holder-image.ts';
 import type { PodParts } from './pod/pod.ts';
 import { createDevice, detach } from './pod/real-disk.ts';
-import type { ContainerSpec, FixedAddresses, ImageSpec, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
+import type { ContainerSpec, ImageSpec, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
 import { SupportContainer } from './support.ts';
 
-export interface AssemblyOptions {
+export interface AssemblyOptions extends NetworkWishes {
   readonly engine: Engine;
   readonly run: string;
   readonly nodes: readonly NodeName[];
   readonly pod: (node: NodeAddress, nodes: readonly NodeAddress[]) => PodSpec;
   readonly support: SupportSpec;
-  /** @default the run has a subnet of its own */
-  readonly fixedAddresses?: FixedAddresses;
   readonly overlay: boolean;
   /** Whether each node needs a disk of its own, which can be stalled or lose its power. */
   readonly realDisks: boolean;
@@ -77,7 +75,7 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     });
   }
   const holderNamed = await ensureImage(holderImage, { ...options, docker });
-  const network = await createRunNetwork(docker, run, options.fixedAddresses);
+  const network = await createRunNetwork(docker, run, options);
   const supporting = Object.entries(options.support);
   const names = [...options.nodes, ...supporting.map(([name]) => name)];
   const addressOf = addressesIn(network.subnet, names, options.fixedAddresses?.of);

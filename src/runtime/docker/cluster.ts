@@ -54,7 +54,8 @@ import { canMount, stallControl } from './pod/real-disk.ts';
 import type { DependencyCondition, Endpoint, NetworkKind, SupportSpec } from './spec.ts';
 import { type Startable, startInOrder } from './start-order.ts';
 
-export interface DockerClusterOptions extends Pick<AssemblyOptions, 'nodes' | 'pod' | 'clock' | 'fixedAddresses'> {
+export interface DockerClusterOptions
+  extends Pick<AssemblyOptions, 'nodes' | 'pod' | 'clock' | 'fixedAddresses' | 'ipv6'> {
   readonly support?: SupportSpec;
   /** The compose project whose running containers are the nodes. Then nothing is created from `pod` and `support`. */
   readonly attach?: string;

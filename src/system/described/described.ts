@@ -63,6 +63,7 @@ export interface DescribedSystem {
   readonly support?: SupportSpec;
   /** Those that the compose file gives its services. */
   readonly fixedAddresses?: FixedAddresses;
+  readonly ipv6?: boolean;
   readonly client: DescribedClient;
   /**
    * @default what the built-in client asks, when all of its ports were given; otherwise that the client's port listens
@@ -113,10 +114,10 @@ export function describedSystem(
   { name, described }: DescribedChoice,
   protocols: readonly Protocol[],
 ): DockerDescription {
-  const { client, support, fixedAddresses, primary, setup, readyDeadlineMs } = described;
+  const { client, support, fixedAddresses, ipv6, primary, setup, readyDeadlineMs } = described;
   if (client.type === 'own-tests') {
     assert(described.pods.form === 'each', 'services with tests of their own differ');
-    return ownTestsDescription(described.pods.pods, { name, support, fixedAddresses });
+    return ownTestsDescription(described.pods.pods, { name, support, fixedAddresses, ipv6 });
   }
   const talking =
     client.type === 'built-in' ? protocolClient(client, described, protocols) : ownClient(client, described);
@@ -129,6 +130,7 @@ export function describedSystem(
     ...(typeof primary === 'object' && { role: context => roleOverHttp(primary, context) }),
     ...(support ? { support: () => support } : {}),
     ...(fixedAddresses ? { fixedAddresses } : {}),
+    ...(ipv6 && { ipv6 }),
     ...(setup ? { setup } : {}),
     ...(readyDeadlineMs === undefined ? {} : { readyDeadlineMs }),
   };

@@ -25,6 +25,7 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   /** Containers that the nodes need, and that faults never touch. */
   support?(settings: z.output<S>, random: Random): SupportSpec;
   readonly fixedAddresses?: FixedAddresses;
+  readonly ipv6?: boolean;
   /** Faults that do not concern this store, or that it cannot recover from by design, each with the reason. They are not offered for it. */
   readonly without?: Readonly<Partial<Record<Capability, string>>>;
   /** How long a node may take to get ready, at first and after each fault. @default 60_000 */

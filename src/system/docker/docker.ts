@@ -57,7 +57,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     clock,
     signal,
   });
-  const { without = {}, readyDeadlineMs, fixedAddresses } = description;
+  const { without = {}, readyDeadlineMs, fixedAddresses, ipv6 } = description;
   const noMembers = description.membership?.impossible?.(settings);
   let notes: readonly string[] = [];
   const cluster = await DockerCluster.start({
@@ -66,6 +66,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     without: { ...without, ...(noMembers && { members: noMembers }) },
     ...(readyDeadlineMs === undefined ? {} : { readyDeadlineMs }),
     ...(fixedAddresses && { fixedAddresses }),
+    ...(ipv6 && { ipv6 }),
     ...membersOf(description, { settings, options, contextOf }),
     ...(description.shards && { shards: of => present(description.shards?.(contextOf(of, neverAborted))) }),
     ready: (node, of, signal) =>

@@ -17,11 +17,12 @@ export interface OwnTestsSystem {
   readonly name: string;
   readonly support?: SupportSpec | undefined;
   readonly fixedAddresses?: FixedAddresses | undefined;
+  readonly ipv6?: boolean | undefined;
 }
 
 export function ownTestsDescription(
   pods: Readonly<Record<NodeName, PodSpec>>,
-  { name, support = {}, fixedAddresses }: OwnTestsSystem,
+  { name, support = {}, fixedAddresses, ipv6 }: OwnTestsSystem,
 ): DockerDescription {
   const nodes = Object.keys(pods).length;
   const defaults: SystemDefaults = {
@@ -49,5 +50,6 @@ export function ownTestsDescription(
         Object.entries(support).map(([each, container]) => [each, withGiven(container, random.fork(each))]),
       ),
     ...(fixedAddresses ? { fixedAddresses } : {}),
+    ...(ipv6 && { ipv6 }),
   };
 }

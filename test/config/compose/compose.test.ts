@@ -213,6 +213,12 @@ networks: {net: {driver: bridge, ipam: {config: [{subnet: 10.0.0.10/24}]}}}
     expect(withoutEffect).toEqual([]);
   });
 
+  test('has IPv6 only if a network asks for it, as in Docker', () => {
+    const withNetwork = (options: string) => load(`services: {n1: {image: a}}\nnetworks: {default: ${options}}`);
+    expect(withNetwork('{}').ipv6).toBe(false);
+    expect(withNetwork('{enable_ipv6: true}')).toMatchObject({ ipv6: true, withoutEffect: [] });
+  });
+
   test('gives configs, secrets, links, shared memory, further hosts and volumes without a name', () => {
     const { services } = load(
       `

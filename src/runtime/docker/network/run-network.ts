@@ -1,5 +1,5 @@
 /**
- * The Docker network of one run: a bridge with a subnet of its own, and with IPv6 where the engine supports it.
+ * The Docker network of one run: a bridge with a subnet of its own, and with IPv6 if that is asked for and the engine supports it.
  */
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
@@ -14,10 +14,21 @@ export interface RunNetwork {
   readonly subnet: Subnet;
 }
 
+export interface NetworkWishes {
+  /** @default the run has a subnet of its own */
+  readonly fixedAddresses?: FixedAddresses;
+  /** @default false, as in Docker: with IPv6, `hostname -i` prints two addresses */
+  readonly ipv6?: boolean;
+}
+
 const attempts = 8;
 
 /** Throws `NO_SUBNET` (exit 69). */
-export async function createRunNetwork(docker: Docker, run: string, fixed?: FixedAddresses): Promise<RunNetwork> {
+export async function createRunNetwork(
+  docker: Docker,
+  run: string,
+  { fixedAddresses: fixed, ipv6 = false }: NetworkWishes,
+): Promise<RunNetwork> {
   const name = `ordeal-${run}`;
   const random = Random.fromSeed(run);
   const networks = await docker.listNetworks();
@@ -27,7 +38,7 @@ export async function createRunNetwork(docker: Docker, run: string, fixed?: Fixe
     const chosen = chooseSubnet(random, taken);
     const subnet = fixed ? fixedSubnet(fixed, chosen) : chosen;
     // Some kernels have no IPv6. There the engine refuses the first half of the attempts, whatever the subnet.
-    const withIpv6 = attempt < attempts / 2;
+    const withIpv6 = ipv6 && attempt < attempts / 2;
     const pools = [{ Subnet: subnet.cidr, Gateway: subnet.gateway }, ...(withIpv6 ? [{ Subnet: subnet.cidr6 }] : [])];
     try {
       await docker.createNetwork({
