@@ -1,19 +1,14 @@
 /**
  * Consul: servers with a key-value store that is replicated by Raft. README.md says what passes and what fails.
  */
-import { z } from 'zod';
+import type { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import { consulProtocol, leaderMissing } from '../../client/consul/consul.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-
-const ownImage = 'built-in';
+import { chosenImage, imageSetting } from '../docker/version.ts';
 
 const settings = consulProtocol.settings.extend({
-  image: z
-    .string()
-    .min(1)
-    .default(ownImage)
-    .describe(`image with consul on its path, as hashicorp/consul:1.20; ${ownImage}: Consul 1.7 of conda-forge`),
+  image: imageSetting({ program: 'consul', example: 'hashicorp/consul:1.20', builtIn: 'Consul 1.7 of conda-forge' }),
 });
 type Settings = z.output<typeof settings>;
 
@@ -49,10 +44,7 @@ function pod({ node, nodes, settings: { image } }: PodContext<Settings>): NodeSp
   };
   const file = '/ordeal/consul.json';
   return {
-    image:
-      image === ownImage
-        ? { name: 'consul', build: { directory: packageFile('src/system/consul/image') } }
-        : { name: image },
+    image: chosenImage(image, { name: 'consul', build: { directory: packageFile('src/system/consul/image') } }),
     entrypoint: ['consul', 'agent', `-config-file=${file}`],
     command: [],
     files: { [file]: JSON.stringify(configuration) },

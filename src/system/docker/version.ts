@@ -1,5 +1,5 @@
 /**
- * Settings that choose the version of a store; one in Go is compiled, at any version that was published. So a bug and its fix are one
+ * Settings that choose the image or the version of a store; one in Go is compiled, at any version that was published. So a bug and its fix are one
  * word apart, and a cluster can be upgraded while it works.
  */
 import { z } from 'zod';
@@ -10,6 +10,23 @@ import type { NodeSpec } from './description.ts';
 export const imageVersion = 'image';
 export const anyVersion = /^\d+\.\d+\.\d+(-[\w.]+)?$/;
 export const noUpgrade = 'none';
+
+export const builtInImage = 'built-in';
+
+/** `program` must be on the path of the image. `builtIn` says what the image has that is built here. */
+export function imageSetting({ program, example, builtIn }: ImageWords): z.ZodDefault<z.ZodString> {
+  return z
+    .string()
+    .min(1)
+    .default(builtInImage)
+    .describe(`image with ${program} on its path, as ${example}; ${builtInImage}: ${builtIn}`);
+}
+
+type ImageWords = Readonly<Record<'program' | 'example' | 'builtIn', string>>;
+
+export function chosenImage(setting: string, builtIn: ImageSpec): ImageSpec {
+  return setting === builtInImage ? builtIn : { name: setting };
+}
 
 export function versionSetting(product: string): z.ZodDefault<z.ZodString> {
   return z

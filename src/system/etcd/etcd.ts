@@ -4,25 +4,26 @@
  * Each node is the plain server with its arguments and without a shell, so any image with `etcd` on its path will do.
  * Its elections are quick (300 ms), so that a fault of a few seconds is long for it.
  */
-import { z } from 'zod';
+import type { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { etcdPorts, etcdProtocol, health } from '../../client/etcd/etcd.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import type { BackupCommands, ImageSpec, NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import { imageVersion, upgradeOf, upgradeSetting, versionSetting } from '../docker/version.ts';
+import {
+  chosenImage,
+  imageSetting,
+  imageVersion,
+  upgradeOf,
+  upgradeSetting,
+  versionSetting,
+} from '../docker/version.ts';
 import type { SystemDefaults } from '../system.ts';
 import { addMember, isMember, peerUrl, removeMember } from './members.ts';
 
-const ownImage = 'built-in';
-
 const settings = etcdProtocol.settings.extend({
-  image: z
-    .string()
-    .min(1)
-    .default(ownImage)
-    .describe(`image with etcd on its path, as quay.io/coreos/etcd:v3.5.17; ${ownImage}: etcd 3.4 of Debian`),
+  image: imageSetting({ program: 'etcd', example: 'quay.io/coreos/etcd:v3.5.17', builtIn: 'etcd 3.4 of Debian' }),
   version: versionSetting('etcd'),
   'upgrade-to': upgradeSetting('etcd'),
 });
@@ -113,8 +114,7 @@ function peersOf(nodes: readonly NodeAddress[]): string {
 function imageOf({ image, version }: Pick<Settings, 'image' | 'version'>): ImageSpec {
   if (version !== imageVersion)
     return { name: 'etcd', go: { name: 'etcd', path: 'go.etcd.io/etcd/server/v3', version } };
-  if (image !== ownImage) return { name: image };
-  return { name: 'etcd', build: { directory: packageFile('src/system/etcd/image') } };
+  return chosenImage(image, { name: 'etcd', build: { directory: packageFile('src/system/etcd/image') } });
 }
 
 /** Formed when every member has a leader and can read through it. */

@@ -1,20 +1,15 @@
 /**
  * MongoDB as a replica set: a primary that is elected, and secondaries that follow it. README.md says what passes and what fails.
  */
-import { z } from 'zod';
+import type { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import { ask, helloOf, mongodbPort, mongodbProtocol } from '../../client/mongodb/mongodb.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-
-const ownImage = 'built-in';
+import { chosenImage, imageSetting } from '../docker/version.ts';
 
 const settings = mongodbProtocol.settings.extend({
-  image: z
-    .string()
-    .min(1)
-    .default(ownImage)
-    .describe(`image with mongod on its path, as mongo:8; ${ownImage}: MongoDB 8.3 of conda-forge`),
+  image: imageSetting({ program: 'mongod', example: 'mongo:8', builtIn: 'MongoDB 8.3 of conda-forge' }),
 });
 type Settings = z.output<typeof settings>;
 
@@ -52,10 +47,7 @@ function pod({ settings: { image } }: PodContext<Settings>): NodeSpec {
     wiredTigerEngineConfigString: 'log=(file_max=16MB)',
   };
   return {
-    image:
-      image === ownImage
-        ? { name: 'mongodb', build: { directory: packageFile('src/system/mongodb/image') } }
-        : { name: image },
+    image: chosenImage(image, { name: 'mongodb', build: { directory: packageFile('src/system/mongodb/image') } }),
     entrypoint: ['mongod'],
     command: Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]),
     data: { path: dataPath, sizeBytes: 384 * 1024 * 1024 },

@@ -7,17 +7,18 @@ import { packageFile } from '../../base/package-files.ts';
 import { natsPorts, natsProtocol, streamMisses } from '../../client/nats/nats.ts';
 import type { ImageSpec } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import { imageVersion, upgradeOf, upgradeSetting, versionSetting } from '../docker/version.ts';
+import {
+  chosenImage,
+  imageSetting,
+  imageVersion,
+  upgradeOf,
+  upgradeSetting,
+  versionSetting,
+} from '../docker/version.ts';
 import { members, operator, serverName } from './members.ts';
 
-const ownImage = 'built-in';
-
 const settings = natsProtocol.settings.extend({
-  image: z
-    .string()
-    .min(1)
-    .default(ownImage)
-    .describe(`image with nats-server on its path, as nats:2.12; ${ownImage}: NATS 2.9 of Debian`),
+  image: imageSetting({ program: 'nats-server', example: 'nats:2.12', builtIn: 'NATS 2.9 of Debian' }),
   version: versionSetting('NATS'),
   'upgrade-to': upgradeSetting('NATS'),
   sync: z
@@ -85,6 +86,5 @@ function files(
 function imageOf({ image, version }: Pick<Settings, 'image' | 'version'>): ImageSpec {
   if (version !== imageVersion)
     return { name: 'nats', go: { name: 'nats-server', path: 'github.com/nats-io/nats-server/v2', version } };
-  if (image !== ownImage) return { name: image };
-  return { name: 'nats', build: { directory: packageFile('src/system/nats/image') } };
+  return chosenImage(image, { name: 'nats', build: { directory: packageFile('src/system/nats/image') } });
 }

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
 import { postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { imageSetting } from '../docker/version.ts';
 import { server } from './server.ts';
 
 const settings = postgresProtocol.settings.extend({
@@ -16,10 +17,7 @@ const settings = postgresProtocol.settings.extend({
     .enum(['on', 'off'])
     .default('on')
     .describe('whether a transaction is in the log on disk before it is acknowledged (synchronous_commit)'),
-  image: z
-    .string()
-    .default('')
-    .describe('an image to use, such as postgres:18; empty: PostgreSQL of Debian, built locally'),
+  image: imageSetting({ program: 'postgres', example: 'postgres:18', builtIn: 'PostgreSQL of Debian' }),
 });
 type Settings = z.output<typeof settings>;
 

@@ -4,6 +4,7 @@
  */
 import { packageFile } from '../../base/package-files.ts';
 import type { NodeSpec } from '../docker/description.ts';
+import { builtInImage } from '../docker/version.ts';
 
 const folder = '/data/postgres';
 
@@ -28,7 +29,6 @@ const builtIn = {
 };
 
 export interface ServerOptions {
-  /** Empty for the built-in one. */
   readonly image?: string;
   /** The address of the server that this one follows; empty when it follows none. */
   readonly primary?: string;
@@ -36,9 +36,9 @@ export interface ServerOptions {
   readonly parameters: Readonly<Record<string, string | number>>;
 }
 
-export function server({ image = '', primary = '', parameters }: ServerOptions): NodeSpec {
+export function server({ image = builtInImage, primary = '', parameters }: ServerOptions): NodeSpec {
   return {
-    ...(image === '' ? builtIn : { image: { name: image } }),
+    ...(image === builtInImage ? builtIn : { image: { name: image } }),
     // From the beginning, because the library that sets the clock must not be used by two users.
     user: 'postgres',
     entrypoint: ['sh', '-c', start, 'sh'],

@@ -10,10 +10,9 @@ import { amqpPort, amqpProtocol, findQueue } from '../../client/amqp/amqp.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import type { ImageSpec, NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import { anyVersion, imageVersion, noUpgrade, upgradeOf } from '../docker/version.ts';
+import { anyVersion, chosenImage, imageSetting, imageVersion, noUpgrade, upgradeOf } from '../docker/version.ts';
 import { members, nameOf } from './members.ts';
 
-const ownImage = 'built-in';
 /** Those of which `image/checksums.txt` has a package. */
 const versions = ['3.13.7', '4.2.5'];
 
@@ -26,11 +25,7 @@ const settings = z.strictObject({
     .enum(['pause_minority', 'autoheal', 'ignore'])
     .default('pause_minority')
     .describe('what nodes do that are cut off: wait for the others, drop the changes of one side, or nothing'),
-  image: z
-    .string()
-    .min(1)
-    .default(ownImage)
-    .describe(`image with rabbitmq-server on its path, as rabbitmq:4.1; ${ownImage}: RabbitMQ 3.10 of Debian`),
+  image: imageSetting({ program: 'rabbitmq-server', example: 'rabbitmq:4.1', builtIn: 'RabbitMQ 3.10 of Debian' }),
   version: z
     .enum([imageVersion, ...versions])
     .default(imageVersion)
@@ -114,7 +109,7 @@ function imageOf({ image, version }: Pick<Settings, 'image' | 'version'>): Image
       name: `rabbitmq-${version}`,
       build: { directory, dockerfile: 'conda.Dockerfile', arguments: { VERSION: version } },
     };
-  return image === ownImage ? { name: 'rabbitmq', build: { directory } } : { name: image };
+  return chosenImage(image, { name: 'rabbitmq', build: { directory } });
 }
 
 /** A node without data joins one of the `seeds`. */
