@@ -1,6 +1,6 @@
 # Stores that keep their promises. Any episode that fails is a false alarm.
 #
-#     npx ordeal run bench/correct-stores.yaml --episodes 2000
+#     node bench/endurance/episodes.mjs 10m
 cases:
   - {name: toy, system: toy, nodes: 3, nemesis: swarm-mixed}
   - {name: etcd, system: etcd}

@@ -7,7 +7,7 @@
  * times. The first round includes compilation.
  */
 import { parseArgs } from 'node:util';
-import { load } from './transactions/load.mjs';
+import { load } from './load.mjs';
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,

@@ -7,7 +7,7 @@
  * many transactions read an older state.
  */
 import { parseArgs } from 'node:util';
-import { load } from './load.mjs';
+import { load } from '../load.mjs';
 import { simulate } from './simulate.mjs';
 
 const { values: options, positionals } = parseArgs({

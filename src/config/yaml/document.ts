@@ -37,7 +37,7 @@ export interface YamlOptions {
 /** Throws `INVALID_YAML`. `file` is the name for the places of errors. */
 export function parseYaml(text: string, file: string, { merge = false }: YamlOptions = {}): YamlDocument {
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge });
+  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: 'error', merge });
   const nodeAt = (path: DocumentPath) => findNode(document, path);
   const at = (offset: number, path: DocumentPath): Place => {
     const { line, col } = lines.linePos(offset);

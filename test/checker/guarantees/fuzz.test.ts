@@ -9,13 +9,11 @@ import { consistencyModels } from '../../../src/checker/consistency/levels.ts';
 import { guarantee } from '../../../src/checker/guarantees/guarantees.ts';
 import { type Guarantee, rules } from '../../../src/checker/guarantees/rules.ts';
 import { isolation } from '../../../src/checker/transactions/isolation.ts';
-import type { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { modelByName } from '../../../src/model/catalogue.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
-import { HistoryBuilder } from '../../history/build.ts';
 import { definitions, isKept } from './oracle.ts';
-import { histories, type Kind } from './random.ts';
+import { histories, historyOf, type Kind } from './random.ts';
 
 const numRuns = fuzzRuns(200);
 const names = Object.keys(rules) as Guarantee[];
@@ -95,12 +93,4 @@ function trimmed(operations: readonly Operation[]): readonly Operation[] {
     if (Array.isArray(output)) return [{ ...one, output: output.filter(element => written.has(element)) }];
     return f !== 'read' || written.has(output) ? [one] : [];
   });
-}
-
-function historyOf(operations: readonly Operation[]): History {
-  const events = new HistoryBuilder();
-  for (const { process, f, key, input, output, outcome } of operations) {
-    events.invoke(process, f, key, input).complete(process, outcome, output);
-  }
-  return events.history();
 }

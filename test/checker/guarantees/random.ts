@@ -3,7 +3,9 @@
  * clients and replicas behave, all guarantees hold.
  */
 import fc from 'fast-check';
+import type { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.ts';
+import { HistoryBuilder } from '../../history/build.ts';
 
 export type Kind = 'register' | 'cas-register' | 'set';
 
@@ -23,7 +25,7 @@ interface Version {
 }
 
 /** Reads return any version of the key, but mostly one that the process has not gone past. */
-function randomOperations(tape: Tape, kind: Kind): readonly Operation[] {
+export function randomOperations(tape: Tape, kind: Kind): readonly Operation[] {
   const list: Operation[] = [];
   const written: Version[] = [];
   const processes = [0, 1, 2];
@@ -58,4 +60,12 @@ function randomOperations(tape: Tape, kind: Kind): readonly Operation[] {
   if (tape(10) > 0 || kind === 'set') return list;
   const [read, write] = [list.find(({ f }) => f === 'read'), list.findLast(({ f }) => f === 'write')];
   return list.map(one => (one === read && one.key === write?.key ? { ...one, output: write.input } : one));
+}
+
+export function historyOf(operations: readonly Operation[]): History {
+  const events = new HistoryBuilder();
+  for (const { process, f, key, input, output, outcome } of operations) {
+    events.invoke(process, f, key, input).complete(process, outcome, output);
+  }
+  return events.history();
 }

@@ -9,7 +9,7 @@ export async function load(...paths) {
   const { outputFiles } = await build({
     stdin: {
       contents: paths.map(path => `export * from './${path}';`).join('\n'),
-      resolveDir: fileURLToPath(new URL('../..', import.meta.url)),
+      resolveDir: fileURLToPath(new URL('..', import.meta.url)),
     },
     bundle: true,
     platform: 'node',

@@ -5,7 +5,7 @@
  *
  * A process does nothing after a crash; its client goes on as a new process.
  */
-import { randomFrom } from '../checker/random.mjs';
+import { randomFrom } from '../../checker/random.mjs';
 import { blocked, objects, refused } from './objects.mjs';
 
 const nanosPerIndex = 1e6;

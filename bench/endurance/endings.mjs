@@ -2,7 +2,7 @@
  * Ends the harness in every way at random moments of a run, over and over, and reports what was left: processes, containers,
  * networks, volumes, temporary files, half-written files, a history that cannot be read, or an exit code that is not honest.
  *
- *     npm run build && node bench/endings.mjs [rounds=20] [system=toy]
+ *     npm run build && node bench/endurance/endings.mjs [rounds=20] [system=toy]
  *
  * One round tries each way once. Things of others are never looked at: everything carries the mark of this benchmark.
  */
@@ -12,14 +12,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { readHistory } from '../build/history/read/read.js';
-import { label } from '../build/runtime/docker/labels.js';
-import { ownerOf } from '../build/runtime/processes/owner.js';
+import { readHistory } from '../../build/history/read/read.js';
+import { label } from '../../build/runtime/docker/labels.js';
+import { ownerOf } from '../../build/runtime/processes/owner.js';
+import { addToTally } from './tally.mjs';
 
 const [rounds = '20', system = 'toy'] = process.argv.slice(2);
 const inDocker = system !== 'toy';
-const ordeal = fileURLToPath(new URL('../dist/ordeal.js', import.meta.url));
-const leftBehind = fileURLToPath(new URL('../.ci/left-behind', import.meta.url));
+const ordeal = fileURLToPath(new URL('../../dist/ordeal.js', import.meta.url));
+const leftBehind = fileURLToPath(new URL('../../.ci/left-behind', import.meta.url));
 const longestMs = inDocker ? 14_000 : 7_000;
 
 /** A verdict that was reached before the end is honest as well. Null: the signal came before anything was begun. */
@@ -56,18 +57,21 @@ const ways = {
   },
 };
 
-const found = [];
+const go = { count: 0, problems: 0 };
 for (let round = 1; round <= Number(rounds); round++) {
   for (const [name, way] of Object.entries(ways)) {
     const afterMs = Math.round(Math.random() * longestMs);
     const problems = await tryOnce(way, afterMs);
+    if (problems === null) continue;
     process.stdout.write(problems.length === 0 ? '.' : `\n${name} after ${afterMs} ms: ${problems.join('; ')}\n`);
-    found.push(...problems);
+    go.count++;
+    if (problems.length > 0) go.problems++;
   }
 }
-console.log(`\n${rounds} rounds of ${Object.keys(ways).length} ways with ${system}: ${found.length} problems`);
-process.exitCode = found.length === 0 ? 0 : 1;
+console.log();
+addToTally({ test: 'endings', subject: system, ...go });
 
+/** Null if the run was over before its end came. */
 async function tryOnce({ exits, end }, afterMs) {
   const place = mkdtempSync(join(tmpdir(), 'ordeal-endings-'));
   const [out, temporary] = ['out', 'tmp'].map(folder => join(place, folder));
@@ -82,6 +86,7 @@ async function tryOnce({ exits, end }, afterMs) {
     stream.on('data', chunk => (printed += chunk)).on('error', () => undefined);
   const ended = new Promise(resolve => run.once('exit', resolve));
   await Promise.race([ended, sleep(afterMs)]);
+  const wasOver = run.exitCode !== null;
   await end(run, mark);
   const exit = await ended;
   const left = await whatStays(() => [
@@ -96,7 +101,7 @@ async function tryOnce({ exits, end }, afterMs) {
     ...unreadable(join(out, 'latest', 'history.jsonl')),
   ];
   rmSync(place, { recursive: true, force: true });
-  return problems;
+  return wasOver && problems.length === 0 ? null : problems;
 }
 
 function closeOutput(run) {

@@ -12,7 +12,7 @@ const ways = [
   { configurations, interval: 1_000, keys: 0 },
 ];
 
-export function streamJudge({ program, model, counts }) {
+export function streamJudge({ program, model }) {
   const { LinearizabilityStream } = program;
   return {
     /**
@@ -20,7 +20,6 @@ export function streamJudge({ program, model, counts }) {
      * the options.
      */
     judge({ operations, first, way }) {
-      counts.judged++;
       const options = ways[way % ways.length];
       const stream = new LinearizabilityStream(model, options);
       for (const event of eventsOf(operations)) {
@@ -37,7 +36,6 @@ export function streamJudge({ program, model, counts }) {
   };
 
   function alarmFault({ index, isFirst }, first) {
-    counts.alarms++;
     if (index !== first)
       return `says that it is impossible at event ${index}, but ${first === null ? 'it never is' : `it is at ${first}`}`;
     return isFirst ? null : 'does not know that its alarm is the first';

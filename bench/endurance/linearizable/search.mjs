@@ -5,7 +5,7 @@
 import { orderFault } from './replay.mjs';
 
 /** `patience`: see `SearchOptions`. */
-export function searchJudge({ program, model, oracle, counts, patience }) {
+export function searchJudge({ program, model, oracle, patience }) {
   const { Search } = program;
   const options = patience === undefined ? {} : { patience };
   return {
@@ -13,7 +13,6 @@ export function searchJudge({ program, model, oracle, counts, patience }) {
     judge({ operations, subhistory, first }) {
       const search = new Search(model, subhistory, options);
       const verdict = search.run(Infinity, () => false);
-      counts.judged++;
       const expected = first === null ? 'valid' : 'invalid';
       if (verdict !== expected) return `says ${verdict}, but it is ${expected}`;
       if (verdict === 'valid') {

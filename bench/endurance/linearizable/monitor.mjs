@@ -5,16 +5,13 @@
 import { happenedBy } from './oracle.mjs';
 import { orderFault } from './replay.mjs';
 
-export function monitorJudge({ program, model, oracle, counts }) {
-  const monitor = program.knownOf(model).monitor ?? null;
-  counts.name = monitor?.name ?? null;
+export function monitorJudge({ program, model, oracle }) {
+  const { monitor } = program.knownOf(model);
   return {
-    /** Returns the disagreement in words, or null. */
+    /** Returns the disagreement in words, or null; undefined if the monitor does not apply. */
     judge({ operations, subhistory, first }) {
-      if (monitor === null) return null;
       const verdict = monitor.judge(subhistory);
-      counts[verdict.validity]++;
-      if (verdict.validity === 'inapplicable') return null;
+      if (verdict.validity === 'inapplicable') return undefined;
       const expected = first === null ? 'valid' : 'invalid';
       if (verdict.validity !== expected) return `says ${verdict.validity}, but it is ${expected}`;
       const operationsAt = positions => Array.from(positions, position => subhistory.operation(position));

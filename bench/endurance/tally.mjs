@@ -1,0 +1,35 @@
+/**
+ * The record of all endurance tests. Each go adds a line to `tally.jsonl`, whether it went well or not, so that a long test can be
+ * done in parts. `node bench/endurance/totals.mjs` adds the lines up.
+ */
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+const file = new URL('tally.jsonl', import.meta.url);
+const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], {
+  cwd: fileURLToPath(new URL('.', import.meta.url)),
+  encoding: 'utf8',
+}).trim();
+
+/** `count` cases of `subject` were tried in `test`, and `problems` of them went wrong. Other fields are kept as details. */
+export function addToTally({ test, subject, count, problems, ...details }) {
+  const date = new Date().toISOString().slice(0, 10);
+  appendFileSync(file, `${JSON.stringify({ test, subject, count, problems, date, commit, ...details })}\n`);
+  console.log(`${test}, ${subject}: ${count} tried, ${problems} problems`);
+  if (problems > 0) process.exitCode = 1;
+}
+
+export function readTally() {
+  if (!existsSync(file)) return [];
+  return readFileSync(file, 'utf8')
+    .split('\n')
+    .filter(Boolean)
+    .map(line => JSON.parse(line));
+}
+
+/** How many cases earlier goes have tried, and the number of the next one, so that no case counts twice. */
+export function progressOf(test, subject) {
+  const earlier = readTally().filter(go => go.test === test && go.subject === subject);
+  return { count: earlier.reduce((sum, go) => sum + go.count, 0), next: Math.max(0, ...earlier.map(go => go.next)) };
+}

@@ -1,0 +1,19 @@
+/**
+ * Adds up the tally, and prints the table of `docs/endurance.md`: `node bench/endurance/totals.mjs`.
+ */
+import { groupBy } from '../../build/base/group-by.js';
+import { readTally } from './tally.mjs';
+
+console.log('| test | subject | tried | problems | of those tried |\n| --- | --- | ---: | ---: | --- |');
+for (const [test, all] of groupBy(readTally(), go => go.test)) {
+  // Memory must be flat in one run, so these do not add up.
+  const groups = test === 'memory' ? all.map(go => [go.subject, [go]]) : groupBy(all, go => go.subject);
+  for (const [subject, goes] of groups) {
+    const sum = name => goes.reduce((total, go) => total + (go[name] ?? 0), 0).toLocaleString('en');
+    const [{ residentMb }] = goes;
+    const details = residentMb
+      ? [`minutes; MB in each tenth: ${residentMb.filter(Boolean).join(', ')}`]
+      : ['invalid', 'refused'].filter(name => name in goes[0]).map(name => `${sum(name)} ${name}`);
+    console.log(`| ${test} | ${subject} | ${sum('count')} | ${sum('problems')} | ${details.join(', ')} |`);
+  }
+}
