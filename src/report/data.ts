@@ -117,7 +117,6 @@ export interface LeftOut {
   /** Values, keys and errors that were cut. */
   readonly values: number;
   readonly messages: number;
-  readonly logLines: number;
   readonly anomalies: number;
 }
 

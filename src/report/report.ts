@@ -82,7 +82,6 @@ export function historyReport(source: ReportSource): Report {
     leftOut: {
       values: cut,
       messages: source.messagesLeftOut ?? 0,
-      logLines: logs.reduce((sum, log) => sum + (log.leftOut?.count ?? 0), 0),
       anomalies,
     },
   };

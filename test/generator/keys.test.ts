@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { groupBy } from '../../src/base/group-by.ts';
 import { AssertionError } from '../../src/base/assert.ts';
 import { Random } from '../../src/base/random.ts';
 import { onKeys } from '../../src/generator/keys.ts';
 import { limit, until } from '../../src/generator/limits.ts';
 import { phases } from '../../src/generator/order.ts';
 import { generate, repeat, sequence } from '../../src/generator/values.ts';
-import { groupBy, values } from './simulate.ts';
+import { values } from './simulate.ts';
 
 const random = Random.fromSeed('keys');
 const numbered = (key: string | number) => generate(index => `${key}/${index}`);

@@ -197,14 +197,3 @@ function spoken(step: Step<unknown>): unknown {
       return { kind: 'invoke', value: step.value };
   }
 }
-
-/** `Map.groupBy`, which the oldest Node that we run on does not have. */
-export function groupBy<K, V>(items: Iterable<V>, keyOf: (item: V) => K): Map<K, V[]> {
-  const groups = new Map<K, V[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group) group.push(item);
-    else groups.set(keyOf(item), [item]);
-  }
-  return groups;
-}

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { groupBy } from '../../src/base/group-by.ts';
 import { AssertionError } from '../../src/base/assert.ts';
 import { limit, until } from '../../src/generator/limits.ts';
 import { eachNode, eachThread, reserve } from '../../src/generator/threads.ts';
 import { generate, repeat, sequence } from '../../src/generator/values.ts';
-import { groupBy, simulate, values } from './simulate.ts';
+import { simulate, values } from './simulate.ts';
 
 describe('reserve', () => {
   test('each part has its own threads, which it counts from 0', () => {

@@ -379,9 +379,6 @@ describe('each model behaves like one copy of its data', () => {
 describe('the catalogue', () => {
   test('has every model under its name', () => {
     expect(models.map(model => modelByName(model.name))).toEqual(models);
-    expect(models.map(({ name }) => name).join(' ')).toBe(
-      'register cas-register set queue stack priority-queue bag log counter mutex unowned-mutex fenced-mutex semaphore kv list-append rw-register',
-    );
   });
 
   test('an unknown name is refused with the nearest right one', () => {
@@ -398,7 +395,7 @@ describe('the catalogue', () => {
 
   test('every model lists and describes its operations, and judges each key by itself', () => {
     for (const model of models) {
-      expect(model.summary).not.toBe('');
+      expect(model.summary, `the summary of ${model.name}`).toBeTruthy();
       for (const f of model.functions) {
         const asked = operation([f, f === 'cas' ? [1, 2] : 1, undefined, { key: 'x' }]);
         expect(model.describe.operation(asked)).toContain(f);

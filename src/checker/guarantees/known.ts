@@ -8,7 +8,7 @@ import type { Link } from './constraints.ts';
 import type { Rule } from './rules.ts';
 
 /** By access that must be known: the access through which it is, one step nearer to `at`. */
-export function knownTo(accesses: Accesses, rule: Rule, at: number): ReadonlyMap<number, number> {
+function knownTo(accesses: Accesses, rule: Rule, at: number): ReadonlyMap<number, number> {
   const { process, processes, key, isWrite, begin, end, seen } = accesses;
   const through = new Map<number, number>();
   const found = [at];

@@ -16,7 +16,7 @@ export interface ReplyCode {
   readonly definite: boolean;
 }
 
-export const replyCodes: readonly ReplyCode[] = [
+const replyCodes: readonly ReplyCode[] = [
   { code: 312, name: 'NO_ROUTE', meaning: 'no queue took the message (seen)', definite: true },
   { code: 403, name: 'ACCESS_REFUSED', meaning: 'checked before the message is routed', definite: true },
   { code: 404, name: 'NOT_FOUND', meaning: 'there is no such exchange or queue (seen)', definite: true },

@@ -8,7 +8,7 @@ import { HttpConnection } from '../http-connection.ts';
 import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
 import { consulClient, operations, pairs } from './client.ts';
 
-export const consulPort = 8500;
+const consulPort = 8500;
 
 const settings = z.strictObject({
   reads: z

@@ -15,7 +15,7 @@ export interface ConsulError {
   readonly definite: boolean;
 }
 
-export const consulErrors: readonly ConsulError[] = [
+const consulErrors: readonly ConsulError[] = [
   { text: 'No cluster leader', meaning: 'nobody was asked, or who was asked does not lead', definite: true },
   { text: 'node is not the leader', meaning: 'refused before it is in the log', definite: true },
   { text: 'timed out enqueuing operation', meaning: 'the leader was too busy to take it', definite: true },

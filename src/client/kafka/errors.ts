@@ -17,7 +17,7 @@ export interface KafkaError {
 
 export const topicExists = 36;
 
-export const kafkaErrors: readonly KafkaError[] = [
+const kafkaErrors: readonly KafkaError[] = [
   { code: 1, meaning: 'the log has no such offset', definite: true },
   { code: 2, meaning: 'the message is damaged', definite: true },
   { code: 3, meaning: 'the broker knows no such topic or partition', definite: true },

@@ -17,7 +17,7 @@ export interface MongodbError {
   readonly definite: boolean;
 }
 
-export const mongodbErrors: readonly MongodbError[] = [
+const mongodbErrors: readonly MongodbError[] = [
   { code: 10_107, meaning: 'the node is not the primary (seen)', definite: true },
   { code: 13_435, meaning: 'the node is a secondary, and only the primary may answer (seen)', definite: true },
   { code: 13_436, meaning: 'the node is neither primary nor secondary: it starts, or rolls back', definite: true },

@@ -12,7 +12,7 @@ export interface Refusal {
   readonly meaning: string;
 }
 
-export const refusals: readonly Refusal[] = [
+const refusals: readonly Refusal[] = [
   { number: 1020, meaning: 'the row has changed since the transaction began (seen)' },
   { number: 1040, meaning: 'there are too many connections' },
   { number: 1044, meaning: 'the user may not use this database' },

@@ -9,7 +9,7 @@ import { createTables } from '../sql/rows.ts';
 import { sqlSettings } from '../sql/settings.ts';
 import { openConnection } from './connection.ts';
 
-export const mysqlPort = 3306;
+const mysqlPort = 3306;
 
 const settings = z.strictObject({
   isolation: z

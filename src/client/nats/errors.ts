@@ -19,7 +19,7 @@ export interface JetStreamError {
 export const noMessageFound = 10_037;
 export const wrongLastSequence = 10_071;
 
-export const jetStreamErrors: readonly JetStreamError[] = [
+const jetStreamErrors: readonly JetStreamError[] = [
   { code: wrongLastSequence, meaning: 'somebody has written since the value was read', definite: true },
   { code: noMessageFound, meaning: 'the key has no value', definite: true },
   { code: 10_059, meaning: 'there is no such stream', definite: true },
@@ -41,7 +41,7 @@ export function answerIn({ status, body }: NatsReply): JsonObject {
 }
 
 /** An error with the code of JetStream as its `code`. */
-export function refusal(code: number, description: string): Error {
+function refusal(code: number, description: string): Error {
   const message = `${description} (${code})`;
   const definite = jetStreamErrors.some(known => known.code === code && known.definite);
   return Object.assign(definite ? new DefiniteError(message) : new Error(message), { code });

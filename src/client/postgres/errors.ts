@@ -15,7 +15,7 @@ export interface Refusal {
   readonly meaning: string;
 }
 
-export const refusals: readonly Refusal[] = [
+const refusals: readonly Refusal[] = [
   {
     code: '0A',
     meaning: 'the statement is not supported here, such as a serializable transaction on a standby (seen)',

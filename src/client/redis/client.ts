@@ -29,7 +29,7 @@ export interface RedisClientOptions {
 }
 
 /** How long a write waits for its replicas. */
-export const waitMs = 500;
+const waitMs = 500;
 
 export function redisClient(options: RedisClientOptions): Client {
   const { workload, writes, reads } = options;

@@ -21,7 +21,8 @@ export interface ZooKeeperError {
 /** The codes that the client treats specially. */
 export const errorCodes = { ok: 0, noNode: -101, nodeExists: -110 } as const;
 
-const table: readonly ZooKeeperError[] = [
+/** Every error that a server of version 3.8 may return. */
+export const zooKeeperErrors: readonly ZooKeeperError[] = [
   // Internal errors of the server, and the bounds of ranges, which no server returns.
   { code: -1, name: 'SYSTEMERROR', definite: false },
   { code: -2, name: 'RUNTIMEINCONSISTENCY', definite: false },
@@ -59,12 +60,8 @@ const table: readonly ZooKeeperError[] = [
   { code: -127, name: 'THROTTLEDOP', definite: true },
 ];
 
-const byCode = new Map(table.map(error => [error.code, error]));
+const byCode = new Map(zooKeeperErrors.map(error => [error.code, error]));
 
-/** Every error that a server of version 3.8 may return. */
-export const zooKeeperErrors: readonly ZooKeeperError[] = table;
-
-/** The error with this code. An unknown one is indefinite. */
 export function zooKeeperError(code: number): ZooKeeperError {
   return byCode.get(code) ?? { code, name: 'unknown error', definite: false };
 }

@@ -40,7 +40,7 @@ export function invalidAt({ code }: Field, message: string, place: Place, hint: 
 }
 
 /** The last key of the field's path. */
-export function nameOf({ path }: Field): string {
+function nameOf({ path }: Field): string {
   return path.findLast(part => typeof part === 'string') ?? '';
 }
 

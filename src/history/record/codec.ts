@@ -200,9 +200,7 @@ export function decodeOperation(members: Members): InvokeEvent | CompletionEvent
 }
 
 function decodeFault(line: Members): FaultRecord {
-  const { bit, ...rest } = line.record('fault');
-  // Histories of older versions have `bit` instead of `tookEffect`.
-  const raw = bit === undefined ? rest : { tookEffect: bit, ...rest };
+  const raw = line.record('fault');
   const members = new Members(raw, 'fault.');
   members.only(faultMembers);
   return {

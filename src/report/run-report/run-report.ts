@@ -15,7 +15,7 @@ import type { HistoryHeader } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { readHistory } from '../../history/read/read.ts';
-import { type SkippedFault, whySkipped } from '../../history/skipped-fault.ts';
+import { whySkipped } from '../../history/skipped-fault.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunFacts } from '../../run/run.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
@@ -70,17 +70,8 @@ export function readRun(directory: RunDirectory): RecordedRun {
   // Old runs have neither a diagnosis nor a title.
   const { diagnosis = diagnose(history, results) } = stored;
   const { title = headlineOf(verdict, { coverage: coverageOf(history), diagnosis, results }) } = stored;
-  const known = { ...facts, skipped: skippedFaults(facts) };
+  const known = { ...facts, skipped: facts.skipped ?? [] };
   return { directory, plan, facts: known, verdict: { verdict, exit, title, reasons }, results, diagnosis, history };
-}
-
-/** In older runs, a skipped fault is a sentence (`#3 kill one: no node leads`), or nothing is said of any. */
-function skippedFaults(facts: { readonly skipped?: readonly (SkippedFault | string)[] }): readonly SkippedFault[] {
-  return (facts.skipped ?? []).flatMap(fault => {
-    if (typeof fault !== 'string') return [fault];
-    const [, id, kind = '', target = '', reason = ''] = /^#(\d+) (\S+) (.*?): (.*)$/s.exec(fault) ?? [];
-    return id === undefined ? [] : [{ id: Number(id), kind, target, reason }];
-  });
 }
 
 /** `toy with stale-read, lin-kv, seed 1f` */

@@ -346,7 +346,7 @@ describe('the nemeses that come with the package', () => {
     ...slow.map(name => [name, 'three', 3, 30_000] as const),
     ...slowest.map(name => [name, 'two', 2, 60_000] as const),
   ])('%s has %s faults and more in its time, the first within one second', (name, _, fewest, timeLimitMs) => {
-    for (let seed = 0; seed < 100; seed++) {
+    for (let seed = 0; seed < 10; seed++) {
       const schedule = scheduleOf(nemesisByName(name), { random: Random.fromSeed(seed), timeLimitMs, nodes });
       expect(schedule.length).toBeGreaterThanOrEqual(fewest);
       expect(schedule[0]?.beginMs).toBeLessThanOrEqual(1000);

@@ -1,11 +1,12 @@
 /** What the transactions of a run must be like, so that their isolation can be judged, and is tested. */
 import { describe, expect, test } from 'vitest';
+import { groupBy } from '../../../src/base/group-by.ts';
 import type { Key } from '../../../src/base/names.ts';
 import { Random } from '../../../src/base/random.ts';
 import { limit } from '../../../src/generator/limits.ts';
 import { workloadByName } from '../../../src/generator/workloads/catalogue.ts';
 import { type Access, accessesOf } from '../../../src/history/access.ts';
-import { groupBy, simulate } from '../simulate.ts';
+import { simulate } from '../simulate.ts';
 
 function transactionsOf(name: string): readonly (readonly Access[])[] {
   const random = Random.fromSeed('transactions');

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { groupBy } from '../../../src/base/group-by.ts';
 import { Random } from '../../../src/base/random.ts';
 import { limit } from '../../../src/generator/limits.ts';
 import { keysOf } from '../../../src/generator/workload.ts';
 import { workloadByName, workloads } from '../../../src/generator/workloads/catalogue.ts';
 import type { Completion, Invocation } from '../../../src/history/event.ts';
 import { listSystems, systemFor } from '../../../src/system/catalogue.ts';
-import { groupBy, type Simulated, type SimulateOptions, simulate } from '../simulate.ts';
+import { type Simulated, type SimulateOptions, simulate } from '../simulate.ts';
 
 const systems = listSystems().map(({ name }) =>
   systemFor(name === 'bin' ? { name, command: ['node'] } : { name, bugs: [] }),

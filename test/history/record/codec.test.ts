@@ -56,14 +56,6 @@ describe('the line format', () => {
     expect(decoded(encodeTrailer(trailer))).toEqual({ kind: 'trailer', trailer });
   });
 
-  test('of an older version, in which a fault "bit", is read as one that took effect', () => {
-    const older =
-      '"fault":{"id":1,"kind":"kill","targets":["n1"],"description":"kill n1","bit":true,"evidence":"pid 7"}';
-    expect(decoded(`{"index":0,"time":0,"type":"fault","phase":"end",${older}}`)).toMatchObject({
-      event: { fault: { id: 1, tookEffect: true, evidence: 'pid 7' } },
-    });
-  });
-
   test('contains only the members of the types, even when an object has others', () => {
     const fault = { id: 1, kind: 'kill', targets: ['n1'], description: 'kill n1', secret: 1 };
     const event: HistoryEvent = { index: 0, time: 0, type: 'fault', phase: 'begin', fault };

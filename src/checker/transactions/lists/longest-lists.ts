@@ -16,9 +16,9 @@ export interface LongestLists {
   readonly place: Int32Array;
 }
 
-export const unseen = -1;
+const unseen = -1;
 /** It is not known what was read, or it was impossible. */
-export const unusable = -2;
+const unusable = -2;
 
 export interface Sources {
   readonly writes: Writes;

@@ -17,7 +17,7 @@ import { addRule, either, LinkState } from '../../../../link/link-state.ts';
 import { withFlippedBit } from '../packet/packet.ts';
 
 /** The longest that a packet waits for its beginning because the bandwidth is limited. */
-export const longestWaitMs = 500;
+const longestWaitMs = 500;
 
 export class OverlayLink {
   /** Cuts, losses, duplicates and delays, and all counters. */
