@@ -22,6 +22,7 @@ import {
   type Episode,
   episodeText,
   type FaultName,
+  requireFault,
   simulatedFaults,
 } from './simulation/episode.ts';
 
@@ -65,6 +66,7 @@ export function episodes({
   finalReads,
   faults = Object.keys(simulatedFaults) as FaultName[],
 }: EpisodeOptions): Arbitrary<Episode> {
+  faults.forEach(requireFault);
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
   const time = integer({ min: 0, max: lastsMs });
   const planned = tuple(record({ atMs: time, node: constantFrom(...names) }), operation);

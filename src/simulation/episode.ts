@@ -4,6 +4,8 @@
  * It is plain data and decides everything. Each operation and each fault has a time of its own, so one can be left out and the
  * others stay as they are; that is how an episode is made smaller.
  */
+import { unknownName } from '../base/by-name.ts';
+import { withHintInMessage } from '../base/errors.ts';
 import type { Key, NodeName } from '../base/names.ts';
 
 export interface Episode {
@@ -53,6 +55,12 @@ export const simulatedFaults = {
 } as const;
 
 export type FaultName = keyof typeof simulatedFaults;
+
+/** Test runners do not check types, and a fault that is misspelt would do nothing. Throws `UNKNOWN_FAULT`. */
+export function requireFault(name: string): void {
+  if (!Object.hasOwn(simulatedFaults, name))
+    throw withHintInMessage(unknownName({ kind: 'fault', name }, Object.keys(simulatedFaults)));
+}
 
 /** The episode as an object in JavaScript, with a line for each fault and each operation. */
 export function episodeText({ seed, nodes, faults, operations, finalReads }: Episode): string {

@@ -105,7 +105,7 @@ export class Host {
       const { life } = this;
       const completion = await node.request(copyOf(operation) as Invocation);
       if (this.life !== life) return;
-      requireJson(completion.value ?? null, () => `the answer of ${this.options.id} to ${operation.f}`);
+      requireCompletion(completion, () => `the answer of ${this.options.id} to ${operation.f}`);
       this.unanswered.delete(answer);
       answer(copyOf(completion) as Completion);
     });
@@ -211,5 +211,13 @@ function noSuchPeer(id: NodeName, to: NodeName, peers: readonly NodeName[]): Ord
   return new OrdealError(`${id} sends a message to ${JSON.stringify(to)}, which is not one of its peers`, {
     code: 'NO_SUCH_PEER',
     hint: `its peers are ${peers.join(', ')}; what a node tells itself needs no message`,
+  });
+}
+
+function requireCompletion(answer: Completion | undefined, what: () => string): void {
+  if (answer && ['ok', 'fail', 'info'].includes(answer.type)) return requireJson(answer.value ?? null, what);
+  throw new OrdealError(`${what()} has no type ok, fail or info`, {
+    code: 'NOT_AN_ANSWER',
+    hint: "return {type: 'ok'}, or {type: 'ok', value} for a read",
   });
 }

@@ -12,14 +12,14 @@ import { yieldToEventLoop } from '../base/time.ts';
 import type { History } from '../history/history.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
-import type { Episode } from './episode.ts';
+import { type Episode, requireFault } from './episode.ts';
 import { readFinally } from './final-reads.ts';
 import type { Machine, SimulatedNode } from './machine.ts';
 
 /**
  * `start` makes a node. It is called for each of them, and again after each crash.
  *
- * Rejects with whatever a node throws. Errors: `NOTHING_ANSWERED`, `NO_SUCH_NODE`, `NO_SUCH_PEER`, `NOT_JSON`.
+ * Rejects with whatever a node throws. Errors: `NOTHING_ANSWERED`, `NO_SUCH_NODE`, `NO_SUCH_PEER`, `NOT_JSON`, `NOT_AN_ANSWER`, `UNKNOWN_FAULT`.
  */
 export async function simulate(episode: Episode, start: (machine: Machine) => SimulatedNode): Promise<History> {
   try {
@@ -36,6 +36,7 @@ async function run(episode: Episode, start: (machine: Machine) => SimulatedNode)
   const { seed, operations, faults, finalReads: reads } = episode;
   const nodes = Array.from({ length: episode.nodes }, (_, index) => `n${index + 1}`);
   requireNodes(episode, nodes);
+  for (const { kind } of faults) requireFault(kind);
   const cluster = new Cluster(seed, nodes, start);
   const clients = new Clients(cluster, nodes, seed);
   const { timeline } = cluster;

@@ -213,3 +213,18 @@ test('an episode that names an unknown node is refused', async () => {
     'the episode has no node "n3"\n\nits nodes are n1 and n2',
   );
 });
+
+test('a fault that is misspelt is refused, because it would do nothing', async () => {
+  const [kind, refusal] = ['partitions' as never, 'there is no fault "partitions"\n\ndid you mean "partition"?'];
+  expect(() => episodes({ operation: fc.constant(read), finalReads: [], faults: [kind] })).toThrow(refusal);
+  await expect(simulate(episode({ faults: [fault(kind, ['n1'])] }), machine => new Store(machine))).rejects.toThrow(
+    refusal,
+  );
+});
+
+test('an answer without a type is refused with the node and the operation', async () => {
+  const start = (): SimulatedNode => ({ request: () => ({ ok: true }) as never, receive: () => undefined });
+  await expect(simulate(episode({ operations: [write(0, 'n1', 1)] }), start)).rejects.toThrow(
+    'the answer of n1 to write has no type ok, fail or info',
+  );
+});

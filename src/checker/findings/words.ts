@@ -31,5 +31,5 @@ export function acknowledged(operation: Operation): string {
 
 /** A moment of the run: `0.512 s`. Where a history has no times, an event's time is its number: `event 17`. */
 export function moment(time: Nanos, index: number): string {
-  return index > 0 && time <= index + 1 ? `event ${index}` : formatNanos(time);
+  return index > 0 && time > 0 && time <= index + 1 ? `event ${index}` : formatNanos(time);
 }
