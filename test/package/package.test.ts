@@ -90,6 +90,13 @@ describe('the types and modules of the package', () => {
     expect(run('node', 'browser.js')).toBe('valid\n');
   });
 
+  test('of ordeal/fast-check need those of fast-check only', () => {
+    const link = join(folder, 'node_modules/fast-check');
+    symlinkSync(join(repository, 'node_modules/fast-check'), link);
+    compile(write('toy.ts', `export { toyStore } from 'ordeal/fast-check';`), '--types', '', '--module', 'nodenext');
+    rmSync(link);
+  });
+
   test('of ordeal need those of Node only', () => {
     mkdirSync(join(folder, 'node_modules/@types'));
     for (const name of ['@types/node', 'undici-types']) {
