@@ -9,6 +9,7 @@ import { showCount } from '../base/text.ts';
 import { wallMs, wallTime } from '../base/time.ts';
 import { checkerByName } from '../checker/catalogue.ts';
 import type { Checker, CheckResult } from '../checker/checker.ts';
+import { sumOf } from '../checker/measure/availability.ts';
 import { planRun } from '../config/plan/plan-run.ts';
 import { loadQuarantine } from '../config/quarantine.ts';
 import { withQuarantine } from '../gate/quarantine.ts';
@@ -47,7 +48,7 @@ export async function judgeRun({ directory, facts: found, ...planned }: Recorded
   const facts = notes.length === 0 ? found : { ...found, notes };
   const judgement = {
     ...judged,
-    results: [...judged.results, ...messagesOf(facts, judged.operationCount)],
+    results: [...judged.results, ...messagesOf(facts, sumOf(judged.availability.total))],
     diagnosis: withQuarantine(
       judged.diagnosis,
       planned.quarantine === undefined ? [] : loadQuarantine(planned.quarantine),

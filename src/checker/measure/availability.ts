@@ -1,6 +1,7 @@
 /**
  * Availability: how many operations were answered, how fast, and how long nothing succeeded. It reports and never judges; a
- * run may have thresholds for its numbers (see `gate/thresholds.ts`).
+ * run may have thresholds for its numbers (see `gate/thresholds.ts`). Final reads are left out: they are our own questions to a healed
+ * system, and may outnumber those of the workload.
  *
  * How it can mislead: the times are those of the recorder, so an answer that waited for our own event loop counts as slow. And
  * a `fail` may be a correct answer of the system, such as a refused compare-and-set, which is counted separately.
@@ -32,7 +33,7 @@ export interface Availability {
   readonly answered: number;
   /** Operations that ended `ok` in the main phase, per second. */
   readonly okPerSecond: number;
-  /** The time from call to return of `ok` operations, over the whole run. */
+  /** The time from call to return of `ok` operations. */
   readonly latency: { readonly p50: Nanos; readonly p99: Nanos; readonly max: Nanos } | null;
   /** The longest time without any `ok` in the main phase, while clients asked. */
   readonly longestGap: { readonly from: Nanos; readonly to: Nanos } | null;
@@ -49,7 +50,7 @@ export const availability: Checker = {
   metrics: {
     ok_rate: {
       summary:
-        'share of all operations that were answered; a node that is cut off weighs little, because its clients wait and ask less',
+        'share of the operations before the final reads that were answered; a node that is cut off weighs little, because its clients wait and ask less',
       unit: 'share',
       of: ({ ok, refused, operations }) => (Number(ok) + Number(refused)) / Number(operations),
     },
@@ -71,7 +72,7 @@ export const availability: Checker = {
 function check(history: History): CheckResult {
   const measured = availabilityOf(history);
   const { total, answered, okPerSecond, latency, longestGap, recovery } = measured;
-  const operations = history.operations.length;
+  const operations = sumOf(total);
   const stats = {
     operations,
     ...total,
@@ -121,8 +122,10 @@ function measure(history: History): Availability {
   const okTimes: Nanos[] = [];
   const latencies: Nanos[] = [];
   let hasCalls = false;
+  const finalReads = phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
   for (const operation of history.operations) {
-    const { f, node, outcome, callTime, returnTime } = operation;
+    const { f, node, outcome, call, callTime, returnTime } = operation;
+    if (call > finalReads) break;
     count(
       [tallies.total, tallyOf(tallies.functions, f), ...(node === null ? [] : [tallyOf(tallies.nodes, node)])],
       operation,
@@ -139,12 +142,16 @@ function measure(history: History): Availability {
     total,
     byFunction: Object.fromEntries(tallies.functions),
     byNode: Object.fromEntries(tallies.nodes),
-    answered: history.operations.length === 0 ? 0 : (total.ok + total.refused) / history.operations.length,
+    answered: (total.ok + total.refused) / Math.max(1, sumOf(total)),
     okPerSecond: end > begin ? answers.length / ((end - begin) / nanosPerSecond) : 0,
     latency: quantiles(latencies),
     longestGap: !hasCalls ? null : gapIn(answers, { begin, end }),
     recovery: slowestRecovery(history),
   };
+}
+
+export function sumOf({ ok, refused, fail, info }: Counts): number {
+  return ok + refused + fail + info;
 }
 
 type Tally = { -readonly [N in keyof Counts]: Counts[N] };

@@ -22,6 +22,15 @@ describe('availability', () => {
     });
   });
 
+  test('is not raised by final reads', () => {
+    const story = new Story('g-set').run('n1', 'add', { input: 1 }).run('n2', 'add', { input: 2, outcome: 'fail' });
+    story
+      .phase('final-reads')
+      .run('n1', 'read', { output: [1] })
+      .run('n2', 'read', { output: [1] });
+    expect(verdictOf(availability, story.history()).summary).toMatch(/^50(.0)? % of 2 operations answered/);
+  });
+
   test('measures the rate and the longest silence in the main phase, and the recovery after a fault', () => {
     const story = new Story('echo').run('n1', 'echo').phase('main').run('n1', 'echo').run('n1', 'echo');
     const fault = story.beginFault('kill', ['n1']);

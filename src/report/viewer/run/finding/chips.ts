@@ -28,7 +28,9 @@ function resultChip(result: CheckResult): HTMLElement {
   );
 }
 
-function measured({ results, staleness, availability, operationCount }: ReportData): readonly string[] {
+function measured({ results, staleness, availability }: ReportData): readonly string[] {
+  const { ok, refused, fail, info } = availability.total;
+  const operationCount = ok + refused + fail + info;
   const { stale = 0, age = null } = staleness ?? {};
   return [
     ...(stale > 0 && age ? [`${countOf(stale, 'stale read')}, up to ${showDuration(age.max)} old`] : []),
