@@ -49,6 +49,8 @@ export interface Plan {
   readonly operationTimeoutMs: number;
   /** How long the replicas may take to agree after healing, once all of them answer; a silent one is given three times as long. */
   readonly convergenceDeadlineMs: number;
+  /** Whether the system does not promise that its replicas converge. */
+  readonly mayDiverge?: boolean;
   /** What must hold even if no answer was wrong: `latency_p99 < 2s`. @default none */
   readonly thresholds?: readonly string[];
   /** Which episode of its call this is, counted from 1. Left out for any other run. */

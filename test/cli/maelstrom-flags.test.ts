@@ -13,7 +13,13 @@ test('the flags of maelstrom test are understood', () => {
     '--latency uniform:50ms --topology tree4',
   );
   expect(translated('-w txn-list-append')).toBe('-w list-append');
-  expect(() => translated('--nemesis-interval 10')).toThrow('each nemesis says how often its faults come');
+  expect(translated('--nodes n1,n2 --test-count 3 --rate 0.5 --log-net-send')).toBe('--nodes 2 --runs 3 --rate 1');
+  expect(translated('--consistency-models strong-serializable')).toBe('--consistency strict-serializable');
+  expect(translated('--consistency-models read-uncommitted')).toBe(
+    '--consistency read-uncommitted --converge-within never',
+  );
+  for (const flag of ['--nemesis-interval', '--key-count'])
+    expect(() => translated(`${flag} 10`)).toThrow(`${flag} of Maelstrom has no counterpart here`);
 });
 
 test('arguments of the program follow two dashes', () => {

@@ -59,3 +59,10 @@ profiles:
     });
   });
 });
+
+test('replicas that need never converge are not judged for that', async () => {
+  const request = { bin: 'node.py', workload: 'list-append', convergeWithin: 'never' };
+  const planned = await planRun(request);
+  expect(planned.workload.checkers).toEqual(['linearizable']);
+  expect(originsOf(request, planned)).toContainEqual(expect.objectContaining({ value: 'never' }));
+});

@@ -27,15 +27,26 @@ const translations: Readonly<Record<string, (value: string, all: Words) => Words
   '--workload': name => ['--workload', withoutPrefix(name)],
   '--topology': name => ['--topology', name === 'tree' ? 'tree2' : name],
   '--nemesis': name => ['--nemesis', name === 'partition' ? 'partition-random-halves' : name],
-  '--nemesis-interval'() {
-    throw new OrdealError(
-      '--nemesis-interval is a flag of Maelstrom; here each nemesis says how often its faults come',
-      {
-        code: 'CONFLICTING_FLAGS',
-        hint: 'leave it out, or write a nemesis of your own and give its path: --nemesis mine.yaml',
-      },
-    );
+  '--nodes': nodes => ['--nodes', /^[a-z]\w*\d(,[a-z]\w*\d)*$/i.test(nodes) ? String(nodes.split(',').length) : nodes],
+  '--test-count': count => ['--runs', count],
+  '--rate': rate => ['--rate', /^\d*\.\d+$/.test(rate) ? String(Math.ceil(Number(rate))) : rate],
+  '--consistency-models'(model) {
+    if (model.includes(',')) refuse('--consistency-models with several models', 'name the strongest of them');
+    const level = model.replace(/^strong-session-/, 'session-').replace(/^strong-/, 'strict-');
+    // Only the order of real time promises that a final read sees what was written.
+    return ['--consistency', level, ...(level.startsWith('strict-') ? [] : ['--converge-within', 'never'])];
   },
+  '--nemesis-interval': () =>
+    refuse(
+      '--nemesis-interval',
+      'each nemesis says how often its faults come: leave it out, or write one: --nemesis mine.yaml',
+    ),
+  ...Object.fromEntries(
+    ['--key-count', '--max-txn-length', '--max-writes-per-key'].map(flag => [
+      flag,
+      () => refuse(flag, 'each workload chooses its keys and transactions: leave it out'),
+    ]),
+  ),
   // What follows `--` are arguments of the program.
   '--bin': (program, all) => ['--bin', [program, ...argumentsIn(all).map(shellWord)].join(' ')],
 };
@@ -46,9 +57,9 @@ export function fromMaelstrom(words: Words): Words {
   const result: string[] = [];
   for (let at = 0; at < own.length; at++) {
     const word = own[at] as string;
-    const translate = translations[word];
-    // The log of each node is always kept.
-    if (word === '--log-stderr') continue;
+    const translate = Object.hasOwn(translations, word) ? translations[word] : undefined;
+    // The logs of the nodes and their messages are always kept.
+    if (/^--log-(stderr|net-send|net-recv)$/.test(word)) continue;
     if (translate && at + 1 < own.length) result.push(...translate(own[++at] as string, all));
     else result.push(word);
   }
@@ -58,6 +69,10 @@ export function fromMaelstrom(words: Words): Words {
 /** `ordeal test` is `ordeal run` as Maelstrom does it: without faults unless they are asked for. */
 export function asTest(words: Words): Words {
   return words.some(word => /^(-n|--nemesis(=.*)?)$/.test(word)) ? words : ['--nemesis', 'none', ...words];
+}
+
+function refuse(what: string, hint: string): never {
+  throw new OrdealError(`${what} of Maelstrom has no counterpart here`, { code: 'CONFLICTING_FLAGS', hint });
 }
 
 function splitOnce(word: string): Words {

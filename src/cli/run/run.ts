@@ -139,7 +139,7 @@ function judging(command: Command): Command {
     )
     .option(
       '--converge-within <duration>',
-      'how long the replicas may take to agree after healing, once all of them answer (default: 10s)',
+      'how long the replicas may take to agree after healing, once all of them answer; never: they need not (default: 10s)',
     )
     .option(
       '-t, --threshold <text>',

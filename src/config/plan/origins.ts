@@ -54,7 +54,10 @@ function defaultsOf(plan: Plan, defaults: SystemDefaults): Defaults {
     concurrency: [plan.concurrency, by('concurrency')],
     timeout: [formatDurationMs(plan.operationTimeoutMs), by('operationTimeoutMs')],
     latency: [`${plan.latency.distribution}:${formatDurationMs(plan.latency.meanMs)}`, general],
-    convergeWithin: [formatDurationMs(plan.convergenceDeadlineMs), by('convergenceDeadlineMs')],
+    convergeWithin: [
+      plan.mayDiverge ? 'never' : formatDurationMs(plan.convergenceDeadlineMs),
+      by('convergenceDeadlineMs'),
+    ],
     seed: [plan.seed, 'drawn for this call'],
   };
 }

@@ -54,11 +54,12 @@ export async function planRun(
   };
 }
 
-/** With a checker for the consistency that the user has asked for, if the workload has none. */
-function judgedAs({ consistency }: Plan, workload: Workload): Workload {
-  const { modelOnRequest, checkers } = workload;
-  if (consistency === undefined || !modelOnRequest) return workload;
-  return { ...workload, model: modelOnRequest, checkers: ['linearizable', ...checkers] };
+/** With a checker for the consistency that the user has asked for, if the workload has none; without one for what is not promised. */
+function judgedAs({ consistency, mayDiverge }: Plan, workload: Workload): Workload {
+  const { modelOnRequest: model } = workload;
+  const checkers = workload.checkers.filter(name => !(mayDiverge && name === 'convergence'));
+  if (consistency !== undefined && model) return { ...workload, model, checkers: ['linearizable', ...checkers] };
+  return mayDiverge ? { ...workload, checkers } : workload;
 }
 
 function secretsNotice({ system }: Plan): readonly string[] {

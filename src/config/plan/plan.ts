@@ -78,8 +78,14 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     rate: request.rate ?? 100,
     timeLimitMs,
     operationTimeoutMs: duration(request, 'timeout', defaults.operationTimeoutMs ?? 1_000),
-    convergenceDeadlineMs: duration(request, 'convergeWithin', defaults.convergenceDeadlineMs ?? 10_000),
+    ...convergenceOf(request, defaults.convergenceDeadlineMs ?? 10_000),
   };
+}
+
+/** Replicas that need not converge are still waited for, because other checkers judge their final reads. */
+function convergenceOf(request: RunRequest, usualMs: number): Pick<Plan, 'convergenceDeadlineMs' | 'mayDiverge'> {
+  if (request.convergeWithin === 'never') return { convergenceDeadlineMs: usualMs, mayDiverge: true };
+  return { convergenceDeadlineMs: duration(request, 'convergeWithin', usualMs) };
 }
 
 export function freshSeed(): string {

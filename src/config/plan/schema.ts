@@ -69,6 +69,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   timeLimitMs: milliseconds,
   operationTimeoutMs: milliseconds.positive(),
   convergenceDeadlineMs: milliseconds,
+  mayDiverge: z.boolean().exactOptional(),
   thresholds: names.exactOptional(),
   episode: z.int().positive().exactOptional(),
   failure: z
