@@ -12,6 +12,7 @@ import { suggestion } from '../base/by-name.ts';
 import { OrdealError, type Place } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
+import { countOf } from '../base/text.ts';
 import type { ProcessState } from '../runtime/cluster.ts';
 
 /** The target words and what they mean. */
@@ -60,7 +61,7 @@ export function resolveTarget(target: string, context: TargetContext): Targets {
   const most = mostDown(target, nodes.length);
   const already = `${inOrder([...down], nodes).join(' ')} ${down.size === 1 ? 'was' : 'were'} down already`;
   if (down.size > 0 && down.size >= most)
-    return { targets: [], note: `${already}, and ${target} means ${most} at a time` };
+    return { targets: [], note: `${already}, and this fault allows only ${countOf(most, 'node')} to be down at once` };
   if (target === 'primaries') return resolvePrimaries(free, context);
   if (target === 'followers') return resolveFollower(free, context);
   const size = target === 'random' ? random.integer(1, most) : most;

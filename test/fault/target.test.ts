@@ -143,14 +143,14 @@ describe('targets', () => {
       outcome('n3,n4', ['n1', 'n2']),
     ]).toMatchInlineSnapshot(`
       [
-        "one, n1 down: 0 more (n1 was down already, and one means 1 at a time)",
+        "one, n1 down: 0 more (n1 was down already, and this fault allows only 1 node to be down at once)",
         "minority, n1 down: 1 more (n1 was down already)",
-        "minority, n1 n2 down: 0 more (n1 n2 were down already, and minority means 2 at a time)",
+        "minority, n1 n2 down: 0 more (n1 n2 were down already, and this fault allows only 2 nodes to be down at once)",
         "majority, n1 down: 2 more (n1 was down already)",
-        "majority, n1 n2 n3 down: 0 more (n1 n2 n3 were down already, and majority means 3 at a time)",
-        "primaries, n1 down: 0 more (n1 was down already, and primaries means 1 at a time)",
-        "followers, n1 down: 0 more (n1 was down already, and followers means 1 at a time)",
-        "random, n1 n2 n3 n4 down: 0 more (n1 n2 n3 n4 were down already, and random means 4 at a time)",
+        "majority, n1 n2 n3 down: 0 more (n1 n2 n3 were down already, and this fault allows only 3 nodes to be down at once)",
+        "primaries, n1 down: 0 more (n1 was down already, and this fault allows only 1 node to be down at once)",
+        "followers, n1 down: 0 more (n1 was down already, and this fault allows only 1 node to be down at once)",
+        "random, n1 n2 n3 n4 down: 0 more (n1 n2 n3 n4 were down already, and this fault allows only 4 nodes to be down at once)",
         "all, n1 n2 down: 3 more (n1 n2 were down already)",
         "n3,n4, n1 n2 down: 2 more",
       ]
