@@ -8,12 +8,14 @@
  * prove that a cas found another value: such a refusal is a plain `fail`.
  *
  * How it can mislead: a store that keeps text returns `"7"` after `7` was written. Workloads write whole numbers, so a
- * text that looks like a whole number is read as one.
+ * text that looks like a whole number is read as one. A result that is too large for a number of JavaScript is read as text.
  */
 import { isUtf8 } from 'node:buffer';
 import { isJsonObject } from '../base/json-object.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
+import { maximumDepth } from '../history/json/intern.ts';
+import { parseWithMarks, withoutMark } from '../runtime/stdio/message.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';
@@ -91,7 +93,7 @@ export function completionOf(outcomes: readonly HttpOutcome[], f: string, answer
     return { type: 'info', error: `the answer reports an error (${advice}): ${said}` };
   }
   if (matched.value === undefined) return { type: 'ok' };
-  const value = valueIn(matched.value, answer, json);
+  const value = valueIn(matched.value, answer, jsonOf(answer, parseWithMarks));
   if (value !== undefined) return { type: 'ok', value: asWritten(value) };
   return { type: 'info', error: missing(matched.value, answer) };
 }
@@ -144,13 +146,12 @@ function valueIn(source: HttpSource, answer: HttpAnswer, parsed: () => unknown):
   if (source === 'body') return answer.body.trim();
   if (typeof source === 'string') return atJsonPath(parsed(), pathOf(source));
   if ('header' in source) return answer.headers[source.header.toLowerCase()];
-  if ('base64' in source) return fromBase64(valueIn(source.base64, answer, parsed));
+  if ('base64' in source) return mapElements(valueIn(source.base64, answer, parsed), fromBase64);
   return new RegExp(source.body).exec(answer.body)?.[1];
 }
 
-/** Undefined for what is not text in base64. Of a list, every element is decoded. */
+/** Undefined for what is not text in base64. */
 function fromBase64(encoded: unknown): unknown {
-  if (Array.isArray(encoded)) return encoded.map(fromBase64);
   if (typeof encoded !== 'string') return undefined;
   const bytes = Buffer.from(encoded, 'base64');
   // Node skips what does not belong to base64.
@@ -166,12 +167,12 @@ function pathOf(text: string): JsonPath {
 }
 
 /** Parses the body on the first call. Returns undefined when it is not JSON. */
-function jsonOf({ body }: HttpAnswer): () => unknown {
+function jsonOf({ body }: HttpAnswer, parse: (text: string) => unknown = JSON.parse): () => unknown {
   let parsed: { readonly value: unknown } | null = null;
   return () => {
     if (parsed === null) {
       try {
-        parsed = { value: JSON.parse(body) };
+        parsed = { value: parse(body) };
       } catch {
         parsed = { value: undefined };
       }
@@ -181,8 +182,15 @@ function jsonOf({ body }: HttpAnswer): () => unknown {
 }
 
 function asWritten(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(asWritten);
-  return typeof value === 'string' && /^-?\d{1,15}$/.test(value) ? Number(value) : value;
+  return mapElements(value, each =>
+    typeof each === 'string' && /^-?\d{1,15}$/.test(each) ? Number(each) : withoutMark(each),
+  );
+}
+
+/** Changes a value, or every element of a list. What lies deeper than a history can hold stays as it is. */
+function mapElements(value: unknown, change: (element: unknown) => unknown, depth = 0): unknown {
+  if (!Array.isArray(value)) return change(value);
+  return depth > maximumDepth ? value : value.map(element => mapElements(element, change, depth + 1));
 }
 
 export const longestQuote = 120;

@@ -276,6 +276,21 @@ describe('outcomes', () => {
     });
   });
 
+  test('keep the digits of a whole number that is too large, as text', () => {
+    const outcomes = declared({ outcome: 'ok', status: [], value: '$.n' });
+    const body = '{"n":[7,18446744073709551615]}';
+    expect(completionOf(outcomes, 'read', { status: 200, headers: {}, body })).toEqual({
+      type: 'ok',
+      value: [7, '18446744073709551615'],
+    });
+  });
+
+  test.each(['$.n', { base64: '$.n' }])('are no failure because the value at %j is nested deeply', value => {
+    const body = `{"n":${'['.repeat(100_000)}${']'.repeat(100_000)}}`;
+    const outcomes = declared({ outcome: 'ok', status: [], value });
+    expect(completionOf(outcomes, 'read', { status: 200, headers: {}, body }).type).toBe('ok');
+  });
+
   test('can take the value from the whole body', () => {
     const whole = declared({ outcome: 'ok', status: [], value: 'body' });
     expect(completionOf(whole, 'read', { status: 200, headers: {}, body: ' 12\n' })).toEqual({ type: 'ok', value: 12 });

@@ -7,14 +7,17 @@
  * effect, or a function that was never called. Of a history of another tool nobody knows what its run was meant to do, so it is
  * vacuous only when no operation succeeded at all.
  *
+ * An answer that could not be recorded was not tested, and may well have been wrong. One of them makes the verdict unknown.
+ *
  * How it can mislead: it only counts. One success of each function is enough.
  */
-import { countOf, enumerate, showCount } from '../../base/text.ts';
+import { countOf, cut, enumerate, showCount } from '../../base/text.ts';
 import { describeFault, isForeign } from '../../history/event.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { commandKind } from '../../history/own-tests/test-command.ts';
 import type { FaultWindow, History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
+import { whyUnrecorded } from '../../history/record/unrecordable.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import type { OtherRuns } from '../properties/properties.ts';
 import { finalOperations } from '../convergence/final-reads.ts';
@@ -76,9 +79,11 @@ function check(history: History, expected: Expectation): CheckResult {
     'faults that took effect': faults.withEffect,
     'final reads': finalReads.answered,
   };
-  if (vacuousReasons.length > 0) {
-    const detail = vacuousReasons.join('; ');
-    return { checker: 'coverage', validity: 'unknown', reason: 'no-data', detail, summary: detail, stats };
+  const unrecorded = unrecordedAnswers(history);
+  if (unrecorded !== null || vacuousReasons.length > 0) {
+    const detail = unrecorded ?? vacuousReasons.join('; ');
+    const reason = unrecorded === null ? 'no-data' : 'unclear';
+    return { checker: 'coverage', validity: 'unknown', reason, detail, summary: detail, stats };
   }
   const names = Object.entries(functions).flatMap(([name, { ok }]) =>
     ok > 0 && name !== assertionsFunction ? [name] : [],
@@ -93,6 +98,19 @@ function check(history: History, expected: Expectation): CheckResult {
     ...notes,
   ].join('; ');
   return { checker: 'coverage', validity: 'valid', summary, stats };
+}
+
+/** A sentence about them; null when there are none. */
+function unrecordedAnswers(history: History): string | null {
+  if (availabilityOf(history).total.info === 0) return null;
+  const found: string[] = [];
+  for (const { id, f, outcome, error } of history.operations) {
+    const why = outcome === 'info' && error !== null ? whyUnrecorded(error) : null;
+    // The path into a value may have hundreds of steps.
+    if (why !== null) found.push(`${f} #${id}: ${why.replace(/^\S+/, path => cut(path, 40))}`);
+  }
+  if (found.length === 0) return null;
+  return `${countOf(found.length, 'answer')} could not be recorded, and may have been wrong; the first, of ${found[0]}. If the store did not say that, mend the client`;
 }
 
 export function coverageOf(history: History, expected: Expectation = {}): Coverage {

@@ -27,6 +27,11 @@ export class JsonBytes {
     return text;
   }
 
+  /** Takes back what was added since the text had this length. */
+  truncate(length: number): void {
+    this.end = length;
+  }
+
   /** Adds any text as it is. */
   text(text: string): this {
     const bytes = this.withRoom(Buffer.byteLength(text));

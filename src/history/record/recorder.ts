@@ -39,7 +39,7 @@ import { ProcessLedger } from '../process-ledger.ts';
 import { completionEvent, encodeHeader, encodeTrailer, writeEvent } from './codec.ts';
 import { JsonBytes } from './json-bytes.ts';
 import { maximumProcess } from './members.ts';
-import { errorHindrance, keyHindrance, unrecordable } from './unrecordable.ts';
+import { errorHindrance, keyHindrance, writeOrRefuse } from './unrecordable.ts';
 
 export interface RecorderOptions {
   /** The file must not exist, and its folder must. */
@@ -116,21 +116,16 @@ export class Recorder implements AsyncDisposable {
       throw new AssertionError(`${process} is no process number`);
     assert(typeof f === 'string' && f !== '', 'an invocation names its function');
     assert(node === null || typeof node === 'string', 'a node is a name or null');
-    const hindrance = keyHindrance(key) ?? jsonHindrance(value, 'value');
-    if (hindrance !== null) throw unrecordable(`the invocation of "${f}"`, hindrance);
     this.assertUsable();
-    const id = this.ledger.invoke(process);
-    if (typeof id === 'string') throw new AssertionError(id);
-    return this.record({
-      index: this.events,
-      time: this.time(),
-      process,
-      type: 'invoke',
-      f,
-      key: hideIn(key),
-      value: hideIn(value),
-      node,
-    });
+    const make = (): InvokeEvent | string => {
+      const hindrance = keyHindrance(key) ?? jsonHindrance(value, 'value');
+      if (hindrance !== null) return hindrance;
+      const id = this.ledger.invoke(process);
+      if (typeof id === 'string') throw new AssertionError(id);
+      const index = this.events;
+      return { index, time: this.time(), process, type: 'invoke', f, key: hideIn(key), value: hideIn(value), node };
+    };
+    return this.count(writeOrRefuse(this.waiting, () => `the invocation of "${f}"`, make));
   }
 
   /** Must be called after the answer has arrived. */
@@ -138,22 +133,17 @@ export class Recorder implements AsyncDisposable {
     const { type, value, error } = completion;
     if (type !== 'ok' && type !== 'fail' && type !== 'info')
       throw new AssertionError(`an operation does not end "${String(type)}"`);
-    const hindrance = (value === undefined ? null : jsonHindrance(value, 'value')) ?? errorHindrance(error);
-    if (hindrance !== null) throw unrecordable(`the completion of process ${process}`, hindrance);
     this.assertUsable();
     const id = this.ledger.opened(process);
     if (typeof id === 'string') throw new AssertionError(id);
+    const index = this.events;
+    const make = (): CompletionEvent | string =>
+      (value === undefined ? null : jsonHindrance(value, 'value')) ??
+      errorHindrance(error) ??
+      completionEvent({ index, time: this.time(), process, type, value: hideIn(value), error: hideIn(error) });
+    const event = writeOrRefuse(this.waiting, () => `the completion of process ${process}`, make);
     this.ledger.complete(process, type);
-    return this.record(
-      completionEvent({
-        index: this.events,
-        time: this.time(),
-        process,
-        type,
-        value: hideIn(value),
-        error: hideIn(error),
-      }),
-    );
+    return this.count(event);
   }
 
   /** A fault begins once, and ends at most once. */
@@ -167,10 +157,13 @@ export class Recorder implements AsyncDisposable {
   }
 
   replica(node: NodeName, state: Readonly<Record<string, unknown>>): ReplicaEvent {
-    const hindrance = isJsonObject(state) ? jsonHindrance(state, 'state') : 'state is not an object';
-    if (hindrance !== null) throw unrecordable(`the state of ${node}`, hindrance);
     this.assertUsable();
-    return this.record({ index: this.events, time: this.time(), type: 'replica', node, state: hideIn(state) });
+    const index = this.events;
+    const make = (): ReplicaEvent | string => {
+      const hindrance = isJsonObject(state) ? jsonHindrance(state, 'state') : 'state is not an object';
+      return hindrance ?? { index, time: this.time(), type: 'replica', node, state: hideIn(state) };
+    };
+    return this.count(writeOrRefuse(this.waiting, () => `the state of ${node}`, make));
   }
 
   role(node: NodeName, { leads, term }: Role): RoleEvent {
@@ -209,8 +202,14 @@ export class Recorder implements AsyncDisposable {
   }
 
   private record<E extends HistoryEvent>(event: E): E {
+    writeEvent(this.waiting, event);
+    return this.count(event);
+  }
+
+  /** For an event whose line has been added. */
+  private count<E extends HistoryEvent>(event: E): E {
     this.cancelFlush ??= this.options.clock.schedule(longestWaitMs, () => this.flushLater());
-    if (writeEvent(this.waiting, event).length >= mostWaiting) this.flush();
+    if (this.waiting.length >= mostWaiting) this.flush();
     this.events++;
     this.lastTime = event.time;
     this.options.onEvent?.(event);

@@ -1,14 +1,41 @@
 /**
  * What the recorder refuses, because a history could not hold it.
  */
+import { AssertionError } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
+import type { HistoryEvent } from '../event.ts';
 import { jsonHindrance } from '../json/storable.ts';
+import { writeEvent } from './codec.ts';
+import type { JsonBytes } from './json-bytes.ts';
 
-export function unrecordable(what: string, hindrance: string): OrdealError {
-  return new OrdealError(`${what} cannot be recorded: ${hindrance}`, {
+/**
+ * Adds the whole line of the event that `make` returns, or nothing. `make` may return a hindrance instead. And whenever a value is read,
+ * a getter in it may throw. Errors: `UNRECORDABLE_VALUE`.
+ */
+export function writeOrRefuse<E extends HistoryEvent>(out: JsonBytes, what: () => string, make: () => E | string): E {
+  const { length } = out;
+  let hindrance: string;
+  try {
+    const event = make();
+    if (typeof event !== 'string') {
+      writeEvent(out, event);
+      return event;
+    }
+    hindrance = event;
+  } catch (error) {
+    out.truncate(length);
+    if (error instanceof AssertionError) throw error;
+    hindrance = error instanceof Error ? error.message : String(error);
+  }
+  throw new OrdealError(`${what()} cannot be recorded: ${hindrance}`, {
     code: 'UNRECORDABLE_VALUE',
     hint: 'a value must be JSON: null, booleans, numbers, strings, lists and plain objects of them',
   });
+}
+
+/** Why the answer of an operation is missing, if its error is the refusal of its completion; otherwise null. */
+export function whyUnrecorded(error: string): string | null {
+  return /^the completion of process \d+ cannot be recorded: (.*)/s.exec(error)?.[1] ?? null;
 }
 
 export function keyHindrance(key: unknown): string | null {

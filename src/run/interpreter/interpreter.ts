@@ -219,7 +219,7 @@ class Interpretation {
     this.wakeUp.wake();
   }
 
-  /** An answer that cannot be written as JSON cannot be judged, so the outcome of the operation is unknown. */
+  /** An answer that cannot be written as JSON cannot be judged, so its outcome is unknown. `coverage` then lets no run pass. */
   private complete(process: ProcessId, completion: Completion): CompletionEvent {
     const { recorder } = this.options;
     try {

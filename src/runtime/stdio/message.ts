@@ -30,7 +30,7 @@ export interface Message {
 export function parseMessage(line: string): Message | string {
   let value: unknown;
   try {
-    value = JSON.parse(/\d{16}/.test(line) ? withMarks(line) : line);
+    value = parseWithMarks(line);
   } catch {
     return 'is not JSON';
   }
@@ -40,6 +40,11 @@ export function parseMessage(line: string): Message | string {
   if (typeof dest !== 'string') return 'has no "dest"';
   if (!isJsonObject(body)) return 'has no "body" that is an object';
   return { src, dest, body };
+}
+
+/** As `JSON.parse`, but a whole number that would be rounded becomes text with the mark. */
+export function parseWithMarks(text: string): unknown {
+  return JSON.parse(/\d{16}/.test(text) ? withMarks(text) : text);
 }
 
 const mark = '\u2060';

@@ -139,3 +139,14 @@ test('that we have asked for the assertions of tests is no success of the system
   const story = new Story('own-tests').run('n1', 'assertions', { output: [] });
   expect(verdictOf(coverage, story.history()).summary).toBe('there were no faults');
 });
+
+test('an answer that could not be recorded may have been wrong, so the verdict is unknown', () => {
+  const error = 'the completion of process 2 cannot be recorded: value is Infinity';
+  const story = new Story('lin-kv').run('n1', 'read').run('n1', 'read', { outcome: 'info', error });
+  expect(verdictOf(coverage, story.history())).toMatchObject({
+    validity: 'unknown',
+    reason: 'unclear',
+    detail:
+      '1 answer could not be recorded, and may have been wrong; the first, of read #1: value is Infinity. If the store did not say that, mend the client',
+  });
+});

@@ -282,6 +282,24 @@ describe('a value that is not JSON', () => {
     expect(readHistory(path)).toMatchObject({ truncated: null, eventCount: 2 });
   });
 
+  test.each([1, 2])('a getter that throws at call %i leaves nothing of its line, and the operation open', last => {
+    const { recorder, path } = newRecorder();
+    let calls = 0;
+    const value = {
+      get n() {
+        if (++calls === last) throw new Error('the cursor is closed');
+        return 1;
+      },
+    };
+    recorder.invoke({ ...echo, value: 1 });
+    expect(() => recorder.complete(0, { type: 'ok', value })).toThrow(
+      'the completion of process 0 cannot be recorded: the cursor is closed',
+    );
+    recorder.complete(0, { type: 'info' });
+    recorder.close();
+    expect(readHistory(path)).toMatchObject({ truncated: null, eventCount: 2 });
+  });
+
   test('an undefined argument is recorded as null', () => {
     const { recorder } = newRecorder();
     expect(recorder.invoke({ ...echo, value: undefined }).value).toBeNull();
