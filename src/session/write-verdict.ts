@@ -23,10 +23,16 @@ export function writeVerdict(path: string, { facts, ...judged }: JudgedRun): voi
 
 /** What is known of a history, as plain data. */
 export function verdictRecord({ judgement, verdict }: Omit<JudgedRun, 'facts'>): Omit<StoredVerdict, 'facts'> {
-  const { operationCount, duration, header } = judgement;
+  const { operationCount, duration, header, truncated, notes } = judgement;
   return {
     ...verdict,
-    history: { operations: operationCount, durationMs: duration / nanosPerMs, startedAt: header.startedAt },
+    history: {
+      operations: operationCount,
+      durationMs: duration / nanosPerMs,
+      startedAt: header.startedAt,
+      ...(truncated === null ? {} : { truncated }),
+      ...(notes.length === 0 ? {} : { notes }),
+    },
     diagnosis: judgement.diagnosis,
     results: judgement.results.map(withoutWitness),
   };

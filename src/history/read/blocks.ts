@@ -12,8 +12,6 @@ export interface Block {
   /** Whole lines. The final block has the last line, which may have no newline, and the blank lines after it. */
   readonly bytes: Buffer;
   readonly final: boolean;
-  /** Set in the final block when the end of the file is missing: the reason. */
-  readonly cut: string | null;
 }
 
 const chunkBytes = 256 * 1024;
@@ -39,20 +37,19 @@ export function* readBlocks(path: string): Generator<Block> {
 
 function* blocks(path: string, file: number): Generator<Block> {
   let held: Buffer = Buffer.alloc(0);
-  let cut: string | null = null;
   let isBegin = true;
   for (let bytes = withMore(path, file, held); bytes !== null; bytes = withMore(path, file, held)) {
     held = bytes;
     if (isBegin && held.length < 2) continue;
     if (isBegin && held[0] === 0x1f && held[1] === 0x8b) {
-      ({ bytes: held, cut } = unpack(path, Buffer.concat([held, ...chunks(path, file)])));
+      held = unpack(path, Buffer.concat([held, ...chunks(path, file)]));
     }
     isBegin = false;
     const start = lastLine(held);
-    if (start > 0) yield { bytes: held.subarray(0, start), final: false, cut: null };
+    if (start > 0) yield { bytes: held.subarray(0, start), final: false };
     held = held.subarray(start);
   }
-  yield { bytes: held, final: true, cut };
+  yield { bytes: held, final: true };
 }
 
 /**

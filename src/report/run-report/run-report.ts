@@ -46,6 +46,10 @@ export interface StoredVerdict extends Omit<Verdict, 'title'> {
     readonly durationMs: number;
     /** ISO 8601. */
     readonly startedAt: string;
+    /** Why its end is missing, so that the verdict is only about its beginning. Left out when it is whole. */
+    readonly truncated?: string;
+    /** What else was noticed while it was read. Left out when there is nothing. */
+    readonly notes?: readonly string[];
   };
 }
 

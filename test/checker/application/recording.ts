@@ -45,7 +45,6 @@ export function historyOf(transactions: readonly RecordedTransaction[]): History
   const blocks = transactions.map((transaction, at) => ({
     bytes: Buffer.from(`${JSON.stringify(transaction)}\n`),
     final: at === transactions.length - 1,
-    cut: null,
   }));
   return readApplication('recording', blocks);
 }

@@ -152,11 +152,12 @@ describe('a file that was cut', () => {
     }
   });
 
-  test('after it was compressed is read up to there', () => {
-    const packed = gzipSync(file(small.concat(Array.from({ length: 500 }, (_, at) => phaseLine(10 + at)))));
-    const history = readText(packed.subarray(0, packed.length >> 1));
-    expect(history.eventCount).toBeGreaterThan(10);
-    expect(history.truncated).toContain('no closing line');
+  test('after it was compressed is damaged, even if only its checksum is missing', () => {
+    for (const missing of [4, 40]) {
+      expect(refusal(gzipSync(file(small)).subarray(0, -missing))).toBe(
+        'history: the compressed file is damaged: unexpected end of file (copy it again, or judge what is left of it: gunzip --stdout FILE | ordeal check -)',
+      );
+    }
   });
 
   test('has operations whose outcome is unknown', () => {
@@ -177,10 +178,6 @@ describe('a file that was cut', () => {
       returnTime: Infinity,
     });
     expect(history.faults.map(({ end, endTime }) => [end, endTime])).toEqual([[Infinity, Infinity]]);
-  });
-
-  test('only in the checksum of its compressed form is complete', () => {
-    expect(readText(gzipSync(file(small)).subarray(0, -4)).truncated).toBeNull();
   });
 });
 
@@ -479,8 +476,6 @@ describe('a history of another tool', () => {
     const text = foreign([write, '"process":3,"type":"ok"']);
     expect(readText(text.slice(0, -1), optional).truncated).toBeNull();
     expect(readText(text.slice(0, -2), optional).truncated).toBe('the last line was cut in the middle and left out');
-    const long = foreign(Array.from({ length: 3000 }, (_, at) => write.replace('3', String(at))));
-    expect(readText(gzipSync(long).subarray(0, -100), optional).truncated).toMatch(/^the compressed file has no end/);
   });
 
   test('may begin with a byte order mark, and our own format is still recognised', () => {

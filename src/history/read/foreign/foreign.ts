@@ -38,18 +38,15 @@ export function readForeign(options: {
   const { file, blocks } = options;
   const operations = new ForeignOperations(options.independence);
   const source = options.sourceFor(operations);
-  let cut: string | null = null;
   try {
     for (const block of blocks) {
       source.feed(block);
       for (let raw = source.next(); raw !== null; raw = source.next()) {
         operations.take(raw);
       }
-      cut = block.cut;
     }
-    const missing = [cut, source.lost].filter(reason => reason !== null);
-    const history = operations.history(missing.length === 0 ? null : missing.join('; '));
-    if (history.operations.length === 0 && missing.length === 0) throw withoutOperations();
+    const history = operations.history(source.lost);
+    if (history.operations.length === 0 && source.lost === null) throw withoutOperations();
     const { passedOver = 0 } = source;
     const note = `passed over: ${countOf(passedOver, 'line')} of the log without an operation`;
     return passedOver === 0 ? history : { ...history, notes: [note, ...history.notes] };

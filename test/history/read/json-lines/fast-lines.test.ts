@@ -14,7 +14,7 @@ const closing = '{"index":999,"time":0,"type":"phase","name":"stop"}';
 function taken(texts: readonly string[]): number {
   const fastLines = new FastLines(new ColumnsBuilder());
   const lines = new Lines();
-  lines.feed({ bytes: Buffer.from([...texts, closing].map(line => `${line}\n`).join('')), final: false, cut: null });
+  lines.feed({ bytes: Buffer.from([...texts, closing].map(line => `${line}\n`).join('')), final: false });
   while (fastLines.read(lines)) {
     lines.pass(fastLines.at);
     expect(lines.text).toBe(texts[lines.number - 1]);

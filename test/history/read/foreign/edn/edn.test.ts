@@ -138,11 +138,10 @@ describe('a damaged file in EDN', () => {
     }
   });
 
-  test('whose compressed form is cut is read up to there', () => {
+  test('whose compressed form is cut is refused', () => {
     const noise = Array.from({ length: 400 }, (_, at) => `{:process ${at}, :type :invoke, :f :read, :value nil}\n`);
     const packed = gzipSync(noise.join(''));
-    const history = readText(packed.subarray(0, packed.length - 12), optional);
-    expect(history.truncated).toMatch(/^the compressed file has no end/);
+    expect(refusal(packed.subarray(0, -12), optional)).toMatch(/^history: the compressed file is damaged/);
   });
 
   test('is refused with its line and column', () => {
