@@ -1,6 +1,6 @@
 /**
- * What the operating system refuses because this machine, or this user on it, has run out of something. Nobody's code is
- * wrong then, so it is an error of the second kind, with a sentence in place of a stack.
+ * What the operating system refuses: this machine, or this user on it, has run out of something, or a path cannot be used. Nobody's
+ * code is wrong then, so it is an error of the second kind, with a sentence in place of a stack.
  */
 import { type ExitCode, exitCode, OrdealError } from './errors.ts';
 
@@ -20,7 +20,12 @@ const others: Readonly<Record<string, string>> = {
   EEXIST: 'the file already exists',
   ENOENT: 'its folder does not exist',
   EACCES: 'permission denied',
+  EPERM: 'permission denied',
   EISDIR: 'it is a directory',
+  ERR_FS_EISDIR: 'it is a directory',
+  ENOTDIR: 'a part of its path is not a folder',
+  ELOOP: 'its links go round in a circle',
+  ENAMETOOLONG: 'its name is too long',
   EROFS: 'the file system is read-only',
 };
 
@@ -40,6 +45,24 @@ export function hostLimit(error: unknown): OrdealError | null {
     hint: limit.hint,
     ...(path === undefined ? {} : { place: { file: path } }),
     exit: exitCode.unavailable,
+    cause: error,
+  });
+}
+
+/** As `HOST_LIMIT` or `UNUSABLE_PATH` if the operating system has refused something; every other error as it is. */
+export function explained(error: unknown): unknown {
+  return hostLimit(error) ?? unusablePath(error) ?? error;
+}
+
+function unusablePath(error: unknown): OrdealError | null {
+  const { code = '', syscall, path } = (error ?? {}) as NodeJS.ErrnoException;
+  // A directory can be opened, and the error of reading it has no path.
+  if (syscall === undefined || syscall.startsWith('spawn') || (path === undefined && code !== 'EISDIR')) return null;
+  const reason = code === 'ENOENT' ? 'there is no such file or folder' : reasonOf(error);
+  return new OrdealError(`${path ?? 'a file'} cannot be used: ${reason}`, {
+    code: 'UNUSABLE_PATH',
+    hint: 'check the path and its permissions, or name another one',
+    exit: code in others ? exitCode.usage : exitCode.unavailable,
     cause: error,
   });
 }

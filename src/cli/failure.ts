@@ -3,16 +3,17 @@
  */
 import { styleText } from 'node:util';
 import { type ExitCode, exitCode, formatPlace, OrdealError } from '../base/errors.ts';
-import { hostLimit } from '../base/host-error.ts';
+import { explained } from '../base/host-error.ts';
 
 /** Returns the exit code. */
 export function printError(thrown: unknown): ExitCode {
-  const error = hostLimit(thrown) ?? thrown;
+  const error = explained(thrown);
   process.stderr.write(`${describeError(error)}\n`);
   return error instanceof OrdealError ? error.exit : exitCode.software;
 }
 
-export function describeError(error: unknown): string {
+export function describeError(thrown: unknown): string {
+  const error = explained(thrown);
   const red = (text: string) => styleText('red', text, { stream: process.stderr });
   if (error instanceof OrdealError) {
     const lines = [`${red('error')} ${error.code}: ${error.message}`];

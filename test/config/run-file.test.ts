@@ -151,6 +151,7 @@ consistency: sequential
     ['- toy\n', 'INVALID_CONFIGURATION: must be a map at mine.yaml:1:1'],
     ['', 'INVALID_CONFIGURATION: the configuration is empty at mine.yaml:1:1; system: NAME'],
     ['a: *b\n', 'INVALID_YAML: invalid YAML: there is no anchor &b at mine.yaml:1:4'],
+    ['a: &b\n  c: *b\n', 'INVALID_YAML: invalid YAML: *b stands inside of its own anchor at mine.yaml:2:6'],
   ])('%j is refused with its place', (text, expected) => {
     expect(refusal(text)).toBe(expected);
   });

@@ -49,9 +49,11 @@ export function parseYaml(text: string, file: string, { merge = false }: YamlOpt
     throw invalidYaml(several ? 'a second document begins here' : problem.message, at(problem.pos[0], []));
   }
   visit(document, {
-    Alias(_, alias) {
-      if (alias.resolve(document)) return;
-      throw invalidYaml(`there is no anchor &${alias.source}`, at(alias.range?.[0] ?? 0, []));
+    Alias(_, alias, parents) {
+      const anchored = alias.resolve(document);
+      if (anchored && !parents.includes(anchored)) return;
+      const why = anchored ? `*${alias.source} stands inside of its own anchor` : `there is no anchor &${alias.source}`;
+      throw invalidYaml(why, at(alias.range?.[0] ?? 0, []));
     },
   });
   return {
