@@ -8,6 +8,7 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
 import { exitOf, reasonOf } from '../base/host-error.ts';
+import { shownPath } from '../base/shown-path.ts';
 import { wallTime } from '../base/time.ts';
 import { loadPlan, portable } from '../config/plan/load-plan.ts';
 import { planRun } from '../config/plan/plan-run.ts';
@@ -66,7 +67,10 @@ async function load(file: string, quarantine: string | undefined): Promise<Regre
 /** Runs the plan at least once, and at most as often as it takes to call it fixed. Returns what is known afterwards, and writes that to the file. */
 export async function retry(
   { file, name, planned, failure: before }: Regression,
-  options: Pick<RepeatOptions, 'pool' | 'atMost' | 'timeIsUp' | 'onOutcome'>,
+  options: Pick<RepeatOptions, 'pool' | 'atMost' | 'timeIsUp' | 'onOutcome'> & {
+    /** Called when the file cannot be written, which changes no verdict. */
+    readonly onNotice?: (sentence: string) => void;
+  },
 ): Promise<KnownFailure> {
   const each = { name, planned, expect: null, sameHistoryAs: null };
   const { failed, passed } = await repeat(each, {
@@ -83,8 +87,22 @@ export async function retry(
     failed === 0
       ? { ...before, clean: before.clean + passed }
       : { ...before, failed: before.failed + failed, runs, clean: 0 };
-  writeJson(file, portable({ ...planned.plan, failure }));
+  try {
+    writeJson(file, portable({ ...planned.plan, failure }));
+  } catch (error) {
+    options.onNotice?.(`the counts in ${file} could not be updated: ${reasonOf(error)}`);
+  }
   return failure;
+}
+
+/** As `keepFailure`. Returns a line that says where the new plan is or why there is none, since the verdict does not depend on it. */
+export function keepAndTell(folder: string, outcome: CaseOutcome): string {
+  try {
+    const file = keepFailure(folder, outcome);
+    return file === null ? '' : `a new regression plan: ${shownPath(file)}\n`;
+  } catch (error) {
+    return `no regression plan could be kept in ${folder}: ${reasonOf(error)}; choose another folder with --regressions\n`;
+  }
 }
 
 /** Keeps the plan of a run for its gravest finding, unless that has one. Returns the new file, or null. */

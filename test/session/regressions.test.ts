@@ -10,7 +10,8 @@ import { makePlan } from '../../src/config/plan/plan.ts';
 import { cleanRunsNeeded, isFixed } from '../../src/gate/fixed.ts';
 import type { KnownFailure } from '../../src/run/plan.ts';
 import { Pool } from '../../src/session/pool/pool.ts';
-import { keepFailure, keepPlan, loadRegressions, retry } from '../../src/session/regressions.ts';
+import { failuresIn } from '../../src/session/pool/repeat.ts';
+import { keepAndTell, keepFailure, keepPlan, loadRegressions, retry } from '../../src/session/regressions.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
 
@@ -54,6 +55,32 @@ test('a failure is kept once, and its file counts what later calls have seen', a
     '2 run, 19 of 21, fixed',
     '1 run, 19 of 21, fixed',
     '1 run, 20 of 22',
+  ]);
+});
+
+test('a folder that cannot be written hides no failure', async () => {
+  using workplace = new Workplace();
+  const store = new MemoryStore();
+  store.bug = 'stale';
+  const each = await store.planned();
+  await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
+  const folder = join(workplace.out, 'file');
+  writeFileSync(folder, '');
+  const outcome = present(await pool.run(each, signal));
+  expect(keepAndTell(folder, outcome)).toBe(
+    `no regression plan could be kept in ${folder}: the file already exists; choose another folder with --regressions\n`,
+  );
+
+  const notices: string[] = [];
+  const file = join(folder, 'kept.json');
+  const failure = { ...known, signature: present(failuresIn(outcome)[0]).signature };
+  const after = await retry(
+    { file, name: 'kept', planned: each.planned, failure },
+    { pool, atMost: 1, timeIsUp: signal, onOutcome: () => undefined, onNotice: notice => notices.push(notice) },
+  );
+  expect([after.failed, notices]).toEqual([
+    19,
+    [`the counts in ${file} could not be updated: a part of its path is not a folder`],
   ]);
 });
 

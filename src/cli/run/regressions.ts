@@ -51,7 +51,8 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
       shown.write((isNews ? caseText(outcome) : '') + context.onOutcome(outcome), stream);
       runs.push(callRun(outcome));
     };
-    return { ...regression, failure: await retry(regression, { pool: shown.pool, atMost, timeIsUp, onOutcome }) };
+    const options = { pool: shown.pool, atMost, timeIsUp, onOutcome, onNotice: shown.notice };
+    return { ...regression, failure: await retry(regression, options) };
   };
   // Each has one run before any has a second.
   const once = await Promise.all(regressions.map(regression => tried(regression, 1)));

@@ -4,7 +4,7 @@
  */
 import { present } from '../../base/assert.ts';
 import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
-import { shownPath } from '../../base/shown-path.ts';
+import { explained } from '../../base/host-error.ts';
 import { nanosPerMs, signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { originsOf } from '../../config/plan/origins.ts';
 import type { RunRequest } from '../../config/request.ts';
@@ -14,7 +14,7 @@ import type { CallRun } from '../../report/call/call.ts';
 import { callResult, refusedCall } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
 import { beginShard } from '../../session/episodes/shard-record.ts';
-import { keepFailure } from '../../session/regressions.ts';
+import { keepAndTell } from '../../session/regressions.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
 import { readRequest } from './read-request.ts';
@@ -61,7 +61,8 @@ export async function runSession(
   const { explain = false, bail = false, out, quiet = false, json, reporter = [], retryErrors = 0, ...others } = flags;
   const asked = chosenReporters(json ? ['json', ...reporter] : reporter);
   const startedAt = wallTime();
-  const { works, isSingle, seed } = await planWork(target, others).catch((error: unknown) => {
+  const { works, isSingle, seed } = await planWork(target, others).catch((thrown: unknown) => {
+    const error = explained(thrown);
     // A CI service shows only what a reporter has written.
     if (error instanceof OrdealError) reportCall(refusedCall(error, target ?? 'toy', startedAt), asked);
     throw error;
@@ -89,8 +90,7 @@ export async function runSession(
     onOutcome(outcome) {
       onOutcome?.(outcome);
       if (isSingle && outcome.error && outcome.plan === plans.at(-1)?.planned.plan) errors.push(outcome.error);
-      const file = flags.regressions === undefined ? null : keepFailure(flags.regressions, outcome);
-      return file === null ? '' : `a new regression plan: ${shownPath(file)}\n`;
+      return flags.regressions === undefined ? '' : keepAndTell(flags.regressions, outcome);
     },
   };
   const endShard = flags.shard && beginShard(out, { seed: present(seed), shard: flags.shard });
