@@ -17,7 +17,7 @@ import {
 import { arch, cpus, platform, release, totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { exitCode, OrdealError } from '../base/errors.ts';
-import { exitOf, hostLimit, reasonOf } from '../base/host-error.ts';
+import { exitOf, explained, hostLimit, reasonOf } from '../base/host-error.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import { wallTime } from '../base/time.ts';
@@ -148,8 +148,10 @@ function pointLatest(root: string, target: string): void {
 
 /** The error that ended a run, as `HOST_LIMIT` (exit 69) if this machine has run out of something. */
 export function causeOfEnd(error: unknown, directory: RunDirectory): unknown {
-  if (error instanceof OrdealError && error.exit === exitCode.unavailable) return error;
-  return hostLimit(error) ?? fullDisk(directory) ?? error;
+  // When stopping the nodes fails as well, `using` throws an error that holds both.
+  const last = error instanceof Error && 'suppressed' in error && 'error' in error ? error.error : error;
+  if (last instanceof OrdealError && last.exit === exitCode.unavailable) return last;
+  return hostLimit(error) ?? fullDisk(directory) ?? explained(error);
 }
 
 /** Less is not enough for the next events and the log of a node. */

@@ -121,7 +121,7 @@ export function withFalseAlarm(facts: RunFacts, { results }: Pick<Judgement, 're
 function factsOfKilledRun({ ledger }: RunDirectory): RunFacts {
   const active = openFaults(ledger).map(({ kind, description }) => `${kind} ${description} may not have been undone`);
   return {
-    errors: ['the run was killed before it was judged', ...active],
+    errors: ['the run was killed, or ended with an error, before it was judged', ...active],
     crashed: null,
     interrupted: true,
     skipped: [],

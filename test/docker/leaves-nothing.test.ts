@@ -89,6 +89,33 @@ test('an engine that does not answer any more ends the run, and what is left is 
   expect(await left(ownerOf(running.pid ?? 0))).toEqual([]);
 }, 90_000);
 
+test('an engine that is lost while the nodes start is named as the cause', async () => {
+  using workplace = new Workplace();
+  let isGone = false;
+  const engine = createServer(client => {
+    if (isGone) return client.destroy();
+    const server = connect('/var/run/docker.sock');
+    for (const socket of [client, server]) socket.on('error', () => undefined);
+    client.on('close', () => server.destroy());
+    client.on('data', text => {
+      // The first command for the shell in a holder.
+      if (!text.includes('echo "end-')) return;
+      isGone = true;
+      client.destroy();
+    });
+    return client.pipe(server).pipe(client);
+  });
+  const path = join(workplace.out, 'engine');
+  await new Promise<void>(resolve => engine.listen(path, resolve));
+  const { options, out } = workplace;
+  const env = { ...options.env, DOCKER_HOST: `unix://${path}` };
+  const running = execa(process.execPath, [entry, 'run', 'redis', '--out', out], { ...options, env });
+  const { exitCode, stderr } = await running;
+  engine.close();
+  await workplace.ordeal('doctor', '--clean');
+  expect([exitCode, stderr]).toEqual([69, expect.stringContaining('error DOCKER_LOST')]);
+}, 90_000);
+
 test('a run that is still going on is left alone', async () => {
   using workplace = new Workplace();
   const running = workplace.start('run', 'redis', '--time-limit', '6s');

@@ -64,7 +64,7 @@ describe('the report of a run', () => {
     expect(stdout.trim()).toMatch(/^runs\/.*\/report\.html$/);
     const { data } = await unpack(workplace.latest('report.html'));
     expect(data.verdict).toMatchObject({ verdict: 'error', exit: 130 });
-    expect(data.verdict.reasons[0]).toBe('the run was killed before it was judged');
+    expect(data.verdict.reasons[0]).toBe('the run was killed, or ended with an error, before it was judged');
     expect(data.verdict.reasons.join()).not.toContain('BUG');
     expect(data.truncated).not.toBeNull();
   });

@@ -27,3 +27,9 @@ test('an error that comes from a limit of this machine is a sentence with exit c
     expect(causeOfEnd(other, directory)).toBe(other);
   }
 });
+
+test('an engine that is lost while the nodes are removed is also why the run had failed before', () => {
+  const lost = new OrdealError('the engine is gone', { code: 'DOCKER_LOST', exit: 69 });
+  const both = Object.assign(new Error(), { name: 'SuppressedError', error: lost, suppressed: new Error('EPIPE') });
+  expect(causeOfEnd(both, { path: tmpdir() } as Parameters<typeof causeOfEnd>[1])).toBe(lost);
+});

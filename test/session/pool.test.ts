@@ -132,3 +132,26 @@ test('a case that cannot be started is given up, and the others have their episo
   );
   expect(said.toSorted()).toEqual(['broken: given up', 'broken: not run', 'well: pass', 'well: pass', 'well: pass']);
 });
+
+test('a cluster that cannot be removed is told of, and takes no verdict with it', async () => {
+  using workplace = new Workplace();
+  const inner = new MemoryStore();
+  const lost = new OrdealError('the engine is gone', { code: 'DOCKER_LOST', hint: 'start it', exit: 69 });
+  const store = new MemoryStore({
+    open: async options => ({
+      ...(await inner.system.open(options)),
+      [Symbol.asyncDispose]: () => Promise.reject(lost),
+    }),
+  });
+  const notices: string[] = [];
+  {
+    await using pool = poolIn(workplace, { onNotice: notice => notices.push(notice) });
+    inner.bug = 'stale';
+    expect((await runOn(pool, store)).got).toBe('fail');
+    inner.bug = null;
+    expect((await runOn(pool, store)).got).toBe('pass');
+  }
+  expect(notices.filter(notice => notice.includes('engine'))).toEqual(
+    Array(2).fill('a cluster could not be removed: the engine is gone; start it'),
+  );
+});

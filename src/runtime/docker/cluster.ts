@@ -173,12 +173,10 @@ export class DockerCluster implements Cluster {
       failed.abort(error);
       await overlay?.[Symbol.asyncDispose]();
       // If the engine is gone, the reaper tries again when this process has ended.
-      await removeRun(engine.docker, run).then(
-        () => reaper.kill('SIGKILL'),
-        () => undefined,
-      );
+      const lost = await removeRun(engine.docker, run).then(() => void reaper.kill('SIGKILL'), lossOf);
       options.signal?.throwIfAborted();
-      throw refusalOf(error);
+      // Without an engine anything fails, each thing in its own words.
+      throw lost ?? refusalOf(error);
     }
   }
 

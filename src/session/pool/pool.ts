@@ -6,6 +6,7 @@
  */
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { OrdealError } from '../../base/errors.ts';
 import { every, systemClock } from '../../base/time.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
@@ -132,7 +133,9 @@ export class Pool implements AsyncDisposable {
         return finished;
       } finally {
         // Only a pass shows that every fault was undone and that the replicas agree.
-        if (finished?.verdict.verdict !== 'pass') await job[Symbol.asyncDispose]();
+        const verdict = finished?.verdict.verdict;
+        if (verdict === 'fail') await this.remove(job);
+        else if (verdict !== 'pass') await job[Symbol.asyncDispose]();
       }
     };
     const outcome = await tryCase(each, new Map(), { clock, signal, retries, run });
@@ -160,10 +163,21 @@ export class Pool implements AsyncDisposable {
   private close(jobs: readonly WarmCluster[]): void {
     this.idle = this.idle.filter(job => !jobs.includes(job));
     for (const job of jobs) {
-      const closed = job[Symbol.asyncDispose]();
+      const closed = this.remove(job);
       // The failure is told when the pool is disposed of.
       closed.catch(() => undefined);
       this.closing.push(closed);
+    }
+  }
+
+  /** What the runs on a cluster have found stays true when it cannot be removed. Rejects only for a bug of ours. */
+  private async remove(job: WarmCluster): Promise<void> {
+    try {
+      await job[Symbol.asyncDispose]();
+    } catch (error) {
+      if (!(error instanceof OrdealError)) throw error;
+      const { message, hint } = error;
+      this.options.onNotice?.(`a cluster could not be removed: ${message}${hint === null ? '' : `; ${hint}`}`);
     }
   }
 }

@@ -62,8 +62,11 @@ export class HolderShell implements Disposable {
     const output = new PassThrough();
     docker.modem.demuxStream(stream, output, output);
     createInterface({ input: output, crlfDelay: Infinity }).on('line', line => this.take(line));
-    const end = (error?: Error): void =>
-      this.end(new Error(error?.message ?? `the shell in the holder of ${this.name} has ended`));
+    const end = (error?: Error): void => {
+      const message = error?.message ?? `the shell in the holder of ${this.name} has ended`;
+      // By the code, `lossOf` knows it for a connection to the engine that has broken.
+      this.end(Object.assign(new Error(message), { code: 'ECONNRESET' }));
+    };
     stream.on('end', end).on('close', end).on('error', end);
   }
 
