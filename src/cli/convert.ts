@@ -11,7 +11,7 @@ import { readHistory } from '../history/read/read.ts';
 import { ednLines } from '../history/write/edn.ts';
 import { jsonLines } from '../history/write/jsonl.ts';
 import { endedOutput } from './output.ts';
-import { type ReadingFlags, readingOf, readingOptions } from './reading.ts';
+import { type ReadingFlags, readingOf, readingOptions, refuseOverwriting } from './reading.ts';
 
 const examples = `
 Examples:
@@ -44,8 +44,9 @@ export function convertCommand(): Command {
   return command.addHelpText('after', examples).action(convert);
 }
 
-/** Errors: those of reading a history, and `CANNOT_WRITE_HISTORY`. */
+/** Errors: those of reading a history, `OUTPUT_IS_INPUT` and `CANNOT_WRITE_HISTORY`. */
 export async function convert(file: string, flags: ConvertFlags): Promise<void> {
+  if (flags.out !== undefined) refuseOverwriting({ history: file, out: flags.out });
   const history = readHistory(file, { ...readingOf(flags), header: 'optional' });
   if (history.truncated !== null) process.stderr.write(`the history is incomplete: ${history.truncated}\n`);
   for (const note of history.notes) process.stderr.write(`${note}\n`);

@@ -85,6 +85,12 @@ test('ordeal check asks about the beginning when something was there that nobody
   expect(run('--initial', '1')).toEqual([1, false]);
 });
 
+test('ordeal check --json says that a history is incomplete', () => {
+  const args = [main, 'check', '-', '--model', 'register', '--json'];
+  const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8', input: inLog.trimEnd() });
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: 'pass', history: { truncated: expect.stringMatching(/line/) } });
+});
+
 describe('ordeal check with several histories', () => {
   test('judges them all, whatever is wrong with one, and the gravest exit code counts', () => {
     const directory = scratchDirectory();
@@ -122,6 +128,11 @@ describe('ordeal check --report', () => {
       expect(page).toContain('<template id="payload">');
       expect(page).toContain(`ordeal check ${source} --model register`);
     }
+  });
+
+  test('does not write the page over the history', () => {
+    const { exit, stderr } = run('', 'history.edn', '--model', 'register', '--report', './history.edn');
+    expect([exit, stderr]).toEqual([64, expect.stringContaining('OUTPUT_IS_INPUT')]);
   });
 
   test('knows before the work what cannot be written, and never names a file that is ours', () => {

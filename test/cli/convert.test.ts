@@ -70,6 +70,12 @@ describe('ordeal convert', () => {
     await expect(convert(edn, { format: 'jsonl' })).rejects.toMatchObject({ code: 'MALFORMED_HISTORY' });
   });
 
+  test('does not write over the history that it reads', async () => {
+    const out = await convert(edn, { to: 'edn' });
+    const flags = { to: 'jsonl', out, keys: 'tuples', format: 'guess', independent: 'guess' } as const;
+    await expect(convertFile(out, flags)).rejects.toMatchObject({ code: 'OUTPUT_IS_INPUT', exit: 64 });
+  });
+
   test('names the file that cannot be written, and whose fault it is', async () => {
     const out = join(scratchDirectory(), 'none', 'history.edn');
     const code = 'CANNOT_WRITE_HISTORY';

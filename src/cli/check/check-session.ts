@@ -29,7 +29,8 @@ export interface CheckFlags extends ReadingFlags {
   readonly json?: boolean;
 }
 
-export async function checkSession(files: readonly string[], flags: CheckFlags): Promise<ExitCode> {
+/** `keptIn`: where the only history is read from, if that is not where its name says. */
+export async function checkSession(files: readonly string[], flags: CheckFlags, keptIn?: string): Promise<ExitCode> {
   const timeMs = parseDurationMs(flags.budget);
   if (timeMs === null) {
     throw new OrdealError(`--budget: "${flags.budget}" is not a duration`, {
@@ -43,7 +44,7 @@ export async function checkSession(files: readonly string[], flags: CheckFlags):
   using page = flags.report === undefined ? null : (await import('./page.ts')).preparePage(flags.report, files);
   using interrupt = onInterrupt(() => process.stderr.write('interrupted\n'));
   const checkFile = async (name: string): Promise<ExitCode> => {
-    const file = page?.file ?? name;
+    const file = page?.file ?? keptIn ?? name;
     const request = {
       file,
       reading,
@@ -55,7 +56,7 @@ export async function checkSession(files: readonly string[], flags: CheckFlags):
       ...(flags.checker.length === 0 ? {} : { checkers: flags.checker }),
     };
     const judgement = await judge(request, { signal: interrupt.signal }).catch((error: unknown) => {
-      throw page?.errorOf(error) ?? error;
+      throw file === name ? error : renamed(error, { file, name: fileName(name) });
     });
     const verdict = conclude(judgement, null);
     const closing = [
@@ -77,6 +78,13 @@ export async function checkSession(files: readonly string[], flags: CheckFlags):
     exits.push(exit);
   }
   return gravest(exits);
+}
+
+/** The error without the name of a file of ours, which says nothing to the user. */
+function renamed(error: unknown, { file, name }: { readonly file: string; readonly name: string }): unknown {
+  if (!(error instanceof OrdealError)) return error;
+  const { message, code, hint, exit } = error;
+  return new OrdealError(message.replaceAll(file, name), { code, hint, exit, place: { ...error.place, file: name } });
 }
 
 const beginningHint = 'did the data hold this before the first operation? Then say so: --initial VALUE';

@@ -11,6 +11,7 @@ import type { Judgement, Reading } from '../../judge/judging.ts';
 import { requireWritable } from '../../report/page/page.ts';
 import { historyReport } from '../../report/report.ts';
 import { writePage } from '../../report/run-report/run-report.ts';
+import { refuseOverwriting } from '../reading.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 export interface Judged {
@@ -22,13 +23,11 @@ export interface Judged {
 export interface HistoryPage extends Disposable {
   /** The history. Standard input is kept in a file, because it can be read only once and the page reads it again. */
   readonly file: string;
-  /** The error without the name of that file, which says nothing to the user. */
-  errorOf(error: unknown): unknown;
   /** Returns a line that says where the page is, or why there is none: the verdict does not depend on it. */
   write(judged: Judged): string;
 }
 
-/** Finds out before the work whether the page can be written. Errors: `ONE_REPORT`, `CANNOT_WRITE_REPORT`. */
+/** Finds out before the work whether the page can be written. Errors: `ONE_REPORT`, `OUTPUT_IS_INPUT`, `CANNOT_WRITE_REPORT`. */
 export function preparePage(path: string, [name = '', ...others]: readonly string[]): HistoryPage {
   if (others.length > 0) {
     throw new OrdealError('--report is for one history', {
@@ -36,18 +35,13 @@ export function preparePage(path: string, [name = '', ...others]: readonly strin
       hint: 'give each history a command and a page of its own',
     });
   }
+  refuseOverwriting({ history: name, out: path });
   requireWritable(path);
   const kept = name === '-' ? temporaryFolder('check') : null;
   const file = kept === null ? name : join(kept.path, 'history');
   if (kept !== null) writeFileSync(file, readFileSync(0));
   return {
     file,
-    errorOf(error) {
-      if (kept === null || !(error instanceof OrdealError)) return error;
-      const { message, code, hint, exit } = error;
-      const place = { ...error.place, file: fileName('-') };
-      return new OrdealError(message.replaceAll(file, place.file), { code, hint, exit, place });
-    },
     write(judged) {
       try {
         writePage(path, reportOf(judged, { name, file }));
