@@ -136,6 +136,7 @@ describe('the architecture', () => {
       'application/recording-file.ts': 'runs in the process of the application, which has no configuration of ours',
       'cli/check/page.ts': 'keeps a copy of what the user gave it',
       'cli/convert.ts': 'made from a history, in which they are hidden',
+      'cli/record.ts': 'an empty file',
       'report/page/page.ts': 'made from the files of a run, in which they are hidden',
       'runtime/docker/engine/go-program.ts': 'the Dockerfile of a program, which has its name and nothing else',
       'runtime/processes/process-log.ts':

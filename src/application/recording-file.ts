@@ -4,7 +4,7 @@
  * It is called while the driver handles a message of the server, so an error would end the application. Instead there is a warning, and the
  * recording ends: after a line that was written in part, the next one could not be read.
  */
-import { appendFileSync, mkdirSync } from 'node:fs';
+import { appendFileSync, mkdirSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { RecordedTransaction } from '../history/recorded-transaction.ts';
 import { warnOnce } from './warn.ts';
@@ -19,8 +19,25 @@ export function recordingFile(path: string): (transaction: RecordedTransaction) 
     } catch (error) {
       isWritable = false;
       warnOnce(`no more transactions are recorded, because of the file: ${(error as Error).message}`);
+      removeSeal(path);
     }
   };
   attempt(() => mkdirSync(dirname(path), { recursive: true }));
   return transaction => attempt(() => appendFileSync(path, `${JSON.stringify(transaction)}\n`));
+}
+
+/**
+ * An empty file that `ordeal record` puts beside a recording, and that is removed when a transaction is lost. Every process of the
+ * application can do that, even on a full disk.
+ */
+export function sealOf(recording: string): string {
+  return `${recording}.whole`;
+}
+
+function removeSeal(recording: string): void {
+  try {
+    unlinkSync(sealOf(recording));
+  } catch {
+    // Another process has removed it, or this one was not started by `ordeal record`.
+  }
 }

@@ -1,12 +1,17 @@
 /**
  * `ordeal record -- npm test`: runs the tests of an application, records its transactions, and judges them.
+ *
+ * Each call records into a file of its own, which gets its name when it has been judged. So calls in one folder do not disturb each other.
  */
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { existsSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
+import { sealOf } from '../application/recording-file.ts';
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import { compiledFile } from '../base/package-files.ts';
+import { shellWord } from '../base/text.ts';
 import { runInForeground } from '../runtime/processes/foreground.ts';
 import { checkSession } from './check/check-session.ts';
 import { printError } from './failure.ts';
@@ -27,17 +32,29 @@ export function recordCommand(): Command {
     .option('--out <file>', 'where the recording is kept', '.ordeal/recording.jsonl')
     .addHelpText('after', help)
     .action(async (command: readonly string[], { out }: { readonly out: string }) => {
-      mkdirSync(dirname(out), { recursive: true });
-      rmSync(out, { force: true });
-      const status = await runInForeground(command, {
-        ORDEAL_RECORD: resolve(out),
-        NODE_OPTIONS: [process.env['NODE_OPTIONS'], '--import', recorder()].filter(Boolean).join(' '),
-      });
-      const judged = existsSync(out)
-        ? await checkSession([out], { format: 'guess', independent: 'guess', checker: [], budget: '60s' })
-        : printError(nothingRecorded(status));
-      process.exitCode = exitOf(judged, status ?? exitCode.interrupted);
+      process.exitCode = await record(command, out);
     });
+}
+
+async function record(command: readonly string[], out: string): Promise<number> {
+  mkdirSync(dirname(out), { recursive: true });
+  if (out === '' || out.endsWith('/') || statSync(out, { throwIfNoEntry: false })?.isFile() === false)
+    throw notAFile(out);
+  const own = resolve(`${out}.${randomBytes(4).toString('hex')}.part`);
+  writeFileSync(sealOf(own), '');
+  try {
+    const status = await runInForeground(command, {
+      ORDEAL_RECORD: own,
+      NODE_OPTIONS: [process.env['NODE_OPTIONS'], '--import', recorder()].filter(Boolean).join(' '),
+    });
+    if (!existsSync(sealOf(own))) return exitOf(printError(incomplete(out)), status);
+    if (!existsSync(own)) return exitOf(printError(nothingRecorded(status)), status);
+    const flags = { format: 'guess', independent: 'guess', checker: [], budget: '60s' } as const;
+    return exitOf(await checkSession([out], flags, own), status);
+  } finally {
+    rmSync(sealOf(own), { force: true });
+    if (existsSync(own)) renameSync(own, out);
+  }
 }
 
 /** That of the command, except for a race; and except for an error of ours, which would otherwise look like a command without races. */
@@ -50,9 +67,23 @@ function recorder(): string {
   return pathToFileURL(compiledFile('application/record.js')).href;
 }
 
-function nothingRecorded(status: number | null): OrdealError {
-  const ended =
-    status === 0 ? '' : `, and the command ended with ${status === null ? 'a signal' : `exit code ${status}`}`;
+function notAFile(out: string): OrdealError {
+  return new OrdealError(`the recording cannot be kept in "${out}", which is not a file`, {
+    code: 'UNUSABLE_PATH',
+    hint: '--out names the file itself: --out recordings/today.jsonl',
+  });
+}
+
+function incomplete(out: string): OrdealError {
+  return new OrdealError('not every transaction could be recorded, so a race may be missing', {
+    code: 'RECORDING_INCOMPLETE',
+    hint: `make room, or choose another disk with --out FILE; ordeal check ${shellWord(out)} judges the part that was written`,
+    exit: exitCode.unavailable,
+  });
+}
+
+function nothingRecorded(status: number): OrdealError {
+  const ended = status === 0 ? '' : `, and the command ended with exit code ${status}`;
   return new OrdealError(`no transaction was recorded${ended}`, {
     code: 'NOTHING_RECORDED',
     hint: 'only what goes through the npm package pg is seen, and not through pg-native',

@@ -1,8 +1,10 @@
 /** `ordeal record` does not hide how the tests of the application ended. */
-import { writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Workplace } from './ordeal.ts';
+import { present } from '../../src/base/assert.ts';
+import { entry, Workplace } from './ordeal.ts';
 
 /** A recording in which nothing can be judged. */
 const withoutStatements = JSON.stringify({ transaction: 1, connection: 1, outcome: 'ok', end: [1, 2], statements: [] });
@@ -18,6 +20,47 @@ test.each([
   const ended = await workplace.ordeal('record', '--', 'node', '-e', `${write} process.exit(${status})`);
   expect(ended.exit, ended.stdout + ended.stderr).toBe(expected);
   expect(ended.stderr.includes('NOTHING_RECORDED')).toBe(line === '');
+});
+
+const recordOne = `fs.appendFileSync(process.env.ORDEAL_RECORD, ${JSON.stringify(`${withoutStatements}\n`)});`;
+
+test('a recording that could not be written to its end does not pass', async () => {
+  using workplace = new Workplace();
+  const module = JSON.stringify(new URL('../../build/application/recording-file.js', import.meta.url).href);
+  const script = `import(${module}).then(({ recordingFile }) => {
+    const write = recordingFile(process.env.ORDEAL_RECORD);
+    for (let count = 0; count < 100; count++) write(${withoutStatements});
+  })`;
+  const ended = await workplace.ordeal('record', '--', 'sh', '-c', 'ulimit -f 1; exec node -e "$0"', script);
+  expect([ended.exit, ended.stdout, ended.stderr]).toEqual([69, '', expect.stringContaining('RECORDING_INCOMPLETE')]);
+});
+
+test('each of two calls in one folder judges its own transactions', async () => {
+  using workplace = new Workplace();
+  const other = `child_process.spawnSync('node', [${JSON.stringify(entry)}, 'record', '--', 'true']);`;
+  const ended = await workplace.ordeal('record', '--', 'node', '-e', recordOne + other);
+  expect([ended.exit, ended.stdout]).toEqual([0, expect.stringContaining('.ordeal/recording.jsonl')]);
+  expect(readdirSync(join(workplace.out, '.ordeal'))).toEqual(['recording.jsonl']);
+});
+
+test('a command that cannot be started leaves the last recording as it is', async () => {
+  using workplace = new Workplace();
+  writeFileSync(join(workplace.out, 'last'), 'kept');
+  expect((await workplace.ordeal('record', '--out', 'last', '--', 'no-such-command')).exit).toBe(64);
+  expect([readdirSync(workplace.out), readFileSync(join(workplace.out, 'last'), 'utf8')]).toEqual([['last'], 'kept']);
+});
+
+test.each(['SIGTERM', 'SIGHUP'] as const)('%s ends the command, too', async signal => {
+  using workplace = new Workplace();
+  const running = workplace.start('record', '--', 'sh', '-c', 'echo begun; exec sleep 20 >&- 2>&-');
+  await once(running.stdout, 'data');
+  process.kill(present(running.pid), signal);
+  expect([(await running).exitCode, workplace.processes()]).toEqual([130, []]);
+});
+
+test('a command that was killed does not look interrupted', async () => {
+  using workplace = new Workplace();
+  expect((await workplace.ordeal('record', '--', 'sh', '-c', 'kill -9 $$')).exit).toBe(137);
 });
 
 test('the verdict on an application has nothing about faults and availability', async () => {
