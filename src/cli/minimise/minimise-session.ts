@@ -10,9 +10,11 @@ import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { consistencyOf } from '../../config/consistency.ts';
 import { imported, planRun } from '../../config/plan/plan-run.ts';
 import type { Checker } from '../../checker/checker.ts';
+import { readJsonFile } from '../../report/many-runs/read-files.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import { requireWritable } from '../../report/page/page.ts';
 import { readRun, runAgain } from '../../report/run-report/run-report.ts';
+import { verdictSchema } from '../../report/run-report/stored.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
 import { plannedCheckers } from '../../session/judge-run.ts';
 import { type MinimalPlan, type MinimiseOptions, minimisePlan } from '../../session/minimise/minimise-plan.ts';
@@ -86,7 +88,9 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
       hint: 'runs are in .ordeal/runs, and .ordeal/latest is the last one; npx ordeal report .ordeal lists those that failed',
     });
   }
-  if (existsSync(directory.verdict) && !existsSync(directory.history)) throw nothingFound(directory.verdict);
+  // An episode that has passed keeps no history.
+  const stored = readJsonFile(directory.verdict, verdictSchema).value;
+  if (stored !== null && stored.verdict !== 'fail') throw nothingFound(directory.verdict);
   const { verdict, diagnosis, facts, plan: whole } = readRun(directory);
   const [found] = verdict.verdict === 'fail' ? failuresOf({ diagnosis, facts, plan: whole }) : [];
   if (!found) throw nothingFound(directory.verdict);
