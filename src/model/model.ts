@@ -95,9 +95,9 @@ export interface Hints<S = unknown, I = unknown, O = unknown> {
   noticeable?(operations: readonly Operation<I, O>[]): ReadonlyMap<number, number>;
   /**
    * The same operations (same ids, same times), in which values are equal that none of them can tell apart: a value that is
-   * written and never read may be any such value. The same orders must explain the result.
+   * written and never read may be any such value. The same orders must explain the result, from each of the `starts`.
    */
-  simplify?(operations: readonly Operation<I, O>[]): readonly Operation<I, O>[];
+  simplify?(operations: readonly Operation<I, O>[], starts: readonly S[]): readonly Operation<I, O>[];
   /**
    * Whether `second` is also possible right before `first` wherever it is possible right after it, and both orders leave the
    * same state. Then `first`, a mutator, never has to come earlier for the sake of `second`.

@@ -44,6 +44,9 @@ export const set: Model<State> = {
   malformed: operation => {
     const { f, input, output, outcome } = operation;
     if (outcome !== 'ok' || isSetRead(operation) || (output ?? null) === null) return null;
+    if (typeof input === 'boolean' && output === input) {
+      return `${input} may repeat the element, or say whether ${f} changed the set`;
+    }
     return typeof output === 'boolean' || sameValue(input, output)
       ? null
       : `the answer of ${f} is true if it changed the set, and false if not`;
@@ -54,7 +57,8 @@ export const set: Model<State> = {
     object: replayed,
     isRead: operation => isSetRead(operation) || saidChange(operation) === false,
     noticeable: noticeableElements,
-    simplify: numbered,
+    // The elements of another beginning have no numbers.
+    simplify: (operations, starts) => (starts.every(start => start === '') ? numbered(operations) : operations),
     yields,
     isHopeless: (state, { f, input, output }) => {
       if (!(input instanceof Numbered) || typeof state !== 'string') return false;

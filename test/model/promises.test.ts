@@ -27,7 +27,7 @@ function cases(check: (found: Case) => void): void {
     const model = modelByName(kind.model);
     const property = fc.property(samples(kind, 8), ({ operations }) => {
       const judged = judgedOperations(subhistoryOf(model, operations));
-      for (const form of [judged, model.hints?.simplify?.(judged) ?? []]) {
+      for (const form of [judged, model.hints?.simplify?.(judged, [model.initial]) ?? []]) {
         check({ model, operations: form, states: reached(model, form) });
       }
     });

@@ -25,7 +25,7 @@ import { isValueModel, type ValueKey, valueLeft, valueNeeded } from './values.ts
 
 /** Returns null when no order explains the operations. `judged`: see `judgedOperations`. */
 export function* searchOrder(model: Model, judged: readonly Operation[]): Generator<void, readonly Operation[] | null> {
-  const search = new Walk(model, model.hints?.simplify?.(judged) ?? judged);
+  const search = new Walk(model, model.hints?.simplify?.(judged, [model.initial]) ?? judged);
   const known = new Set<string>();
   const stack: Frame[] = [];
   const arrive = (): boolean => {

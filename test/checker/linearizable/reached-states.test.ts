@@ -92,3 +92,20 @@ test('a model without hints gets a short counterexample, however long the histor
     "
   `);
 });
+
+test('the last operations on a set are judged from the elements that it held before them', () => {
+  const steps = [
+    ...Array.from({ length: 8 }, () => ['remove', 1, null] as const),
+    ['add', 1, true],
+    ['read', null, [1]],
+    ['add', 2, null],
+    ['remove', 2, true],
+    ['add', 1, true],
+  ] as const;
+  const events = steps.flatMap(([f, value, answer]): SimpleEvent[] => [
+    { type: 'invoke', process: 0, f, value },
+    { type: 'ok', process: 0, value: answer },
+  ]);
+  const result = check(events, modelByName('set'));
+  expect(result.validity === 'invalid' && result.anomalies[0].operations).toContain(steps.length - 1);
+});

@@ -42,7 +42,7 @@ export function prepare(
   const transitions = new Transitions(model);
   const startIds = starts.map(state => transitions.stateId(state));
   const examples = examplesOf(subhistory);
-  const searched = searchedClasses(model, examples, transitions);
+  const searched = searchedClasses(model, examples, { transitions, starts });
   const { length } = subhistory;
   const operationClass = new Int32Array(length);
   for (let position = 0; position < length; position++) {
@@ -83,8 +83,12 @@ function examplesOf({ classes, length, class: classOf, ...subhistory }: Subhisto
  * By class of the subhistory: the class in the table of the model. Several classes of the subhistory become one if
  * their differences do not matter in this history (`Hints.simplify`).
  */
-function searchedClasses(model: Model, examples: readonly Operation[], transitions: Transitions): Int32Array {
-  const simplified = model.hints?.simplify?.(examples) ?? examples;
+function searchedClasses(
+  model: Model,
+  examples: readonly Operation[],
+  { transitions, starts }: { readonly transitions: Transitions; readonly starts: readonly unknown[] },
+): Int32Array {
+  const simplified = model.hints?.simplify?.(examples, starts) ?? examples;
   return Int32Array.from(simplified, (operation, index) =>
     operation === examples[index] ? transitions.addClass(operation) : transitions.classId(operation),
   );
