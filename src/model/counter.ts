@@ -1,5 +1,8 @@
 /**
- * A counter, 0 at first: `add delta`, `increment`, `decrement`, `read -> number`. Each key is a counter of its own.
+ * A counter, 0 at first: `add delta`, `increment` and `decrement` (by one, or by their argument), `read -> number`. Each key is a counter of
+ * its own.
+ *
+ * Its numbers are whole: a sum of fractions depends on the order of the additions, and on how the store rounds.
  */
 import { showValue } from '../base/text.ts';
 import type { Operation } from '../history/operation.ts';
@@ -11,17 +14,20 @@ export const counter: Model<number> = {
   functions: ['add', 'increment', 'decrement', 'read'],
   answers: ['read'],
   initial: 0,
-  stateOf: value => (typeof value === 'number' ? { state: value } : 'a number'),
+  stateOf: value => (typeof value === 'number' && Number.isSafeInteger(value) ? { state: value } : 'a whole number'),
   step(state, operation) {
     if (operation.f === 'read') return operation.output === state ? [state] : [];
     return [state + changeOf(operation)];
   },
   stateKey: state => state,
-  malformed: ({ f, input }) =>
-    f === 'add' && !Number.isFinite(input) ? 'the value of add is the number that is added' : null,
+  malformed({ f, input }) {
+    if (f === 'read' || Number.isSafeInteger(input)) return null;
+    if (f === 'add') return 'the value of add is the whole number that is added';
+    return (input ?? null) === null ? null : `the value of ${f} is a whole number, or null for one`;
+  },
   describe: {
     operation({ f, input, output, outcome }) {
-      if (f === 'add') return `add ${showValue(input)}`;
+      if (f !== 'read' && (input ?? null) !== null) return `${f} ${showValue(input)}`;
       return f === 'read' && outcome === 'ok' ? `read -> ${showValue(output)}` : f;
     },
     state: state => `the counter is ${state}`,
@@ -52,6 +58,6 @@ function nearReads(operations: readonly Operation[]): readonly number[] | null {
 }
 
 export function changeOf({ f, input }: Operation): number {
-  if (f === 'add') return Number(input);
-  return f === 'increment' ? 1 : -1;
+  const amount = Number(input ?? 1);
+  return f === 'decrement' ? -amount : amount;
 }

@@ -421,7 +421,7 @@ describe('the catalogue', () => {
     expect(complaints).toEqual([
       'the value of a cas is [from, to]',
       'the value of a cas is [from, to]',
-      'the value of add is the number that is added',
+      'the value of add is the whole number that is added',
       'the value of enqueue cannot be null: null comes out when it is empty',
       'the value of put cannot be null: null comes out when it is empty',
       'the value of put is a text',

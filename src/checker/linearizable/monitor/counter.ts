@@ -84,14 +84,13 @@ function amountOf(subhistory: Subhistory): number | string {
 }
 
 /** The meaning of each class. */
-function meaningsOf({ classes, length }: Subhistory, amount: number): Int32Array {
+function meaningsOf({ classes, length, operation }: Subhistory, amount: number): Int32Array {
   const meanings = new Int32Array(classes.length);
   const isRead = classes.functions.map(name => name === 'read');
-  const isAdd = classes.functions.map(name => name === 'add');
   for (let number = 0; number < classes.length; number++) {
     const f = classes.f[number]!;
     if (isRead[f]) meanings[number] = countOf(classes.values[classes.output[number]!], { amount, length });
-    else meanings[number] = isAdd[f] && Number(classes.values[classes.input[number]!]) === 0 ? nothing : change;
+    else meanings[number] = changeOf(operation(classes.example[number]!)) === 0 ? nothing : change;
   }
   return meanings;
 }

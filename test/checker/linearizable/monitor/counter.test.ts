@@ -132,9 +132,9 @@ describe('the monitor judges', () => {
     expect(said(add(1, 0, 1), read(1e300, 2, 3))).toEqual(invalid(3));
   });
 
-  test('no changes in both directions, by different amounts or by fractions', () => {
+  test('no changes in both directions, by different amounts or by huge ones', () => {
     expect(said(add(1, 0, 1), decrement(2, 3))).toEqual(inapplicable('it changes by 1 and by -1'));
     expect(said(add(2, 0, 1), add(3, 2, 3))).toEqual(inapplicable('it changes by 2 and by 3'));
-    expect(said(add(0.1, 0, 1))).toEqual(inapplicable('it changes by 0.1'));
+    expect(said(add(2 ** 52, 0, 1), add(2 ** 52, 2, 3))).toEqual(inapplicable(`it changes by ${2 ** 52}`));
   });
 });
