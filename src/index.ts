@@ -37,7 +37,8 @@ export { modelByName, models } from './model/catalogue.ts';
  */
 
 export { readHistory } from './history/read/read.ts';
-export { type JudgeRequest, judge } from './judge/judge.ts';
+export { judgeFile as judge } from './session/judge-file.ts';
+export type { JudgeRequest } from './judge/judge.ts';
 export type { Judgement } from './judge/judging.ts';
 export type { JudgeOptions } from './judge/workers.ts';
 

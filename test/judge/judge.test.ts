@@ -9,6 +9,7 @@ import { type Clock, systemClock } from '../../src/base/time.ts';
 import { encodeEvent, encodeHeader } from '../../src/history/record/codec.ts';
 import { judge } from '../../src/judge/judge.ts';
 import type { JudgeOptions } from '../../src/judge/workers.ts';
+import { judgeFile } from '../../src/session/judge-file.ts';
 import { Story } from '../checker/story.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-judge-'));
@@ -262,5 +263,15 @@ describe('an aborted judgement', () => {
   test('does not begin when it was aborted before', async () => {
     const signal = AbortSignal.abort(new Error('never mind'));
     await expect(faultyVerdicts(['hangs'], { signal })).rejects.toThrow('never mind');
+  });
+});
+
+test('a consistency may have the name that a store gives it, as on the command line', async () => {
+  const story = new Story('list-append').run('n1', 'txn', { input: [['append', 1, 1]], output: [['append', 1, 1]] });
+  story.run('n1', 'txn', { input: [['r', 1, null]], output: [['r', 1, [1]]] });
+  const request = { file: recorded(story), model: 'list-append', checkers: [], consistency: 'postgres:read-committed' };
+  expect((await judgeFile(request)).results.at(-1)).toMatchObject({
+    validity: 'valid',
+    levels: expect.anything() as unknown,
   });
 });

@@ -6,10 +6,9 @@ import { parseDurationMs } from '../../base/duration.ts';
 import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { defaultBudget } from '../../checker/checker.ts';
 import { conclude, gravest } from '../../gate/verdict.ts';
-import { consistencyOf } from '../../config/consistency.ts';
 import { isForeign } from '../../history/event.ts';
 import { fileName } from '../../history/read/read.ts';
-import { judge } from '../../judge/judge.ts';
+import { judgeFile } from '../../session/judge-file.ts';
 import type { Judgement } from '../../judge/judging.ts';
 import { textReport } from '../../report/terminal/terminal.ts';
 import { verdictRecord } from '../../session/write-verdict.ts';
@@ -52,15 +51,16 @@ export async function checkSession(files: readonly string[], flags: CheckFlags, 
       bail: flags.bail ?? false,
       ...initial,
       ...(flags.model === undefined ? {} : { model: flags.model }),
-      ...(flags.consistency === undefined ? {} : { consistency: consistencyOf(flags.consistency) }),
+      ...(flags.consistency === undefined ? {} : { consistency: flags.consistency }),
       ...(flags.checker.length === 0 ? {} : { checkers: flags.checker }),
     };
-    const judgement = await judge(request, { signal: interrupt.signal }).catch((error: unknown) => {
+    const judgement = await judgeFile(request, { signal: interrupt.signal }).catch((error: unknown) => {
       throw file === name ? error : renamed(error, { file, name: fileName(name) });
     });
     const verdict = conclude(judgement, null);
     const closing = [
       ...(flags.initial === undefined && beganOtherwise(judgement) ? [beginningHint] : []),
+      ...(tookEchoForOffset(judgement) ? [echoHint] : []),
       ...(page ? [page.write({ judgement, verdict, reading })] : []),
     ];
     if (flags.json) {
@@ -93,6 +93,16 @@ const beginningHint = 'did the data hold this before the first operation? Then s
 function beganOtherwise({ header, results }: Judgement): boolean {
   const found = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
   return isForeign(header) && found.some(({ signature }) => /^linearizable:.*:phantom-/.test(signature));
+}
+
+const echoHint =
+  'a number that answers an append is taken for its offset. If it only repeats the entry, record null instead';
+
+/** Whether an append to a log is blamed that another tool answered with its own entry, as Jepsen's clients do. */
+function tookEchoForOffset({ header, results, operations }: Judgement): boolean {
+  const found = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
+  if (!isForeign(header) || !found.some(({ signature }) => signature.includes(':log:'))) return false;
+  return operations.some(({ f, input, output }) => f === 'append' && typeof output === 'number' && output === input);
 }
 
 function initialOf(text: string): unknown {

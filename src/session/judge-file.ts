@@ -1,0 +1,19 @@
+/**
+ * Judges a history in a file as a user asks for it: a consistency may also have the name that a store gives it, `postgres:read-committed`.
+ */
+import { consistencyOf } from '../config/consistency.ts';
+import { type JudgeRequest, judge } from '../judge/judge.ts';
+import type { Judgement } from '../judge/judging.ts';
+import type { JudgeOptions } from '../judge/workers.ts';
+
+/**
+ * Errors: those of reading (`CANNOT_READ_HISTORY`, `MALFORMED_HISTORY`, `HISTORY_TOO_LARGE`), of names (`UNKNOWN_CHECKER`, `UNKNOWN_CONSISTENCY`,
+ * `UNKNOWN_MODEL`, `NO_SUCH_BEGINNING`, `NO_MODEL`, `NOTHING_TO_JUDGE`), and what a checker refuses (`UNSUPPORTED_OPERATION`).
+ */
+export async function judgeFile(request: JudgeRequest, options: JudgeOptions = {}): Promise<Judgement> {
+  const { consistency } = request;
+  return await judge(
+    consistency === undefined ? request : { ...request, consistency: consistencyOf(consistency) },
+    options,
+  );
+}
