@@ -60,6 +60,11 @@ export interface Workload extends Importable {
   /** Reads that show all data. After healing, every node is asked for them until all agree. `keys` are those that `main` used. */
   finalReads(keys: readonly Key[]): readonly Invocation[];
   /**
+   * For a store that may answer a final read in parts: the read that asks for what follows this answer; null when nothing does.
+   * @default an answer is whole
+   */
+  readOn?(read: Invocation, answer: unknown): Invocation | null;
+  /**
    * For a system that acknowledges work before it does it: whether this answer to a final read shows what became of these operations.
    * Nodes that agree are asked again until it does. @default always
    */

@@ -7,6 +7,8 @@
  * long as the others to catch up. While an answer is missing altogether, the patience is three times as long, which costs
  * nothing where every node answers. And a round that took long counts only in part, because this machine may have been slow.
  *
+ * An answer that comes in parts is read to its end (`Workload.readOn`), but a round does so only as long as the run waits for a silent node.
+ *
  * How it can mislead: a read that goes through consensus shows what the cluster holds, not what this replica holds. So
  * systems that can show the copy of each replica are asked for it too (`replica` events).
  */
@@ -21,8 +23,8 @@ import {
 } from '../checker/convergence/standings.ts';
 import type { Generator } from '../generator/generator.ts';
 import { until } from '../generator/limits.ts';
+import { done } from '../generator/step.ts';
 import { eachThread } from '../generator/threads.ts';
-import { sequence } from '../generator/values.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { Invocation, InvokeEvent } from '../history/event.ts';
 import type { Recorder } from '../history/record/recorder.ts';
@@ -69,9 +71,11 @@ export async function finalReads(options: FinalReadsOptions): Promise<void> {
     // A node that failed is asked for other reads first, so that in the end it was asked for all of them.
     const first = (round * mostFailures) % reads.length;
     const inOrder = [...reads.slice(first), ...reads.slice(0, first)];
-    firstProcess = await askEveryNode({ ...options, firstProcess }, { reads: inOrder, standings });
+    const unfinished = new Set<NodeName>();
+    const isLate = () => clock.now() - lookedAt >= plan.convergenceDeadlineMs * forTheSilent * nanosPerMs;
+    firstProcess = await askEveryNode({ ...options, firstProcess }, { reads: inOrder, standings, unfinished, isLate });
     standings.take({ time: clock.now(), copies: await recordCopies(options) });
-    if (haveAgreed(standings, wanted) && isAccountedFor(standings, options)) return;
+    if (unfinished.size > 0 ? isLate() : haveAgreed(standings, wanted) && isAccountedFor(standings, options)) return;
     const missingBefore = missing;
     missing = unansweredReads(standings, wanted);
     const roundMs = Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
@@ -90,14 +94,23 @@ function isAccountedFor({ subjects }: Standings, { workload, acknowledged = [] }
 interface Round {
   readonly reads: readonly Invocation[];
   readonly standings: Standings;
+  /** Filled with the nodes whose last answer is only a part. */
+  readonly unfinished: Set<NodeName>;
+  /** Whether it is too late to ask for further parts. */
+  readonly isLate: () => boolean;
 }
 
 /** Returns the first process of the next round. */
-async function askEveryNode(options: FinalReadsOptions, { reads, standings }: Round): Promise<number> {
-  const { plan, open, recorder, clock, signal, firstProcess } = options;
+async function askEveryNode(
+  options: FinalReadsOptions,
+  { reads, standings, unfinished, isLate }: Round,
+): Promise<number> {
+  const { plan, workload, open, recorder, clock, signal, firstProcess } = options;
   const asked = new Map<ProcessId, InvokeEvent>();
+  const readOn: ReadOn = (read, answer) => workload.readOn?.(read, answer) ?? null;
+  const inTime: ReadOn = (read, answer) => (isLate() ? null : readOn(read, answer));
   const { nextProcess } = await interpret({
-    generator: eachThread(() => untilSilent(reads)),
+    generator: eachThread(() => untilSilent(toTheEnd(reads, inTime))),
     threads: plan.nodes.length,
     nodes: plan.nodes,
     connect: (node, process) => open.connect(node, process),
@@ -108,20 +121,37 @@ async function askEveryNode(options: FinalReadsOptions, { reads, standings }: Ro
     firstProcess,
     onEvent(event) {
       if (event.type === 'invoke') asked.set(event.process, event);
-      const { node = null, f = '', key = null } = asked.get(event.process) ?? {};
+      const { node = null, f = '', key = null, value: input } = asked.get(event.process) ?? {};
       if (event.type !== 'ok' || node === null) return;
-      standings.take({ time: event.time, node, f, key, value: event.value ?? null, operation: null });
+      standings.take({ time: event.time, node, f, key, input, value: event.value ?? null, operation: null });
+      if (readOn({ f, key, value: input }, event.value) === null) unfinished.delete(node);
+      else unfinished.add(node);
     },
   });
   return nextProcess;
 }
 
-function untilSilent(reads: readonly Invocation[]): Generator<Invocation> {
+type ReadOn = NonNullable<Workload['readOn']>;
+
+/** For one thread: each read, and those for the further parts of its answer. `asked` is the one in flight. */
+function toTheEnd(reads: readonly Invocation[], readOn: ReadOn, asked?: Invocation): Generator<Invocation> {
+  const [value] = reads;
+  const self: Generator<Invocation> = {
+    next: () => (value ? { kind: 'invoke', value, next: toTheEnd(reads.slice(1), readOn, value) } : done),
+    after(event) {
+      const further = asked && event.type === 'ok' ? readOn(asked, event.value) : null;
+      return further ? toTheEnd([further, ...reads], readOn) : self;
+    },
+  };
+  return self;
+}
+
+function untilSilent(reads: Generator<Invocation>): Generator<Invocation> {
   let failures = 0;
   return until(completion => {
     failures = isFailure(completion) ? failures + 1 : 0;
     return failures === mostFailures;
-  }, sequence(reads));
+  }, reads);
 }
 
 /** The copies of all nodes that can show theirs. */

@@ -3,6 +3,7 @@
  * (`AnswerKind`) can make two answers equal whose JSON differs.
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { isJsonObject } from '../../base/json-object.ts';
 import type { AnswerKind } from '../../history/event.ts';
 
 /** Two answers are the same exactly when these texts are. */
@@ -14,6 +15,20 @@ export function answerText(value: unknown, kind: AnswerKind): string {
     return canonicalJson(Object.fromEntries(logs));
   }
   return canonicalJson(value ?? null);
+}
+
+/** What a node has shown of its logs: the answer to a poll, after what it had shown before of the offsets that the poll leaves out. */
+export function joinedLogs(
+  before: unknown,
+  { input, value }: { readonly input?: unknown; readonly value: unknown },
+): unknown {
+  if (!isJsonObject(before) || !isJsonObject(input) || !isJsonObject(value)) return value;
+  const joined = Object.entries(before).flatMap(([log, earlier]) => {
+    const [start, later] = [input[log], value[log] ?? []];
+    if (!Array.isArray(earlier) || !Array.isArray(later) || typeof start !== 'number') return [];
+    return [[log, earlier.filter(entry => Array.isArray(entry) && entry[0] < start).concat(later)] as const];
+  });
+  return { ...value, ...Object.fromEntries(joined) };
 }
 
 /** Whether the answer is a list in which neither order nor repetition counts. */

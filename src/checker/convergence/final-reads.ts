@@ -39,8 +39,10 @@ export function lastAnswers(history: History, counts: (operation: Operation) => 
  */
 export function finalStatements(history: History): readonly (Answer | Copies)[] {
   const asked = finalOperations(history);
-  const answers = asked.flatMap(({ id, outcome, node, f, key, output, return: index, returnTime: time }) =>
-    outcome === 'ok' && node !== null ? [{ index, time, node, f, key, value: output ?? null, operation: id }] : [],
+  const answers = asked.flatMap(({ id, outcome, node, f, key, input, output, return: index, returnTime: time }) =>
+    outcome === 'ok' && node !== null
+      ? [{ index, time, node, f, key, input, value: output ?? null, operation: id }]
+      : [],
   );
   const rounds = copyRounds(history, asked);
   const statements = [...answers, ...rounds].toSorted((left, right) => left.index - right.index);

@@ -17,7 +17,7 @@
  */
 import type { Key, Nanos, NodeName } from '../../base/names.ts';
 import type { AnswerKind } from '../../history/event.ts';
-import { answerText } from './compare-answers.ts';
+import { answerText, joinedLogs } from './compare-answers.ts';
 
 export interface Subject {
   /** The operation that asked; `replica` for a key of the replicas' own copies. */
@@ -29,6 +29,8 @@ export interface Subject {
 export interface Answer extends Subject {
   readonly time: Nanos;
   readonly node: NodeName;
+  /** The argument of the read. It counts only for logs, which may be read in parts. */
+  readonly input?: unknown;
   /** A missing value is null. */
   readonly value: unknown;
   /** Id of the operation; null while it is being recorded. */
@@ -73,8 +75,9 @@ export function createStandings(kind: AnswerKind): Standings {
   };
 
   function takeAnswer(answer: Answer): readonly Standing[] {
-    const { node, value, operation } = answer;
+    const { node, operation } = answer;
     const standing = standingOf(answer);
+    const value = kind === 'logs' ? joinedLogs(standing.said.get(node)?.value, answer) : answer.value;
     standing.said.set(node, { value, number: numberOf(value), operation });
     return [standing];
   }

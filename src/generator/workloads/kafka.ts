@@ -2,12 +2,13 @@
  * Append-only logs as in Kafka: a few keys, each with messages by offset.
  *
  * Every thread is also a consumer: it polls from the position that it has reached, and commits offsets that it has polled.
- * Each message is another number, so that a message at two offsets is noticed.
+ * Each message is another number, so that a message at two offsets is noticed. A store may limit the size of an answer, so in the end each
+ * node is polled from the beginning until nothing comes.
  */
 import { assert } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import type { Invocation } from '../../history/event.ts';
-import { type Ended, folded } from '../folded.ts';
+import { folded } from '../folded.ts';
 import type { Generator } from '../generator.ts';
 import { eachThread } from '../threads.ts';
 import { accepted, type SelfTest, unusedNumber } from '../trial.ts';
@@ -33,6 +34,10 @@ export const kafka: Workload = {
     }),
   selfTest: { isRecorded: true, trials },
   finalReads: () => [{ f: 'poll', key: null, value: from(() => 0) }],
+  readOn(poll, answer) {
+    const positions = advanced(poll.value as Positions, answer);
+    return positions === poll.value ? null : { ...poll, value: positions };
+  },
 };
 
 function trials(round: number): ReturnType<SelfTest['trials']> {
@@ -65,7 +70,8 @@ function consumer({ random, thread, concurrency }: ConsumerOptions): Generator<I
       }
       return { value: consume(positions, roll - sendShare), state: positions };
     },
-    after: advanced,
+    after: (positions, { value, completion }) =>
+      value.f === 'poll' && completion.type === 'ok' ? advanced(positions, completion.value) : positions,
   });
 }
 
@@ -84,9 +90,7 @@ function from(offset: (key: string) => number): Positions {
 }
 
 /** The positions after a poll. The answer may be malformed; anything that is not a list of messages is ignored. */
-function advanced(positions: Positions, { value, completion }: Ended<Invocation>): Positions {
-  if (value.f !== 'poll' || completion.type !== 'ok') return positions;
-  const polled = completion.value;
+function advanced(positions: Positions, polled: unknown): Positions {
   if (typeof polled !== 'object' || polled === null) return positions;
   let result = positions;
   for (const key of keys) {
