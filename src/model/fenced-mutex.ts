@@ -12,10 +12,12 @@ import { showValue } from '../base/text.ts';
 import type { Model } from './model.ts';
 import { noticeableHolds } from './mutex.ts';
 
+export type Token = number | bigint;
+
 interface Fenced {
   readonly holder: ProcessId | null;
   /** The last token that is known. */
-  readonly token: number | null;
+  readonly token: Token | null;
 }
 
 export const fencedMutex: Model<Fenced> = {
@@ -30,7 +32,8 @@ export const fencedMutex: Model<Fenced> = {
     if (f === 'release') return holder === process ? [{ holder: null, token }] : [];
     if (holder !== null) return [];
     if (outcome === 'info') return [{ holder: process, token }];
-    return isToken(output) && (token === null || output > token) ? [{ holder: process, token: output }] : [];
+    const given = tokenOf(output);
+    return given !== null && (token === null || given > token) ? [{ holder: process, token: given }] : [];
   },
   stateKey: ({ holder, token }) => `${holder ?? 'free'} ${token ?? 'none'}`,
   describe: {
@@ -50,6 +53,9 @@ export const fencedMutex: Model<Fenced> = {
   },
 };
 
-export function isToken(output: unknown): output is number {
-  return typeof output === 'number' && Number.isFinite(output);
+/** Null when the answer is no number. A history has whole numbers beyond 2^53 as text, so that no digit is lost. */
+export function tokenOf(output: unknown): Token | null {
+  if (typeof output === 'number') return Number.isFinite(output) ? output : null;
+  if (typeof output !== 'string' || !/^-?\d{16,}$/.test(output)) return null;
+  return Number.isSafeInteger(Number(output)) ? Number(output) : BigInt(output);
 }

@@ -37,6 +37,41 @@ describe('an answer', () => {
     expect(verdict('set', ['remove', 1, true])).toBe('invalid');
   });
 
+  test('of a set is refused where it may as well repeat the element', () => {
+    expect(verdict('set', ['add', false, true], ['remove', false, false])).toBe(
+      'UNSUPPORTED_OPERATION: the operation #1 (remove) is malformed: false may repeat the element, or say whether remove changed the set',
+    );
+  });
+
+  test('of a counter counts the argument of an increment, and no fractions', () => {
+    const changes = [
+      ['increment', 5, null],
+      ['increment', 0, null],
+      ['increment', 5, null],
+    ] as const;
+    expect(verdict('counter', ...changes, ['read', null, 10])).toBe('valid');
+    expect(verdict('counter', ...changes, ['decrement', 2, null], ['read', null, 8])).toBe('valid');
+    expect(verdict('counter', ['add', 0.1, null])).toBe(
+      'UNSUPPORTED_OPERATION: the operation #0 (add) is malformed: the value of add is the whole number that is added',
+    );
+  });
+
+  test('of a fenced mutex may be a token beyond 2^53, which a history has as text', () => {
+    const held = (...tokens: readonly string[]) =>
+      verdict(
+        'fenced-mutex',
+        ...tokens.flatMap(
+          token =>
+            [
+              ['acquire', null, token],
+              ['release', null, null],
+            ] as const,
+        ),
+      );
+    expect(held('1541815603606036481', '1541815603606036482')).toBe('valid');
+    expect(held('1541815603606036482', '1541815603606036481')).toBe('invalid');
+  });
+
   test('`false` of a cas is a refusal, and `true` a success', () => {
     const refused = [
       ['write', 1, null],

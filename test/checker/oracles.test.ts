@@ -86,9 +86,7 @@ function compare({ checker, workload, draw, expected }: Comparison): void {
       for (const [kind, count] of Object.entries(given)) found[kind] = (found[kind] ?? 0) + count;
       const result = checker.check(history, defaultBudget);
       if (result.validity !== 'invalid') return;
-      // Whether a store limits its answers is guessed from all of them, and not from those that are cited.
-      const judged = result.anomalies.filter(({ kind }) => kind !== 'unseen-message');
-      for (const anomaly of judged) expectEvidence(checker, history, anomaly);
+      for (const anomaly of result.anomalies) expectEvidence(checker, history, anomaly);
     }),
     { numRuns: fuzzRuns(400) },
   );
@@ -378,31 +376,35 @@ function deliveryRules(history: History) {
   );
   const isDrained = finals.every(final => final?.output === null);
   const enqueues = possible(history, 'enqueue');
-  const absent = enqueues.filter(
-    ({ input, outcome, return: end }) =>
-      isDrained &&
-      outcome === 'ok' &&
-      finals.every(final => end < (final?.call ?? 0)) &&
-      !dequeued(history).some(({ output }) => output === input),
+  const promised = okay(history, 'enqueue').filter(
+    ({ return: end }) => isDrained && finals.every(final => end < (final?.call ?? 0)),
+  );
+  // Each delivery makes up for one acknowledgement.
+  const absent = promised.filter(
+    ({ id, input }) =>
+      promised.filter(other => other.input === input && other.id <= id).length >
+      dequeued(history).filter(({ output }) => output === input).length,
   );
   const unanswered = possible(history, 'dequeue').filter(({ outcome }) => outcome === 'info').length;
   const phantoms = dequeued(history).filter(
     taken => !enqueues.some(({ input, call }) => input === taken.output && call < taken.return),
   );
   return {
-    'lost-message': Math.max(0, distinct(absent.map(({ input }) => input)) - unanswered),
+    'lost-message': Math.max(0, absent.length - unanswered),
     'phantom-message': distinct(phantoms.map(({ output }) => output)),
   };
 }
 
 function duplicateRules(history: History) {
-  const taken = dequeued(history).map(({ output }) => output);
-  const duplicated = taken.filter(
-    message =>
-      taken.filter(other => other === message).length >
-      Math.max(1, possible(history, 'enqueue').filter(({ input }) => input === message).length),
+  const duplicated = dequeued(history).filter(
+    ({ output, return: end }) =>
+      dequeued(history).filter(other => other.output === output && other.return <= end).length >
+      Math.max(1, possible(history, 'enqueue').filter(({ input, call }) => input === output && call < end).length),
   );
-  return { 'duplicate-message': distinct(duplicated) };
+  return {
+    'duplicate-message': distinct(duplicated.map(({ output }) => output)),
+    'phantom-message': deliveryRules(history)['phantom-message'],
+  };
 }
 
 function drawQueue(random: Random): Draw {
@@ -436,7 +438,14 @@ function casCounterRules(history: History) {
   const old = countOld(okay(history, 'read').filter(({ call }) => call < finals));
   const isBelowRead = (one: Operation): boolean =>
     okay(history, 'read').some(read => read.return < one.call && Number(read.output) >= Number(one.output));
-  return { 'lost-increment': tooSmall(history, 'increment', isBelowRead) + lost, 'old-number': old };
+  const excess = okay(history, 'increment', 'read').filter(
+    one => Number(one.output) > possible(history, 'increment').filter(({ call }) => call < one.return).length,
+  );
+  return {
+    'lost-increment': tooSmall(history, 'increment', isBelowRead) + lost,
+    'excess-number': excess.length,
+    'old-number': old,
+  };
 }
 
 const drawNumber = (random: Random): Draw => ({

@@ -13,6 +13,7 @@ import { counter } from '../../src/checker/workloads/counter/counter.ts';
 import { kafka } from '../../src/checker/workloads/kafka/kafka.ts';
 import { overwritten } from '../../src/checker/workloads/overwritten/overwritten.ts';
 import { set } from '../../src/checker/workloads/set/set.ts';
+import { workloadByName } from '../../src/generator/workloads/catalogue.ts';
 import type { Invocation } from '../../src/history/event.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { type SimulatedStore, type Simulation, simulate } from './simulation.ts';
@@ -20,7 +21,7 @@ import { gossipCounter, gossipSet, lastWriterWins, type PlantedBug, sparseLogs }
 import { verdictOf } from './verdicts.ts';
 
 const readAll: Invocation = { f: 'read', key: null, value: null };
-const logKeys = ['a', 'b'];
+const logKeys = ['0', '1'];
 const mapKeys = ['x'];
 
 function growing(f: string) {
@@ -80,8 +81,9 @@ const rows: readonly Row[] = [
     workload: 'kafka',
     store: sparseLogs,
     request: logged,
+    readOn: (read, answer) => (read.f === 'poll' ? (workloadByName('kafka').readOn?.(read, answer) ?? null) : null),
     finalReads: [
-      { f: 'poll', key: null, value: { a: 0, b: 0 } },
+      { f: 'poll', key: null, value: { 0: 0, 1: 0 } },
       { f: 'list_committed_offsets', key: null, value: logKeys },
     ],
   },

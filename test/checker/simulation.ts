@@ -5,6 +5,7 @@
  */
 import type { NodeName } from '../../src/base/names.ts';
 import { Random } from '../../src/base/random.ts';
+import type { Workload } from '../../src/generator/workload.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
 import type { History } from '../../src/history/history.ts';
 import { Story } from './story.ts';
@@ -18,7 +19,7 @@ export interface SimulatedStore {
   kill(node: NodeName): void;
 }
 
-export interface Simulation {
+export interface Simulation extends Pick<Workload, 'readOn'> {
   readonly seed: number;
   readonly workload: string;
   readonly store: (random: Random, nodes: readonly NodeName[]) => SimulatedStore;
@@ -100,16 +101,19 @@ class World {
         for (let hop = 0; hop < nodes.length; hop++)
           for (const from of nodes) for (const to of nodes) store.gossip(from, to);
       for (const node of nodes) {
-        for (const read of simulation.finalReads) {
-          const process = story.begin(node, read.f, {
-            ...(read.key === null ? {} : { key: read.key }),
-            input: read.value,
-          });
-          this.answer(process, store.apply(node, read, false));
-        }
+        for (const read of simulation.finalReads) this.readToTheEnd(node, read);
       }
     }
     story.phase('stop');
+  }
+
+  private readToTheEnd(node: NodeName, read: Invocation): void {
+    const { story, store, simulation } = this.options;
+    const process = story.begin(node, read.f, { ...(read.key === null ? {} : { key: read.key }), input: read.value });
+    const completion = store.apply(node, read, false);
+    this.answer(process, completion);
+    const further = simulation.readOn?.(read, completion.value);
+    if (further) this.readToTheEnd(node, further);
   }
 
   private advance(slot: number): void {

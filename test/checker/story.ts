@@ -5,13 +5,14 @@ import { present } from '../../src/base/assert.ts';
 import type { Key, NodeName } from '../../src/base/names.ts';
 import { faultKinds } from '../../src/fault/kinds/catalogue.ts';
 import { historyFromEvents } from '../../src/history/assemble.ts';
-import type {
-  EventDraft,
-  FaultRecord,
-  HistoryEvent,
-  HistoryHeader,
-  Outcome,
-  PhaseName,
+import {
+  type EventDraft,
+  type FaultRecord,
+  type HistoryEvent,
+  type HistoryHeader,
+  type Outcome,
+  type PhaseName,
+  unknownHeader,
 } from '../../src/history/event.ts';
 import type { History } from '../../src/history/history.ts';
 
@@ -105,6 +106,11 @@ export class Story {
 
   history(): History {
     return historyFromEvents(this.header, this.events);
+  }
+
+  /** The same events as another tool records them: without a header. */
+  foreign(): History {
+    return historyFromEvents(unknownHeader, this.events);
   }
 
   private push(draft: EventDraft): this {

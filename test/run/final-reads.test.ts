@@ -6,17 +6,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { nanosPerMs, sleep } from '../../src/base/time.ts';
+import { defaultBudget } from '../../src/checker/checker.ts';
 import { convergence } from '../../src/checker/convergence/convergence.ts';
+import { kafka } from '../../src/checker/workloads/kafka/kafka.ts';
 import { workloadByName } from '../../src/generator/workloads/catalogue.ts';
-import type { Completion } from '../../src/history/event.ts';
+import type { Completion, Invocation } from '../../src/history/event.ts';
 import type { History } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read/read.ts';
 import { Recorder } from '../../src/history/record/recorder.ts';
 import { finalReads } from '../../src/run/final-reads.ts';
 import type { Plan } from '../../src/run/plan.ts';
 import type { OpenSystem } from '../../src/system/system.ts';
-import { explanations } from '../checker/verdicts.ts';
+import { explanations, shortVerdict } from '../checker/verdicts.ts';
 import { FakeClock } from '../fake-clock.ts';
+import { testHeader } from '../history/build.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-final-reads-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -144,5 +147,60 @@ describe('the run gives up', () => {
     expect(explanations(convergence, history)[0]).toMatch(
       /^After everything was healed, n3 never answered get 0, get 1, get 2, get 3 and get 4, although it was asked \d+ times/,
     );
+  });
+});
+
+describe('logs whose answers hold two messages at most', () => {
+  /** The messages 0 to 4 were sent to two of the three logs. `held`: how many of them a node has at this time. */
+  async function pollFinally(held: (node: string, ms: number) => number): Promise<History> {
+    const clock = new FakeClock();
+    const path = join(folder, `${Math.random()}.jsonl`);
+    const header = testHeader({ workload: 'kafka', nodes });
+    await using recorder = Recorder.create({ path, clock, header });
+    for (let sent = 0; sent < 10; sent++) {
+      recorder.invoke({ process: 0, node: 'n1', f: 'send', key: String(sent % 2), value: sent >> 1 });
+      recorder.complete(0, { type: 'ok', value: sent >> 1 });
+    }
+    recorder.phase('heal');
+    const connect = async (node: string) => ({
+      async invoke({ value: starts }: Invocation<Record<string, number>>): Promise<Completion> {
+        await sleep(clock, 50);
+        const end = held(node, clock.now() / nanosPerMs);
+        const key = ['0', '1'].find(log => starts[log]! < end) ?? '0';
+        const offsets = [starts[key]!, starts[key]! + 1].filter(offset => offset < end);
+        return { type: 'ok', value: { [key]: offsets.map(offset => [offset, offset]) } };
+      },
+      [Symbol.asyncDispose]: async () => undefined,
+    });
+    const reading = finalReads({
+      plan: { nodes, operationTimeoutMs: 1_000, convergenceDeadlineMs: 2_000 } as unknown as Plan,
+      workload: workloadByName('kafka'),
+      open: { connect } as unknown as OpenSystem,
+      recorder,
+      clock,
+      signal: new AbortController().signal,
+      keys: [],
+      firstProcess: 1,
+    });
+    await clock.run(reading);
+    await recorder[Symbol.asyncDispose]();
+    return readHistory(path);
+  }
+
+  test('are polled until nothing comes', async () => {
+    expect(explanations(kafka, await pollFinally(() => 5))).toEqual([
+      '10 acknowledged messages in 3 logs, none lost or moved in 21 polls',
+    ]);
+    expect(shortVerdict(kafka, await pollFinally(() => 4))).toBe('unseen-message');
+  });
+
+  test('are compared as a whole, so a node that lags behind is waited for', async () => {
+    const behindUntil = (endMs: number) => pollFinally((node, ms) => (node === 'n3' && ms < endMs ? 4 : 5));
+    expect(shortVerdict(convergence, await behindUntil(1_000))).toBe('valid');
+    expect(convergence.check(await behindUntil(Infinity), defaultBudget).validity).toBe('invalid');
+  });
+
+  test('are not polled for ever when a node invents messages', async () => {
+    expect(shortVerdict(kafka, await pollFinally(() => Infinity))).toBe('phantom-message');
   });
 });

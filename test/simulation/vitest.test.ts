@@ -75,13 +75,14 @@ test('an operation that the model does not know is an error that says what it kn
 });
 
 test('other checkers are asked for by their names', () => {
-  const events = [...write, ...readOf([1])].map(event =>
+  const events = [...readOf([]), ...write].map(event =>
     'f' in event && event.f === 'write' ? { ...event, f: 'add' } : event,
   );
   expect(messageOf(() => expect(events).toPassCheckers('set', 'convergence'))).toMatchInlineSnapshot(`
     "Not everything was tested that should have been
 
-    → set: no final read was answered, so lost elements cannot be found
+    → set: no final read was answered, so lost elements cannot be found; end the history with a read
+      that begins after the last change
     → convergence: no node was asked for a final read"
   `);
 });

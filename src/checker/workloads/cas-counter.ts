@@ -2,9 +2,11 @@
  * A counter whose increments return the new number: each must be greater than all that were returned before, and no two may be equal.
  * Otherwise an acknowledged increment has no effect.
  *
- * How it can mislead: numbers may be left out, as sequences do. So a number that is too great is not found here, and neither is an increment
- * that took effect twice or although it was refused; `lin-kv` finds these.
+ * The counter begins at 0 and grows by one. So no number is greater than the count of the increments that had begun and did not fail.
+ *
+ * How it can mislead: an increment that took effect twice, or although it was refused, is hidden by one of unknown outcome that took none.
  */
+import { countWhile } from '../../base/bisect.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -12,22 +14,29 @@ import type { Checker, CheckResult } from '../checker.ts';
 import { lastAnswers } from '../convergence/final-reads.ts';
 import { createFindings, type Finding } from '../findings/findings.ts';
 import { atNode } from '../findings/words.ts';
-import { type Given, greatestGiven, notGreater } from './given-numbers.ts';
+import { UnsupportedOperation } from '../unsupported.ts';
+import { type Given, greatestGiven, isGiven, notGreater, numberOf } from './given-numbers.ts';
+import { requireShape } from './shape.ts';
 
 const kinds = {
   'lost-increment': { noun: 'lost increment', violation: 'lost-update' },
+  'excess-number': { noun: 'excess number', violation: 'wrong-count' },
   'old-number': { noun: 'old number', violation: 'stale-read' },
   'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
 } as const;
 
 export const casCounter: Checker = {
   name: 'cas-counter',
-  summary: 'every increment of a counter returns a greater number than all before',
+  summary:
+    'every increment of a counter returns a greater number than all before, and none that it cannot have reached',
   anomalies: Object.keys(kinds),
   check,
 };
 
+const functions = ['increment', 'read'];
+
 function check(history: History): CheckResult {
+  requireShape(history, { checker: 'cas-counter', functions, looks: functions });
   const findings = createFindings('cas-counter', kinds);
   const answered = [...history.operations].filter(
     ({ f, outcome }) => outcome === 'ok' && (f === 'increment' || f === 'read'),
@@ -37,12 +46,17 @@ function check(history: History): CheckResult {
   }
   const increments = answered.filter(isGiven).filter(({ f }) => f === 'increment');
   const reads = answered.filter(isGiven).filter(({ f }) => f === 'read');
+  const attempts = attemptsIn(history);
+  for (const operation of answered.filter(isGiven)) {
+    const most = countWhile(attempts.length, index => (attempts[index]?.call ?? 0) < operation.return);
+    if (numberOf(operation) > most) findings.add('excess-number', () => excess(operation, most));
+  }
   const tooSmall = new Map(Array.from(notGreater(increments), ([before, increment]) => [increment, before]));
   // Only a read shows the number that an increment of unknown outcome has taken.
   const greatest = greatestGiven([...increments, ...reads]);
   for (const increment of increments) {
     const seen = greatest(increment.call);
-    const before = tooSmall.get(increment) ?? (seen && Number(seen.output) >= Number(increment.output) ? seen : null);
+    const before = tooSmall.get(increment) ?? (seen && numberOf(seen) >= numberOf(increment) ? seen : null);
     if (before === null) continue;
     const explain = before.f === 'increment' && before.output === increment.output ? twice : older;
     findings.add('lost-increment', () => explain(before, increment));
@@ -52,7 +66,7 @@ function check(history: History): CheckResult {
   // Before its last answer, a node may still be catching up.
   for (const read of reads.filter(({ id, call }) => call < finals || last.has(id))) {
     const before = greatest(read.call);
-    if (before === null || (before.output ?? 0) <= (read.output ?? 0)) continue;
+    if (before === null || numberOf(before) <= numberOf(read)) continue;
     findings.add(last.has(read.id) ? 'lost-increment' : 'old-number', () => older(before, read));
   }
   return findings.result({
@@ -62,7 +76,26 @@ function check(history: History): CheckResult {
   });
 }
 
-const isGiven = (operation: Operation): operation is Given => typeof operation.output === 'number';
+/** The increments that may have taken effect, in order of invocation. */
+function attemptsIn({ operations }: History): readonly Operation[] {
+  const attempts = [...operations].filter(({ f, outcome }) => f === 'increment' && outcome !== 'fail');
+  const other = attempts.find(({ input }) => (input ?? 1) !== 1);
+  if (other === undefined) return attempts;
+  throw new UnsupportedOperation(
+    `the counter was asked to grow by ${showValue(other.input)} (#${other.id}), and not by one`,
+    {
+      event: other.call,
+      hint: 'the checker cas-counter takes increments without an argument',
+    },
+  );
+}
+
+function excess(operation: Given, most: number): Finding {
+  const explanation =
+    `${atNode(operation)} answered ${operation.f} with ${operation.output}, ` +
+    `although the counter begins at 0, and only ${countOf(most, 'increment')} can have taken effect by then.`;
+  return { explanation, operations: [operation.id] };
+}
 
 function malformed(operation: Operation): Finding {
   const explanation = `${atNode(operation)} answered ${operation.f} with ${showValue(operation.output)}, which is not a number.`;

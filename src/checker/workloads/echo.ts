@@ -7,6 +7,7 @@ import type { History } from '../../history/history.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { createFindings } from '../findings/findings.ts';
 import { atNode } from '../findings/words.ts';
+import { requireShape } from './shape.ts';
 
 const kinds = { 'wrong-echo': { noun: 'wrong answer', violation: 'wrong-answer' } } as const;
 
@@ -18,6 +19,7 @@ export const echo: Checker = {
 };
 
 function check(history: History): CheckResult {
+  requireShape(history, { checker: 'echo', functions: ['echo'] });
   const findings = createFindings('echo', kinds);
   let answers = 0;
   for (const operation of history.operations) {

@@ -3,9 +3,12 @@
  */
 import { countWhile } from '../../base/bisect.ts';
 import type { Operation } from '../../history/operation.ts';
+import { type Token, tokenOf } from '../../model/fenced-mutex.ts';
 
 /** The output is the number. */
-export type Given = Operation<unknown, number>;
+export type Given = Operation<unknown, number | string>;
+
+export const isGiven = (operation: Operation): operation is Given => tokenOf(operation.output) !== null;
 
 /**
  * Each operation whose number contradicts that of an earlier one: it is the same, or smaller although the earlier one had returned before
@@ -13,7 +16,7 @@ export type Given = Operation<unknown, number>;
  */
 export function notGreater(given: readonly Given[]): readonly (readonly [earlier: Given, later: Given])[] {
   const greatest = greatestGiven(given);
-  const first = new Map<number, Given>();
+  const first = new Map<Token, Given>();
   return given.flatMap(later => {
     const number = numberOf(later);
     const same = first.get(number);
@@ -28,17 +31,19 @@ export function notGreater(given: readonly Given[]): readonly (readonly [earlier
 export const greatestGiven = (given: readonly Given[]): ((event: number) => Given | null) =>
   greatestBefore(given, { since: one => one.return, size: numberOf });
 
-const numberOf = ({ output }: Given): number => output ?? Number.NEGATIVE_INFINITY;
+export const numberOf = ({ output }: Operation): Token => tokenOf(output) ?? Number.NEGATIVE_INFINITY;
 
 interface Measures<T> {
   /** The index of the event from which on it counts. */
-  readonly since: (item: T) => number;
-  readonly size: (item: T) => number;
+  readonly since: (item: T) => Token;
+  readonly size: (item: T) => Token;
 }
 
 /** The returned function gives the greatest item of those that count since before an event; null when there are none. */
-export function greatestBefore<T>(items: readonly T[], { since, size }: Measures<T>): (event: number) => T | null {
-  const inOrder = items.toSorted((left, right) => since(left) - since(right));
+export function greatestBefore<T>(items: readonly T[], { since, size }: Measures<T>): (event: Token) => T | null {
+  const inOrder = items.toSorted(
+    (left, right) => Number(since(left) > since(right)) - Number(since(left) < since(right)),
+  );
   const greatest: T[] = [];
   for (const item of inOrder) {
     const last = greatest.at(-1);

@@ -3,7 +3,7 @@
  *
  * A client that stopped for a while may have lost its lock without knowing, because its lease ran out, and another client may have it then.
  * That is no mistake of the store. So a client is taken for the holder only until a `release` that succeeded: with it the store confirms that
- * nobody else had the lock in between. Where it says that the lock was lost, or nothing, the client may have held it for a moment only.
+ * nobody else had the lock in between, whatever the client did meanwhile. Without such a release, it may have held it for a moment only.
  *
  * The anomalies:
  * - `two-holders`: a client acquired the lock while another one certainly held it.
@@ -16,10 +16,10 @@ import { countOf, showValue, times } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { isToken } from '../../model/fenced-mutex.ts';
 import { createFindings, type Findings } from '../findings/findings.ts';
 import { atNode, moment } from '../findings/words.ts';
-import { type Given, greatestBefore, notGreater } from './given-numbers.ts';
+import { greatestBefore, isGiven, notGreater, numberOf } from './given-numbers.ts';
+import { requireShape } from './shape.ts';
 
 const kinds = {
   'two-holders': { noun: 'second holder', violation: 'two-holders' },
@@ -42,6 +42,7 @@ interface Hold {
 }
 
 function check(history: History): CheckResult {
+  requireShape(history, { checker: 'lock', functions: ['acquire', 'renew', 'release'] });
   const findings = createFindings('lock', kinds);
   const holds = [...groupBy([...history.operations], ({ key }) => key).values()].map(holdsIn);
   for (const ofLock of holds) {
@@ -63,10 +64,12 @@ function holdsIn(operations: readonly Operation[]): readonly Hold[] {
   const last = new Map<ProcessId, Operation>();
   for (const operation of operations) {
     const { f, process, outcome } = operation;
+    if (outcome !== 'ok') continue;
+    if (f === 'acquire') last.set(process, operation);
     const acquire = last.get(process);
-    if (f === 'release' && outcome === 'ok' && acquire) releases.set(acquire, operation);
-    if (f === 'acquire' && outcome === 'ok') last.set(process, operation);
-    else last.delete(process);
+    if (f !== 'release' || !acquire) continue;
+    releases.set(acquire, operation);
+    last.delete(process);
   }
   return operations
     .filter(({ f, outcome }) => f === 'acquire' && outcome === 'ok')
@@ -102,13 +105,13 @@ function judgeHolders(holds: readonly Hold[], findings: Found): number {
 
 /** Of two acquires at the same time, that with the smaller token was first. */
 function judgeOrder(holds: readonly Hold[], findings: Found): void {
-  const granted = holds.filter(({ acquire }) => isToken(acquire.output));
+  const granted = holds.filter(({ acquire }) => isGiven(acquire));
   const longest = greatestBefore(
     granted.filter(({ release }) => release !== null),
-    { since: ({ acquire }) => Number(acquire.output), size: ({ release }) => release?.call ?? 0 },
+    { since: ({ acquire }) => numberOf(acquire), size: ({ release }) => release?.call ?? 0 },
   );
   for (const { acquire } of granted) {
-    const { acquire: first, release } = longest(Number(acquire.output)) ?? {};
+    const { acquire: first, release } = longest(numberOf(acquire)) ?? {};
     // A smaller token that was asked for afterwards is an old token.
     if (!first || !release || release.call < acquire.return || acquire.return < first.call) continue;
     findings.add('early-token', () => ({
@@ -124,11 +127,11 @@ function judgeOrder(holds: readonly Hold[], findings: Found): void {
 
 function judgeTokens(holds: readonly Hold[], findings: Found): void {
   const acquires = holds.map(({ acquire }) => acquire);
-  for (const acquire of acquires.filter(one => !isToken(one.output))) {
+  for (const acquire of acquires.filter(one => !isGiven(one))) {
     const explanation = `${atNode(acquire)} gave the lock with the token ${showValue(acquire.output)}, which is not a number.`;
     findings.add('malformed-answer', () => ({ key: acquire.key, explanation, operations: [acquire.id] }));
   }
-  const granted = acquires.filter((one): one is Given => isToken(one.output));
+  const granted = acquires.filter(isGiven);
   for (const [before, acquire] of notGreater(granted)) {
     const explanation =
       `${atNode(acquire)} gave the lock with the token ${acquire.output}, which is not greater than ${before.output}, ` +

@@ -12,6 +12,7 @@ import type { Checker, CheckResult } from '../checker.ts';
 import { lastAnswers } from '../convergence/final-reads.ts';
 import { createFindings, type Finding, type Findings } from '../findings/findings.ts';
 import { acknowledged, atNode, showRequest } from '../findings/words.ts';
+import { requireShape } from './shape.ts';
 
 const kinds = {
   'lost-saga': { noun: 'lost saga', violation: 'lost-write' },
@@ -38,6 +39,7 @@ interface Service {
 }
 
 function check(history: History): CheckResult {
+  requireShape(history, { checker: 'saga', functions: ['start', 'read'], looks: ['read'] });
   const findings: SagaFindings = createFindings('saga', kinds);
   const answers = lastAnswers(history, ({ f }) => f === 'read');
   const services = answers.flatMap((read): readonly Service[] => {

@@ -11,6 +11,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { createFindings } from '../findings/findings.ts';
 import { atNode } from '../findings/words.ts';
+import { requireShape } from './shape.ts';
 
 const kinds = {
   'duplicate-id': { noun: 'duplicate id', violation: 'duplicate' },
@@ -25,6 +26,7 @@ export const uniqueIds: Checker = {
 };
 
 function check(history: History): CheckResult {
+  requireShape(history, { checker: 'unique-ids', functions: ['generate'], looks: ['generate'] });
   const findings = createFindings('unique-ids', kinds);
   const table = new Interner<unknown>();
   const first: Operation[] = [];

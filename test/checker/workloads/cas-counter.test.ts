@@ -3,19 +3,22 @@ import { casCounter } from '../../../src/checker/workloads/cas-counter.ts';
 import { Story } from '../story.ts';
 import { explanations, shortVerdict, verdictOf } from '../verdicts.ts';
 
-/** On n1, n2, n3, n1 and so on. */
+/** On n1, n2, n3, n1 and so on. `lost` stands for one of unknown outcome. */
 function increments(...numbers: readonly unknown[]): Story {
   const story = new Story('cas-counter');
-  for (const [index, output] of numbers.entries()) story.run(`n${(index % 3) + 1}`, 'increment', { output });
+  for (const [index, output] of numbers.entries())
+    story.run(`n${(index % 3) + 1}`, 'increment', output === 'lost' ? { outcome: 'info' } : { output });
   return story;
 }
 
 describe('cas-counter', () => {
-  test('numbers that grow are valid, also with gaps', () => {
-    expect(verdictOf(casCounter, increments(1, 2, 4).run('n1', 'read', { output: 4 }).history())).toMatchObject({
-      validity: 'valid',
-      summary: '3 increments, each with a greater number than all before',
-    });
+  test('numbers that grow are valid, also with gaps that increments of unknown outcome explain', () => {
+    expect(verdictOf(casCounter, increments(1, 2, 'lost', 4).run('n1', 'read', { output: 4 }).history())).toMatchObject(
+      {
+        validity: 'valid',
+        summary: '3 increments, each with a greater number than all before',
+      },
+    );
   });
 
   test('a number that two clients got is a lost increment', () => {
@@ -25,10 +28,10 @@ describe('cas-counter', () => {
   });
 
   test('so is a number that is smaller than one that was returned before, and a final read that is', () => {
-    const story = increments(1, 5, 2).phase('final-reads').run('n1', 'read', { output: 4 });
+    const story = increments('lost', 'lost', 'lost', 1, 5, 2).phase('final-reads').run('n1', 'read', { output: 4 });
     expect(explanations(casCounter, story.history())).toEqual([
-      'n3 (#2) answered increment with 2, although an increment had returned 5 before that was asked: by n2 (#1).',
-      'n1 (#3) answered read with 4, although an increment had returned 5 before that was asked: by n2 (#1).',
+      'n3 (#5) answered increment with 2, although an increment had returned 5 before that was asked: by n2 (#4).',
+      'n1 (#6) answered read with 4, although an increment had returned 5 before that was asked: by n2 (#4).',
     ]);
   });
 
@@ -47,6 +50,17 @@ describe('cas-counter', () => {
     const slow = story.begin('n1', 'increment');
     story.run('n2', 'increment', { output: 4 }).end(slow, { output: 3 });
     expect(shortVerdict(casCounter, story.history())).toBe('old-number');
+  });
+
+  test('a number is too great when fewer increments can have taken effect', () => {
+    const story = increments(1).run('n1', 'increment', { outcome: 'fail' }).run('n2', 'read', { output: 2 });
+    expect(explanations(casCounter, story.run('n3', 'increment', { output: 9 }).history())).toEqual([
+      'n2 (#2) answered read with 2, although the counter begins at 0, and only 1 increment can have taken effect by then.',
+      'n3 (#3) answered increment with 9, although the counter begins at 0, and only 2 increments can have taken effect by then.',
+    ]);
+    expect(() =>
+      shortVerdict(casCounter, increments().run('n1', 'increment', { input: 5, output: 5 }).history()),
+    ).toThrow('the counter was asked to grow by 5 (#0), and not by one');
   });
 
   test('an answer without a number is reported, and without increments the result is unknown', () => {

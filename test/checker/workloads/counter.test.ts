@@ -176,3 +176,16 @@ describe('subset sums', () => {
     expect([different.exact, different.has(4), different.has(5)]).toEqual([false, true, false]);
   });
 });
+
+test('in the history of another tool, the last read after all additions is the final one', () => {
+  const read = (output: number) =>
+    new Story('')
+      .run('n1', 'add', { input: 3 })
+      .run('n1', 'add', { input: 4, outcome: 'open' })
+      .run('n1', 'read', { output });
+  expect([3, 7, 4].map(total => shortVerdict(counter, read(total).foreign()))).toEqual([
+    'valid',
+    'valid',
+    'impossible-total',
+  ]);
+});

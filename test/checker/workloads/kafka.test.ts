@@ -124,15 +124,15 @@ describe('messages that are missing', () => {
 
   test('unseen-message: every final poll ends before it', () => {
     const logs = threeSent().poll('n1', 4, three.slice(1)).phase('final-reads');
-    logs.poll('n1', 0, three.slice(0, 2)).poll('n2', 0, []);
+    logs.poll('n1', 0, three.slice(0, 2)).poll('n1', 5, []).poll('n2', 0, []);
     expect(explanations(kafka, logs.history())).toEqual([
       'send a "z" (#2) was acknowledged by n1 at 0.500 s with offset 5, but no final poll of the log a returns it: ' +
-        'n1 (#4) ends at 4 and n2 (#5) shows nothing. n1 (#3) had returned "z".',
+        'n1 (#5) has nothing from offset 5 on and n2 (#6) has nothing from offset 0 on. n1 (#3) had returned "z".',
     ]);
   });
 
   test('only the last final poll of each node counts, and one of them is enough', () => {
-    const logs = threeSent().phase('final-reads').poll('n1', 0, three.slice(0, 2)).poll('n2', 0, []);
+    const logs = threeSent().phase('final-reads').poll('n1', 0, three.slice(0, 2)).poll('n1', 5, []).poll('n2', 0, []);
     expect(shortVerdict(kafka, logs.history())).toBe('unseen-message');
     expect(shortVerdict(kafka, logs.poll('n2', 0, three).history())).toBe('valid');
   });
@@ -146,13 +146,19 @@ describe('messages that are missing', () => {
     expect(shortVerdict(kafka, behind.history())).toBe('valid');
   });
 
-  test('a store may limit the size of its answers', () => {
-    const logs = new Logs();
-    for (let offset = 0; offset < 9; offset++) logs.send(offset, offset);
-    const limited = (start: number): Entries => [0, 1, 2].map(step => [start + step, start + step]);
-    logs.poll('n1', 2, limited(2)).poll('n1', 4, limited(4)).phase('final-reads').poll('n1', 0, limited(0));
-    expect(shortVerdict(kafka, logs.history())).toBe('valid');
-    expect(shortVerdict(kafka, logs.poll('n1', 0, limited(0).slice(0, 2)).history())).toBe('unseen-message');
+  test('a store may limit the size of its answers, so only an empty one shows the end', () => {
+    const cut = () => threeSent().phase('final-reads').poll('n1', 0, three.slice(0, 2));
+    expect(explanations(kafka, cut().history())).toEqual([
+      'the final polls end before 1 acknowledged message, but were not continued until nothing came, so a loss is not certain',
+    ]);
+    expect(shortVerdict(kafka, cut().poll('n1', 5, three.slice(2)).poll('n1', 6, []).history())).toBe('valid');
+    expect(shortVerdict(kafka, cut().poll('n1', 5, []).history())).toBe('unseen-message');
+  });
+
+  test('the limit may be for all logs together', () => {
+    const logs = threeSent().run('n1', 'send', { key: 'b', input: 'w', output: 0 }).phase('final-reads');
+    logs.run('n1', 'poll', { input: { a: 0, b: 0 }, output: { a: three, b: [] } });
+    expect(shortVerdict(kafka, logs.history())).toBe('unknown no-data');
   });
 });
 

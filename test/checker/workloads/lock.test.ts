@@ -51,6 +51,25 @@ describe('locks', () => {
     ]);
   });
 
+  test('a holder remains one whatever it does before the release that succeeds', () => {
+    expect(shortVerdict(lock, told([1, 1], [2, 2], [2, 'release'], [1, 'lost'], [1, 'release']))).toBe('two-holders');
+    const story = new Story('lock').run('n1', 'acquire', { process: 1, output: 1 });
+    story.run('n1', 'acquire', { process: 1, outcome: 'fail' }).run('n1', 'renew', { process: 1 });
+    story.run('n2', 'acquire', { process: 2, output: 2 }).run('n1', 'release', { process: 1 });
+    expect(shortVerdict(lock, story.history())).toBe('two-holders');
+  });
+
+  test('tokens beyond 2^53, which a history has as text, are compared to the last digit', () => {
+    const held = (...tokens: readonly unknown[]) => {
+      const story = new Story('lock');
+      for (const output of tokens)
+        story.run('n1', 'acquire', { process: 1, output }).run('n1', 'release', { process: 1 });
+      return shortVerdict(lock, story.history());
+    };
+    expect(held(7, '1541815603606036481', '1541815603606036482')).toBe('valid');
+    expect(held('1541815603606036482', '1541815603606036481')).toBe('old-token');
+  });
+
   test('a lock without a token is reported', () => {
     const history = new Story('lock')
       .run('n1', 'acquire', { process: 1, output: 'mine' })

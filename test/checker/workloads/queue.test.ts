@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { atLeastOnce } from '../../../src/checker/workloads/queue/at-least-once.ts';
 import { atMostOnce } from '../../../src/checker/workloads/queue/at-most-once.ts';
 import { Story } from '../story.ts';
-import { explanations, verdictOf } from '../verdicts.ts';
+import { explanations, shortVerdict, verdictOf } from '../verdicts.ts';
 
 /** A queue of two nodes; `drained` adds the final answers. */
 const story = () => new Story('queue', ['n1', 'n2']);
@@ -60,6 +60,34 @@ describe('at-least-once', () => {
     ]);
     expect(verdictOf(atLeastOnce, told(1, 2)).summary).toBe('1 lost message');
   });
+
+  test('a message that was acknowledged twice must come out twice', () => {
+    const told = story().run('n1', 'enqueue', { input: 1 }).run('n1', 'enqueue', { input: 1 });
+    expect(explanations(atLeastOnce, drained(told.run('n1', 'dequeue', { output: 1 })))).toEqual([
+      'enqueue 1 was acknowledged 2 times, but it came out only once, and in the end the queue was empty: n1 (#3) and n2 (#4) had nothing left.',
+    ]);
+  });
+
+  test('the history of another tool ends with a drain, or with a dequeue that finds nothing', () => {
+    const told = () => story().run('n1', 'enqueue', { input: 1 }).run('n1', 'enqueue', { input: 2 });
+    const endings = [
+      told().run('n1', 'drain', { output: [1, 2] }),
+      told().run('n1', 'drain', { output: [1] }),
+      told().run('n1', 'dequeue', { output: 1 }).run('n1', 'dequeue'),
+      told().run('n1', 'dequeue', { output: 1 }),
+      told().run('n1', 'drain', { outcome: 'info' }).run('n2', 'drain', { output: [] }),
+    ];
+    expect(endings.map(ending => shortVerdict(atLeastOnce, ending.foreign()))).toEqual([
+      'valid',
+      'lost-message',
+      'lost-message',
+      'unknown no-data',
+      'unknown no-data',
+    ]);
+    expect(() => shortVerdict(atLeastOnce, told().run('n1', 'drain', { output: 'done' }).foreign())).toThrow(
+      'drain (#2) was answered "done", which is not a list',
+    );
+  });
 });
 
 describe('at-most-once', () => {
@@ -70,5 +98,20 @@ describe('at-most-once', () => {
       '1 was enqueued once, but dequeued 2 times: by n1 (#1) and n2 (#2).',
     ]);
     expect(verdictOf(atMostOnce, story().history()).validity).toBe('unknown');
+  });
+
+  test('also a drain delivers', () => {
+    const told = story().run('n1', 'enqueue', { input: 1 }).run('n1', 'dequeue', { output: 1 });
+    expect(shortVerdict(atMostOnce, told.run('n1', 'drain', { output: [1] }).history())).toBe('duplicate-message');
+  });
+
+  test('an enqueue that failed, or began later, explains no delivery', () => {
+    const failed = story().run('n1', 'enqueue', { input: 1, outcome: 'fail' }).run('n1', 'dequeue', { output: 1 });
+    expect(shortVerdict(atMostOnce, failed.history())).toBe('phantom-message');
+    const early = story().run('n1', 'enqueue', { input: 1 }).run('n1', 'dequeue', { output: 1 });
+    early.run('n2', 'dequeue', { output: 1 }).run('n1', 'enqueue', { input: 1 });
+    expect(explanations(atMostOnce, early.history())).toEqual([
+      '1 was enqueued once, but dequeued 2 times: by n1 (#1) and n2 (#2). It was enqueued again only after that.',
+    ]);
   });
 });

@@ -273,3 +273,22 @@ describe('elements that vanish', () => {
     expect(shortVerdict(set, andEnd(other))).toBe('vanished-element');
   });
 });
+
+describe('in the history of another tool', () => {
+  const added = () => new Story('').run('n1', 'add', { input: 1 }).run('n1', 'add', { input: 2 });
+
+  test('the last read is the final one', () => {
+    const story = added().run('n1', 'read', { output: [1] });
+    expect(shortVerdict(set, story.foreign())).toBe('lost-element');
+    expect(shortVerdict(set, story.run('n2', 'read', { output: [1, 2] }).foreign())).toBe('valid');
+  });
+
+  test('but not while elements are still added', () => {
+    const story = added()
+      .run('n1', 'read', { output: [1] })
+      .run('n1', 'add', { input: 3, outcome: 'info' });
+    expect(explanations(set, story.foreign())).toEqual([
+      'no final read was answered, so lost elements cannot be found; end the history with a read that begins after the last change',
+    ]);
+  });
+});

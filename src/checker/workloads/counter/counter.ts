@@ -15,10 +15,11 @@ import { countOf, enumerate, showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Budget, Checker, CheckResult } from '../../checker.ts';
-import { lastAnswers } from '../../convergence/final-reads.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { atNode } from '../../findings/words.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
+import { finalAnswers, withAdvice } from '../ending.ts';
+import { requireShape } from '../shape.ts';
 import { type SubsetSums, subsetSums } from './subset-sums.ts';
 
 const kinds = {
@@ -48,6 +49,7 @@ interface Addition {
 }
 
 function check(history: History, budget: Budget): CheckResult {
+  requireShape(history, { checker: 'counter', functions: ['add', 'read'], looks: ['read'] });
   const findings = createFindings('counter', kinds);
   const additions: Addition[] = [];
   const reads: Operation<unknown, number>[] = [];
@@ -62,7 +64,7 @@ function check(history: History, budget: Budget): CheckResult {
     const limits = bounds(read.return);
     if (!limits.has(read.output ?? 0)) findings.add('impossible-read', () => beyond(read, limits));
   }
-  const finals = lastAnswers(history, read => read.f === 'read' && isNumberRead(read)).filter(isNumberRead);
+  const finals = finalAnswers(history, ['read'], isNumberRead).filter(isNumberRead);
   for (const group of impossibleTotals(finals, finalJudge(additions, budget))) {
     findings.add('impossible-total', () => impossible(group));
   }
@@ -75,13 +77,15 @@ function check(history: History, budget: Budget): CheckResult {
       'final reads': finals.length,
     },
     summary: `${countOf(acknowledged, 'acknowledged addition')}, accounted for in ${countOf(finals.length, 'final read')}`,
-    missing: nothingToJudge({ additions: additions.length, reads: reads.length, finals: finals.length }),
+    missing: nothingToJudge(history, { additions: additions.length, reads: reads.length, finals: finals.length }),
   });
 }
 
-function nothingToJudge(counts: { additions: number; reads: number; finals: number }): string | null {
+function nothingToJudge(history: History, counts: { additions: number; reads: number; finals: number }): string | null {
   if (counts.additions === 0 && counts.reads === 0) return 'the history has no add and no read';
-  return counts.finals > 0 ? null : 'no final read was answered, so lost additions cannot be found';
+  return counts.finals > 0
+    ? null
+    : withAdvice(history, 'no final read was answered, so lost additions cannot be found');
 }
 
 function additionOf(operation: Operation): Addition {

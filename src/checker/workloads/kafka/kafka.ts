@@ -8,8 +8,7 @@
  *   poll ever returned it.
  * - `skipped-message`: the same, but another poll did return it. Also when it was sent later than the poll: a consumer
  *   that has read past an offset never goes back, so nothing may be put there any more.
- * - `unseen-message`: acknowledged, but every final poll that began at or before its offset ends before it. Not judged
- *   for polls that may have been cut, because a store may limit the size of an answer (see `unseen.ts`).
+ * - `unseen-message`: acknowledged, but in the end every node says that the log ends before its offset (see `unseen.ts`).
  * - `inconsistent-offset`: two messages at one offset. `duplicate-message`: one message at more offsets than it was sent
  *   times.
  * - `nonmonotonic-poll`: offsets do not increase within one answer. `nonmonotonic-send`: one process sends twice, one
@@ -23,6 +22,7 @@ import type { History } from '../../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Kind } from '../../findings/findings.ts';
 import { atNode } from '../../findings/words.ts';
+import { requireShape } from '../shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';
 import { observeLogs } from './observations.ts';
 import { judgeOffsets, type OffsetKind } from './offsets.ts';
@@ -56,6 +56,7 @@ export const kafka: Checker = {
 };
 
 function check(history: History): CheckResult {
+  requireShape(history, { checker: 'kafka', functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'] });
   const findings = createFindings('kafka', kinds);
   const seen = observeLogs(history);
   for (const { operation, problem } of seen.malformed) {
@@ -67,7 +68,7 @@ function check(history: History): CheckResult {
   judgeOffsets(seen, findings);
   judgePolls(seen, findings);
   judgeSkips(seen, findings);
-  judgeUnseen(history, seen, findings);
+  const open = judgeUnseen(history, seen, findings);
   const commits = judgeCommits(history, findings);
   const logs = [...seen.logs.values()];
   const sends = logs.reduce((total, log) => total + log.acknowledged.length, 0);
@@ -76,6 +77,6 @@ function check(history: History): CheckResult {
     summary:
       `${countOf(sends, 'acknowledged message')} in ${countOf(logs.length, 'log')}, ` +
       `none lost or moved in ${countOf(seen.polls, 'poll')}`,
-    missing: seen.polls === 0 ? 'no poll was answered, so the contents of the logs are unknown' : null,
+    missing: seen.polls === 0 ? 'no poll was answered, so the contents of the logs are unknown' : open,
   });
 }

@@ -1,6 +1,6 @@
 /**
- * At-least-once delivery: every message whose `enqueue` was acknowledged is dequeued, and nothing comes out that nobody had
- * enqueued.
+ * At-least-once delivery: every message is dequeued as often as its `enqueue` was acknowledged, and nothing comes out that
+ * nobody had enqueued.
  *
  * A message is lost only if the queue was drained, which means that after healing the last answer of every node was that there is
  * nothing. A message that came out several times is only counted: a broker delivers it again when it does not know whether it
@@ -8,22 +8,23 @@
  *
  * How it can mislead:
  * - A `dequeue` of unknown outcome may have taken a message that nobody saw. So as many missing messages as there are such
- *   dequeues are not held against the system.
+ *   dequeues are not held against the system, and none after such a `drain`.
  * - A broker may hold a message back for a client that has died. The client must wait for it before it says that the queue is
  *   empty.
  */
-import { countOf, enumerate, showValue } from '../../../base/text.ts';
+import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { lastAnswers } from '../../convergence/final-reads.ts';
-import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
-import { acknowledged, atNode, showRequest } from '../../findings/words.ts';
-import { type Message, observeQueue } from './observations.ts';
+import { createFindings, type Finding } from '../../findings/findings.ts';
+import { acknowledged, atNode } from '../../findings/words.ts';
+import { finalAnswers, withAdvice } from '../ending.ts';
+import { type Message, observeQueue, takes } from './observations.ts';
+import { findPhantom, phantomKind } from './phantoms.ts';
 
 const kinds = {
   'lost-message': { noun: 'lost message', violation: 'lost-write' },
-  'phantom-message': { noun: 'phantom message', violation: 'phantom' },
+  ...phantomKind,
 } as const;
 
 export const atLeastOnce: Checker = {
@@ -34,20 +35,18 @@ export const atLeastOnce: Checker = {
   check,
 };
 
-type QueueFindings = Findings<keyof typeof kinds>;
-
 function check(history: History): CheckResult {
-  const findings: QueueFindings = createFindings('at-least-once', kinds);
-  const { messages, unanswered } = observeQueue(history);
+  const findings = createFindings('at-least-once', kinds);
+  const { messages, unanswered } = observeQueue(history, 'at-least-once');
   for (const message of messages) findPhantom(message, findings);
 
   const { last, missing } = draining(history);
-  const promised = messages.filter(message => acknowledgement(message) !== undefined);
-  const absent = missing === null ? promised.flatMap(message => absentSince(message, last)) : [];
-  const lost = absent.slice(unanswered.length);
-  for (const enqueue of lost) findings.add('lost-message', () => lostMessage(enqueue, last));
+  const promised = messages.flatMap(acknowledgements);
+  const absent = missing === null ? messages.flatMap(message => absentSince(message, last)) : [];
+  const lost = unanswered.some(({ f }) => f === 'drain') ? [] : absent.slice(unanswered.length);
+  for (const loss of lost) findings.add('lost-message', () => lostMessage(loss, last));
 
-  const again = messages.filter(({ deliveries }) => deliveries.length > 1).length;
+  const again = messages.filter(({ attempts, deliveries }) => deliveries.length > Math.max(1, attempts.length)).length;
   const open = `${countOf(absent.length, 'acknowledged message')} never came out, but ${countOf(unanswered.length, 'dequeue')} without an answer may have taken messages`;
   return findings.result({
     stats: { messages: promised.length, 'delivered again': again, 'unanswered dequeues': unanswered.length },
@@ -58,59 +57,42 @@ function check(history: History): CheckResult {
 
 /** The last answer of each node, and why the queue may still hold messages; null when it was drained. */
 function draining(history: History): { readonly last: readonly Operation[]; readonly missing: string | null } {
-  const last = lastAnswers(history, ({ f }) => f === 'dequeue');
+  const answers = finalAnswers(history, takes);
+  const last = answers.filter(one => answers.every(({ node, call }) => node !== one.node || call <= one.call));
   const silent = history.header.nodes.filter(name => last.every(({ node }) => node !== null && node !== name));
-  const full = last.filter(({ output }) => (output ?? null) !== null);
+  const full = last.filter(({ f, output }) => f === 'dequeue' && (output ?? null) !== null);
   const end = 'so it is not known which messages were lost';
-  if (last.length === 0) return { last, missing: `the queue was not drained, ${end}` };
+  if (last.length === 0) return { last, missing: withAdvice(history, `the queue was not drained, ${end}`, 'a drain') };
   if (silent.length > 0) return { last, missing: `${enumerate(silent)} never answered a final dequeue, ${end}` };
   const missing = `${enumerate(full.map(atNode))} still had messages when the run ended, ${end}`;
   return { last, missing: full.length > 0 ? missing : null };
 }
 
-/** The acknowledged `enqueue` that returned first. */
-function acknowledgement({ attempts }: Message): Operation | undefined {
-  return attempts
-    .filter(({ outcome }) => outcome === 'ok')
-    .reduce<Operation | undefined>((first, each) => (first && first.return < each.return ? first : each), undefined);
+/** In the order of their returns. */
+function acknowledgements({ attempts }: Message): readonly Operation[] {
+  return attempts.filter(({ outcome }) => outcome === 'ok').toSorted((left, right) => left.return - right.return);
 }
 
-/** The acknowledgement, if the message was there before the queue was found empty, and never came out. */
-function absentSince(message: Message, last: readonly Operation[]): readonly Operation[] {
-  const enqueue = acknowledgement(message);
-  if (enqueue === undefined || message.deliveries.length > 0) return [];
-  return last.every(({ call }) => enqueue.return < call) ? [enqueue] : [];
+interface Loss {
+  readonly message: Message;
+  readonly enqueue: Operation;
 }
 
-function lostMessage(enqueue: Operation, last: readonly Operation[]): Finding {
+/** The acknowledgements from before the queue was found empty for which no delivery is left. */
+function absentSince(message: Message, last: readonly Operation[]): readonly Loss[] {
+  const before = acknowledgements(message).filter(enqueue => last.every(({ call }) => enqueue.return < call));
+  return before.slice(message.deliveries.length).map(enqueue => ({ message, enqueue }));
+}
+
+function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Finding {
+  const { value, deliveries } = message;
+  const enqueues = deliveries.length === 0 ? [enqueue] : acknowledgements(message);
+  const loss =
+    deliveries.length === 0
+      ? `${acknowledged(enqueue)}, but no dequeue ever returned it`
+      : `enqueue ${showValue(value)} was acknowledged ${times(enqueues.length)}, but it came out only ${times(deliveries.length)}`;
   return {
-    explanation: `${acknowledged(enqueue)}, but no dequeue ever returned it, and in the end the queue was empty: ${enumerate(last.map(atNode))} had nothing left.`,
-    operations: [enqueue.id, ...last.map(({ id }) => id)],
+    explanation: `${loss}, and in the end the queue was empty: ${enumerate(last.map(atNode))} had nothing left.`,
+    operations: [...new Set([...enqueues, ...deliveries, ...last].map(({ id }) => id))],
   };
-}
-
-/** Reports each message once, with the first answer that it had no right to be in. */
-function findPhantom({ value, attempts, failed, deliveries }: Message, findings: QueueFindings): void {
-  const [first] = attempts;
-  const early = deliveries.find(delivery => first === undefined || first.call > delivery.return);
-  if (early === undefined) return;
-  const start = `${atNode(early)} answered a dequeue with ${showValue(value)}`;
-  findings.add('phantom-message', () => {
-    if (failed !== null && failed.call < early.return) {
-      const reason = failed.error === null ? '' : ` (${failed.error})`;
-      return {
-        explanation: `${start}, but ${showRequest(failed)} (#${failed.id}) failed${reason}: it certainly did not take effect.`,
-        operations: [early.id, failed.id],
-        variant: 'failed',
-        violation: 'dirty-read',
-      };
-    }
-    return first === undefined
-      ? { explanation: `${start}, which was never enqueued.`, operations: [early.id] }
-      : {
-          explanation: `${start}, but it was not enqueued before ${showRequest(first)} (#${first.id}), which began later.`,
-          operations: [early.id, first.id],
-          variant: 'early',
-        };
-  });
 }

@@ -1,9 +1,17 @@
 /**
- * The messages of a queue: who enqueued each of them, and who received it. Keys are not looked at: a history is about one queue.
+ * The messages of a queue: who enqueued each of them, and who received it. A history is about one queue.
+ *
+ * A `dequeue` returns one message, or null. A `drain`, as Jepsen has it, returns the list of all that were left.
  */
+import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
+import { UnsupportedOperation } from '../../unsupported.ts';
+import { requireShape } from '../shape.ts';
+
+/** The functions that take messages out. */
+export const takes = ['dequeue', 'drain'];
 
 export interface Message {
   readonly value: unknown;
@@ -11,17 +19,19 @@ export interface Message {
   readonly attempts: Operation[];
   /** An attempt that failed. */
   failed: Operation | null;
-  /** The answers that returned it, in order of invocation. */
+  /** The answers that returned it, in order of invocation; a drain as often as it lists it. */
   readonly deliveries: Operation[];
 }
 
 export interface QueueObservations {
   readonly messages: readonly Message[];
-  /** Dequeues of unknown outcome. Each may have taken a message that nobody has seen. */
+  /** Dequeues and drains of unknown outcome. They may have taken messages that nobody has seen. */
   readonly unanswered: readonly Operation[];
 }
 
-export function observeQueue({ operations }: History): QueueObservations {
+/** Errors: `UNSUPPORTED_OPERATION`. */
+export function observeQueue(history: History, checker: string): QueueObservations {
+  requireShape(history, { checker, functions: ['enqueue', ...takes], looks: takes });
   const table = new Interner<unknown>();
   const messages: Message[] = [];
   const unanswered: Operation[] = [];
@@ -29,16 +39,25 @@ export function observeQueue({ operations }: History): QueueObservations {
     const id = table.id(value, true);
     return (messages[id] ??= { value, attempts: [], failed: null, deliveries: [] });
   };
-  for (const operation of operations) {
-    const { f, outcome, input, output } = operation;
+  for (const operation of history.operations) {
+    const { f, outcome, input } = operation;
     if (f === 'enqueue') {
       const message = messageOf(input);
       if (outcome === 'fail') message.failed ??= operation;
       else message.attempts.push(operation);
-    } else if (f === 'dequeue') {
+    } else if (takes.includes(f)) {
       if (outcome === 'info') unanswered.push(operation);
-      if (outcome === 'ok' && (output ?? null) !== null) messageOf(output).deliveries.push(operation);
+      if (outcome === 'ok') for (const value of takenBy(operation)) messageOf(value).deliveries.push(operation);
     }
   }
   return { messages, unanswered };
+}
+
+function takenBy({ id, f, output = null, return: event }: Operation): readonly unknown[] {
+  if (f === 'dequeue') return output === null ? [] : [output];
+  if (Array.isArray(output)) return output;
+  throw new UnsupportedOperation(`drain (#${id}) was answered ${showValue(output)}, which is not a list`, {
+    event,
+    hint: 'record the messages that it took out, and [] if there were none',
+  });
 }

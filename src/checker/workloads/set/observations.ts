@@ -8,6 +8,8 @@ import { answersOf } from '../../../generator/workloads/catalogue.ts';
 import type { History } from '../../../history/history.ts';
 import { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
+import { isOfTests } from '../../../history/own-tests/test-command.ts';
+import { requireShape } from '../shape.ts';
 
 export interface SetElement {
   readonly value: unknown;
@@ -35,6 +37,13 @@ export interface SetObservations {
   readonly malformed: readonly Operation[];
   /** Whether the elements are messages, each node returning those that it has received itself. */
   readonly areMessages: boolean;
+}
+
+/** A workload may have its own name for adding, but only one. Errors: `UNSUPPORTED_OPERATION`. */
+export function requireSet(history: History, checker: string): void {
+  const changes = history.operations.functions.filter(f => f !== 'read' && !isOfTests(f));
+  const adds = changes.includes('add') ? 'add' : (changes[0] ?? 'add');
+  requireShape(history, { checker, functions: [adds, 'read'], looks: ['read'] });
 }
 
 export function observeSet(history: History): SetObservations {

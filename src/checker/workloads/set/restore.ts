@@ -18,7 +18,7 @@ import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { acknowledged, atNode, showRequest } from '../../findings/words.ts';
-import { observeSet, type SetObservations, type SetRead } from './observations.ts';
+import { observeSet, requireSet, type SetObservations, type SetRead } from './observations.ts';
 import { finalSetReads, findWrongAnswers, type Loss, lost, noFinalRead, setKinds } from './set.ts';
 
 const kinds = {
@@ -45,6 +45,7 @@ interface Judged extends Rollback {
 }
 
 function check(history: History): CheckResult {
+  requireSet(history, 'restore');
   const findings = createFindings('restore', kinds);
   const seen = observeSet(history);
   findWrongAnswers(seen, findings);

@@ -18,11 +18,11 @@ import { countOf, enumerate, showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { lastAnswers } from '../../convergence/final-reads.ts';
 import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
 import { acknowledged, atNode, showRequest } from '../../findings/words.ts';
+import { finalAnswers, withAdvice } from '../ending.ts';
 import { forgettingSpans } from '../forgetting.ts';
-import { observeSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
+import { observeSet, requireSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
 import { findVanished } from './vanishing.ts';
 
 export const setKinds = {
@@ -44,6 +44,7 @@ export const set: Checker = {
 type SetFindings = Findings<keyof typeof setKinds>;
 
 function check(history: History): CheckResult {
+  requireSet(history, 'set');
   const findings: SetFindings = createFindings('set', setKinds);
   const seen = observeSet(history);
   findWrongAnswers(seen, findings);
@@ -55,7 +56,7 @@ function check(history: History): CheckResult {
   return findings.result({
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}`,
-    missing: finals.length > 0 ? null : noFinalRead,
+    missing: finals.length > 0 ? null : withAdvice(history, noFinalRead),
   });
 }
 
@@ -70,7 +71,7 @@ export function findWrongAnswers(seen: SetObservations, findings: SetFindings): 
 
 /** The last answer of each node to the final reads. */
 export function finalSetReads(history: History, seen: SetObservations): readonly SetRead[] {
-  const answers = lastAnswers(history, ({ f, output }) => f === 'read' && Array.isArray(output));
+  const answers = finalAnswers(history, ['read'], ({ output }) => Array.isArray(output));
   const last = new Set(answers.map(({ id }) => id));
   return seen.reads.filter(read => last.has(read.operation.id));
 }

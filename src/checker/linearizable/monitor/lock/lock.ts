@@ -23,7 +23,7 @@
  * judged here.
  */
 import { absent, outcomeCodes } from '../../../../history/columns/columns.ts';
-import { isToken } from '../../../../model/fenced-mutex.ts';
+import { type Token, tokenOf } from '../../../../model/fenced-mutex.ts';
 import { type Classes, never, type Subhistory } from '../../../parts/subhistory.ts';
 import { dense, none } from '../dense.ts';
 import type { Monitor, MonitorVerdict } from '../monitor.ts';
@@ -47,12 +47,11 @@ export const semaphoreMonitor: Monitor = {
   },
 };
 
-/** By class: the token that an acquire returned, or NaN. */
-function tokensOf(classes: Classes): Float64Array {
-  return Float64Array.from(classes.output, output => {
-    const token = output === absent ? null : classes.values[output];
-    return isToken(token) ? token : Number.NaN;
-  });
+/** By class: the token that an acquire returned, or null. */
+type Tokens = readonly (Token | null)[];
+
+function tokensOf(classes: Classes): Tokens {
+  return Array.from(classes.output, output => (output === absent ? null : tokenOf(classes.values[output])));
 }
 
 /** Returns the number of permits that all completed acquires name, or null if they disagree. */
@@ -67,10 +66,10 @@ function permitsOf({ length, f, input, outcome, functions, values }: Classes): n
   return named === none ? 1 : (values[named] as number);
 }
 
-/** `tokens`: see `tokensOf`. Only with one permit. Null if acquires return no tokens. */
+/** `tokens`: only with one permit. Null if acquires return no tokens. */
 function judgeHolds(
   subhistory: Subhistory,
-  { permits, tokens }: { readonly permits: number; readonly tokens: Float64Array | null },
+  { permits, tokens }: { readonly permits: number; readonly tokens: Tokens | null },
 ): MonitorVerdict {
   const clients = clientsOf(subhistory);
   if (typeof clients === 'string') return { validity: 'inapplicable', why: clients };
@@ -81,7 +80,7 @@ function judgeHolds(
   let count = 0;
   let held = 0;
   let lastAcquire = none;
-  let lastToken = -Infinity;
+  let lastToken: Token = -Infinity;
   for (let rank = 0; rank < events.length; rank++) {
     const position = events[rank]! >> 1;
     const own = classOf[position]!;
@@ -91,8 +90,8 @@ function judgeHolds(
     if (acquires) {
       if (held === permits) return refuteHolds(subhistory, clients, position);
       if (tokens !== null) {
-        const token = tokens[own]!;
-        if (Number.isNaN(token)) return { validity: 'invalid', culprits: [position], until: rank };
+        const token = tokens[own] ?? null;
+        if (token === null) return { validity: 'invalid', culprits: [position], until: rank };
         if (token <= lastToken) return refuteToken(subhistory, clients, { position, lastAcquire });
         lastToken = token;
       }

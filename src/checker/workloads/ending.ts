@@ -1,0 +1,40 @@
+/**
+ * The answers that show what a store holds in the end.
+ *
+ * Our runs mark where their final reads begin. Other tools do not, so there the last read is the final one, as for Jepsen's checkers; but only
+ * if it began after the last change, for otherwise the clients were still at work.
+ *
+ * How it can mislead: nothing tells whether the other tool gave the replicas time to catch up before that read.
+ */
+import { isForeign } from '../../history/event.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { lastAnswers } from '../convergence/final-reads.ts';
+
+/** `reads`: the functions that show the data; all others change it. `counts`: whether an answer has the right form. */
+export function finalAnswers(
+  history: History,
+  reads: readonly string[],
+  counts: (read: Operation) => boolean = () => true,
+): readonly Operation[] {
+  if (!isUnmarked(history)) return lastAnswers(history, one => reads.includes(one.f) && counts(one));
+  let last: Operation | null = null;
+  let changedUntil = -1;
+  for (const operation of history.operations) {
+    const isAnswered = operation.outcome === 'ok';
+    if (!reads.includes(operation.f))
+      changedUntil = Math.max(changedUntil, isAnswered ? operation.return : operation.call);
+    else if (isAnswered && counts(operation)) last = operation;
+  }
+  return last !== null && last.call > changedUntil ? [last] : [];
+}
+
+/** Adds to a sentence about missing final reads what the history of another tool needs to have one. */
+export function withAdvice(history: History, missing: string, wanted = 'a read'): string {
+  return isUnmarked(history) ? `${missing}; end the history with ${wanted} that begins after the last change` : missing;
+}
+
+/** A file that was cut off has lost its end, whoever wrote it. */
+function isUnmarked({ header, phases, truncated }: History): boolean {
+  return isForeign(header) && phases.length === 0 && truncated === null;
+}
