@@ -1,6 +1,8 @@
+/**
+ * A message with its text, so that it can be passed on as it was printed.
+ */
 import type { Message } from './message.ts';
 
-/** A message with its text, so that it can be passed on as it was printed. */
 export interface Parcel {
   readonly message: Message;
   /** The line that the sender printed, newline included; null for a message of the harness. */
