@@ -7,6 +7,7 @@ import type { Random } from '../base/random.ts';
 import type { AnswerKind, Completion, Invocation } from '../history/event.ts';
 import type { TestCommand } from '../history/own-tests/test-command.ts';
 import type { Model } from '../model/model.ts';
+import type { Accounts } from './accounts.ts';
 import type { Generator } from './generator.ts';
 import type { SelfTest } from './trial.ts';
 
@@ -64,11 +65,8 @@ export interface Workload extends Importable {
    * @default an answer is whole
    */
   readOn?(read: Invocation, answer: unknown): Invocation | null;
-  /**
-   * For a system that acknowledges work before it does it: whether this answer to a final read shows what became of these operations.
-   * Nodes that agree are asked again until it does. @default always
-   */
-  accountsFor?(answer: unknown, acknowledged: readonly Invocation[]): boolean;
+  /** Nodes that agree are asked again until their answers show these. @default agreement is enough */
+  accounts?(): Accounts;
 }
 
 export function keysOf({ keysOf: own }: Pick<Workload, 'keysOf'>, invocation: Invocation): readonly Key[] {

@@ -21,6 +21,7 @@ import {
   type Standings,
   unansweredReads,
 } from '../checker/convergence/standings.ts';
+import type { Accounts } from '../generator/accounts.ts';
 import type { Generator } from '../generator/generator.ts';
 import { until } from '../generator/limits.ts';
 import { done } from '../generator/step.ts';
@@ -43,8 +44,8 @@ export interface FinalReadsOptions {
   readonly signal: AbortSignal;
   /** The keys that were used while faults were active. */
   readonly keys: readonly Key[];
-  /** Operations that have succeeded meanwhile, where the workload asks for them. @default none */
-  readonly acknowledged?: readonly Invocation[];
+  /** What the answers must show. @default it is enough that they agree */
+  readonly accounts?: Accounts | null;
   readonly firstProcess: number;
 }
 
@@ -86,9 +87,9 @@ export async function finalReads(options: FinalReadsOptions): Promise<void> {
   }
 }
 
-function isAccountedFor({ subjects }: Standings, { workload, acknowledged = [] }: FinalReadsOptions): boolean {
+function isAccountedFor({ subjects }: Standings, { accounts }: FinalReadsOptions): boolean {
   const answers = [...subjects.values()].flatMap(({ f, said }) => (f === 'replica' ? [] : [...said.values()]));
-  return answers.every(({ value }) => workload.accountsFor?.(value, acknowledged) ?? true);
+  return answers.every(({ value }) => accounts?.areShownBy(value) ?? true);
 }
 
 interface Round {

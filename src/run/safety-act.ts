@@ -5,6 +5,7 @@ import { present } from '../base/assert.ts';
 import type { Key, ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import { type Clock, nanosPerMs, nanosPerSecond } from '../base/time.ts';
+import type { Accounts } from '../generator/accounts.ts';
 import { stagger, timeLimit } from '../generator/timing.ts';
 import { keysOf } from '../generator/workload.ts';
 import type { Invocation } from '../history/event.ts';
@@ -12,7 +13,7 @@ import type { OpenSystem } from '../system/system.ts';
 import { interpret, type OperationRecorder } from './interpreter/interpreter.ts';
 import type { PlannedRun } from './plan.ts';
 
-export interface SafetyOptions extends Pick<PlannedRun, 'plan' | 'workload'> {
+export interface SafetyOptions extends Pick<PlannedRun, 'plan' | 'workload' | 'system'> {
   readonly open: OpenSystem;
   readonly recorder: OperationRecorder;
   readonly clock: Clock;
@@ -29,7 +30,8 @@ const mostFinalKeys = 250;
 /** What the second act must know about the first. */
 export interface SafetyOutcome {
   readonly keys: readonly Key[];
-  readonly acknowledged: readonly Invocation[];
+  /** Null when it is enough that the nodes agree. */
+  readonly accounts: Accounts | null;
   readonly nextProcess: ProcessId;
 }
 
@@ -38,7 +40,8 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
   const { plan, workload, open, recorder, clock, signal, firstProcess, onAnswer } = options;
   const random = options.random.fork('workload');
   const keys = new Set<Key>();
-  const [asked, acknowledged] = [new Map<ProcessId, Invocation>(), [] as Invocation[]];
+  const asked = new Map<ProcessId, Invocation>();
+  const accounts = options.system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
   const { nodes, concurrency, activeKeys } = plan;
   const main = workload.main({ random, nodes, concurrency, activeKeys });
   const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
@@ -58,10 +61,11 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
     onEvent(event) {
       if (event.type === 'invoke') for (const key of keysOf(workload, event)) keys.add(key);
       if (event.type === 'ok') onAnswer();
-      if (!workload.accountsFor) return;
-      if (event.type === 'invoke') asked.set(event.process, event);
-      if (event.type === 'ok') acknowledged.push(present(asked.get(event.process)));
+      if (accounts === null) return;
+      if (event.type === 'invoke') return void asked.set(event.process, event);
+      accounts.take(present(asked.get(event.process)), event.type);
+      asked.delete(event.process);
     },
   });
-  return { keys: [...keys].slice(-mostFinalKeys), acknowledged, nextProcess };
+  return { keys: [...keys].slice(-mostFinalKeys), accounts, nextProcess };
 }

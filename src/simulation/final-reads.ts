@@ -3,9 +3,10 @@
  * checkers judge the last ones.
  */
 import { OrdealError } from '../base/errors.ts';
-import type { NodeName } from '../base/names.ts';
+import type { Key, NodeName } from '../base/names.ts';
 import { finalStatements } from '../checker/convergence/final-reads.ts';
 import { createStandings, haveAgreed } from '../checker/convergence/standings.ts';
+import { elementAccounts, sumAccounts } from '../generator/accounts.ts';
 import { answersOf } from '../generator/workloads/catalogue.ts';
 import type { History } from '../history/history.ts';
 import type { Clients } from './clients.ts';
@@ -48,5 +49,17 @@ export async function readFinally({ cluster, clients, nodes, reads }: FinalReads
 function haveAnsweredAlike(history: History, { nodes, reads }: Pick<FinalReadsOptions, 'nodes' | 'reads'>): boolean {
   const standings = createStandings(answersOf(history));
   for (const statement of finalStatements(history)) standings.take(statement);
-  return haveAgreed(standings, { nodes, reads: reads.map(({ f, key = null }) => ({ f, key })) });
+  if (!haveAgreed(standings, { nodes, reads: reads.map(({ f, key = null }) => ({ f, key })) })) return false;
+  return [...standings.subjects.values()].every(({ key, said }) =>
+    showsAdditions(history, key, [...said.values()][0]?.value),
+  );
+}
+
+/** Nodes that add in the background may agree on an old set, or on an old sum. */
+function showsAdditions({ operations }: History, key: Key | null, answer: unknown): boolean {
+  const additions = [...operations].filter(one => one.f === 'add' && one.key === key);
+  if (additions.length === 0) return true;
+  const accounts = Array.isArray(answer) ? elementAccounts('add') : sumAccounts();
+  for (const { f, input, outcome } of additions) accounts.take({ f, key, value: input }, outcome);
+  return accounts.areShownBy(answer);
 }

@@ -114,7 +114,11 @@ export function systemFor(choice: SystemChoice | DescribedChoice): System {
   // A described system may have any name, also that of a built-in one.
   if (choice.name === 'toy' && !('described' in choice)) return toySystem({ bugs: choice.bugs });
   const description = descriptionOf(choice);
-  if (description) return { ...dockerSystem(description, choice.settings), clientIsKnown: !('described' in choice) };
+  if (description) {
+    const isBuiltIn = !('described' in choice);
+    const known = { clientIsKnown: isBuiltIn, hasNoBacklog: isBuiltIn && !description.hasBacklog };
+    return { ...dockerSystem(description, choice.settings), ...known };
+  }
   const names = ['toy', ...stores.map(({ name }) => name)];
   throw unknownName({ kind: 'system', name: choice.name, more: 'your own node: --bin "COMMAND"' }, names);
 }

@@ -30,6 +30,11 @@ export interface System extends Importable {
    * the first fault. @default false
    */
   readonly clientIsKnown?: boolean;
+  /**
+   * Whether nodes that agree are known to show all that they ever will. Otherwise the final reads wait for what was acknowledged and is
+   * missing, so a loss takes longer to report. @default false
+   */
+  readonly hasNoBacklog?: boolean;
   /** The states that a fault can wait for. Left out: they are known when the system was opened. */
   readonly states?: readonly AwaitedState[];
   /** Whether an open system may serve one run after the other, each with keys of its own. @default false */

@@ -228,3 +228,20 @@ test('an answer without a type is refused with the node and the operation', asyn
     'the answer of n1 to write has no type ok, fail or info',
   );
 });
+
+test('final reads wait for a store that shows what it has acknowledged only later', async () => {
+  const start = (machine: Machine): SimulatedNode => {
+    const elements: unknown[] = [];
+    return {
+      request({ f, value }) {
+        if (f === 'read') return { type: 'ok', value: elements };
+        machine.after(2000, () => void elements.push(value));
+        return { type: 'ok' };
+      },
+      receive: () => undefined,
+    };
+  };
+  const operations = [{ atMs: 0, node: 'n1', f: 'add', value: 7 }];
+  const history = await simulate(episode({ nodes: 1, operations, finalReads: [{ f: 'read' }] }), start);
+  expect([...history.operations].at(-1)?.output).toEqual([7]);
+});

@@ -6,6 +6,7 @@
  * acknowledged element is lost. So a store fails unless it offers compare-and-set and keeps its promise.
  */
 import type { Invocation } from '../../history/event.ts';
+import { elementAccounts } from '../accounts.ts';
 import type { CarryOut, Workload } from '../workload.ts';
 import { growing, readAll } from './growing.ts';
 
@@ -22,6 +23,7 @@ export const append: Workload = {
   checkers: ['set', 'convergence'],
   main: ({ random }) => growing({ f: 'add', random }),
   finalReads: () => [readAll],
+  accounts: () => elementAccounts('add'),
 };
 
 const key = 0;

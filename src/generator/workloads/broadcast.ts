@@ -2,6 +2,7 @@
  * Broadcast: a message that is sent to one node must reach all nodes. Half of the operations are reads, as in Maelstrom, so
  * that messages per operation and latencies can be compared.
  */
+import { elementAccounts } from '../accounts.ts';
 import type { Workload } from '../workload.ts';
 import { growing, growingSelfTest, readAll } from './growing.ts';
 
@@ -15,4 +16,5 @@ export const broadcast: Workload = {
   main: ({ random }) => growing({ f: 'broadcast', random, readShare: 0.5, elementsPerOperation: 1000 }),
   selfTest: growingSelfTest('broadcast'),
   finalReads: () => [readAll],
+  accounts: () => elementAccounts('broadcast'),
 };

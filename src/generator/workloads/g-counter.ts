@@ -1,4 +1,5 @@
 /** A counter that only grows. In the end, the sum must contain every acknowledged delta exactly once. */
+import { sumAccounts } from '../accounts.ts';
 import { generate } from '../values.ts';
 import type { Workload } from '../workload.ts';
 import { countingSelfTest, readAll } from './growing.ts';
@@ -20,4 +21,5 @@ export const gCounter: Workload = {
     }),
   selfTest: countingSelfTest,
   finalReads: () => [readAll],
+  accounts: () => sumAccounts({ mayBeMore: true }),
 };

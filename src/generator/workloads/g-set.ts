@@ -1,5 +1,6 @@
 /** A set that only grows. In the end, every replica must have every acknowledged element. */
 import { set } from '../../model/set.ts';
+import { elementAccounts } from '../accounts.ts';
 import type { Workload } from '../workload.ts';
 import { growing, growingSelfTest, readAll } from './growing.ts';
 
@@ -14,4 +15,5 @@ export const gSet: Workload = {
   main: ({ random }) => growing({ f: 'add', random }),
   selfTest: growingSelfTest('add'),
   finalReads: () => [readAll],
+  accounts: () => elementAccounts('add'),
 };

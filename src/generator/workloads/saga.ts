@@ -9,6 +9,7 @@
  * refused, and one of them twice when it was carried out twice.
  */
 import type { Invocation } from '../../history/event.ts';
+import { elementAccounts } from '../accounts.ts';
 import { accepted, type SelfTest, unusedNumber } from '../trial.ts';
 import { map } from '../values.ts';
 import type { Workload } from '../workload.ts';
@@ -26,10 +27,7 @@ export const saga: Workload = {
     map(each => (each.f === 'start' ? start(Number(each.value) + 1) : each), growing({ f: 'start', random })),
   selfTest: { isRecorded: true, trials },
   finalReads: () => [readAll],
-  accountsFor(steps, acknowledged) {
-    const listed = new Set(Array.isArray(steps) ? steps.map(step => Math.abs(Number(step))) : []);
-    return acknowledged.every(({ f, value }) => f !== 'start' || listed.has(Number(value)));
-  },
+  accounts: () => elementAccounts('start', step => Math.abs(Number(step))),
 };
 
 function start(value: number): Invocation {

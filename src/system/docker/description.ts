@@ -34,6 +34,8 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   formed?(context: ClusterContext<z.output<S>>): Promise<string | null>;
   /** How an operator lets a node leave and join. Left out: the fault `replace-member` is not available. */
   readonly membership?: Membership<z.output<S>>;
+  /** Whether it acknowledges work that it does later, so that its nodes may agree on an old state. @default false */
+  readonly hasBacklog?: boolean;
   /** Whether it is tested by what it brings along. Then nobody asks `ready` and `connect`. @default false */
   readonly hasOwnTests?: boolean;
   /** Whether the client is a program of the user's, which may say anything. @default false */

@@ -56,6 +56,7 @@ export const services = {
   },
   settings,
   workloads: () => ['saga'],
+  hasBacklog: true,
   ports: [port, amqpPort],
   // RabbitMQ takes 5 s to start again.
   defaults: () => ({

@@ -37,6 +37,7 @@ export function toySystem({ bugs: names }: ToyOptions): System {
   });
   return {
     ...system,
+    hasNoBacklog: true,
     async open(options) {
       requireStore(bugs, options.workload);
       return await system.open(options);

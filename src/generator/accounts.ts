@@ -1,0 +1,39 @@
+/**
+ * What a final read must show. Replicas may agree on an old state, when the system acknowledges work before it does it. Then the run goes on
+ * asking, until everything shows or the time to converge is over. This only decides how long to wait: the checkers judge.
+ */
+import type { Invocation, Outcome } from '../history/event.ts';
+
+export interface Accounts {
+  /** Called for each operation before the final reads, when it has ended. */
+  take(invocation: Invocation, outcome: Outcome): void;
+  areShownBy(answer: unknown): boolean;
+}
+
+/** The answer is a list with the value of each `f` that was acknowledged. `elementOf` says which value an item of the list stands for. */
+export function elementAccounts(f: string, elementOf: (item: unknown) => unknown = item => item): Accounts {
+  const acknowledged: unknown[] = [];
+  return {
+    take(invocation, outcome) {
+      if (invocation.f === f && outcome === 'ok') acknowledged.push(invocation.value);
+    },
+    areShownBy(answer) {
+      const shown = new Set(Array.isArray(answer) ? answer.map(elementOf) : []);
+      return acknowledged.every(element => shown.has(element));
+    },
+  };
+}
+
+/** The answer is between the least and the greatest sum that the additions may have. `mayBeMore`: something else may have been added. */
+export function sumAccounts({ mayBeMore = false } = {}): Accounts {
+  let [least, most] = [0, mayBeMore ? Infinity : 0];
+  return {
+    take({ f, value }, outcome) {
+      if (f !== 'add' || outcome === 'fail') return;
+      const delta = Number(value);
+      if (outcome === 'ok' || delta < 0) least += delta;
+      if (outcome === 'ok' || delta > 0) most += delta;
+    },
+    areShownBy: answer => Number(answer) >= least && Number(answer) <= most,
+  };
+}
