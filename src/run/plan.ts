@@ -46,6 +46,8 @@ export interface Plan {
   /** Operations per second over all clients, on average; 0 means as fast as they are answered. */
   readonly rate: number;
   readonly timeLimitMs: number;
+  /** The factor that the user chose; `schedule` is stretched by it already. */
+  readonly slower?: number;
   readonly operationTimeoutMs: number;
   /** How long the replicas may take to agree after healing, once all of them answer; a silent one is given three times as long. */
   readonly convergenceDeadlineMs: number;

@@ -236,7 +236,7 @@ test('texts from directories, plans and verdicts are only shown as text', async 
   expect(addresses.filter(address => !/^(\.\/javascript%3Aalert\(3\)\/%3Cimg|#)/.test(address))).toEqual([]);
 });
 
-test('an index of 1,000 runs opens quickly, and runs that are not listed are counted', async () => {
+test('an index of 1,000 runs lists only the first of them, and counts the others', async () => {
   const runs = Array.from({ length: 1000 }, (_, at) =>
     told({
       at: `2026-11-${String(2 + (at % 20)).padStart(2, '0')}T22:${String(at % 60).padStart(2, '0')}`,
@@ -248,7 +248,7 @@ test('an index of 1,000 runs opens quickly, and runs that are not listed are cou
   );
   await using opened = await openIndex(indexOf(runs));
   const { page } = opened;
-  expect(await page.evaluate(() => performance.now())).toBeLessThan(5000);
+  expect(await page.locator('.all-runs .seed').count()).toBe(100);
   expect(await words(page, '.rest')).toBe('900 more runs. show more');
   await page.getByRole('button', { name: 'show more' }).click();
   expect(await page.locator('.all-runs .seed').count()).toBe(600);

@@ -31,21 +31,26 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
     'kept',
   );
   expect(gate.exit, gate.stdout + gate.stderr).toBe(1);
-  expect(gate.stdout).toMatch(/✗ still there: Stale reads on toy with stale-read, in [^]*PASS/);
+  expect(gate.stdout).toMatch(/✗ still there: Stale reads( or lost writes)? on toy with stale-read, in [^]*PASS/);
 
   const small = await workplace.ordeal('minimise', run, '--runs', '1', '--budget', '10s', '--regressions', 'kept');
   expect(small.exit, small.stdout + small.stderr).toBe(0);
-  expect(small.stdout).toMatch(/FAIL Stale reads\n {2}\d of [\d,]+ operations of toy with stale-read\n/);
+  expect(small.stdout).toMatch(
+    /FAIL Stale reads( or lost writes)?\n {2}\d of [\d,]+ operations of toy with stale-read\n/,
+  );
   const [kept, ...others] = readdirSync(join(workplace.out, 'kept'));
   expect([kept, others]).toEqual(['toy-with-stale-read-stale-read-lin-kv.json', []]);
   const plan = JSON.parse(readFileSync(join(workplace.out, 'kept', present(kept)), 'utf8')) as Plan;
-  expect(plan.failure).toMatchObject({ signature: 'stale-read:lin-kv', title: 'Stale reads' });
+  expect(plan.failure).toMatchObject({
+    signature: 'stale-read:lin-kv',
+    title: expect.stringMatching(/^Stale reads/) as unknown,
+  });
   const history = await workplace.ordeal('check', join(run, 'minimal-history.jsonl'));
   expect([history.exit, history.stdout]).toEqual([1, expect.stringContaining('FAIL Stale reads')]);
   const { stdout: summary } = await workplace.ordeal('report', '.', '--format', 'markdown');
   expect(summary).toContain('smallest plan: ');
   expect(summary).toMatch(
-    /### Never tested\n[^]*npx ordeal run toy --nodes 1 --workload lin-kv --nemesis \S+ --episodes 10/,
+    /### Never tested\n[^]*npx ordeal run toy --nodes 1 --timeout \S+ --workload lin-kv --nemesis \S+ --episodes 10/,
   );
 
   expect(workplace.processes()).toEqual([]);

@@ -77,6 +77,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     ),
     rate: request.rate ?? 100,
     timeLimitMs,
+    ...(request.slower === undefined ? {} : { slower }),
     operationTimeoutMs: duration(request, 'timeout', defaults.operationTimeoutMs ?? 1_000),
     ...convergenceOf(request, defaults.convergenceDeadlineMs ?? 10_000),
   };

@@ -67,6 +67,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   activeKeys: z.int().positive().exactOptional(),
   rate: z.number().nonnegative(),
   timeLimitMs: milliseconds,
+  slower: z.number().positive().exactOptional(),
   operationTimeoutMs: milliseconds.positive(),
   convergenceDeadlineMs: milliseconds,
   mayDiverge: z.boolean().exactOptional(),

@@ -140,6 +140,8 @@ export interface Finding {
   /** `Stale reads` */
   readonly title: string;
   readonly signature: string;
+  /** What happened in the first run that had it. Missing for old runs. */
+  readonly example?: string;
   /** Indexes of the combinations in which it was seen. */
   readonly combinations: readonly number[];
   /** Indexes of the runs in which it was seen. */

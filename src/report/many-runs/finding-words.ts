@@ -69,6 +69,7 @@ export function frequencyInWords({ runs, tested }: Finding): string {
  */
 export function chanceInWords({ runs, tested, before, since, status }: Finding): string {
   const count = Math.max(runs.length, tested.runs - (status === 'fixed' ? since.runs : 0));
+  if (count === 1) return 'one run does not tell how often it happens';
   const [rate, squared] = [runs.length / count, 1.96 ** 2 / count];
   const spread = Math.sqrt(squared * (rate * (1 - rate) + squared / 4));
   const [low, high] = [-spread, spread].map(side =>

@@ -5,7 +5,7 @@
  * How it can mislead: a defect that shows only now and then comes and goes by chance. Some hours without it mean little
  * unless it was seen more often before.
  */
-import { violations } from '../../checker/violations.ts';
+import { nodeDied, violations } from '../../checker/violations.ts';
 import { isFixed } from '../../gate/fixed.ts';
 import type { Combination, Finding, FindingStatus, RunSum } from './data.ts';
 import type { ReadFinding, ReadRun } from './read-run.ts';
@@ -25,7 +25,7 @@ interface Runs {
   readonly nightCount: number;
 }
 
-/** The most newsworthy first, then those that were seen last. */
+/** The most newsworthy first, then the gravest, then those that were seen last. */
 export function findingsOf(all: Runs): readonly Finding[] {
   const sightings = new Map<string, { readonly found: ReadFinding; readonly seen: number[] }>();
   for (const [at, { run, combination }] of all.runs.entries()) {
@@ -42,7 +42,7 @@ export function findingsOf(all: Runs): readonly Finding[] {
 
 /** `seen` are the indexes of the runs with the finding. */
 function findingOf(
-  { checker, title, signature }: ReadFinding,
+  { checker, title, signature, example }: ReadFinding,
   seen: readonly number[],
   { runs, combinations, nightCount }: Runs,
 ): Finding {
@@ -71,6 +71,7 @@ function findingOf(
     planted,
     title,
     signature,
+    ...(example === undefined ? {} : { example }),
     combinations: [...where].toSorted((left, right) => left - right),
     runs: seen,
     status: status === 'quiet' && isFixed(counts) ? 'fixed' : status,
@@ -104,9 +105,9 @@ const newsFirst: readonly FindingStatus[] = [
   'fixed',
 ];
 
-const names = violations.map(({ name }): string => name);
+const names = [...violations, nodeDied].map(({ name }): string => name);
 
-/** Findings that have no name among the violations come first: a node died. */
+/** Findings that have no name among the violations come first: they are those of old runs. */
 function gravity({ signature }: Finding): number {
   return names.indexOf(signature.split(':')[0] ?? '');
 }

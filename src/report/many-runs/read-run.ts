@@ -38,6 +38,8 @@ export interface ReadFinding {
   readonly checker: string;
   readonly title: string;
   readonly signature: string;
+  /** The sentences of its clearest case. */
+  readonly example?: string;
   /** The plan that `ordeal minimise` has made for it, or else that of the run. */
   readonly plan?: SmallPlan;
 }
@@ -109,7 +111,7 @@ function versionOf(plan: ReadPlan, { environment }: RunDirectory): Version | nul
 }
 
 /** A system that the user has described is found in the configuration of the current folder. */
-function commandFor({ system, nodes, network, imports = [] }: ReadPlan): string {
+function commandFor({ system, nodes, network, imports = [], slower, operationTimeoutMs }: ReadPlan): string {
   const { name, command, described, chosen = [], settings = {} } = system;
   const module = imports.find(({ type }) => type === 'system')?.module;
   const target = command ? ['--bin', command.map(shellWord).join(' ')] : [module ?? name];
@@ -117,6 +119,8 @@ function commandFor({ system, nodes, network, imports = [] }: ReadPlan): string 
     ...(described === undefined ? [...target, '--nodes', String(nodes.length)] : []),
     ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`]),
     ...(network === 'overlay' ? ['--network', network] : []),
+    ...(slower === undefined ? [] : ['--slower', String(slower)]),
+    ...(operationTimeoutMs === undefined ? [] : ['--timeout', formatDurationMs(operationTimeoutMs)]),
   ];
   return ['npx ordeal run', ...words.map(shellWord)].join(' ');
 }
@@ -147,8 +151,8 @@ function resultOf(
   plan: ReadPlan,
 ): Omit<ReadRun, 'path' | 'hasReport' | 'about' | 'seed' | 'setup' | 'reproduce' | 'startedAt'> {
   const reasons = [...given, ...(facts.interrupted ? [wasInterrupted] : [])];
-  const found = [
-    ...(diagnosis?.findings ?? results.flatMap(anomaliesOf)),
+  const found: readonly ReadFinding[] = [
+    ...(diagnosis?.findings.map(withExample) ?? results.flatMap(anomaliesOf)),
     ...(facts.crashed
       ? [{ checker: theRun, title: nodeDied.title, signature: `${nodeDied.name}:${plan.workload}` }]
       : []),
@@ -162,14 +166,17 @@ function resultOf(
     isPlannedDuration: history === undefined,
     measures: measuresOf(results, history?.operations ?? null),
     faults: faultsOf(results),
-    findings: [
-      ...new Map(found.map(({ checker, title, signature }) => [signature, { checker, title, signature }])).values(),
-    ],
+    findings: [...new Map(found.map(finding => [finding.signature, finding])).values()],
     decidedCheckers: [...decided, theRun],
   };
 }
 
 type Results = ReadVerdict['results'];
+
+function withExample({ cases, ...finding }: NonNullable<ReadVerdict['diagnosis']>['findings'][number]): ReadFinding {
+  const sentences = cases[0]?.sentences;
+  return sentences ? { ...finding, example: cut(sentences.join(' '), longestReason) } : finding;
+}
 
 /** What stands for the findings of an old run, which has no diagnosis. */
 function anomaliesOf({ checker, validity, anomalies = [] }: Results[number]): readonly ReadFinding[] {

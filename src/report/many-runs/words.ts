@@ -55,10 +55,11 @@ export function lastNightInWords(index: IndexFacts): string {
   return `${lastNightTitle(index)}: ${countOf(runs.length, 'run')}, ${counts}.${warning}`;
 }
 
-/** `Last night, 21 Nov`, or `Night of 21 Nov` if there were nights without runs since then. */
+/** `Last night, 21 Nov`, or `Night of 21 Nov` if there were nights without runs since then. A first night may still go on. */
 export function lastNightTitle(index: IndexFacts): string {
   const night = index.nights.at(-1) ?? undated;
   if (night === undated) return 'No date';
+  if (index.nights.length === 1 && night === nightOf(index.madeAt)) return `Since ${nightLabel(night)}, 12:00 UTC`;
   return nightsWithout(index) === 0 ? `Last night, ${nightLabel(night)}` : `Night of ${nightLabel(night)}`;
 }
 

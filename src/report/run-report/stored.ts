@@ -26,6 +26,8 @@ export const planSchema = z.object({
   concurrency: z.number(),
   rate: z.number(),
   timeLimitMs: z.number(),
+  operationTimeoutMs: z.number().optional(),
+  slower: z.number().optional(),
   episode: z.number().optional(),
   failure: z.object({ signature: z.string(), failed: z.number(), runs: z.number() }).optional(),
 });
@@ -70,7 +72,9 @@ export const verdictSchema = z.object({
           signature: z.string(),
           title: z.string(),
           checker: z.string(),
-          cases: z.array(z.object({ operations: z.array(z.object({ id: z.number() })) })),
+          cases: z.array(
+            z.object({ sentences: z.array(z.string()).optional(), operations: z.array(z.object({ id: z.number() })) }),
+          ),
         }),
       ),
     })

@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { makePlan } from '../../../src/config/plan/plan.ts';
 import { findRuns } from '../../../src/report/many-runs/find-runs.ts';
 import { readRun } from '../../../src/report/many-runs/read-run.ts';
 import { runDirectory } from '../../../src/run/run-directory.ts';
@@ -126,6 +127,20 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     ],
     decidedCheckers: ['availability', 'coverage', 'linearizable', 'convergence', 'run'],
   });
+});
+
+test('a finding comes with what happened, and the command for gaps keeps the pace of the run', () => {
+  const reach = { workloads: ['lin-kv'], capabilities: [], tellsRoles: false, hits: [] };
+  const findings = [{ ...verdict.diagnosis.findings[0], cases: [{ sentences: ['One.', 'Two.'], operations: [] }] }];
+  const path = directory('slow', {
+    'plan.json': { ...plan, slower: makePlan({ slower: 3 }).slower, operationTimeoutMs: 4000 },
+    'verdict.json': { ...verdict, facts: { ...verdict.facts, reach }, diagnosis: { findings } },
+  });
+  const run = readRun(runDirectory(path));
+  expect([run.findings[0]?.example, run.reach?.command]).toEqual([
+    'One. Two.',
+    'npx ordeal run etcd --nodes 3 --set reads=serializable --slower 3 --timeout 4s',
+  ]);
 });
 
 test('an older run has no diagnosis, and is known by what its checkers found', () => {

@@ -3,10 +3,11 @@
  */
 import { expect, test } from 'vitest';
 import type { Finding } from '../../../src/report/many-runs/data.ts';
-import { frequencyInWords, statusInWords } from '../../../src/report/many-runs/finding-words.ts';
+import { chanceInWords, frequencyInWords, statusInWords } from '../../../src/report/many-runs/finding-words.ts';
 import { nightLabel, nightOf } from '../../../src/report/many-runs/night.ts';
 import { indexText } from '../../../src/report/many-runs/terminal.ts';
 import { outliers } from '../../../src/report/many-runs/trends.ts';
+import { lastNightTitle } from '../../../src/report/many-runs/words.ts';
 import { decodeIndex } from '../../../src/report/page/decode.ts';
 import { encodeIndex } from '../../../src/report/page/encode.ts';
 import { indexOf, lostWrite, staleRead, type Told, told, unfinished } from './runs.ts';
@@ -26,6 +27,17 @@ function finding(runs: readonly Told[]): Finding {
   expect(others).toEqual([]);
   return found as Finding;
 }
+
+test('a first night that still goes on is not last night, one run gives no rate, and a node that died comes last', () => {
+  const run = told({ at: '2026-11-22T05:00', found: [staleRead] });
+  const died = { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv' };
+  const index = indexOf([{ ...run, findings: [died, ...run.findings] }]);
+  expect(lastNightTitle({ ...index, madeAt: '2026-11-22T05:10:00Z' })).toBe('Since 21 Nov, 12:00 UTC');
+  expect(index.findings.map(found => `${found.signature}: ${chanceInWords(found)}`)).toEqual([
+    'stale-read:lin-kv: one run does not tell how often it happens',
+    'node-died:lin-kv: one run does not tell how often it happens',
+  ]);
+});
 
 test('a finding is new if it was first seen last night, after tests without it', () => {
   const found = finding([

@@ -95,7 +95,9 @@ function facts({ combinations, nights, madeAt, ordeal, plannedDurations }: Index
     ...(last === undated ? [] : [`last night: ${last} 12:00 to ${nextDay(last)} 12:00 UTC`]),
     `made ${showStart({ startedAt: madeAt })} by ordeal ${ordeal}`,
     ...(combinations.some(({ planted }) => planted)
-      ? ['planted: the system has a bug on purpose, so a failure is expected and does not count for the verdict above']
+      ? [
+          'planted: the system has a bug on purpose, so a failure is expected; it decides the verdict above only if no run ended otherwise',
+        ]
       : []),
     ...(plannedDurations > 0 ? [`${countOf(plannedDurations, 'run')} counted with the planned duration`] : []),
   ].join(' · ');

@@ -22,7 +22,7 @@ import { reportLink } from '../run-card.ts';
 import { findingName } from '../shown.ts';
 
 const hint =
-  'Each defect has one row, the newest first. "How often" counts only runs that could have found it: same system, workload and ' +
+  'Each defect has one row: what is new comes first, then the gravest. "How often" counts only runs that could have found it: same system, workload and ' +
   'nemesis, and the checker came to a result. In the strip of nights, filled means seen, hollow means tested but not seen, and ' +
   'a dot means not tested.';
 
@@ -49,7 +49,7 @@ export function findings({ data, state }: Context): HTMLElement | null {
 }
 
 function findingRow(finding: Finding, { data, state }: Pick<Context, 'data' | 'state'>): HTMLElement {
-  const { status, title, signature, planted, runs, smallest } = finding;
+  const { status, title, signature, planted, runs, smallest, example } = finding;
   const [first, last] = [data.runs[runs[0] ?? -1], data.runs[runs.at(-1) ?? -1]];
   const showThem = button(
     `show ${countOf(runs.length, 'run')}`,
@@ -70,6 +70,7 @@ function findingRow(finding: Finding, { data, state }: Pick<Context, 'data' | 's
       element('strong', {}, showForeign(title, 80)),
       ` on ${showForeign(finding.system, 120)}`,
       planted ? element('span', { class: 'tag' }, 'planted bug') : null,
+      example === undefined ? null : element('div', { class: 'example' }, showForeign(example, 400)),
       ...combinationLines(finding, data).map(line => element('div', { class: 'faint' }, line)),
       element('div', { class: 'faint' }, element('code', {}, showForeign(signature, 160))),
       smallest && element('div', { class: 'faint smallest' }, planInWords(smallest)),
