@@ -62,6 +62,17 @@ test('every key that is affected is one press away, and a link leads back to it'
   expect(page.url()).toContain('case=1');
 });
 
+test('the keyboard keeps its place among the keys, and a narrow window shows the wrong answer', async () => {
+  await using opened = await openReport(splitBrain);
+  const { page } = opened;
+  await page.setViewportSize({ width: 390, height: 800 });
+  await expect
+    .poll(() => page.evaluate(() => document.querySelector('.finding-picture .wrong')?.getBoundingClientRect().right))
+    .toBeLessThan(390);
+  await page.locator('.others [aria-current="false"]').first().press('Enter');
+  await expect.poll(() => page.locator('.others [aria-current="true"]:focus').count()).toBe(1);
+});
+
 test('examples without a key are counted within their finding', async () => {
   const story = 'p0@n1 invoke read\np0 ok [7,7]\np0 invoke read\np0 ok [8]';
   await using opened = await openReport(reportOfStory(story, { checkers: ['set'] }));
@@ -69,6 +80,14 @@ test('examples without a key are counted within their finding', async () => {
     'Duplicatesexample 1',
     'A read returned something that nobody had written (2 cases)example 1example 2',
   ]);
+});
+
+test('the counterexample opens on the key of the finding', async () => {
+  const stale = 'p0@n1 invoke write a 1\np0 ok\np0 invoke read a\np0 ok null';
+  const lost = 'p0 invoke write b 1\np0 ok\np0 invoke write b 2\np0 ok\np0 invoke cas b [1,3]\np0 ok';
+  await using opened = await openReport(reportOfStory(`${stale}\n${lost}`));
+  expect(await opened.page.textContent('.banner .sentence')).toContain('on key b');
+  expect(await opened.page.textContent('#counterexample .sentence')).toContain('Key b');
 });
 
 test('the finding can be copied as an image', async () => {

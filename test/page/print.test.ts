@@ -20,7 +20,6 @@ test('paper has the verdict in its colour, and no logs, messages or single opera
     .locator('section.panel')
     .evaluateAll(all => all.filter(panel => (panel as HTMLElement).offsetHeight > 0).map(({ id }) => id));
   expect(shown).toEqual([
-    'neighbours',
     'counterexample',
     'throughput',
     'latency',

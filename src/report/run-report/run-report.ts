@@ -136,7 +136,11 @@ function citedIds({ results, diagnosis }: Pick<StoredVerdict, 'results' | 'diagn
 /** Errors: `CANNOT_WRITE_REPORT`. */
 export function writePage(path: string, report: Report): void {
   const { title, verdict, markdown } = report.data;
-  const page = { title: `${verdict.verdict}: ${title}`, payload: encodeReport(report), text: markdown };
+  const page = {
+    title: `${verdict.verdict}: ${verdict.title}; ${title}`,
+    payload: encodeReport(report),
+    text: markdown,
+  };
   writeWhole(path, pageHtml({ viewer: 'run', ...page }));
 }
 

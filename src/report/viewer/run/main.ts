@@ -11,6 +11,7 @@ import { counterexample } from './counterexample/counterexample.ts';
 import { detail } from './detail/detail.ts';
 import { errors } from './errors/errors.ts';
 import { faults } from './faults/faults.ts';
+import { anomalyOfCase } from './finding/cases.ts';
 import { finding } from './finding/finding.ts';
 import { shortcuts } from './keys.ts';
 import { lanes } from './lanes/lanes.ts';
@@ -53,7 +54,7 @@ const ofClients: ReadonlySet<CreatePanel> = new Set([throughput, latency, lanes,
 
 openPage(async (payload, main) => {
   const report = await decodeReport(payload);
-  const state = createState(report.data);
+  const state = createState(report.data, Math.max(0, anomalyOfCase(report, 0)));
   const context: Context = { report, state };
   const hasClients = report.operations.functions.some(name => name !== assertionsFunction);
   const shown = panels

@@ -49,7 +49,8 @@ export interface State extends SharedState<View> {
 /** The shortest time range that can be shown. Times are whole microseconds, so there is nothing to see in less. */
 export const leastSpan = 10_000;
 
-export function createState({ duration, phases }: Pick<ReportData, 'duration' | 'phases'>): State {
+/** `anomaly`: the one with which the page opens. */
+export function createState({ duration, phases }: Pick<ReportData, 'duration' | 'phases'>, anomaly: number): State {
   const whole: Span = { from: 0, to: Math.max(duration, 10) };
   const main = mainPhase(phases, whole);
   const first: View = {
@@ -57,7 +58,7 @@ export function createState({ duration, phases }: Pick<ReportData, 'duration' | 
     at: '',
     operation: null,
     case: 0,
-    anomaly: 0,
+    anomaly,
     order: 0,
     step: null,
     axis: 'order',

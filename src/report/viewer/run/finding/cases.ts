@@ -23,10 +23,15 @@ export function shownCase({ report, state }: Context): ListedCase | null {
 
 /** The change of the view that shows a case, and beside it the proof for the same key. */
 export function viewOfCase({ report }: Context, at: number): Partial<View> {
+  const anomaly = anomalyOfCase(report, at);
+  return { case: at, ...(anomaly >= 0 ? { anomaly, order: 0, step: null } : {}) };
+}
+
+/** The index of the anomaly with the same operations, or else with the same key; -1 if there is none. */
+export function anomalyOfCase(report: Report, at: number): number {
   const { key, operations } = casesOf(report)[at] ?? { key: null, operations: [] };
   const ids = operations.map(({ id }) => id).join();
   const anomalies = anomaliesOf(report);
   const same = anomalies.findIndex(anomaly => anomaly.operations.toSorted((one, other) => one - other).join() === ids);
-  const anomaly = same >= 0 ? same : anomalies.findIndex(one => one.key === key);
-  return { case: at, ...(anomaly >= 0 ? { anomaly, order: 0, step: null } : {}) };
+  return same >= 0 ? same : anomalies.findIndex(one => one.key === key);
 }

@@ -29,8 +29,8 @@ export function finding(context: Context): HTMLElement {
     { id: 'verdict', class: `banner ${verdicts[verdict].tone}` },
     element('p', { class: 'word' }, verdict.toUpperCase()),
     place,
+    ...problems(data).flatMap(complaint),
     chips(data),
-    ...problems(data).map(text => element('p', { class: 'complaint' }, showForeign(text, 1000))),
     ...runFacts(data).map(text => element('p', { class: 'facts' }, showForeign(text, 1000))),
     element(
       'p',
@@ -44,8 +44,13 @@ export function finding(context: Context): HTMLElement {
   let width = 0;
   const show = (): void => {
     width = place.clientWidth;
+    const hadFocus = place.querySelector('.others :focus') !== null;
     fill(place, ...contentOf(context, width));
     markSelected();
+    showWrongAnswer(place);
+    const current = place.querySelector<HTMLElement>('.others [aria-current="true"]');
+    current?.closest('details')?.setAttribute('open', '');
+    if (hadFocus) current?.focus();
   };
   state.subscribe((_, changed) => {
     if (changed.has('case')) show();
@@ -56,6 +61,19 @@ export function finding(context: Context): HTMLElement {
   }).observe(header);
   fill(place, ...contentOf(context, width));
   return header;
+}
+
+/** The lines after the first are those of a log or a stack trace, and stay lines. */
+function complaint(text: string): readonly HTMLElement[] {
+  const [first, ...lines] = text.split('\n').map(line => showForeign(line, 1000));
+  const block = lines.length === 0 ? [] : [element('pre', { class: 'log-lines' }, lines.join('\n'))];
+  return [element('p', { class: 'complaint' }, first ?? ''), ...block];
+}
+
+/** A picture that is wider than the window is scrolled to what went wrong. */
+function showWrongAnswer(place: HTMLElement): void {
+  const [frame, wrong] = [place.querySelector('.scroll'), place.querySelector('.finding-picture .wrong')];
+  if (frame && wrong) frame.scrollLeft += wrong.getBoundingClientRect().right + 8 - frame.getBoundingClientRect().right;
 }
 
 /** Without a width there is no picture yet. */
