@@ -135,6 +135,7 @@ function setRules(history: History) {
     const first = Math.min(...okay(history, f).flatMap(add => (add.input === element ? [add.return] : [])));
     return finals.some(final => first < final.call && !elements(final).includes(element as number));
   });
+  const unreplicated = lost.filter(element => finals.some(final => elements(final).includes(element as number)));
   const vanished = seen.filter(
     ({ read, element }) =>
       !acknowledged.has(element) &&
@@ -160,7 +161,8 @@ function setRules(history: History) {
   });
   return {
     'phantom-element': distinct(phantoms.map(({ element }) => element)),
-    'lost-element': lost.length,
+    'lost-element': lost.length - unreplicated.length,
+    'unreplicated-element': unreplicated.length,
     'vanished-element':
       distinct(vanished.map(({ element }) => element)) +
       distinct(atNode.map(({ read, element }) => [read.node, element])),

@@ -45,7 +45,7 @@ describe('acknowledged elements', () => {
     });
   });
 
-  test('one that only some final reads have is lost too', () => {
+  test('one that only some final reads have is reported too', () => {
     expect(explanations(set, ending([1, 2], [1], [1, 2]).history())).toEqual([
       'add 2 (#1) was acknowledged by n2 at 0.400 s, but the final read of n2 (#3) lacks 2. Only n1 (#2) and n3 (#4) have it.',
     ]);

@@ -19,7 +19,7 @@ import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { acknowledged, atNode, showRequest } from '../../findings/words.ts';
 import { observeSet, requireSet, type SetObservations, type SetRead } from './observations.ts';
-import { finalSetReads, findWrongAnswers, type Loss, lost, noFinalRead, setKinds } from './set.ts';
+import { finalSetReads, findWrongAnswers, kindOfLoss, type Loss, lost, noFinalRead, setKinds } from './set.ts';
 
 const kinds = {
   ...setKinds,
@@ -61,7 +61,7 @@ function check(history: History): CheckResult {
       if (each.holders.length > 0) findings.add('surviving-element', () => survived(each, discarding));
     } else if (rollbacks.every(rollback => keeps(rollback, each.addition))) {
       stats.kept++;
-      if (each.missing.length > 0) findings.add('lost-element', () => notKept(each, rollbacks));
+      if (each.missing.length > 0) findings.add(kindOfLoss(each), () => notKept(each, rollbacks));
     }
   }
   const [missing = null] = [

@@ -3,7 +3,7 @@
  *
  * The anomalies:
  * - `lost-element`: an element that was acknowledged before a final read began is missing in that read. A kill is no excuse,
- *   because an acknowledgement is a promise.
+ *   because an acknowledgement is a promise. If another final read has it, it is an `unreplicated-element`.
  * - `vanished-element`: an element that was never acknowledged was read, so it had been added, and it is missing in every
  *   final read, although no fault since then can have made a node forget it. In a broadcast a node returns the messages that
  *   it has received *itself*, so there an element may not be missing in any later read of the same node either.
@@ -27,6 +27,7 @@ import { findVanished } from './vanishing.ts';
 
 export const setKinds = {
   'lost-element': { noun: 'lost element', violation: 'lost-write' },
+  'unreplicated-element': { noun: 'unreplicated element', violation: 'not-converged' },
   'vanished-element': { noun: 'vanished element', violation: 'dirty-read' },
   'phantom-element': { noun: 'phantom element', violation: 'phantom' },
   'duplicated-element': { noun: 'duplicated element', violation: 'duplicate' },
@@ -160,12 +161,10 @@ function findLost({ history, seen, finals, findings }: Ending): void {
       findings.add('vanished-element', () => vanished(element, since, missing));
     }
   }
-  // Only the first few are explained, and what is lost everywhere is worse.
-  const [everywhere, somewhere] = [true, false].map(isGone =>
-    losses.filter(({ holders }) => (holders.length === 0) === isGone),
-  );
-  for (const loss of [...(everywhere ?? []), ...(somewhere ?? [])]) findings.add('lost-element', () => lost(loss));
+  for (const loss of losses) findings.add(kindOfLoss(loss), () => lost(loss));
 }
+
+export const kindOfLoss = ({ holders }: Loss) => (holders.length === 0 ? 'lost-element' : 'unreplicated-element');
 
 /** An acknowledged element that final reads lack. */
 export interface Loss {
@@ -197,7 +196,7 @@ export function lost({ element, missing, holders }: Loss): Finding {
   return {
     explanation: `${acknowledged(addition)}, ${end}`,
     operations: [addition.id, ...[...missing, ...holders].map(read => read.operation.id)],
-    ...(holders.length === 0 ? { variant: 'everywhere' } : { variant: 'somewhere', violation: 'not-converged' }),
+    variant: holders.length === 0 ? 'everywhere' : 'somewhere',
   };
 }
 
