@@ -53,10 +53,7 @@ const table = {
   duplicate: ['Duplicates', 'an id was given twice, a message was delivered twice, or a step was carried out twice'],
   phantom: ['A read returned something that nobody had written', 'no operation had asked for it'],
   'wrong-order': ['Wrong order', 'entries of a log or a queue changed places, or have the wrong offset'],
-  'stale-read': [
-    'Stale reads',
-    'a read returned a value that had been replaced before the read began; others still find the new one',
-  ],
+  'stale-read': ['Stale reads', 'a read lacked what had been written before it began, and a later read found that'],
   'wrong-refusal': ['A request was refused wrongly', 'a compare-and-set was refused, but took effect or should have'],
   'failed-assertion': [
     'An assertion failed',
@@ -82,6 +79,9 @@ export const violations: readonly ViolationWords[] = Object.entries(table).map((
   title,
   summary,
 }));
+
+/** The title of `stale-read` where no later read has what was missing. The signature stays, because the defect may be the same. */
+export const staleOrLost = 'Stale reads or lost writes';
 
 /** Found by the run and not by a checker: a process ended, and no fault had killed it. */
 export const nodeDied = { name: 'node-died', title: 'A node died' } as const;

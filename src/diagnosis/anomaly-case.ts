@@ -11,6 +11,7 @@ import { sameValue } from '../model/value.ts';
 import { type Causes, causesOf } from './causes.ts';
 import type { CitedOperation, FoundCase } from './finding.ts';
 import { rivalLeaders } from './leaders.ts';
+import { isFoundLater } from './missed-writes.ts';
 
 export function anomalyCase(history: History, anomaly: Anomaly): FoundCase {
   const { violation = 'wrong-answer', key, explanation } = anomaly;
@@ -21,8 +22,10 @@ export function anomalyCase(history: History, anomaly: Anomaly): FoundCase {
     .toSorted((one, other) => one.id - other.id);
   const [first, last] = [operations[0], operations.at(-1)];
   const causes = first && last ? causesOf(history, { promised: first, broken: last }) : { faults: [], during: null };
+  const mayBeLost = violation === 'stale-read' && !isFoundLater(history, operations);
   return {
     violation,
+    mayBeLost,
     ...(anomaly.title === undefined ? {} : { title: anomaly.title }),
     key,
     sentences: [

@@ -10,12 +10,14 @@ import { present } from '../base/assert.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { Key } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
-import { type Violation, violations } from '../checker/violations.ts';
+import { staleOrLost, type Violation, violations } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
 import { anomalyCase } from './anomaly-case.ts';
 import { type ErrorGroup, errorGroups } from './errors.ts';
 import type { Case, Finding, FoundCase } from './finding.ts';
+import { lostWrites } from './missed-writes.ts';
 import { valueCases } from './registers/registers.ts';
+import { hiddenDifference, notFoundLater } from './words.ts';
 
 export interface Diagnosis {
   /** The gravest first; empty when nothing is wrong. */
@@ -28,14 +30,19 @@ export interface Diagnosis {
 
 const mostCases = 100;
 
+type Refusal = Extract<CheckResult, { readonly validity: 'invalid' }>;
+
 interface CheckedCase extends FoundCase {
   readonly checker: string;
 }
 
 export function diagnose(history: History, results: readonly CheckResult[]): Diagnosis {
-  const found = results.flatMap(result =>
-    casesIn(history, result).map((each): CheckedCase => ({ ...each, checker: result.checker })),
-  );
+  const refusals = results.filter(result => result.validity === 'invalid');
+  const ofAll = (casesFor: (result: Refusal) => readonly FoundCase[]): readonly CheckedCase[] =>
+    refusals.flatMap(result => casesFor(result).map(each => ({ ...each, checker: result.checker })));
+  const named = ofAll(result => casesIn(history, result));
+  const isLossKnown = named.some(({ violation }) => violation === 'lost-write');
+  const found = isLossKnown ? named : [...named, ...ofAll(({ anomalies }) => lostWrites(history, anomalies[0]))];
   const byViolation = groupBy(found, ({ violation }) => violation);
   return {
     findings: violations.flatMap(({ name: violation, title: usual }) => {
@@ -45,48 +52,71 @@ export function diagnose(history: History, results: readonly CheckResult[]): Dia
         return {
           violation,
           signature: `${violation}:${isUsual ? history.header.workload : title}`,
-          title,
-          ...casesOf(cases, isUsual ? counted(results, violation) : 0),
+          title: cases.every(({ mayBeLost }) => mayBeLost) ? staleOrLost : title,
+          ...casesOf(history, cases, isUsual ? counted(refusals, violation) : 0),
         };
       });
     }),
-    unexplained: results.reduce((sum, result) => sum + unexplainedKeys(result, found), 0),
+    unexplained: refusals.reduce((sum, result) => sum + unexplainedKeys(result, found), 0),
     errors: errorGroups(history),
   };
 }
 
-/** `count`: how many there are of these cases if they have no keys, when not all were explained. */
-function casesOf(found: readonly CheckedCase[], count: number): Pick<Finding, 'checker' | 'cases' | 'leftOut'> {
+/** `count`: how many of these cases there are, explained or not; null if nobody has counted them. */
+function casesOf(
+  history: History,
+  found: readonly CheckedCase[],
+  count: number | null,
+): Pick<Finding, 'checker' | 'cases' | 'leftOut' | 'counts'> {
   const cases = clearestOfEachKey(found);
-  const [first, ...others] = cases.slice(0, mostCases).map(asCase);
-  const all = Math.max(cases.length, first?.key === null ? count : 0);
-  return { checker: present(cases[0]).checker, cases: [present(first), ...others], leftOut: all - others.length - 1 };
+  const [first, ...others] = cases.slice(0, mostCases).map(each => asCase(history, each));
+  const { checker, key } = present(cases[0]);
+  // Nobody knows the keys of the cases that were not explained.
+  const areUnexplained = count !== null && count > found.length;
+  const counts = count === null ? 'nothing' : areUnexplained ? 'cases' : null;
+  return {
+    checker,
+    cases: [present(first), ...others],
+    leftOut: (areUnexplained ? count : cases.length) - others.length - 1,
+    ...(counts === null || key === null ? {} : { counts }),
+  };
 }
 
-function unexplainedKeys(result: CheckResult, cases: readonly CheckedCase[]): number {
-  if (result.validity !== 'invalid') return 0;
+function unexplainedKeys(result: Refusal, cases: readonly CheckedCase[]): number {
   const explained = new Set(cases.flatMap(({ checker, key }) => (checker === result.checker ? [key] : [])));
   return (result.refuted?.keys ?? []).filter(key => !explained.has(key)).length;
 }
 
-/** Checkers explain only the first few findings of a kind, and count all. A kind that shows several violations tells nothing. */
-function counted(results: readonly CheckResult[], violation: Violation): number {
-  const counts = results.flatMap(result => {
-    if (result.validity !== 'invalid') return [];
+/**
+ * Checkers explain only the first few findings of a kind, and count all. A kind that shows several violations tells nothing, and what
+ * two checkers have seen is counted once. Null if the only checker that reports it ends at its first example.
+ */
+function counted(results: readonly Refusal[], violation: Violation): number | null {
+  const reporting = results.filter(({ anomalies }) => anomalies.some(one => one.violation === violation));
+  if (reporting.length > 0 && reporting.every(({ checker }) => checker === 'isolation')) return null;
+  const counts = reporting.map(result => {
     const kinds = [...groupBy(result.anomalies, ({ kind }) => kind)];
     const whole = kinds.filter(([, anomalies]) => anomalies.every(one => one.violation === violation));
-    return whole.map(([kind]) => Number(result.stats[kind] ?? 0));
+    return whole.reduce((sum, [kind]) => sum + Number(result.stats[kind] ?? 0), 0);
   });
-  return counts.reduce((sum, count) => sum + count, 0);
+  return Math.max(0, ...counts);
 }
 
 function clearestOfEachKey(cases: readonly CheckedCase[]): readonly CheckedCase[] {
-  const inOrder = cases.toSorted((one, other) => other.weight - one.weight);
+  const inOrder = cases.toSorted(
+    (one, other) => Number(one.mayBeLost ?? false) - Number(other.mayBeLost ?? false) || other.weight - one.weight,
+  );
   const keys = new Set<Key>();
   return inOrder.filter(({ key }) => key === null || (!keys.has(key) && keys.add(key)));
 }
 
-function asCase({ key, sentences, expected, actual, operations, faults }: FoundCase): Case {
+function asCase(history: History, found: FoundCase): Case {
+  const { key, expected, actual, operations, faults, mayBeLost } = found;
+  const sentences = [
+    ...found.sentences,
+    ...hiddenDifference(operations.map(({ id }) => history.operations.get(id))),
+    ...(mayBeLost ? [notFoundLater] : []),
+  ];
   return { key, sentences, expected, actual, operations, faults };
 }
 
@@ -95,9 +125,7 @@ export function citedInDiagnosis({ findings }: Pick<Diagnosis, 'findings'>): rea
   return findings.flatMap(({ cases }) => cases.flatMap(({ operations }) => operations.map(({ id }) => id)));
 }
 
-function casesIn(history: History, result: CheckResult): readonly FoundCase[] {
-  if (result.validity !== 'invalid') return [];
-  const { anomalies, refuted } = result;
+function casesIn(history: History, { anomalies, refuted }: Refusal): readonly FoundCase[] {
   const ofValues = refuted?.holds === 'value' ? valueCases(history, refuted.keys) : [];
   const explained = new Set(ofValues.map(({ key }) => key));
   const others = anomalies.filter(anomaly => !explained.has(anomaly.key));

@@ -17,6 +17,11 @@ export interface Finding {
   readonly cases: readonly [Case, ...Case[]];
   /** How many cases are not listed. */
   readonly leftOut: number;
+  /**
+   * Where cases have keys, but the checker has not named all of these: `cases` if it has counted its cases, `nothing` if it only gives
+   * an example. @default the keys are counted
+   */
+  readonly counts?: 'cases' | 'nothing';
   /** Why it does not fail the run, if somebody has said so. */
   readonly quarantine?: Quarantine;
   /** Where the same finding has a quarantine, when it has none here. */
@@ -74,4 +79,6 @@ export interface FoundCase extends Case {
   /** @default that of the violation */
   readonly title?: string;
   readonly weight: number;
+  /** Of a stale read: no later read has what it lacked. @default false */
+  readonly mayBeLost?: boolean;
 }

@@ -13,6 +13,8 @@ export interface Sides {
   readonly isCutOff: (operation: Operation, answer?: Operation) => boolean;
   /** Whether a fault between two indexes kept nodes apart, or made one forget. */
   readonly mayLose: (from: number, to: number) => boolean;
+  /** Whether there is only one node, and a fault that began between two indexes can have made it forget. */
+  readonly mayLoseOnlyCopy: (from: number, to: number) => boolean;
 }
 
 /** When a node could not reach the majority, in nanoseconds. */
@@ -37,5 +39,7 @@ export function sidesIn({ faults, header: { nodes } }: History): Sides {
     },
     mayLose: (from, to) =>
       real.some(({ fault, begin, end }) => begin < to && end > from && (fault.groups || fault.forgets !== 'nothing')),
+    mayLoseOnlyCopy: (from, to) =>
+      nodes.length === 1 && real.some(({ fault, begin }) => begin > from && begin < to && fault.forgets !== 'nothing'),
   };
 }

@@ -1,7 +1,7 @@
 /**
  * Parts of sentences about operations and faults, for readers who have never seen the run.
  */
-import { countOf } from '../base/text.ts';
+import { countOf, cut, showValue } from '../base/text.ts';
 import { moment, showKey } from '../checker/findings/words.ts';
 import { nameFault } from '../history/event.ts';
 import type { Operation } from '../history/operation.ts';
@@ -33,10 +33,38 @@ export function duringFault({ faults: [window], during }: Causes, when: 'promise
   return window && during === when ? `${start} during ${nameFault(window.fault)}` : '';
 }
 
+/** `Then came fault #1 (kill n1), at 1.616 s.` for the likeliest cause among those that began after an operation. */
+export function faultAfter({ faults }: Causes, operation: Operation, when: string): readonly string[] {
+  const window = faults.find(({ begin }) => begin > operation.return);
+  return window ? [`${when} came ${nameFault(window.fault)}, at ${moment(window.beginTime, window.begin)}.`] : [];
+}
+
+/** What is said of a stale read unless a later one has what it lacked. */
+export const notFoundLater = 'The history does not show whether what was missing is lost or was only late.';
+
+/** Where two values differ that look the same when they are cut; nothing if there are none. */
+export function hiddenDifference(operations: readonly Operation[]): readonly string[] {
+  const seen = new Map<string, { readonly id: number; readonly text: string }>();
+  for (const { id, input, output } of operations) {
+    for (const value of [input, output].filter(one => !Array.isArray(one))) {
+      const text = JSON.stringify(value) ?? '';
+      const other = seen.get(showValue(value));
+      seen.set(showValue(value), { id, text });
+      if (!other || other.text === text) continue;
+      let same = 0;
+      while (text[same] === other.text[same]) same++;
+      const [first, second] = [other.text, text].map(one => `…${cut(one.slice(same - 8), 32)}`);
+      return [`The values begin alike, and differ further on: #${other.id} has ${first}, and #${id} has ${second}.`];
+    }
+  }
+  return [];
+}
+
 /** `Stale reads (7 keys)` */
-export function inOneLine({ title, cases, leftOut }: Finding): string {
+export function inOneLine({ title, cases, leftOut, counts }: Finding): string {
   const [{ key }] = cases;
   const count = cases.length + leftOut;
-  if (key === null) return count === 1 ? title : `${title} (${countOf(count, 'case')})`;
+  if (counts === 'nothing') return title;
+  if (key === null || counts === 'cases') return count === 1 ? title : `${title} (${countOf(count, 'case')})`;
   return `${title} (${count === 1 ? `key ${showKey(key)}` : countOf(count, 'key')})`;
 }

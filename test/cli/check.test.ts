@@ -121,7 +121,11 @@ describe('ordeal check with several histories', () => {
       return [status, verdicts.map(line => line.trim()), stderr.match(/(?<=at: ).*/g)];
     };
     expect(run('broken', 'good', 'odd')).toEqual([64, ['PASS good'], ['broken:1:1 (key type)', 'odd:2']]);
-    expect(run('broken', 'stale', 'good')).toEqual([1, ['FAIL Stale reads', 'PASS good'], ['broken:1:1 (key type)']]);
+    expect(run('broken', 'stale', 'good')).toEqual([
+      1,
+      ['FAIL Stale reads or lost writes', 'PASS good'],
+      ['broken:1:1 (key type)'],
+    ]);
   });
 });
 

@@ -73,7 +73,8 @@ test('a value that only the smaller side of a partition returned may be kept all
     "stale-read
     n3 returned 1 for key x at 0.009 s.
     n3 had already acknowledged write 2 on key x at 0.004 s.
-    1 had been out of date for 0.004 s: it was replaced during fault #1 (partition n1,n2|n3)."
+    1 had been out of date for 0.004 s: it was replaced during fault #1 (partition n1,n2|n3).
+    The history does not show whether what was missing is lost or was only late."
   `);
 });
 
@@ -218,7 +219,11 @@ test('a finding has a signature without keys, values or nodes, and the worst cas
   const stale = (key: string): string =>
     [ran('p1@n1', `write ${key} 1`), ran('p1@n1', `write ${key} 2`), ran('p3@n3', `read ${key}`, '1')].join('\n');
   const [finding] = diagnosisOf(['a', 'b', 'c'].map(stale).join('\n')).findings;
-  expect(finding).toMatchObject({ signature: 'stale-read:lin-kv', title: 'Stale reads', checker: 'linearizable' });
+  expect(finding).toMatchObject({
+    signature: 'stale-read:lin-kv',
+    title: 'Stale reads or lost writes',
+    checker: 'linearizable',
+  });
   expect(finding?.cases.map(({ key }) => key).toSorted()).toEqual(['a', 'b', 'c']);
 });
 
@@ -237,7 +242,8 @@ test('a write that overlapped a compare-and-set came after it when that still fo
     n1 returned 2 for key x at 0.008 s.
     n1 had already acknowledged write 3 on key x at 0.005 s.
     2 had been out of date for 0.002 s: it was replaced during fault #1 (partition n1,n2|n3).
-    cas 1 to 2 (#1) still found 1, so 2 came before 3."
+    cas 1 to 2 (#1) still found 1, so 2 came before 3.
+    The history does not show whether what was missing is lost or was only late."
   `);
   expect(told(`${race('n1')} ${ran('p1@n1', 'cas x [2,4]')}`)).toMatchInlineSnapshot(`
     "lost-update

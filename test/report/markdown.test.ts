@@ -8,13 +8,14 @@ import { reportOfStory, staleRead } from '../page/reports.ts';
 
 test('the summary has the same facts as the terminal', () => {
   expect(reportOfStory(staleRead).data.markdown).toMatchInlineSnapshot(`
-    "## FAIL: Stale reads
+    "## FAIL: Stale reads or lost writes
 
     toy with stale-read, lin-kv, seed 7
 
     n3 returned 1 for key x at 2.110 s.
     n1 had already acknowledged write 2 on key x at 2.040 s.
     1 had been out of date for 0.060 s: it was replaced during fault \\#1 (partition n1).
+    The history does not show whether what was missing is lost or was only late.
 
     \`\`\`text
     expected: 2 (write 2 #1, acknowledged at 2.040 s)
@@ -30,7 +31,7 @@ test('the summary has the same facts as the terminal', () => {
     \`\`\`
 
     - ℹ️ **availability**: 100.0 % of 4 operations answered, 1.9 ok a second, at most 1.020 s without an ok
-    - ❌ **linearizable**: 1 of 1 key is not linearizable (minimal example: 3 operations on key x)
+    - ❌ **linearizable**: 1 of 1 key is not linearizable
 
     Run it again:
 
@@ -41,10 +42,12 @@ test('the summary has the same facts as the terminal', () => {
   `);
 });
 
-test('a node that died is named, whether or not something else was found', () => {
-  const facts: RunFacts = { errors: [], crashed: 'n2 died: exit code 3', interrupted: false, skipped: [] };
+test('a node that died is named, with the lines of its log and before the results, whether or not something else was found', () => {
+  const facts: RunFacts = { errors: [], crashed: 'n2 died:\n  line 9\nboom', interrupted: false, skipped: [] };
   const run = { plan: makePlan({}), facts, host: {}, environment: null };
-  expect(reportOfStory(staleRead, { run }).data.markdown).toContain('- ⚠️ n2 died: exit code 3\n');
+  expect(reportOfStory(staleRead, { run }).data.markdown).toContain(
+    '⚠️ n2 died:\n\n```text\n  line 9\nboom\n```\n\n- ℹ️',
+  );
 });
 
 test('foreign text cannot start markup, an element or a new line', () => {

@@ -5,10 +5,12 @@ import { expect, test } from 'vitest';
 import { defaultBudget } from '../../src/checker/checker.ts';
 import { linearizable } from '../../src/checker/linearizable/linearizable.ts';
 import { coverageOf } from '../../src/checker/measure/coverage.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import { conclude } from '../../src/gate/verdict.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
 import { modelByName } from '../../src/model/catalogue.ts';
+import { missedBug } from '../../src/report/terminal/remarks.ts';
 import { textReport } from '../../src/report/terminal/terminal.ts';
 import type { RunFacts } from '../../src/run/run.ts';
 import { history } from '../history/build.ts';
@@ -42,10 +44,12 @@ test('a stale read is shown with its operations, a drawing, the reason and the f
     2100ms p2@n3 invoke read x
     2110ms p2 ok 1
     2500ms fault end 1 partition n1 took-effect 12 messages dropped
+    2600ms p2@n3 invoke read x
+    2610ms p2 ok 2
   `);
   expect(printed).toMatchInlineSnapshot(`
     "
-      ✗ linearizable: 1 of 1 key is not linearizable (minimal example: 3 operations on key x)
+      ✗ linearizable: 1 of 1 key is not linearizable
 
     FAIL Stale reads
       toy, lin-kv, seed 7
@@ -82,7 +86,7 @@ test('an anomaly without a known cause is shown with the longest order of its op
   `);
   expect(printed).toMatchInlineSnapshot(`
     "
-      ✗ linearizable: 1 of 1 key is not linearizable (minimal example: 2 operations on key x)
+      ✗ linearizable: 1 of 1 key is not linearizable
 
     FAIL Wrong answers
       toy, lin-kv, seed 7
@@ -126,4 +130,10 @@ test('a linearizable history is reported in a few lines', () => {
       run it again: ordeal run --plan .ordeal/latest/plan.json
     "
   `);
+});
+
+test('a pass says so when it has missed a planted bug', () => {
+  const [planted, sound] = [makePlan({ system: 'toy', bug: ['lost-write'] }), makePlan({ system: 'toy' })];
+  expect(missedBug(planted, { verdict: 'pass' })).toEqual([expect.stringContaining('did not hit the planted bug')]);
+  expect([...missedBug(planted, { verdict: 'fail' }), ...missedBug(sound, { verdict: 'pass' })]).toEqual([]);
 });

@@ -129,7 +129,7 @@ describe('the run gives up', () => {
   test('after 10 s when replicas differ', async () => {
     const history = await readFinally(({ node }) => ({ value: node === 'n3' ? 4 : 5 }));
     expect(explanations(convergence, history)).toEqual([
-      'After everything was healed, the replicas do not agree:\n- get 0: n1 and n2 say 5; n3 says 4',
+      'In the end, the replicas do not agree:\n- get 0: n1 and n2 say 5; n3 says 4',
     ]);
     expect(lastCall(history)).toBe(10);
   });

@@ -88,5 +88,5 @@ test('a run that cannot start leaves a verdict that says why', async () => {
     results: [],
   });
   const { markdown } = runReport(readRun(directory), 'plan.json').data;
-  expect(markdown).toContain(`- ⚠️ could not start: ${message}`);
+  expect(markdown).toContain(`⚠️ could not start: ${message}`);
 });

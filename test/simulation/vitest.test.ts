@@ -33,11 +33,11 @@ test('a linearizable history passes, with the name of a model or a model', () =>
 
 test('a failure says what happened, as ordeal check does', () => {
   expect(messageOf(() => expect([...write, ...readOf(null)]).toBeLinearizable('register'))).toMatchInlineSnapshot(`
-    "Stale reads
+    "Stale reads or lost writes
 
     process 1 returned null at event 3.
     process 0 had already acknowledged write 1 at event 1.
-    null had been out of date for 0.000 ms.
+    The history does not show whether what was missing is lost or was only late.
 
     expected: 1 (write 1 #0, acknowledged at event 1)
     got:      null (#1 on process 1)

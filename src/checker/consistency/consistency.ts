@@ -135,7 +135,6 @@ function invalid<R>(
     anomaly.key === null
       ? 'the history is'
       : `${refuted.length} of ${countOf(judged, 'key')} ${refuted.length === 1 ? 'is' : 'are'}`;
-  const example = `minimal example: ${countOf(anomaly.operations.length, 'operation')}${onKey(anomaly.key)}`;
   const left = decided.undecided.length;
   const open = left === 0 ? '' : `; ${countOf(left, 'more key')} ${left === 1 ? 'was' : 'were'} not judged to the end`;
   return {
@@ -143,7 +142,7 @@ function invalid<R>(
     validity: 'invalid',
     anomalies: [anomaly, ...others.map(other => other.anomaly)],
     refuted: { keys: refuted, holds },
-    summary: `${what} not ${adjective} (${example})${open}`,
+    summary: `${what} not ${adjective}${open}`,
     stats: { ...stats, invalid: refuted.length, ...ofBest },
   };
 }

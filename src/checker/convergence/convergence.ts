@@ -98,8 +98,11 @@ function check(history: History): CheckResult {
   });
   if (result.validity !== 'invalid' || differing.length === 0) return result;
   const keys = new Set(differing.flatMap(({ key }) => key ?? [])).size;
+  // In the own copy of a set, each element is a key.
+  const areElements = (kind === 'set' || kind === 'messages') && asked.every(({ key }) => key === null);
+  const noun = areElements ? 'element' : 'key';
   const others = silent.length === 0 ? '' : `, and ${countOf(silent.length, 'silent replica')}`;
-  return { ...result, summary: `the replicas disagree${keys === 0 ? '' : ` on ${countOf(keys, 'key')}`}${others}` };
+  return { ...result, summary: `the replicas disagree${keys === 0 ? '' : ` on ${countOf(keys, noun)}`}${others}` };
 }
 
 /** A sentence when too little was asked to speak of agreement. */
@@ -113,28 +116,43 @@ function notAsked(nodes: readonly NodeName[], asked: readonly Operation[], copie
 
 const shownSubjects = 5;
 
-/** Says what differs where, and cites one read of each side. */
+/** Says what differs where, the shortest answers first, and cites one read of each side of the first. */
 function disagreement(
   differing: readonly Standing[],
   { nodes, kind }: { readonly nodes: readonly NodeName[]; readonly kind: AnswerKind },
 ): Finding {
-  const shown = differing.slice(0, shownSubjects).map(standing => ({ standing, sides: sidesOf(standing, nodes) }));
+  const shown = differing
+    .map(standing => ({ standing, sides: sidesOf(standing, nodes).map(side => withoutAccess(standing, side)) }))
+    .map(each => ({ ...each, size: JSON.stringify(each.sides.map(({ value }) => value)).length }))
+    // Own copies come last, because no operation shows them.
+    .toSorted((one, other) => Number(isCopy(one.standing)) - Number(isCopy(other.standing)) || one.size - other.size)
+    .slice(0, shownSubjects);
   const more = differing.length - shown.length;
   return {
     key: differing.length === 1 ? (differing[0]?.key ?? null) : null,
     explanation: [
-      'After everything was healed, the replicas do not agree:',
+      'In the end, the replicas do not agree:',
       ...shown.map(({ standing, sides }) => `- ${subjectWords(standing)}: ${sidesInWords(sides, kind)}`),
       ...(more > 0 ? [`- and ${more} more`] : []),
     ].join('\n'),
-    operations: shown
-      .flatMap(({ sides }) => sides.flatMap(({ operation }) => operation ?? []))
+    operations: present(shown[0])
+      .sides.flatMap(({ operation }) => operation ?? [])
       .toSorted((left, right) => left - right),
   };
 }
 
+function isCopy({ f }: Subject): boolean {
+  return f === 'replica';
+}
+
+/** Of a transaction that reads one key, what it found there. */
+function withoutAccess({ f }: Subject, side: Side): Side {
+  const [only, ...more] = f === 'txn' && Array.isArray(side.value) ? (side.value as readonly unknown[]) : [];
+  return Array.isArray(only) && more.length === 0 ? { ...side, value: (only as readonly unknown[])[2] } : side;
+}
+
 function subjectWords({ f, key }: Subject): string {
-  const what = f === 'replica' ? 'own copy of' : f;
+  const what = f === 'replica' ? 'own copy of' : f === 'txn' && key !== null ? 'the read of key' : f;
   return key === null ? what : `${what} ${showKey(key)}`;
 }
 

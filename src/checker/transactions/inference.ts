@@ -7,7 +7,7 @@
 
 import type { Edges } from './graph/edges.ts';
 import type { PlainLevel } from './levels.ts';
-import type { TransactionAnomaly } from './verdict.ts';
+import type { Dependency, TransactionAnomaly } from './verdict.ts';
 
 export interface Inference {
   /** By transaction: 1 if it took effect, also if nobody was told. Only these have edges. */
@@ -35,7 +35,7 @@ export interface Refusal {
   readonly anomaly: TransactionAnomaly;
 }
 
-export interface Proof {
+export interface Proof extends Pick<Dependency, 'shownBy'> {
   /** One of each transaction, both of one key. */
   readonly accesses: readonly [from: number, to: number];
   /** What else must be known to see it: `#2, which had seen #0, read what #1 wrote`. */

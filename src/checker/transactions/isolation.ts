@@ -75,9 +75,14 @@ function summaryOf(judged: readonly JudgedLevel[], count: number, asked: readonl
     );
   const has = (wanted: JudgedLevel['validity']): boolean => judged.some(({ validity }) => validity === wanted);
   if (!has('valid') && !has('invalid')) return `nothing is known about ${countOf(count, 'transaction')}`;
+  const broken = has('valid')
+    ? `but not to ${named('invalid')}`
+    : has('unknown')
+      ? `${countOf(count, 'transaction')} ${count === 1 ? 'does' : 'do'} not keep to ${named('invalid')}`
+      : `${transactions} no isolation level, not even to ${named('invalid')}`;
   const found = [
-    has('valid') ? `${transactions} ${named('valid')}` : `${transactions} no isolation level`,
-    ...(has('invalid') ? [`but not to ${named('invalid')}`] : []),
+    ...(has('valid') ? [`${transactions} ${named('valid')}`] : []),
+    ...(has('invalid') ? [broken] : []),
     ...(has('unknown') ? [`and ${named('unknown')} is undecided`] : []),
   ].join(', ');
   return has('invalid') || has('unknown') ? `${found}; required: ${asked.join(' or ')}` : found;

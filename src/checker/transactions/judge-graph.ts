@@ -112,10 +112,13 @@ export function cycleAnomaly(
   });
   const keys = new Set(cycle.map(({ key }) => key).filter(key => key !== null));
   const words = cycle.map(each => each.words);
+  // Writes alone are always possible: it takes the read that shows their order.
+  const hasRead = cycle.some(each => each.reason === 'wr' || each.reason === 'rw');
+  const readers = hasRead ? [] : cycle.flatMap(({ shownBy }) => shownBy?.reader ?? []);
   return {
     ...nameCycle(cycle),
     key: keys.size === 1 ? [...keys][0]! : null,
-    transactions: cycle.map(({ from }) => from),
+    transactions: [...new Set([...cycle.map(({ from }) => from), ...readers])],
     cycle,
     explanation: `${words.slice(0, -1).join('; ')}; but ${words.at(-1)}. So ${cycle.length === 2 ? 'neither' : 'none of them'} can have come first.`,
   };

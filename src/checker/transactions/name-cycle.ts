@@ -33,7 +33,9 @@ function kindOf(cycle: readonly Dependency[]): readonly [kind: string, violation
   if (missed === 0 && readsOther) {
     return isOrdered ? ['future-read', 'uncommitted-read'] : ['circular-reads', 'uncommitted-read'];
   }
-  if (missed === 0) return isOrdered ? ['late-write', 'wrong-order'] : ['dirty-write', 'dirty-write'];
+  const isAbsent = cycle.some(({ shownBy }) => shownBy?.isMissed);
+  if (missed === 0)
+    return isOrdered ? ['late-write', isAbsent ? 'stale-read' : 'wrong-order'] : ['dirty-write', 'dirty-write'];
   if (isOrdered) return ['stale-read', 'stale-read'];
   if (missed === 1 && cycle.every(({ key }) => key === cycle[0]!.key)) {
     return readsOther ? ['non-repeatable-read', 'read-skew'] : ['lost-update', 'lost-update'];

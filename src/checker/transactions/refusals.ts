@@ -28,7 +28,7 @@ const kinds = {
 export type RefusalKind = keyof typeof kinds;
 
 export type Proven = Pick<TransactionAnomaly, 'key' | 'transactions' | 'explanation'> &
-  Partial<Pick<TransactionAnomaly, 'cycle'>>;
+  Partial<Pick<TransactionAnomaly, 'cycle' | 'violation'>>;
 
 export interface Refusals {
   /** `describe` is called for the first one of a kind only. */

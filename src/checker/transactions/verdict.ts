@@ -7,6 +7,8 @@ import type { Level } from './levels.ts';
 
 /** Between transactions. `#11 read nothing from 9, before #17 wrote 3` */
 export interface Dependency extends OperationDependency {
+  /** For two writes: the transaction whose read shows their order, and whether it does so by lacking the second one. */
+  readonly shownBy?: { readonly reader: number; readonly isMissed: boolean };
   /** Number of the key; null for an order in which transactions ran. */
   readonly key: number | null;
 }

@@ -35,11 +35,16 @@ export function dependencyOf(
   if (why === reason.realTime) {
     return { ...edge, key: null, words: `#${from} had returned before #${to} was called` };
   }
-  const { accesses, because } = prove(from, to, why);
+  const { accesses, because, ...shown } = prove(from, to, why);
   const [first, second] = accesses.map(access => accessWords(transactions, access)) as [string, string];
   const words =
     why === reason.wr ? `#${from} ${first}, and #${to} ${second}` : `#${from} ${first}, before #${to} ${second}`;
-  return { ...edge, key: transactions.key[accesses[0]]!, words: because ? `${words}, because ${because}` : words };
+  return {
+    ...edge,
+    ...shown,
+    key: transactions.key[accesses[0]]!,
+    words: because ? `${words}, because ${because}` : words,
+  };
 }
 
 /** `appended 3 to x`, `wrote 3 to x`, `read [1,2] from x`, `read nothing from x`. */

@@ -7,7 +7,7 @@ import { countOf, wrap } from '../../base/text.ts';
 import type { Origin } from '../../config/plan/origins.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { runAgain, titleOf } from '../../report/run-report/run-report.ts';
-import { remarksOn } from '../../report/terminal/remarks.ts';
+import { missedBug, remarksOn } from '../../report/terminal/remarks.ts';
 import { textReport } from '../../report/terminal/terminal.ts';
 import { describeSystem, type Plan } from '../../run/plan.ts';
 import { type CaseOutcome, expectationInWords } from '../../session/cases.ts';
@@ -32,13 +32,14 @@ export function planLine(plan: Plan): string {
   ].join(', ');
 }
 
-export function runText({ directory, judgement, verdict, facts, reportError }: FinishedRun): string {
+export function runText({ plan, directory, judgement, verdict, facts, reportError }: FinishedRun): string {
   return textReport({
     title: titleOf(judgement.header),
     judgement,
     verdict,
     closing: [
       ...remarksOn(facts),
+      ...missedBug(plan, verdict),
       `report:      ${reportError === null ? shownPath(directory.report) : `could not be written: ${reportError}`}`,
       `everything:  ${shownPath(directory.path)}/`,
       `run it again: ${runAgain(shownPath(directory.plan))}`,

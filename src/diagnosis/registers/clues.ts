@@ -2,10 +2,11 @@
  * What is wrong with the values of one key: not only that an answer was old, but what became of the newer value.
  *
  * An old value in a read may only mean that its node lags behind. The newer one is *gone* if the data went on from the old one,
- * which three things show:
+ * which four things show:
  *
  * - a cas from the old value succeeded;
  * - in the end, all replicas hold the old value;
+ * - the only node has the old value after a fault that can make it forget, and nobody finds a newer one from before;
  * - a node returned a newer value and then the old one, and nobody finds the newer one any more.
  *
  * Then an acknowledged value is lost, and one that was never acknowledged should not have been read. If the write of the old value
@@ -88,10 +89,31 @@ export function cluesIn(versions: Versions, { settled, sides }: ClueContext): re
       updates.set(operation, { ...sighting, rival: newer.acknowledged ?? newer.seen ?? operation });
     } else if (between && isWrittenAgain(sighting, between, { sides, sightings: versions.sightings })) {
       clues.push({ ...sighting, violation: 'old-value', newer: between });
-    } else if (newer) clues.push({ ...sighting, violation: 'stale-read', newer, race });
+    } else if (newer) {
+      const clue = { ...sighting, newer, race };
+      const isForgotten = replaced?.acknowledged && sides.mayLoseOnlyCopy(replaced.acknowledged.return, call);
+      clues.push({
+        ...clue,
+        violation: isForgotten && !isNewerFoundLater(clue, versions) ? 'lost-write' : 'stale-read',
+      });
+    }
   }
   const others = Array.from(updates.values(), (update): Clue => ({ ...update, violation: 'lost-update', newer: null }));
   return [...clues, ...others];
+}
+
+/** Whether a newer value that was there before this answer was asked for is found afterwards, so that it was not lost. */
+export function isNewerFoundLater(
+  { operation: { call }, version, newer }: Omit<Clue, 'violation'>,
+  { all }: Versions,
+): boolean {
+  return all.some(
+    each =>
+      (each.lastSeen?.call ?? 0) > call &&
+      each !== version &&
+      (each === newer || each.from > (newer?.from ?? Infinity)) &&
+      [each.acknowledged, each.seen].some(known => known && known.return < call),
+  );
 }
 
 interface Searches {

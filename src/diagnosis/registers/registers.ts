@@ -12,7 +12,7 @@ import { causesOf } from '../causes.ts';
 import type { FoundCase } from '../finding.ts';
 import { rivalLeaders } from '../leaders.ts';
 import { type Sides, sidesIn } from '../sides.ts';
-import { type Clue, cluesIn } from './clues.ts';
+import { type Clue, cluesIn, isNewerFoundLater } from './clues.ts';
 import { promisedIn, type Story, storyOf } from './story.ts';
 import { type Versions, versionsOf } from './versions.ts';
 
@@ -69,7 +69,7 @@ const mostWeighed = 50;
 /** In seconds. A fault that was active says more than any length of time. */
 const weightOfFault = 1e6;
 
-/** Takes the clue that says most: one that a fault explains, and of these the one with the longest time between promise and answer. */
+/** Takes the clue that says most: one that leaves no doubt, that a fault explains, and with the longest time between promise and answer. */
 function caseOf(history: History, { clues, versions, settled, sides }: KeyClues): FoundCase {
   const weighed = clues
     .map(clue => ({ clue, seconds: secondsBetween(clue) }))
@@ -77,13 +77,18 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
     .slice(0, mostWeighed)
     .map(({ clue, seconds }) => {
       const causes = causesOf(history, { promised: beginningOf(clue, versions), broken: clue.operation });
-      return { clue, causes, weight: seconds + (causes.during === null ? 0 : weightOfFault) };
+      const mayBeLost = clue.violation === 'stale-read' && !isNewerFoundLater(clue, versions);
+      return { clue, causes, mayBeLost, weight: seconds + (causes.during === null ? 0 : weightOfFault) };
     });
-  const best = weighed.reduce((one, other) => (other.weight > one.weight ? other : one));
-  const { clue, causes, weight } = best;
+  const certain = weighed.filter(({ mayBeLost }) => !mayBeLost);
+  const best = (certain.length > 0 ? certain : weighed).reduce((one, other) =>
+    other.weight > one.weight ? other : one,
+  );
+  const { clue, causes, mayBeLost, weight } = best;
   return {
     violation: clue.violation,
     weight,
+    mayBeLost,
     key: clue.operation.key,
     faults: causes.faults.map(({ fault }) => fault.id),
     ...withRemarks(storyOf({ clue, versions, settled, causes, sides }), rivalLeaders(history, causes, clue.operation)),

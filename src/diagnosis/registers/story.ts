@@ -9,7 +9,7 @@ import { describeValueOperation } from '../../model/guarded-value.ts';
 import type { Causes } from '../causes.ts';
 import type { Case, CitedOperation } from '../finding.ts';
 import type { Sides } from '../sides.ts';
-import { acknowledgedBy, at, duringFault, node } from '../words.ts';
+import { acknowledgedBy, at, duringFault, faultAfter, node } from '../words.ts';
 import type { Clue, ValueViolation } from './clues.ts';
 import type { Version, Versions } from './versions.ts';
 
@@ -57,13 +57,19 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
     const { isSettled } = clue;
     const isMinority = causes.during === 'promised' && sides.isCutOff(promise);
     const minority = isMinority ? ['The majority of the nodes was on the other side.'] : [];
+    const older = clue.version.writer
+      ? 'an older value that nothing wrote again'
+      : 'as if nothing had ever been written';
     const ending = isSettled
-      ? `In the end, ${replicas(settled)} ${settled.length === 1 ? 'returns' : 'return'} ${old}, an older value that nothing wrote again.`
-      : `Yet ${node(clue.operation)} had the older value ${old}: ${describeValueOperation(clue.operation)} succeeded ${at(clue.operation)}.`;
+      ? `In the end, ${replicas(settled)} ${settled.length === 1 ? 'returns' : 'return'} ${old}, ${older}.`
+      : clue.operation.f === 'cas'
+        ? `Yet ${node(clue.operation)} had the older value ${old}: ${describeValueOperation(clue.operation)} succeeded ${at(clue.operation)}.`
+        : `The only replica returned ${old} ${at(clue.operation)}, ${older}.`;
     return {
       sentences: [
         `${acknowledgedBy(promise)}${duringFault(causes, 'promised')}.`,
         ...minority,
+        ...(causes.during === 'promised' ? [] : faultAfter(causes, promise, 'Then')),
         ...orderOf(clue),
         ending,
       ],
@@ -91,6 +97,7 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
     return {
       sentences: [
         `${acknowledgedBy(promise)}${duringFault(causes, 'promised')}.`,
+        ...(causes.during === 'promised' ? [] : faultAfter(causes, promise, 'Next')),
         `${back}.`,
         `${old} was written only once${write ? ` (#${write.id})` : ''}, so that write took effect twice.`,
       ],
@@ -156,16 +163,19 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
     const { operation, newer, version } = clue;
     const { promise, value } = promisedIn(clue, versions);
     const old = showValue(version.value);
-    const age = operation.callTime - (newer?.acknowledged ?? promise).returnTime;
+    const first = newer?.acknowledged ?? promise;
+    const age = operation.callTime - first.returnTime;
+    const since = first === promise ? '' : `, since ${describeValueOperation(first)} (#${first.id}) ${at(first)}`;
     return {
       sentences: [
         `${node(operation)} returned ${old}${onKey(operation)} ${at(operation)}${duringFault(causes, 'broken')}.`,
         `${acknowledgedBy(promise, { isBefore: true })}.`,
-        ...(age > 0
+        ...(age > 0 && !at(operation).includes('event')
           ? [
-              `${old} had been out of date for ${formatNanos(age)}${duringFault(causes, 'promised', ': it was replaced')}.`,
+              `${old} had been out of date for ${formatNanos(age)}${since}${duringFault(causes, 'promised', ': it was replaced')}.`,
             ]
           : []),
+        ...(causes.during === null ? faultAfter(causes, first, 'In between') : []),
         ...orderOf(clue),
       ],
       expected: { value, source: sourceOf(promise) },

@@ -3,6 +3,7 @@
  */
 import type { Operation } from '../../history/operation.ts';
 import type { ReportData } from '../data.ts';
+import { showForeign } from '../format.ts';
 import { problems } from '../problems.ts';
 import { drawingOf, inAll, valuesOf } from '../terminal/finding-text.ts';
 import { markOf } from '../verdicts.ts';
@@ -22,8 +23,8 @@ export function markdownSummary(summary: Summary): string {
     markdownLine(title),
     '',
     ...(verdict.verdict === 'fail' ? describe(summary) : []),
+    ...problems(summary).flatMap(describeProblem),
     ...results.map(result => `- ${markOf(result).emoji} **${result.checker}**: ${markdownLine(result.summary)}`),
-    ...problems(summary).map(problem => `- ⚠️ ${markdownLine(problem)}`),
     ...(run?.facts?.notes ?? []).map(note => `- Note: ${markdownLine(note)}`),
     '',
     'Run it again:',
@@ -31,6 +32,13 @@ export function markdownSummary(summary: Summary): string {
     markdownBlock(reproduce),
     '',
   ].join('\n');
+}
+
+/** The lines after the first are those of a log or a stack trace, and stay lines. */
+function describeProblem(problem: string): readonly string[] {
+  const [first = '', ...lines] = problem.split('\n');
+  const block = lines.length === 0 ? [] : [markdownBlock(lines.map(line => showForeign(line, 500)).join('\n')), ''];
+  return [`⚠️ ${markdownLine(first)}`, '', ...block];
 }
 
 /** The clearest case of the gravest finding, and in a line what else was found. */

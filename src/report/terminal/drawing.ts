@@ -6,19 +6,16 @@
  *     process 2 on n1                                ├ #2 read -> 1 ┤
  *
  * Only the order of events is to scale. An operation whose end is not known runs to the right border. If there is not
- * enough room, the text is cut, and finally left out.
+ * enough room, the text is cut, and then the bars have only their numbers and are listed below.
  */
 import { cut, showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { showTransaction } from '../../model/transactional.ts';
 
 const widest = 100;
-/** How much text each bar has: with or without the number of the operation, and up to so many characters. */
-const textSizes = [
-  { numbered: true, length: 32 },
-  { numbered: true, length: 24 },
-  ...[24, 18, 14, 10, 7, 4].map(length => ({ numbered: false, length })),
-];
+/** What a bar may say, the most first. Sentences name operations by their numbers, so these are the last to go. */
+const texts = [32, 24].map(length => (operation: Operation) => cut(numbered(operation), length));
+const onlyNumber = ({ id }: Operation): string => `#${id}`;
 
 /** Lines of at most as many characters as are given, and never more than 100. */
 export function drawOverlap(operations: readonly Operation[], given = widest): string {
@@ -29,6 +26,7 @@ export function drawOverlap(operations: readonly Operation[], given = widest): s
   const names = lanes.map(([first]) => nameOf(first as Operation));
   const margin = Math.max(...names.map(name => name.length)) + 2;
   const drawing = arrange(operations, width - margin);
+  const listed = drawing.words === onlyNumber ? ['', ...operations.map(one => cut(numbered(one), width))] : [];
   return lanes
     .map((lane, index) => {
       const line = lane.reduce((text, operation) => {
@@ -37,6 +35,7 @@ export function drawOverlap(operations: readonly Operation[], given = widest): s
       }, '');
       return `${(names[index] ?? '').padEnd(margin)}${line}`.trimEnd().slice(0, width);
     })
+    .concat(listed)
     .join('\n');
 }
 
@@ -59,8 +58,7 @@ function arrange(operations: readonly Operation[], room: number): Drawing {
       ...(Number.isFinite(operation.return) ? [{ at: operation.return, ended: operation }] : []),
     ])
     .toSorted((one, other) => one.at - other.at);
-  for (const { numbered, length } of textSizes) {
-    const words = (operation: Operation) => cut((numbered ? `#${operation.id} ` : '') + wordsOf(operation), length);
+  for (const words of [...texts, onlyNumber]) {
     const columns = new Map<number, number>();
     const endOfText = (operation: Operation) => (columns.get(operation.call) ?? 0) + words(operation).length + 3;
     let column = -2;
@@ -94,6 +92,10 @@ function bar(operation: Operation, { begin, end, words }: Drawing): string {
 function showInput(f: string, input: unknown): string {
   const isPair = f === 'cas' && Array.isArray(input) && input.length === 2;
   return isPair ? input.map(value => showValue(value)).join(' to ') : showValue(input);
+}
+
+function numbered(operation: Operation): string {
+  return `#${operation.id} ${wordsOf(operation)}`;
 }
 
 function wordsOf({ f, input, output, outcome }: Operation): string {

@@ -41,7 +41,7 @@ function inWords({ value, source }: Claim): string {
 
 /** `Stale reads (7 keys), Lost update (key 3)`; empty when there is only one case. */
 export function inAll(findings: readonly Finding[]): string {
-  const isSeveral = findings.length > 1 || findings.some(({ cases }) => cases.length > 1);
+  const isSeveral = findings.length > 1 || findings.some(({ cases, leftOut }) => cases.length + leftOut > 1);
   return isSeveral ? findings.map(inOneLine).join(', ') : '';
 }
 

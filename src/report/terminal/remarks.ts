@@ -1,6 +1,8 @@
 /**
  * What a reader of a verdict must know about its run.
  */
+import type { Verdict } from '../../gate/verdict.ts';
+import type { Plan } from '../../run/plan.ts';
 import type { RunFacts } from '../../run/run.ts';
 
 export function remarksOn({ endedEarly, interrupted, notes = [] }: RunFacts): readonly string[] {
@@ -9,4 +11,10 @@ export function remarksOn({ endedEarly, interrupted, notes = [] }: RunFacts): re
     ...(endedEarly === undefined ? [] : [`ended early: ${endedEarly}`]),
     ...notes.map(note => `note: ${note}`),
   ];
+}
+
+/** A pass does not mean that a planted bug is gone. */
+export function missedBug({ system }: Pick<Plan, 'system'>, { verdict }: Pick<Verdict, 'verdict'>): readonly string[] {
+  const isMissed = verdict === 'pass' && 'bugs' in system && system.bugs.length > 0;
+  return isMissed ? ['note: this run did not hit the planted bug; try a longer --time-limit, or --runs 5'] : [];
 }

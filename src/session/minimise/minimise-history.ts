@@ -27,30 +27,32 @@ const mostCited = 10;
 
 export async function minimiseHistory(history: History, options: HistoryOptions): Promise<History> {
   const { findings, budget } = options;
-  const [{ signature, cases }] = findings;
+  const [{ signature, title, cases }] = findings;
   const events = eventsByOperation(history);
-  const signaturesIn = (part: readonly HistoryEvent[]): readonly string[] => {
+  const foundIn = (part: readonly HistoryEvent[]): readonly Finding[] => {
     try {
-      return options.findingsIn(historyFromEvents(history.header, part)).map(found => found.signature);
+      return options.findingsIn(historyFromEvents(history.header, part));
     } catch {
       return [];
     }
   };
-  const isSame = (found: readonly string[]): boolean =>
-    found.includes(signature) && found.every(each => findings.some(known => known.signature === each));
+  // The title counts too: it takes a later read to prove that a stale one lost nothing.
+  const isSame = (found: readonly Finding[]): boolean =>
+    found.some(each => each.signature === signature && each.title === title) &&
+    found.every(each => findings.some(known => known.signature === each.signature));
   const cited = cases[0].operations.map(({ id }) => id);
   const proof = cited.length <= mostCited ? cited : [];
   const partOf = (ids: readonly number[]) => only(new Set([...proof, ...ids]), events, history);
   const shows = (ids: readonly number[]): boolean =>
-    isSame(signaturesIn(partOf(ids))) &&
-    (proof.length > 0 || signaturesIn(othersUnknown(new Set(ids), events)).includes(signature));
+    isSame(foundIn(partOf(ids))) &&
+    (proof.length > 0 || foundIn(othersUnknown(new Set(ids), events)).some(each => each.signature === signature));
 
   const all = Array.from(history.operations, ({ id }) => id).filter(id => !proof.includes(id));
   const ofKey = all.filter(id => history.operations.get(id).key === cases[0].key);
   const start = [[], cited.filter(id => !proof.includes(id)), ofKey].find(shows) ?? all;
   const part = partOf(await smallestOf(start, shows, budget));
   const withoutCopies = part.filter(({ type }) => type !== 'replica');
-  return historyFromEvents(history.header, isSame(signaturesIn(withoutCopies)) ? withoutCopies : part);
+  return historyFromEvents(history.header, isSame(foundIn(withoutCopies)) ? withoutCopies : part);
 }
 
 /** Delta debugging: takes out ever smaller pieces, until no single item can go. */

@@ -64,7 +64,7 @@ describe('replicas that do not agree', () => {
           kind: 'not-converged',
           key: 'x',
           signature: 'convergence:not-converged',
-          explanation: 'After everything was healed, the replicas do not agree:\n- get x: n1 and n3 say 5; n2 says 6',
+          explanation: 'In the end, the replicas do not agree:\n- get x: n1 and n3 say 5; n2 says 6',
           operations: [0, 1],
         },
       ],
@@ -79,7 +79,7 @@ describe('replicas that do not agree', () => {
       .run('n2', 'read', { output: all })
       .run('n3', 'read', { output: [8, 0] });
     expect(explanations(convergence, story.history())).toEqual([
-      'After everything was healed, the replicas do not agree:\n- read: n1 and n2 hold all 9; n3 lacks 1, 2, 3, 4, 5 and 2 more',
+      'In the end, the replicas do not agree:\n- read: n1 and n2 hold all 9; n3 lacks 1, 2, 3, 4, 5 and 2 more',
     ]);
   });
 
@@ -89,7 +89,7 @@ describe('replicas that do not agree', () => {
       for (let key = 0; key < 8; key++) story.run(node, 'get', { key, output: `${node}-${key}` });
     expect(explanations(convergence, story.history())).toEqual([
       [
-        'After everything was healed, the replicas do not agree:',
+        'In the end, the replicas do not agree:',
         '- get 0: n1 says "n1-0"; n2 says "n2-0"; n3 says "n3-0"',
         '- get 1: n1 says "n1-1"; n2 says "n2-1"; n3 says "n3-1"',
         '- get 2: n1 says "n1-2"; n2 says "n2-2"; n3 says "n3-2"',
@@ -228,7 +228,7 @@ describe('copies that nodes show of themselves', () => {
       stats: { copies: 3 },
     });
     expect(explanations(convergence, shown({ x: 5, y: 1 }, { x: 5 }, { x: 5 }).history())).toEqual([
-      'After everything was healed, the replicas do not agree:\n- own copy of y: n2 and n3 say null; n1 says 1',
+      'In the end, the replicas do not agree:\n- own copy of y: n2 and n3 say null; n1 says 1',
     ]);
   });
 

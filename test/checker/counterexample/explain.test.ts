@@ -230,7 +230,7 @@ describe('other models', () => {
     expect(shown('counter', list)).toMatchInlineSnapshot(`
       "
       linearizable:counter:excess-amount
-      Process 2: read -> 4 (#2, 0.040 s to 0.050 s). That is impossible: 1 change, together 1, had been acknowledged before, and 1 other may have happened by then; so the counter was at least 1 and at most 3.
+      Process 2: read -> 4 (#2, 0.040 s to 0.050 s). That is impossible: the changes that had been acknowledged before add up to 1, and 1 more may have been made by then; so the counter was at least 1 and at most 3.
       process 2  ├ #2 read -> 4 ┤
       "
     `);
@@ -365,7 +365,7 @@ describe('the drawing', () => {
     `);
   });
 
-  test('is never wider than a hundred columns: words are shortened first, then left out', () => {
+  test('is never wider than a hundred columns: words are shortened first, then listed below, then left out', () => {
     const row = (count: number, width: number) =>
       Array.from({ length: count }, (_, turn) => write('x'.repeat(width), 2 * turn, 2 * turn + 1)).map((one, turn) => ({
         ...one,
@@ -373,16 +373,33 @@ describe('the drawing', () => {
       }));
     expect(draw(row(6, 20))).toMatchInlineSnapshot(`
       "
-      process 0  ├ write "xx… ┤                               ├ write "xx… ┤
-      process 1                 ├ write "xx… ┤                               ├ write "xx… ┤
-      process 2                                ├ write "xx… ┤                               ├ write "xx… ┤
+      process 0  ├ #0 ┤               ├ #3 ┤
+      process 1         ├ #1 ┤               ├ #4 ┤
+      process 2                ├ #2 ┤               ├ #5 ┤
+
+      #0 write "xxxxxxxxxxxxxxxxxxxx"
+      #1 write "xxxxxxxxxxxxxxxxxxxx"
+      #2 write "xxxxxxxxxxxxxxxxxxxx"
+      #3 write "xxxxxxxxxxxxxxxxxxxx"
+      #4 write "xxxxxxxxxxxxxxxxxxxx"
+      #5 write "xxxxxxxxxxxxxxxxxxxx"
       "
     `);
     expect(draw(row(9, 4))).toMatchInlineSnapshot(`
       "
-      process 0  ├ wri… ┤                   ├ wri… ┤                   ├ wri… ┤
-      process 1           ├ wri… ┤                   ├ wri… ┤                   ├ wri… ┤
-      process 2                    ├ wri… ┤                   ├ wri… ┤                   ├ wri… ┤
+      process 0  ├ #0 ┤               ├ #3 ┤               ├ #6 ┤
+      process 1         ├ #1 ┤               ├ #4 ┤               ├ #7 ┤
+      process 2                ├ #2 ┤               ├ #5 ┤               ├ #8 ┤
+
+      #0 write "xxxx"
+      #1 write "xxxx"
+      #2 write "xxxx"
+      #3 write "xxxx"
+      #4 write "xxxx"
+      #5 write "xxxx"
+      #6 write "xxxx"
+      #7 write "xxxx"
+      #8 write "xxxx"
       "
     `);
     expect(draw(row(36, 4))).toMatchInlineSnapshot(`

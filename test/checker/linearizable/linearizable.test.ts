@@ -119,7 +119,7 @@ describe('keys', () => {
   test('one invalid key makes the whole history invalid, and is named', () => {
     const history = written([...onKey('x', [write(1, 0, 1)]), ...onKey('y', [write(1, 2, 3), read(2, 4, 5)])]);
     const result = judged('register', history);
-    expect(result.summary).toBe('1 of 2 keys is not linearizable (minimal example: 1 operation on key y)');
+    expect(result.summary).toBe('1 of 2 keys is not linearizable');
     expect(result).toMatchObject({ anomalies: [{ key: 'y', signature: 'linearizable:register:phantom-value' }] });
   });
 

@@ -136,7 +136,7 @@ describe('the explanation', () => {
       .run('n2', 'read', { key: 0, output: 2, process: 1 })
       .run('n2', 'read', { key: 0, output: null, process: 1 });
     const result = verdictOf(checkerByName('sequential'), story.history());
-    expect(result.summary).toBe('1 of 1 key is not sequentially consistent (minimal example: 2 operations on key 0)');
+    expect(result.summary).toBe('1 of 1 key is not sequentially consistent');
     expect(textOf(result)).toMatchInlineSnapshot(`
       "sequential:cas-register:went-back
       Key 0: Process 1 on n2: read -> null (#3, 0.600 s to 0.700 s). That is impossible: the same process had already seen 2 by read -> 2 (#2); null is what was there at first, and nothing writes it again."

@@ -1,7 +1,7 @@
 /**
  * Defects of a counter: a number that it cannot have reached yet, or must have passed.
  */
-import { countOf } from '../../../base/text.ts';
+import { showCount } from '../../../base/text.ts';
 import { changeOf } from '../../../model/counter.ts';
 import { type Defect, mayHaveHappened, type Question } from './defect.ts';
 
@@ -19,8 +19,8 @@ export function amountDefect({ late, part, words }: Question): Defect | null {
   if (late.output >= least && late.output <= most) return null;
   const range = least === most ? `exactly ${least}` : `at least ${least} and at most ${most}`;
   const text =
-    `${words.impossible(late)}${countOf(certain.length, 'change')}, together ${done}, had been acknowledged before, and ` +
-    `${countOf(open.length, 'other')} may have happened by then; so the counter was ${range}.`;
+    `${words.impossible(late)}the changes that had been acknowledged before add up to ${done}, and ` +
+    `${open.length === 0 ? 'no other was' : `${showCount(open.length)} more may have been`} made by then; so the counter was ${range}.`;
   return {
     shape: late.output < least ? 'missing-amount' : 'excess-amount',
     violation: 'wrong-count',

@@ -96,13 +96,21 @@ function disagreement(
   reads: readonly [number, number],
   at: number,
 ): ReturnType<Parameters<Refusals['add']>[1]> {
-  const { key, value, elements } = transactions;
+  const { key, value, length, elements, call, return: end } = transactions;
+  const lacks = (access: number, other: number): boolean =>
+    !elements.subarray(value[access], value[access]! + length[access]!).includes(elements[value[other]! + at]!);
+  const isBehind = (access: number, other: number): boolean =>
+    lacks(access, other) && end[owners[other]!]! < call[owners[access]!]!;
+  const [one, other] = reads;
+  const isSwapped = !lacks(one, other) && !lacks(other, one);
+  const isMissed = isBehind(one, other) || isBehind(other, one);
   const said = reads.map(
     access => `${JSON.stringify(valueOf(transactions, elements[value[access]! + at]!))} for #${owners[access]}`,
   );
   return {
     key: key[reads[0]]!,
+    violation: isSwapped ? 'wrong-order' : isMissed ? 'stale-read' : 'wrong-answer',
     transactions: reads.map(access => owners[access]!),
-    explanation: `Element ${at + 1} of ${keyName(transactions, key[reads[0]]!)} was ${said.join(' and ')}, so neither list is the beginning of the other.`,
+    explanation: `Element ${at + 1} of the list at key ${keyName(transactions, key[reads[0]]!)} was ${said.join(' and ')}, so neither list is the beginning of the other.`,
   };
 }

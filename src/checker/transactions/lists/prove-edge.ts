@@ -3,7 +3,7 @@
  * edges take no memory for them.
  */
 import { present } from '../../../base/assert.ts';
-import { read, type Transactions, write } from '../columns.ts';
+import { ownersOf, read, type Transactions, write } from '../columns.ts';
 import { reason } from '../graph/edges.ts';
 import type { Proof } from '../inference.ts';
 import { accessWords } from '../words.ts';
@@ -34,8 +34,15 @@ export function proveEdge(transactions: Transactions, { place }: LongestLists, {
   const missed = (): Proof['accesses'] =>
     find([read, write], (length, append) => length >= 0 && (append < 0 || append >= length));
   switch (why) {
-    case reason.ww:
-      return { accesses: find([write, write], (one, other) => one >= 0 && (other < 0 || other > one)) };
+    case reason.ww: {
+      const accesses = find([write, write], (one, other) => one >= 0 && (other < 0 || other > one));
+      const last = Math.max(...accesses.map(access => place[access]!));
+      const shown = kind.findIndex((its, at) => its === read && key[at] === key[accesses[0]] && place[at]! > last);
+      if (shown < 0) return { accesses };
+      const [reader, isMissed] = [ownersOf(transactions)[shown]!, place[accesses[1]]! < 0];
+      const because = `#${reader} ${accessWords(transactions, shown)}${isMissed ? ', which has only the first' : ''}`;
+      return { accesses, because, shownBy: { reader, isMissed } };
+    }
     case reason.wr:
       return { accesses: find([write, read], (append, length) => append >= 0 && append === length - 1) };
     case reason.rw:

@@ -154,7 +154,9 @@ function returned(register: Register, { node, value, known, newer }: Ban, { agai
       : `${atNode(known)} answered get ${key} with ${shown}, so ${node} knew it.`;
   const then = `Then ${acknowledged(newer)}, so ${newer.f === 'remove' ? 'the value is gone' : 'the newer value counts'}.`;
   const other =
-    removal && removal !== newer ? ` ${showRequest(removal)} (#${removal.id}) may have removed that, too.` : '';
+    removal && removal !== newer
+      ? ` There was also ${showRequest(removal)} (#${removal.id}), which cannot bring a value back.`
+      : '';
   const put = putOnce(register, value);
   const ids = [put, known, newer, removal, again].flatMap(operation => operation?.id ?? []);
   return {

@@ -1,0 +1,162 @@
+/**
+ * A title says no more than the history proves, and no less than the worst that it proves; and what is counted is what is named.
+ */
+import { describe, expect, test } from 'vitest';
+import { type Checker, defaultBudget } from '../../src/checker/checker.ts';
+import { consistent } from '../../src/checker/consistency/consistent.ts';
+import { convergence } from '../../src/checker/convergence/convergence.ts';
+import { createFindings } from '../../src/checker/findings/findings.ts';
+import { set } from '../../src/checker/workloads/set/set.ts';
+import { diagnose } from '../../src/diagnosis/diagnosis.ts';
+import { inOneLine } from '../../src/diagnosis/words.ts';
+import { history } from '../history/build.ts';
+
+/** A line is `request -> answer` on n1, `n2 request -> answer`, or a phase or a fault. */
+function findingsIn(lines: readonly string[], checkers: readonly Checker[], nodes = ['n1', 'n2']) {
+  const events = lines.map(line => {
+    if (/^(phase|fault)/.test(line)) return line;
+    const [, node = '1', request, answer = ''] = /^(?:n(\d) )?(.*?)(?: -> (.*))?$/.exec(line) ?? [];
+    return `p${node}@n${node} invoke ${request}\np${node} ok ${answer}`;
+  });
+  const seen = history(events.join('\n'), { nodes, workload: checkers.includes(set) ? 'g-set' : 'test' });
+  const results = checkers.map(checker => checker.check(seen, defaultBudget));
+  return diagnose(seen, results).findings;
+}
+
+function worst(model: string, lines: readonly string[], nodes?: string[]) {
+  const [finding] = findingsIn(lines, [consistent(['linearizable'], { model })], nodes);
+  const { sentences = [], operations = [] } = finding?.cases[0] ?? {};
+  return { title: finding?.title, signature: finding?.signature, sentences, cited: operations.map(({ id }) => id) };
+}
+
+const append = (value: number): string => `txn x [["append","x",${value}]] -> [["append","x",${value}]]`;
+const list = (found: string): string => `txn x [["r","x",null]] -> [["r","x",${found}]]`;
+const write = 'txn x [["w","x",1]] -> [["w","x",1]]';
+const kill = ['fault begin 1 kill n1', 'fault end 1 kill n1 took-effect pid 7 became 8'];
+
+describe.each([
+  ['register', 'write x 1', 'read x -> null', 'read x -> 1'],
+  ['set', 'add x 1 -> true', 'read x -> []', 'read x -> [1]'],
+  ['kv', 'append x "a"', 'get x -> ""', 'get x -> "a"'],
+  ['log', 'append x 1', 'read x -> []', 'read x -> [1]'],
+  ['queue', 'enqueue x 1', 'dequeue x -> null', 'dequeue x -> 1'],
+  ['list-append', append(1), list('null'), list('[1]')],
+  ['rw-register', write, list('null'), list('1')],
+])('a write that a read of a %s lacks', (model, written, lacking, having) => {
+  test('is only late if a later read has it, and otherwise may be lost; the signature is the same', () => {
+    const [late, unclear] = [having, lacking].map(last => worst(model, [written, lacking, `n2 ${last}`]));
+    expect([late?.title, unclear?.title]).toEqual(['Stale reads', 'Stale reads or lost writes']);
+    expect(unclear?.signature).toBe(late?.signature);
+  });
+
+  test('is not known to be lost while a replica has not answered', () => {
+    expect(worst(model, [written, 'phase final-reads', lacking]).title).toBe('Stale reads or lost writes');
+  });
+
+  if (model === 'queue') return;
+  test('is lost if no replica has it in the end, and the kill in between is named', () => {
+    const { title, sentences } = worst(model, [written, ...kill, 'phase final-reads', lacking, `n2 ${lacking}`]);
+    expect([title, sentences[1]]).toEqual([
+      'Acknowledged writes were lost',
+      'Then came fault #1 (kill n1), at 0.002 s.',
+    ]);
+  });
+});
+
+test('what may have been removed or replaced is not called lost', () => {
+  const removed = ['add x 1 -> true', 'read x -> []', 'remove x 1 -> true', 'phase final-reads', 'read x -> []'];
+  const replaced = ['append x "a"', 'get x -> ""', 'put x "b"', 'phase final-reads', 'get x -> "b"'];
+  expect([worst('set', removed, ['n1']).title, worst('kv', replaced, ['n1']).title]).toEqual([
+    'Stale reads or lost writes',
+    'Stale reads or lost writes',
+  ]);
+});
+
+test('what the only node lacks after a kill is lost, unless it is found again', () => {
+  const lines = ['write x 1', ...kill, 'read x -> null'];
+  expect(worst('register', [...lines, 'write x 2', 'read x -> 2'], ['n1'])).toMatchObject({
+    title: 'Acknowledged writes were lost',
+    sentences: [
+      'n1 acknowledged write 1 on key x at 0.001 s.',
+      'Then came fault #1 (kill n1), at 0.002 s.',
+      'The only replica returned null at 0.005 s, as if nothing had ever been written.',
+    ],
+  });
+  expect(worst('register', [...lines, 'read x -> 1'], ['n1'])).toMatchObject({
+    title: 'Stale reads',
+    sentences: expect.arrayContaining(['In between came fault #1 (kill n1), at 0.002 s.']) as unknown,
+  });
+});
+
+test('the age of a stale value names the write from which it counts', () => {
+  const { sentences } = worst('register', ['write x 1', 'write x 2', 'write x 3', 'n2 read x -> 1', 'read x -> 3']);
+  expect(sentences.at(-1)).toBe('1 had been out of date for 0.003 s, since write 2 (#1) at 0.003 s.');
+});
+
+test('lists that begin anew have lost their appends, and only elements that changed places are in the wrong order', () => {
+  const anew = [append(1), list('[1]'), append(2), list('[2]')];
+  expect(worst('list-append', [...anew, 'phase final-reads', list('[2]')], ['n1'])).toMatchObject({
+    title: 'Acknowledged writes were lost',
+    sentences: [
+      'n1 acknowledged append 1 (#0) on key x at 0.001 s.',
+      'In the end, no replica has 1: see the final read of n1 (#4).',
+    ],
+  });
+  expect(worst('list-append', anew).title).toBe('Stale reads or lost writes');
+  expect(worst('list-append', [append(1), append(2), list('[1,2]'), list('[2,1]')]).title).toBe('Wrong order');
+});
+
+test('the order of two appends comes with the read that shows it', () => {
+  const { title, sentences, cited } = worst('list-append', [append(1), `n2 ${append(2)}`, `n3 ${list('[2]')}`]);
+  expect([title, sentences[0], cited]).toEqual([
+    'Stale reads or lost writes',
+    '#0 had returned before #1 was called; but #1 appended 2 to x, before #0 appended 1 to x, because #2 read [2] from x, ' +
+      'which has only the first. So neither can have come first.',
+    [0, 1, 2],
+  ]);
+});
+
+test('transactions that keep to no level do not even keep to the weakest', () => {
+  const seen = history('p0 invoke txn - [["r","x",null]]\np0 ok [["r","x",[7]]]');
+  expect(consistent(['serializable'], { model: 'list-append' }).check(seen, defaultBudget).summary).toBe(
+    '1 transaction keeps to no isolation level, not even to read-uncommitted (phantom); required: serializable',
+  );
+});
+
+test('values that look the same when they are cut are shown where they differ', () => {
+  const [one, other] = ['1', '2'].map(end => `"${'a'.repeat(70)}${end}"`);
+  expect(worst('kv', [`put x ${one}`, `put x ${other}`, `get x -> ${one}`]).sentences).toContain(
+    'The values begin alike, and differ further on: #1 has …aaaaaaaa2", and #2 has …aaaaaaaa1".',
+  );
+});
+
+test('replicas that differ after transactions are shown by key, the shortest first, with the reads of that one', () => {
+  const read = (key: string, found: string): string => list(found).replaceAll(/\bx\b/g, key);
+  const lines = [read('x', '[1,2,3]'), read('y', 'null'), `n2 ${read('x', '[4]')}`, `n2 ${read('y', '[1]')}`];
+  expect(findingsIn(['phase final-reads', ...lines], [convergence])[0]?.cases[0]).toMatchObject({
+    sentences: [
+      'In the end, the replicas do not agree:',
+      '- the read of key y: n1 says null; n2 says [1]',
+      '- the read of key x: n1 says [1,2,3]; n2 says [4]',
+    ],
+    operations: [{ id: 1 }, { id: 3 }],
+  });
+});
+
+test('elements that no replica has are counted apart from those that some have, and none twice', () => {
+  const added = Array.from({ length: 15 }, (_, element) => `add - ${element}`);
+  const lines = [...added, 'phase final-reads', 'read -> []', 'n2 read -> [0,1,2,3,4,5,6]'];
+  expect(findingsIn(lines, [set, convergence]).map(inOneLine)).toEqual([
+    'Acknowledged writes were lost (8 cases)',
+    'Replicas did not converge (7 cases)',
+  ]);
+});
+
+test('keys are counted only if all of them are known', () => {
+  const said = (keys: readonly number[]): readonly string[] => {
+    const findings = createFindings('logs', { swapped: { noun: 'swap', violation: 'wrong-order' } });
+    for (const key of keys) findings.add('swapped', () => ({ key, explanation: '', operations: [] }));
+    return diagnose(history(''), [findings.result({ stats: {}, summary: '' })]).findings.map(inOneLine);
+  };
+  expect([said([0, 0, 1]), said([0, 0, 0, 0, 0, 1, 2])]).toEqual([['Wrong order (2 keys)'], ['Wrong order (7 cases)']]);
+});
