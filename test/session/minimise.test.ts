@@ -28,7 +28,9 @@ async function minimised(history: History, request: Omit<JudgeRequest, 'file'> =
   const findingsIn = (part: History) => judgeInMemory(part, { ...request, file: '' }).diagnosis.findings;
   const [first, ...others] = findingsIn(history);
   const part = await minimiseHistory(history, { findings: [present(first), ...others], findingsIn, budget: signal });
-  expect(findingsIn(part).map(({ signature }) => signature)).toContain(first?.signature);
+  expect(findingsIn(part)).toContainEqual(
+    expect.objectContaining({ signature: first?.signature, title: first?.title }),
+  );
   return [...part.operations];
 }
 
