@@ -62,9 +62,10 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
       if (event.type === 'invoke') for (const key of keysOf(workload, event)) keys.add(key);
       if (event.type === 'ok') onAnswer();
       if (accounts === null) return;
-      if (event.type === 'invoke') return void asked.set(event.process, event);
-      accounts.take(present(asked.get(event.process)), event.type);
-      asked.delete(event.process);
+      if (event.type === 'invoke') asked.set(event.process, event);
+      else accounts.take(present(asked.get(event.process)), event.type);
+      // Its process retires.
+      if (event.type === 'info') asked.delete(event.process);
     },
   });
   return { keys: [...keys].slice(-mostFinalKeys), accounts, nextProcess };

@@ -4,9 +4,9 @@ import { workloadByName } from '../../src/generator/workloads/catalogue.ts';
 
 /** Those of the answers with which the final reads may end. */
 function enough(workload: string, ended: readonly (readonly [number, Outcome])[], answers: readonly unknown[]) {
-  const { accounts, functions } = workloadByName(workload);
-  const kept = accounts!();
-  for (const [value, outcome] of ended) kept.take({ f: functions[0]!, key: null, value }, outcome);
+  const named = workloadByName(workload);
+  const kept = named.accounts!();
+  for (const [value, outcome] of ended) kept.take({ f: named.functions[0]!, key: null, value }, outcome);
   return answers.filter(answer => kept.areShownBy(answer));
 }
 

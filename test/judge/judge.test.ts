@@ -72,7 +72,7 @@ describe('a judgement', () => {
       duration: 12e8,
       faults: [{ fault: { id: 1, kind: 'partition', tookEffect: true } }],
       phases: [{ name: 'main' }, { name: 'heal' }, { name: 'final-reads' }],
-      availability: { total: { ok: 4 } },
+      availability: { total: { ok: 2 } },
       coverage: { vacuousReasons: [] },
       results: [
         { checker: 'availability', validity: 'valid' },

@@ -69,11 +69,11 @@ function keyByKey(model, judgeOf) {
 
 function whole(model) {
   const oracle = oracleOf(model);
-  const { judge } = streamJudge({ program, model });
+  const live = streamJudge({ program, model });
   return (operations, way) => {
     const earliest = Math.min(...partsOf(model, operations).map(part => oracle.firstImpossible(part) ?? Infinity));
     const first = earliest === Infinity ? null : earliest;
-    return { isValid: first === null, fault: judge({ operations, first, way }) };
+    return { isValid: first === null, fault: live.judge({ operations, first, way }) };
   };
 }
 

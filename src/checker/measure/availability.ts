@@ -26,8 +26,9 @@ export interface Counts {
 
 export interface Availability {
   readonly total: Counts;
+  /** With the final reads. */
   readonly byFunction: Readonly<Record<string, Counts>>;
-  /** Only operations of processes that are bound to a node. */
+  /** Only operations of processes that are bound to a node, with the final reads. */
   readonly byNode: Readonly<Record<string, Counts>>;
   /** The share of operations that were `ok` or refused; 0 when there are none. */
   readonly answered: number;
@@ -81,7 +82,7 @@ function check(history: History): CheckResult {
     ...(longestGap === null ? {} : { longestGapMs: milliseconds(longestGap.to - longestGap.from) }),
     ...(recovery === null ? {} : { recoveryMs: milliseconds(recovery.time) }),
   };
-  if (operations === 0) {
+  if (history.operations.length === 0) {
     const detail = 'the history has no operations';
     return { checker: 'availability', validity: 'unknown', reason: 'no-data', detail, summary: detail, stats };
   }
@@ -125,11 +126,9 @@ function measure(history: History): Availability {
   const finalReads = phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
   for (const operation of history.operations) {
     const { f, node, outcome, call, callTime, returnTime } = operation;
-    if (call > finalReads) break;
-    count(
-      [tallies.total, tallyOf(tallies.functions, f), ...(node === null ? [] : [tallyOf(tallies.nodes, node)])],
-      operation,
-    );
+    count([tallyOf(tallies.functions, f), ...(node === null ? [] : [tallyOf(tallies.nodes, node)])], operation);
+    if (call > finalReads) continue;
+    count([tallies.total], operation);
     hasCalls ||= callTime >= begin && callTime < healed;
     if (outcome !== 'ok') continue;
     latencies.push(returnTime - callTime);

@@ -102,7 +102,7 @@ function check(history: History, expected: Expectation): CheckResult {
 
 /** A sentence about them; null when there are none. */
 function unrecordedAnswers(history: History): string | null {
-  if (availabilityOf(history).total.info === 0) return null;
+  if (Object.values(availabilityOf(history).byFunction).every(({ info }) => info === 0)) return null;
   const found: string[] = [];
   for (const { id, f, outcome, error } of history.operations) {
     const why = outcome === 'info' && error !== null ? whyUnrecorded(error) : null;

@@ -94,7 +94,7 @@ describe('a history that the model cannot judge', () => {
     expect(() => judged('counter', written([{ f: 'add', input: 'x', at: [0, 1] }]))).toThrow(
       expect.objectContaining({
         code: 'UNSUPPORTED_OPERATION',
-        message: 'the operation #0 (add) is malformed: the value of add is the number that is added',
+        message: 'the operation #0 (add) is malformed: the value of add is the whole number that is added',
       }),
     );
     expect(verdictOf('counter', [{ f: 'read', output: 'x', at: [0, 1] }])).toBe('invalid');
@@ -127,7 +127,7 @@ describe('keys', () => {
     const easy = onKey('z', [{ f: 'dequeue', output: 7, at: [900, 901] }]);
     const result = judged('queue', written([...onKey('a', tooHard), ...easy]));
     expect(result).toMatchObject({ validity: 'invalid', anomalies: [{ key: 'z' }] });
-    expect(result.summary).toMatch(/is not linearizable \(.*\); 1 more key was not judged to the end$/);
+    expect(result.summary).toMatch(/is not linearizable; 1 more key was not judged to the end$/);
   });
 
   test('one key that is too hard makes the whole history unknown, if no key is invalid', () => {
