@@ -55,11 +55,11 @@ const forTheSilent = 3;
 /** After so many failures in a row, a node is left alone until the next round: a silent one would take minutes for each. */
 const mostFailures = 3;
 
-/** Each node is asked for everything by a client of its own; then the copies are compared; then the next round begins. */
-export async function finalReads(options: FinalReadsOptions): Promise<void> {
+/** Each node is asked for everything by a client of its own; then the copies are compared; then the next round begins. Returns whether all agreed. */
+export async function finalReads(options: FinalReadsOptions): Promise<boolean> {
   const { plan, recorder, clock, signal } = options;
   const reads = options.workload.finalReads(options.keys);
-  if (reads.length === 0) return;
+  if (reads.length === 0) return true;
   recorder.phase('final-reads');
   const wanted = { nodes: plan.nodes, reads };
   const longestRoundMs = mostFailures * plan.operationTimeoutMs + pauseMs;
@@ -76,15 +76,17 @@ export async function finalReads(options: FinalReadsOptions): Promise<void> {
     const isLate = () => clock.now() - lookedAt >= plan.convergenceDeadlineMs * forTheSilent * nanosPerMs;
     firstProcess = await askEveryNode({ ...options, firstProcess }, { reads: inOrder, standings, unfinished, isLate });
     standings.take({ time: clock.now(), copies: await recordCopies(options) });
-    if (unfinished.size > 0 ? isLate() : haveAgreed(standings, wanted) && isAccountedFor(standings, options)) return;
+    if (unfinished.size === 0 && haveAgreed(standings, wanted) && isAccountedFor(standings, options)) return true;
+    if (unfinished.size > 0 && isLate()) break;
     const missingBefore = missing;
     missing = unansweredReads(standings, wanted);
     const roundMs = Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
     waitedMs = missing < missingBefore ? 0 : waitedMs + roundMs;
     lookedAt = clock.now();
-    if (waitedMs >= plan.convergenceDeadlineMs * (missing > 0 ? forTheSilent : 1)) return;
+    if (waitedMs >= plan.convergenceDeadlineMs * (missing > 0 ? forTheSilent : 1)) break;
     await sleep(clock, pauseMs, signal).catch(() => undefined);
   }
+  return false;
 }
 
 function isAccountedFor({ subjects }: Standings, { accounts }: FinalReadsOptions): boolean {

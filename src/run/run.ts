@@ -8,7 +8,7 @@
 import type { NodeName, ProcessId } from '../base/names.ts';
 import { Random } from '../base/random.ts';
 import { hideIn } from '../base/secrets/secrets.ts';
-import { type Clock, repeatUntil, sleep, wallTime, withDeadline } from '../base/time.ts';
+import { type Clock, wallTime, withDeadline } from '../base/time.ts';
 import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
 import type { Replicas } from '../fault/primary-ahead.ts';
@@ -21,7 +21,6 @@ import type { OpenSystem, Traffic } from '../system/system.ts';
 import { askedOperations, carryOutBy } from './carried-out.ts';
 import { finalReads } from './final-reads.ts';
 import { type Hit, Hits } from './hits.ts';
-import { deadlines } from './nemesis/heal.ts';
 import { Ledger } from './nemesis/ledger.ts';
 import { runNemesis } from './nemesis/nemesis.ts';
 import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
@@ -31,6 +30,7 @@ import { addRecorded } from './recorded-operations.ts';
 import { Roles } from './roles.ts';
 import { type RunDirectory, writeJson } from './run-directory.ts';
 import { safetyAct } from './safety-act.ts';
+import { neverSettled, settle } from './settle.ts';
 import { testClient } from './self-test/self-test.ts';
 
 export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
@@ -54,7 +54,7 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
 export interface RunFacts {
   /** What went wrong in the harness or the faults, in sentences: a fault that could not be undone. */
   readonly errors: readonly string[];
-  /** Nodes that did not get ready after a fault and a restart, in sentences. Left out when there are none. */
+  /** What did not get ready again after the faults, in sentences: a node, or the cluster. Left out when there are none. */
   readonly notReady?: readonly string[];
   /** Set when a node died and no fault had killed it; says which, with the last lines of its log. */
   readonly crashed: string | null;
@@ -86,7 +86,6 @@ export interface Reach {
 }
 
 const openDeadlineMs = 30_000;
-const settleMs = 300;
 const replicaMs = 400;
 
 /** Rejects with an `OrdealError` when the system does not start. What goes wrong later is in the facts. */
@@ -233,13 +232,14 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
 
   recorder.phase('heal');
   await nemesis.heal();
-  const [errors, notReady] = [nemesis.errors(), nemesis.notReady()];
+  const [errors, notReady] = [nemesis.errors(), [...nemesis.notReady()]];
   const isHealed = errors.length + notReady.length === 0;
   if (!signal.aborted && isHealed) {
     recorder.phase('settle');
-    await settle(acts, signal);
+    const lacking = await settle(acts, { signal, withinMs: plan.convergenceDeadlineMs });
     const { nextProcess, ...used } = safety ?? { keys: [], nextProcess: firstProcess };
-    await finalReads({ plan, workload, open, recorder, clock, signal, ...used, firstProcess: nextProcess });
+    const agreed = await finalReads({ ...acts, signal, ...used, firstProcess: nextProcess });
+    if (agreed && lacking !== null) notReady.push(...(await neverSettled(acts, signal)));
     await tests?.last();
   }
   await tests?.collect();
@@ -283,15 +283,4 @@ async function checkClient(
     connectInVain: open.connectInVain?.bind(open),
     signal,
   });
-}
-
-/** Waits until the system says that its nodes work together again, until the convergence deadline, or until the abort. */
-async function settle({ plan, open, clock }: Acts, signal: AbortSignal): Promise<void> {
-  const limit = { clock, signal, deadlineMs: deadlines.askMs, what: 'the system' };
-  const missing = (): Promise<string | null> =>
-    withDeadline(limit, async stop => (await open.settled?.(stop)) ?? null).catch((error: Error) => error.message);
-  const patience = { clock, signal, withinMs: plan.convergenceDeadlineMs, everyMs: settleMs };
-  await sleep(clock, settleMs, signal)
-    .then(() => repeatUntil(patience, missing, answer => answer === null))
-    .catch(() => undefined);
 }

@@ -83,7 +83,7 @@ describe('a store that is slow is not silent', () => {
   test('when a node comes back after the deadline', async () => {
     const history = await readFinally(({ node, ms }) => (node === 'n3' && ms < 11_000 ? null : { value: 5 }));
     expect(explanations(convergence, history)[0]).toMatch(
-      /^all 3 replicas converged \(first check\); n3 did not answer until \d+\.\d+ s after healing$/,
+      /^all 3 replicas converged \(first check\); n3 did not answer in the first \d+\.\d+ s of the final reads$/,
     );
   });
 
@@ -92,7 +92,7 @@ describe('a store that is slow is not silent', () => {
       keys: 40,
     });
     expect(explanations(convergence, history)[0]).toMatch(
-      /^all 3 replicas converged \(first check\); n3 did not answer until \d+\.\d+ s after healing$/,
+      /^all 3 replicas converged \(first check\); n3 did not answer in the first \d+\.\d+ s of the final reads$/,
     );
   });
 
@@ -101,7 +101,7 @@ describe('a store that is slow is not silent', () => {
       node === 'n3' && ms < 18_000 ? (ms < 12_000 ? null : { value: 4 }) : { value: 5 },
     );
     expect(explanations(convergence, history)[0]).toMatch(
-      /^all 3 replicas converged 1[78]\.\d+ s after healing; n3 did not answer until 12\./,
+      /^all 3 replicas converged 1[78]\.\d+ s after healing; n3 did not answer in the first 12\./,
     );
   });
 

@@ -79,6 +79,21 @@ describe('a run', () => {
   });
 
   test.each([
+    [2_000, undefined],
+    [Infinity, [expect.stringContaining('the nodes did not work together again after healing: n2 has no replica.')]],
+  ])('whose nodes work together after %d ms is not ready only if they never do', async (afterMs, notReady) => {
+    const clock = new FakeClock();
+    const inner = externalSystem({
+      name: 'counter',
+      workloads: ['tickets'],
+      open: () => () => ({ invoke: async () => ({ type: 'ok' }), [Symbol.asyncDispose]: async () => undefined }),
+    });
+    const settled = async () => (clock.now() < afterMs * 1e6 ? 'n2 has no replica' : null);
+    const system: System = { ...inner, open: async given => Object.assign(await inner.open(given), { settled }) };
+    expect((await clock.run(run({ ...options(plan), system, clock }))).notReady).toEqual(notReady);
+  });
+
+  test.each([
     ['lin-kv', 'valid'],
     ['rw-kv', 'lost-element'],
   ])('carries out append by the operations of %s: %s', async (spoken, verdict) => {

@@ -215,7 +215,7 @@ function timeOfAgreement(
     late === null
       ? []
       : [
-          `${late.node} did not answer until ${formatNanos(Math.min(late.returnTime, history.duration) - healed.time)} after healing`,
+          `${late.node} did not answer in the first ${formatNanos(Math.min(late.returnTime, history.duration) - present(asked[0]).callTime)} of the final reads`,
         ];
   const splits = [...subjects.values()].flatMap(({ lastSplit }) => lastSplit ?? []);
   if (splits.length === 0) return { when: ' (first check)', notes: waited, afterMs: { convergedMs: 0 } };

@@ -145,7 +145,7 @@ describe('silent replicas', () => {
   test('one that answers at last is not silent, but late', () => {
     const story = healed().run('n3', 'get', { key: 'x', outcome: 'info' });
     expect(explanations(convergence, round(story, 5, 5, 5).history())).toEqual([
-      'all 3 replicas converged (first check); n3 did not answer until 0.400 s after healing',
+      'all 3 replicas converged (first check); n3 did not answer in the first 0.100 s of the final reads',
     ]);
   });
 

@@ -1,0 +1,41 @@
+/**
+ * After healing, the run waits until the system says that its nodes work together again.
+ *
+ * Final reads that agree do not replace that: where a node passes reads on to its leader, they agree although its own copy is out of order.
+ */
+import { type Clock, repeatUntil, sleep, withDeadline } from '../base/time.ts';
+import type { OpenSystem } from '../system/system.ts';
+import { deadlines } from './nemesis/heal.ts';
+import type { Plan } from './plan.ts';
+
+interface Healed {
+  readonly plan: Plan;
+  readonly open: OpenSystem;
+  readonly clock: Clock;
+}
+
+const settleMs = 300;
+/** As long as for a node that does not answer, in units of the time to converge. */
+const secondChance = 3;
+
+/** Returns what is still missing when the time is up; null when nothing is, and after the abort. */
+export async function settle(
+  { open, clock }: Healed,
+  until: { readonly signal: AbortSignal; readonly withinMs: number },
+): Promise<string | null> {
+  const limit = { clock, signal: until.signal, deadlineMs: deadlines.askMs, what: 'the system' };
+  const missing = (): Promise<string | null> =>
+    withDeadline(limit, async stop => (await open.settled?.(stop)) ?? null).catch((error: Error) => error.message);
+  return await sleep(clock, settleMs, until.signal)
+    .then(() => repeatUntil({ ...until, clock, everyMs: settleMs }, missing, answer => answer === null))
+    .catch(() => null);
+}
+
+/** For a system that had not settled before its final reads: a sentence if it does not after them either. */
+export async function neverSettled(healed: Healed, signal: AbortSignal): Promise<readonly string[]> {
+  const missing = await settle(healed, { signal, withinMs: secondChance * healed.plan.convergenceDeadlineMs });
+  if (missing === null) return [];
+  return [
+    `the nodes did not work together again after healing: ${missing}. See their logs; if they only need longer, raise --converge-within`,
+  ];
+}
