@@ -146,11 +146,22 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   const profile = profileOf(members.get('profiles'), { wanted: options.profile, file, context });
   const request = override(choicesOf(members, context), profile);
   const [listed, matrix] = [members.get('cases'), members.get('matrix')];
-  const cases = [
-    ...(listed ? casesOf(listed, request, context) : []),
-    ...(matrix ? matrixOf(matrix, request, context) : []),
-  ];
+  const ofList = listed ? casesOf(listed, request, context) : [];
+  const ofMatrix = matrix ? matrixOf(matrix, request, context) : [];
+  if (matrix && ofList.some(namesSystem) && !ofMatrix.every(namesSystem)) {
+    const hint = 'the matrix adds cases and does not multiply those that are listed: give it system: [...]';
+    throw invalidKey(
+      matrix,
+      'the listed cases name a system, but the matrix has none, and would test the toy store',
+      hint,
+    );
+  }
+  const cases = [...ofList, ...ofMatrix];
   return { request, cases: cases.length > 0 ? cases : null };
+}
+
+function namesSystem({ request: { system, described, bin } }: RunCase): boolean {
+  return (system ?? described ?? bin) !== undefined;
 }
 
 function howToUseIt(composeFile: string): string {

@@ -64,7 +64,7 @@ export function withoutTurn(name: string, plan: Plan): CallRun {
     verdict: 'not run',
     title: 'There was no time for it',
     reasons: [
-      'the time of --for was used up by regression plans; give it more, or make these smaller with ordeal minimise',
+      'the time of --for was up before its turn; give it more, or make regression plans smaller with ordeal minimise',
     ],
     expected: null,
     asExpected: false,

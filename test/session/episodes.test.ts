@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest';
 import { groupBy } from '../../src/base/group-by.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
+import { episodesOf } from '../../src/cli/run/episodes.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 import type { PlannedCase } from '../../src/session/cases.ts';
 import { drawEpisode, episodeNumbers, type Shard } from '../../src/session/episodes/draw.ts';
@@ -70,6 +71,7 @@ matrix:
 
 test.each([
   ['matrix: {}', 'is empty'],
+  ['{cases: [{name: a, system: etcd}], matrix: {nemesis: [none]}}', 'would test the toy store'],
   ['matrix: {nemesis: []}', 'has no value'],
   ['matrix: {nemesis: [none, none]}', 'has the combination none twice'],
   ['matrix: {nemesys: [none]}', 'nemesis'],
@@ -83,4 +85,11 @@ test('an episode never parts a restore from its backup', async () => {
     const { planned } = await drawEpisode({ cases: restoring, seed: '1' }, number);
     expect(planned.plan.schedule.slice(0, 2).map(({ kind }) => kind)).toEqual(['backup', 'restore']);
   }
+});
+
+test('a combination that is impossible is named', async () => {
+  const file = parseRunFile('matrix: {system: [etcd, redis], nemesis: [partition-primary]}', 'mine.yaml', {
+    environment: {},
+  });
+  await expect(episodesOf(file, { episodes: 2 })).rejects.toThrow(/^in the case redis\/partition-primary: /);
 });

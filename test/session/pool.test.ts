@@ -63,6 +63,16 @@ describe('a warm cluster', () => {
     expect((await runOn(pool, store)).anomaly).toBe('not-converged');
   });
 
+  test('waits until each case has had its first run', async () => {
+    using workplace = new Workplace();
+    await using pool = poolIn(workplace);
+    const [warm, other] = [await new MemoryStore().planned(), await new MemoryStore({ isReusable: false }).planned()];
+    const order: string[] = [];
+    const cases = [warm, warm, { ...other, name: 'other' }];
+    await Promise.all(cases.map(each => pool.run(each, signal).then(() => order.push(each.name))));
+    expect(order).toEqual([warm.name, 'other', warm.name]);
+  });
+
   test('is not kept for a system that does not offer it, and some systems run alone', async () => {
     using workplace = new Workplace();
     const [fresh, alone] = [new MemoryStore({ isReusable: false }), new MemoryStore({ runsSideBySide: false })];

@@ -5,6 +5,7 @@ import { OrdealError } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
+import { inCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import type { CallRun } from '../../report/call/call.ts';
@@ -45,9 +46,10 @@ export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Wo
     plans: drawn ? await Promise.all(Array.from(drawn, number => drawEpisode(drawing, number))) : plans,
     async run(context) {
       const runs = await runShown(drawing, flags, context);
-      return runs.length > 0 || context.signal.aborted
-        ? runs
-        : plans.map(({ name, planned }) => withoutTurn(name, planned.plan));
+      // What one shard has no time for, another one may have run.
+      const isComplete = context.signal.aborted || !context.timeIsUp.aborted || (shard.count > 1 && runs.length > 0);
+      const missed = isComplete ? [] : plans.filter(({ name }) => runs.every(run => run.name !== name));
+      return [...runs, ...missed.map(({ name, planned }) => withoutTurn(name, planned.plan))];
     },
   };
 }
@@ -63,7 +65,7 @@ async function plansOfCases({ request, cases }: RunFile, seed: string): Promise<
   if (taken.length === 0) throw conflict(leftOut, '--runs 10 says how often a case comes out as expected');
   const plans = await Promise.all(
     taken.map(async each => {
-      const planned = await planRun({ ...each.request, seed });
+      const planned = await planRun({ ...each.request, seed }).catch(inCase(each.name));
       const notices = [...(planned.notices ?? []), ...(taken.length < all.length ? [leftOut] : [])];
       const name = each.name || `${planned.plan.system.name} ${planned.plan.workload}`;
       return { ...each, name, planned: { ...planned, notices } };

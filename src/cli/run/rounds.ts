@@ -7,6 +7,7 @@ import { systemClock } from '../../base/time.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
 import type { RunRequest } from '../../config/request.ts';
+import { inCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { callRun } from '../../session/call-result.ts';
@@ -57,7 +58,10 @@ async function planRounds({ request, cases }: RunFile, runs: number): Promise<Ro
       };
       if (cases !== null) {
         return await Promise.all(
-          cases.map(async ({ request: asked, ...rest }) => ({ ...rest, planned: await planOf(asked) })),
+          cases.map(async ({ request: asked, ...rest }) => ({
+            ...rest,
+            planned: await planOf(asked).catch(inCase(rest.name)),
+          })),
         );
       }
       const planned = await planOf(request);

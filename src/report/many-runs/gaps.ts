@@ -34,7 +34,7 @@ export function testedBySystem(runs: readonly ReadRun[], offers: FaultOffers): r
 function testedIn(runs: readonly ReadRun[], offers: FaultOffers): Omit<Tested, 'system'> {
   const reaches = runs.map(({ reach }) => present(reach));
   const last = present(reaches.at(-1));
-  const workloads = [...new Set(reaches.flatMap(reach => reach.workloads))];
+  const workloads = [...new Set(reaches.flatMap(reach => [...reach.workloads, reach.workload]))];
   const judged = reaches.filter((_, at) => isJudged(present(runs[at])));
   const hasRoles = last.nodes.length > 1 && reaches.some(({ tellsRoles }) => tellsRoles);
   const faults = [...groupBy(offers(last), ({ kind }) => kind)].flatMap(([kind, offered]) => {

@@ -35,8 +35,7 @@ export interface PooledCase extends PlannedCase {
   readonly onRecorded?: (directory: RunDirectory, plan: Plan) => void;
 }
 
-interface Waiting {
-  readonly planned: PlannedRun;
+interface Waiting extends Pick<PlannedCase, 'name' | 'planned'> {
   /** See `clusterKind`. */
   readonly kind: string | null;
   readonly unwanted: AbortSignal;
@@ -59,6 +58,8 @@ export class Pool implements AsyncDisposable {
   private readonly meter: LoadMeter;
   private readonly busy = new Map<WarmCluster, PlannedRun>();
   private readonly closing: Promise<void>[] = [];
+  /** The names of the cases that have had a turn. */
+  private readonly begun = new Set<string>();
   private idle: readonly WarmCluster[] = [];
   private waiting: readonly Waiting[] = [];
   private limit: number;
@@ -80,7 +81,7 @@ export class Pool implements AsyncDisposable {
   /** Null when it was `unwanted`, or everything was aborted, before its turn came. */
   async run(each: PooledCase, unwanted: AbortSignal): Promise<CaseOutcome | null> {
     const job = await new Promise<WarmCluster | null>(admit => {
-      this.waiting = [...this.waiting, { planned: each.planned, kind: clusterKind(each.planned), unwanted, admit }];
+      this.waiting = [...this.waiting, { ...each, kind: clusterKind(each.planned), unwanted, admit }];
       this.admit();
     });
     if (job === null) return null;
@@ -148,12 +149,14 @@ export class Pool implements AsyncDisposable {
     this.waiting = this.waiting.filter(each => !isUnwanted(each));
     const warmFor = ({ kind }: Waiting) => this.idle.find(job => kind !== null && job.kind === kind);
     while (this.busy.size < this.limit && ![...this.busy.values()].some(mustRunAlone)) {
-      const next = this.waiting.find(warmFor) ?? this.waiting[0];
+      const next =
+        this.waiting.find(({ name }) => !this.begun.has(name)) ?? this.waiting.find(warmFor) ?? this.waiting[0];
       if (next === undefined || (mustRunAlone(next.planned) && this.busy.size > 0)) break;
       const job = warmFor(next) ?? this.idle[0] ?? new WarmCluster({ out: this.options.out, clock: this.clock });
       this.waiting = this.waiting.filter(other => other !== next);
       this.idle = this.idle.filter(other => other !== job);
       this.busy.set(job, next.planned);
+      this.begun.add(next.name);
       next.admit(job);
     }
     // An idle cluster needs processor time, too.

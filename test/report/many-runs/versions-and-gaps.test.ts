@@ -105,3 +105,8 @@ test('a workload without a leader is tested for both roles at once, and its gaps
   ]);
   expect(tested?.commands[1]).toBe('npx ordeal run etcd --workload g-set --consistency eventual');
 });
+
+test('a workload that was carried out by the operations of another one counts as tested', () => {
+  const [tested] = testedAfter({ workload: 'cas-counter', hits: [{ kind: 'pause', role: 'follower' }] });
+  expect(tested && testedInWords(tested)).toMatch(/^tested in 1 of 18 combinations/);
+});
