@@ -1,6 +1,6 @@
 /**
- * The text protocol of NATS, as far as requests and their replies need it: each request names an inbox of its own connection,
- * where the reply arrives.
+ * The text protocol of NATS, as far as requests and their replies need it: each request names an inbox of its own, where
+ * the reply arrives. Two servers may answer one request, the one with an error and the other with the message. Only the first reply counts.
  *
  * The server asks now and then whether the client still lives (PING). That is answered together with the next request, so a
  * client that asks nothing for some minutes is disconnected.
@@ -38,8 +38,14 @@ export async function openConnection(options: ConnectOptions, login?: Login): Pr
     // Unique in the whole cluster, which delivers a reply wherever somebody listens for it.
     const { localPort, remoteAddress, remotePort } = socket;
     const client = `${localPort}-${remoteAddress}-${remotePort}`.replaceAll(/[.:]/g, '-');
+    const inboxes = `${inbox}.${client}`;
+    let asked = 0;
     const connection: NatsConnection = new SocketConnection(socket, {
-      encode: request => `${parser.takePong()}${encoded(request, client, login)}`,
+      encode(request) {
+        if (request === 'hello') return hello(inboxes, login);
+        parser.awaited = `${inboxes}.${++asked}`;
+        return `${parser.takePong()}${encoded(request, parser.awaited, login)}`;
+      },
       push: piece => parser.push(piece),
     });
     await connection.ask('hello');
@@ -47,34 +53,36 @@ export async function openConnection(options: ConnectOptions, login?: Login): Pr
   });
 }
 
-function encoded(request: NatsRequest | 'hello', client: string, login?: Login): string {
-  if (request === 'hello') {
-    const options = {
-      verbose: false,
-      pedantic: false,
-      lang: 'ordeal',
-      version: '1',
-      headers: true,
-      no_responders: true,
-      ...login,
-    };
-    return `CONNECT ${JSON.stringify(options)}\r\nSUB ${inbox}.${client} 1\r\nPING\r\n`;
-  }
-  const { subject, headers = {}, body } = request;
+function hello(inboxes: string, login?: Login): string {
+  const options = {
+    verbose: false,
+    pedantic: false,
+    lang: 'ordeal',
+    version: '1',
+    headers: true,
+    no_responders: true,
+    ...login,
+  };
+  return `CONNECT ${JSON.stringify(options)}\r\nSUB ${inboxes}.* 1\r\nPING\r\n`;
+}
+
+function encoded({ subject, headers = {}, body }: NatsRequest, replyTo: string, login?: Login): string {
   const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
   // The system account ignores a request with an empty list of headers.
-  if (login && lines.length === 0) return `PUB ${subject} ${inbox}.${client} ${Buffer.byteLength(body)}\r\n${body}\r\n`;
+  if (login && lines.length === 0) return `PUB ${subject} ${replyTo} ${Buffer.byteLength(body)}\r\n${body}\r\n`;
   const head = `NATS/1.0\r\n${lines.join('')}\r\n`;
   const [headBytes, bytes] = [Buffer.byteLength(head), Buffer.byteLength(head + body)];
-  return `HPUB ${subject} ${inbox}.${client} ${headBytes} ${bytes}\r\n${head}${body}\r\n`;
+  return `HPUB ${subject} ${replyTo} ${headBytes} ${bytes}\r\n${head}${body}\r\n`;
 }
 
 const firstLine = /^([^\r]*)\r\n/;
 /** `MSG subject sid [reply] bytes`, or `HMSG subject sid [reply] bytesOfHeaders bytes` */
-const message = /^H?MSG \S+ 1 (?:.*? )??(?:(\d+) )?(\d+)$/;
+const message = /^H?MSG (\S+) 1 (?:.*? )??(?:(\d+) )?(\d+)$/;
 
 /** Keeps what is incomplete, so the boundaries of the chunks do not matter. */
 class ReplyParser {
+  /** The inbox of the request that has no reply yet. */
+  awaited: string | null = null;
   /** One character for each byte, since lengths are in bytes. */
   private rest = '';
   private owesPong = false;
@@ -100,7 +108,13 @@ class ReplyParser {
     const [all, line = ''] = firstLine.exec(this.rest) ?? [];
     if (all === undefined) return null;
     const found = message.exec(line);
-    if (found) return this.reply(all.length, Number(found[1] ?? 0), Number(found[2]));
+    if (found) {
+      const reply = this.reply(all.length, Number(found[2] ?? 0), Number(found[3]));
+      if (reply === null) return null;
+      if (found[1] !== this.awaited) return 'other';
+      this.awaited = null;
+      return reply;
+    }
     this.rest = this.rest.slice(all.length);
     if (line === 'PONG') return { status: null, body: '' };
     if (line === 'PING') this.owesPong = true;

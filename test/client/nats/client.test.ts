@@ -4,7 +4,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { natsProtocol } from '../../../src/client/nats/nats.ts';
 import { type Asked, outcome } from '../outcome.ts';
-import { type Deed, type ScriptedServer, scriptedServer } from '../redis/scripted-server.ts';
+import { type ScriptedServer, scriptedServer } from '../redis/scripted-server.ts';
 import { connect } from '../redis/servers.ts';
 
 const servers: ScriptedServer[] = [];
@@ -12,16 +12,19 @@ afterEach(async () => {
   for (const server of servers.splice(0)) await server.stop();
 });
 
-/** Answers requests in this order: a text is the body of a message, anything else is done as it is. */
-async function served(...answers: readonly (string | { readonly raw: Deed })[]): Promise<ScriptedServer> {
+/** Answers requests in this order: a text is the body of a message, anything else is done as it is. `{before}` is the inbox of the last request. */
+async function served(...answers: readonly (string | { readonly raw: string })[]): Promise<ScriptedServer> {
   const left = [...answers];
+  const inboxes: string[] = [];
   const server = await scriptedServer({
     words: request => request.split('\r\n'),
     answer([line = '', ...lines]) {
       if (line.startsWith('CONNECT')) return 'INFO {"server_name":"n1"}\r\nPONG\r\nPING';
       const answer = left.shift() ?? 'hang';
-      if (typeof answer !== 'string') return answer.raw;
       const [, , inbox] = [line, ...lines].find(each => each.startsWith('HPUB'))?.split(' ') ?? [];
+      const before = inboxes.at(-1) ?? '';
+      inboxes.push(inbox ?? '');
+      if (typeof answer !== 'string') return answer.raw.replace('{inbox}', inbox ?? '').replace('{before}', before);
       return answer === 'hang' ? answer : `MSG ${inbox} 1 ${Buffer.byteLength(answer)}\r\n${answer}`;
     },
   });
@@ -35,7 +38,7 @@ function stored(value: unknown, seq = 7): string {
 
 const acknowledged = '{"stream":"KV_ordeal","seq":8}';
 const refused = (code: number) => JSON.stringify({ error: { code: 400, err_code: code, description: 'no' } });
-const noResponders = { raw: 'HMSG _INBOX 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n' };
+const noResponders = { raw: 'HMSG {inbox} 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n' };
 
 const read: Asked = { f: 'read', key: 3 };
 const write: Asked = { f: 'write', key: 3, value: 5 };
@@ -85,6 +88,15 @@ describe('an operation', () => {
       workload: 'lin-kv',
     });
     expect(await outcome(client, cas)).toBe('ok');
+  });
+
+  test('never gets the second answer to the request before it', async () => {
+    const message = (inbox: string, body: string) => `MSG ${inbox} 1 ${body.length}\r\n${body}`;
+    const late = { raw: `${message('{before}', stored(53))}\r\n${message('{inbox}', stored(36))}` };
+    const around = { servers: { 'n1:4222': await served(refused(10_008), late) }, nodes: ['n1'], workload: 'lin-kv' };
+    await using client = await connect(natsProtocol, { ...around, settings: { reads: 'leader' } });
+    await outcome(client, { f: 'read', key: 4 });
+    expect(await outcome(client, { f: 'read', key: 5 })).toBe('ok 36');
   });
 
   test('answers a question of the server before its own', async () => {
