@@ -13,8 +13,8 @@
  * is that of the last difference that was *seen*, and nobody looks between two rounds of reads.
  */
 import { present } from '../../base/assert.ts';
-import { canonicalJson } from '../../base/canonical-json.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { canonicalJson } from '../../base/canonical-json.ts';
 import type { NodeName } from '../../base/names.ts';
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
 import { formatNanos } from '../../base/time.ts';
@@ -97,12 +97,23 @@ function check(history: History): CheckResult {
         : notAsked(nodes, asked, copies),
   });
   if (result.validity !== 'invalid' || differing.length === 0) return result;
-  const keys = new Set(differing.flatMap(({ key }) => key ?? [])).size;
-  // In the own copy of a set, each element is a key.
-  const areElements = (kind === 'set' || kind === 'messages') && asked.every(({ key }) => key === null);
-  const noun = areElements ? 'element' : 'key';
+  const count = elementsOrKeys(
+    differing,
+    (kind === 'set' || kind === 'messages') && asked.every(({ key }) => key === null),
+  );
   const others = silent.length === 0 ? '' : `, and ${countOf(silent.length, 'silent replica')}`;
-  return { ...result, summary: `the replicas disagree${keys === 0 ? '' : ` on ${countOf(keys, noun)}`}${others}` };
+  return { ...result, summary: `the replicas disagree${count === null ? '' : ` on ${count}`}${others}` };
+}
+
+/** `3 keys`, `10 elements`; null when nothing can be counted. Without lists, the own copy of a set has a key for each element. */
+function elementsOrKeys(differing: readonly Standing[], isSet: boolean): string | null {
+  const answers = differing.map(({ said }) => Array.from(said.values(), ({ value }) => value));
+  const lists = isSet ? answers.find((values): values is unknown[][] => values.every(Array.isArray)) : undefined;
+  const sets = lists?.map(list => new Set(list.map(canonicalJson)));
+  const count = sets
+    ? [...new Set(sets.flatMap(set => [...set]))].filter(element => sets.some(set => !set.has(element))).length
+    : new Set(differing.flatMap(({ key }) => key ?? [])).size;
+  return count === 0 ? null : countOf(count, isSet ? 'element' : 'key');
 }
 
 /** A sentence when too little was asked to speak of agreement. */

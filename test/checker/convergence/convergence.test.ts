@@ -294,3 +294,9 @@ describe('the run may stop reading', () => {
     ]);
   });
 });
+
+test('the replicas of a set disagree on its elements, however their own copies are laid out', () => {
+  const story = new Story('g-set', ['n1', 'n2']).phase('heal').phase('final-reads');
+  story.run('n1', 'read', { output: [1, 2, 3] }).run('n2', 'read', { output: [4, 1] });
+  expect(verdictOf(convergence, story.history()).summary).toBe('the replicas disagree on 3 elements');
+});
