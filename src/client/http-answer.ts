@@ -68,6 +68,9 @@ export function isHttpRead(f: string): boolean {
 /** Before an answer that the description does not list. */
 export const unlisted = 'no declared outcome matches: ';
 
+/** Before an answer that is `ok` by its status, and not by its body. */
+export const reportsAnError = 'the answer reports an error (declare with json or body which answers are ok): ';
+
 /** How the operation `f` ends with this answer. After an `ok` without a value, its next step follows, if it has one. */
 export function completionOf(outcomes: readonly HttpOutcome[], f: string, answer: HttpAnswer): Completion {
   const json = jsonOf(answer);
@@ -89,8 +92,7 @@ export function completionOf(outcomes: readonly HttpOutcome[], f: string, answer
   }
   if (matched.outcome !== 'ok') return { type: 'fail', error: said };
   if (reported) {
-    const advice = 'declare with json or body which answers are ok';
-    return { type: 'info', error: `the answer reports an error (${advice}): ${said}` };
+    return { type: 'info', error: `${reportsAnError}${said}` };
   }
   if (matched.value === undefined) return { type: 'ok' };
   const value = valueIn(matched.value, answer, jsonOf(answer, parseWithMarks));

@@ -52,4 +52,13 @@ describe('a node that makes one mistake is told which', () => {
     expect(verdict).toBe('vacuous');
     expect(reasons.join('\n')).toContain(sentence);
   });
+
+  test.each(['type', 'field'] as const)('and does not pass if only the %s of some answers is wrong', async mistake => {
+    const { verdict, reasons } = await run('python3', `wrong_echo.py ${mistake} sometimes`, {
+      workload: 'echo',
+      nodes: 1,
+      timeLimit: '1s',
+    });
+    expect([verdict, reasons.join('\n')]).toEqual(['unknown', expect.stringContaining(mistakes[mistake])]);
+  });
 });

@@ -2,16 +2,20 @@
 import { expect, test } from 'vitest';
 import { coverageOf } from '../../src/checker/measure/coverage.ts';
 import { warningsText } from '../../src/cli/run/run-text.ts';
-import { completionOf } from '../../src/client/http-answer.ts';
+import { completionOf, type HttpOutcome } from '../../src/client/http-answer.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import { unlistedAnswers } from '../../src/session/unlisted-answers.ts';
 import { Story } from '../checker/story.ts';
 
 /** What is said when the store has given these answers, none of which is listed, and as many that are. */
-function said(f: string, answers: readonly (readonly [status: number, body: string])[]) {
+function said(
+  f: string,
+  answers: readonly (readonly [status: number, body: string])[],
+  outcomes: readonly HttpOutcome[] = [],
+) {
   const story = new Story('lin-kv', ['n1']);
   for (const [status, body] of answers) {
-    const { error = '' } = completionOf([], f, { status, body, headers: {} });
+    const { error = '' } = completionOf(outcomes, f, { status, body, headers: {} });
     story.run('n1', f, { key: 1, input: 1, outcome: 'info', error });
   }
   for (let count = 0; count < answers.length; count++) story.run('n1', f, { key: 1, input: 1 });
@@ -27,7 +31,7 @@ test('a cas whose refusal is not listed', () => {
     ]),
   ).toMatchInlineSnapshot(`
     [
-      "2 of 4 cas operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: status 409, it was 3. If it means that nothing was changed, add to cas: refused: 409",
+      "2 of 4 cas operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: status 409, it was 3. Only if it proves that nothing was changed or ever will be, add to cas: refused: 409",
     ]
   `);
 });
@@ -40,8 +44,8 @@ test('answers that differ only in their status are two', () => {
     ]),
   ).toMatchInlineSnapshot(`
     [
-      "1 of 4 write operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: status 400. If it means that nothing was changed, add to write: fail: 400",
-      "1 of 4 write operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: status 403. If it means that nothing was changed, add to write: fail: 403",
+      "1 of 4 write operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: status 400. Only if it proves that nothing was changed or ever will be, add to write: fail: 400",
+      "1 of 4 write operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: status 403. Only if it proves that nothing was changed or ever will be, add to write: fail: 403",
     ]
   `);
 });
@@ -49,7 +53,7 @@ test('answers that differ only in their status are two', () => {
 test('where the status is that of a success, the body must tell', () => {
   expect(said('cas', [[200, '{"swapped":false}']])).toMatchInlineSnapshot(`
     [
-      "1 of 2 cas operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: status 200, {"swapped":false}. If it means that nothing was changed, add to cas: refused: {body: 'a part of it'}",
+      "1 of 2 cas operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: status 200, {"swapped":false}. Only if it proves that nothing was changed or ever will be, add to cas: refused: {body: 'a part of it'}",
     ]
   `);
 });
@@ -72,4 +76,10 @@ test('after several runs it is said once for each case', () => {
     { name: 'b' },
   ];
   expect(warningsText(runs)).toBe('note: in a run of a, 5 were odd\n');
+});
+
+test('an error in the body of an answer that is listed as ok', () => {
+  expect(said('write', [[200, '{"error":"busy"}']], [{ outcome: 'ok', status: [200] }])).toEqual([
+    expect.stringContaining('which can hide bugs: status 200, {"error":"busy"}'),
+  ]);
 });

@@ -7,7 +7,7 @@
  * effect, or a function that was never called. Of a history of another tool nobody knows what its run was meant to do, so it is
  * vacuous only when no operation succeeded at all.
  *
- * An answer that could not be recorded was not tested, and may well have been wrong. One of them makes the verdict unknown.
+ * An answer that was malformed or could not be recorded was not tested, and may well have been wrong. One of them makes the verdict unknown.
  *
  * How it can mislead: it only counts. One success of each function is enough.
  */
@@ -79,7 +79,7 @@ function check(history: History, expected: Expectation): CheckResult {
     'faults that took effect': faults.withEffect,
     'final reads': finalReads.answered,
   };
-  const unrecorded = unrecordedAnswers(history);
+  const unrecorded = vacuousReasons.length > 0 ? null : unreadAnswers(history);
   if (unrecorded !== null || vacuousReasons.length > 0) {
     const detail = unrecorded ?? vacuousReasons.join('; ');
     const reason = unrecorded === null ? 'no-data' : 'unclear';
@@ -94,23 +94,28 @@ function check(history: History, expected: Expectation): CheckResult {
     ...(faults.withEffect === 0 ? [] : [`${faults.withEffect} of ${countOf(faults.begun, 'fault')} took effect`]),
     ...(finalReads.asked === 0
       ? []
-      : [`${finalReads.answered} of ${countOf(finalReads.asked, 'final read')} answered`]),
+      : [`${showCount(finalReads.answered)} of ${countOf(finalReads.asked, 'final read')} answered`]),
     ...notes,
   ].join('; ');
   return { checker: 'coverage', validity: 'valid', summary, stats };
 }
 
 /** A sentence about them; null when there are none. */
-function unrecordedAnswers(history: History): string | null {
+function unreadAnswers(history: History): string | null {
   if (Object.values(availabilityOf(history).byFunction).every(({ info }) => info === 0)) return null;
   const found: string[] = [];
   for (const { id, f, outcome, error } of history.operations) {
-    const why = outcome === 'info' && error !== null ? whyUnrecorded(error) : null;
+    const why = outcome === 'info' && error !== null ? (whyUnrecorded(error) ?? whyMalformed(error)) : null;
     // The path into a value may have hundreds of steps.
     if (why !== null) found.push(`${f} #${id}: ${why.replace(/^\S+/, path => cut(path, 40))}`);
   }
   if (found.length === 0) return null;
-  return `${countOf(found.length, 'answer')} could not be recorded, and may have been wrong; the first, of ${found[0]}. If the store did not say that, mend the client`;
+  return `${countOf(found.length, 'answer')} could not be judged, and may have been wrong; the first, of ${found[0]}. Mend the store, or its client if the store did not say that`;
+}
+
+/** What the client of Maelstrom's protocol says of an answer that breaks it. */
+function whyMalformed(error: string): string | null {
+  return /^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/.test(error) ? error : null;
 }
 
 export function coverageOf(history: History, expected: Expectation = {}): Coverage {

@@ -147,6 +147,6 @@ test('an answer that could not be recorded may have been wrong, so the verdict i
     validity: 'unknown',
     reason: 'unclear',
     detail:
-      '1 answer could not be recorded, and may have been wrong; the first, of read #1: value is Infinity. If the store did not say that, mend the client',
+      '1 answer could not be judged, and may have been wrong; the first, of read #1: value is Infinity. Mend the store, or its client if the store did not say that',
   });
 });

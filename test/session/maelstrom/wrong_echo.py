@@ -1,4 +1,4 @@
-"""Answers `init` as it should, and makes one mistake in every other answer. The first argument says which."""
+"""Answers `init` as it should, and makes one mistake in every other answer. The first argument says which; with a second one, half of the answers are right."""
 import json
 import sys
 
@@ -14,7 +14,7 @@ for line in sys.stdin:
     body = message["body"]
     reply = {"type": body["type"] + "_ok", "echo": body.get("echo"), "in_reply_to": body["msg_id"]}
     is_init = body["type"] == "init"
-    if not is_init:
+    if not is_init and (len(sys.argv) == 2 or body["echo"][-1] in "13579"):
         reply = mistakes[sys.argv[1]](reply)
     end = "" if sys.argv[1] == "newline" and not is_init else "\n"
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), end=end, flush=True)
