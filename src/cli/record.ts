@@ -4,7 +4,7 @@
  * Each call records into a file of its own, which gets its name when it has been judged. So calls in one folder do not disturb each other.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
@@ -12,6 +12,7 @@ import { sealOf } from '../application/recording-file.ts';
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import { compiledFile } from '../base/package-files.ts';
 import { shellWord } from '../base/text.ts';
+import { makeFolder } from '../run/make-folder.ts';
 import { runInForeground } from '../runtime/processes/foreground.ts';
 import { checkSession } from './check/check-session.ts';
 import { printError } from './failure.ts';
@@ -37,7 +38,7 @@ export function recordCommand(): Command {
 }
 
 async function record(command: readonly string[], out: string): Promise<number> {
-  mkdirSync(dirname(out), { recursive: true });
+  makeFolder(dirname(out));
   if (out === '' || out.endsWith('/') || statSync(out, { throwIfNoEntry: false })?.isFile() === false)
     throw notAFile(out);
   const own = resolve(`${out}.${randomBytes(4).toString('hex')}.part`);

@@ -21,6 +21,7 @@ import { exitOf, explained, hostLimit, reasonOf } from '../base/host-error.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import { wallTime } from '../base/time.ts';
+import { makeFolder } from './make-folder.ts';
 import type { Plan } from './plan.ts';
 
 export interface RunDirectory {
@@ -69,7 +70,7 @@ export function createRunDirectory(root: string, plan: Plan): RunDirectory {
 /** Makes the folder that keeps the runs, and writes something into it. Errors: `OUTPUT_NOT_WRITABLE`. */
 export function makeOutput(root: string, write: () => void): void {
   try {
-    mkdirSync(root, { recursive: true });
+    makeFolder(root);
     write();
   } catch (error) {
     throw new OrdealError(`cannot write to the output directory ${root}: ${reasonOf(error)}`, {

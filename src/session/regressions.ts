@@ -4,7 +4,7 @@
  * A plan runs until it fails, or until so many runs were clean that its failure is called fixed; from then on it runs once in each call. Its file
  * has the counts, so several calls add up.
  */
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
 import { exitOf, reasonOf } from '../base/host-error.ts';
@@ -12,6 +12,7 @@ import { shownPath } from '../base/shown-path.ts';
 import { wallTime } from '../base/time.ts';
 import { loadPlan, portable } from '../config/plan/load-plan.ts';
 import { planRun } from '../config/plan/plan-run.ts';
+import { makeFolder } from '../run/make-folder.ts';
 import { describeSystem, type KnownFailure, type Plan, type PlannedRun } from '../run/plan.ts';
 import { writeJson } from '../run/run-directory.ts';
 import type { CaseOutcome } from './cases.ts';
@@ -121,7 +122,7 @@ export function keepPlan(folder: string, failing: FailingPlan): string {
   const { episode: _, ...plan } = failing;
   const file = fileOf(folder, plan);
   const { foundOn } = (existsSync(file) ? loadPlan({ plan: file }).failure : undefined) ?? plan.failure;
-  mkdirSync(folder, { recursive: true });
+  makeFolder(folder);
   writeJson(file, portable({ ...plan, failure: { ...plan.failure, foundOn } }));
   return file;
 }

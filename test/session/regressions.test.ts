@@ -68,7 +68,7 @@ test('a folder that cannot be written hides no failure', async () => {
   writeFileSync(folder, '');
   const outcome = present(await pool.run(each, signal));
   expect(keepAndTell(folder, outcome)).toBe(
-    `no regression plan could be kept in ${folder}: the file already exists; choose another folder with --regressions\n`,
+    `no regression plan could be kept in ${folder}: a part of its path is not a folder; choose another folder with --regressions\n`,
   );
 
   const notices: string[] = [];

@@ -1,7 +1,7 @@
 /**
  * What `ordeal minimise` does: first the plan of a run, then the history of a failure of that plan.
  */
-import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { shownPath } from '../../base/shown-path.ts';
@@ -15,6 +15,7 @@ import { showHours } from '../../report/many-runs/show.ts';
 import { requireWritable } from '../../report/page/page.ts';
 import { readRun, runAgain } from '../../report/run-report/run-report.ts';
 import { verdictSchema } from '../../report/run-report/stored.ts';
+import { makeFolder } from '../../run/make-folder.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
 import { plannedCheckers } from '../../session/judge-run.ts';
 import { type MinimalPlan, type MinimiseOptions, minimisePlan } from '../../session/minimise/minimise-plan.ts';
@@ -172,7 +173,7 @@ function inWords({ failed, runs }: Counts): string {
 /** Finds out before the work that the results can be written. */
 function writable(folder: string): string {
   try {
-    mkdirSync(folder, { recursive: true });
+    makeFolder(folder);
   } catch {
     // The next line says what is wrong.
   }
