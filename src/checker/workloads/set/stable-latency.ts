@@ -5,7 +5,7 @@
  *            |------ latency ------|
  *
  * The time counts from the first proof that the element exists (the acknowledgement, or a read that has it) to the last read
- * that began without it being there. An element that the last read lacks is not stable, and is left out.
+ * that began without it being there. An element that the last read of any node lacks is not stable, and is left out.
  *
  * How it can mislead: an element that is missing for a moment is only noticed when somebody reads then. With few reads the
  * times are too short.
@@ -24,7 +24,10 @@ export const stableLatency: Checker = {
 };
 
 function check(history: History): CheckResult {
-  const times = stableLatencies(observeSet(history)).toSorted();
+  const seen = observeSet(history);
+  const answered = new Set(seen.reads.map(({ operation }) => operation.node));
+  const isAnySilent = !answered.has(null) && history.header.nodes.some(name => !answered.has(name));
+  const times = stableLatencies(seen).toSorted();
   const at = (part: number): Nanos => times[Math.min(times.length - 1, Math.floor(part * times.length))] ?? 0;
   const parts = { p50: at(0.5), p95: at(0.95), p99: at(0.99), max: at(1) };
   const words = Object.entries(parts).map(([name, time]) => `${name} ${formatNanos(time)}`);
@@ -35,7 +38,7 @@ function check(history: History): CheckResult {
     summary:
       times.length === 0
         ? 'no element was seen everywhere'
-        : `${countOf(times.length, 'element')} seen everywhere after ${words.join(', ')}`,
+        : `${countOf(times.length, 'element')} seen ${isAnySilent ? 'on the nodes that answered' : 'everywhere'} after ${words.join(', ')}`,
     stats: {
       elements: times.length,
       ...Object.fromEntries(
@@ -51,10 +54,13 @@ function stableLatencies({ elements, reads }: SetObservations): Float64Array {
   for (const { operation, elements: held } of reads) {
     for (const id of held) known[id] = Math.min(known[id] ?? 0, operation.returnTime);
   }
-  const [last, ...earlier] = reads.toReversed();
-  const lasting = new Set(last?.elements);
+  const lasts = Array.from(
+    new Map(reads.map(read => [read.operation.node, read])).values(),
+    read => new Set(read.elements),
+  );
+  const lasting = new Set([...(lasts[0] ?? [])].filter(id => lasts.every(last => last.has(id))));
   const latencies = new Float64Array(lasting.size);
-  for (const { operation, elements: held } of earlier) {
+  for (const { operation, elements: held } of reads.toReversed()) {
     const shown = new Set(held);
     for (const id of lasting) {
       if (shown.has(id)) continue;
