@@ -30,6 +30,9 @@ export const saga: Checker = {
   check,
 };
 
+const howToMark =
+  '; put the line {"type":"phase","name":"final-reads"} before the last read of each service, with time and index if the others have them';
+
 type SagaFindings = Findings<keyof typeof kinds>;
 
 /** The last answer of a service: how often it has carried out each step. */
@@ -65,7 +68,7 @@ function check(history: History): CheckResult {
     summary: `${countOf(sagas.size, 'saga')}, each of them done by all services or by none`,
     missing:
       services.length === 0 || silent.length > 0
-        ? `${enumerate(silent)} never answered a final read, so it is not known how the sagas ended`
+        ? `${enumerate(silent)} never answered a final read, so it is not known how the sagas ended${history.phases.length === 0 ? howToMark : ''}`
         : null,
   });
 }
@@ -135,10 +138,19 @@ function repeated(step: number, start: Operation, { read, times }: Service): Fin
 }
 
 function halfDone(start: Operation, done: readonly Service[], others: readonly Service[]): Finding {
-  const where = (services: readonly Service[]): string => enumerate(services.map(({ read }) => atNode(read)));
-  const [has, have] = [done, others].map(({ length }) => (length === 1 ? 'has' : 'have'));
+  const have = (services: readonly Service[], what: string): readonly string[] =>
+    services.length === 0
+      ? []
+      : [`${enumerate(services.map(({ read }) => atNode(read)))} ${services.length === 1 ? 'has' : 'have'} ${what}`];
+  const undone = others.filter(({ times }) => times.has(-Number(start.input)));
+  const idle = others.filter(service => !undone.includes(service));
+  const parts = [
+    have(done, `carried out saga ${showValue(start.input)}`),
+    have(idle, 'not'),
+    have(undone, 'undone it'),
+  ];
   return {
-    explanation: `In the end, ${where(done)} ${has} carried out saga ${showValue(start.input)}, and ${where(others)} ${have} not.`,
+    explanation: `In the end, ${parts.flat().join(', and ')}.`,
     operations: [start.id, ...[...done, ...others].map(({ read }) => read.id)],
   };
 }

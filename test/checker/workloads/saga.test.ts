@@ -25,7 +25,7 @@ describe('saga', () => {
   test('it must not end half done, whoever was told of it', () => {
     const sentence = 'In the end, n1 (#1) has carried out saga 1, and n2 (#2) has not.';
     expect(explanations(saga, ending([1], []))).toEqual([sentence]);
-    expect(explanations(saga, ending([1], [-1]))).toEqual([sentence]);
+    expect(explanations(saga, ending([1], [-1]))).toEqual([sentence.replace('has not', 'has undone it')]);
     const unknown = new Story('saga', ['n1', 'n2']).run('n1', 'start', { input: 1, outcome: 'info' });
     unknown
       .phase('final-reads')
@@ -85,6 +85,13 @@ describe('saga', () => {
     ).toEqual([
       'n1 (#1) lists a step of saga 1, but start 1 (#0) failed (status 503): it certainly did not take effect.',
       'n1 (#1) lists a step of saga 2, which nobody had started.',
+    ]);
+  });
+
+  test('a history without phases is told how to mark its final reads', () => {
+    const story = new Story('saga', ['n1']).run('n1', 'start', { input: 1 }).run('n1', 'read', { output: [1] });
+    expect(explanations(saga, story.history())).toEqual([
+      expect.stringContaining('put the line {"type":"phase","name":"final-reads"} before the last read'),
     ]);
   });
 
