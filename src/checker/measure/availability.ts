@@ -88,9 +88,8 @@ function check(history: History): CheckResult {
   }
   const sentences = [
     `${showPercent(answered)} of ${countOf(operations, 'operation')} answered`,
-    // A history without times has no rate.
-    ...(history.duration < leastDuration ? [] : [`${okPerSecond.toFixed(1)} ok a second`]),
-    ...standstills(measured),
+    // A history without times has neither a rate nor pauses.
+    ...(history.duration < leastDuration ? [] : [`${okPerSecond.toFixed(1)} ok a second`, ...standstills(measured)]),
   ];
   return { checker: 'availability', validity: 'valid', isMeasure: true, summary: sentences.join(', '), stats };
 }

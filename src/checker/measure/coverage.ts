@@ -130,7 +130,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
   const undrawn = Object.entries(functions).flatMap(([name, { asked }]) => (asked === 0 ? [name] : []));
   const lacks = [
     ...fallen.flatMap(([name, { asked }]) => [
-      `no ${name} succeeded, of ${showCount(asked)} that were asked for`,
+      `no ${name} succeeded, of ${showCount(asked)} that ${asked === 1 ? 'was' : 'were'} asked for`,
       ...frequentError(callsOf(history, name)),
     ]),
     ...(faults.begun > 0 && faults.withEffect === 0 ? [noneTookEffect(faults)] : []),

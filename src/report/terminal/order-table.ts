@@ -30,7 +30,7 @@ export function orderTable(evidence: Evidence, cited: readonly number[]): string
   const rows = [...stepRows(evidence, order), ...refusedRows(evidence, order)];
   const width = Math.max(...rows.map(([, operation]) => operation.length));
   const lines = rows.map(([mark, operation, state]) => `${mark} ${operation.padEnd(width)}   ${state}`.trimEnd());
-  return [`${title(evidence)}:`, ...lines, ...idleLine(evidence, order)].join('\n');
+  return [`${title(evidence, order)}:`, ...lines, ...idleLine(evidence, order)].join('\n');
 }
 
 /** Operations without a completion do not matter, because they need not have happened. */
@@ -39,8 +39,8 @@ function usesOnly(cited: readonly number[], { operations }: Evidence, { steps, n
   return shown.every(({ id, completed }) => !completed || cited.includes(id));
 }
 
-function title({ anyStart, farthest, complete }: Evidence): string {
-  const start = anyStart ? ', from any state' : '';
+function title({ anyStart, farthest, complete }: Evidence, order: PartialLinearization): string {
+  const start = anyStart ? `, from ${order.start === null ? 'any state' : 'the state that suits it best'}` : '';
   const others = farthest > 1 ? ` (one of ${farthest})` : '';
   return `longest valid order${complete ? '' : ' found'}${start}${others}`;
 }
@@ -79,5 +79,6 @@ function idleLine({ operations, complete }: Evidence, { next }: PartialLineariza
 /** `#3 cas 4 to 3 (at any time)` */
 function named({ id, words, completed, weakened }: EvidenceOperation): string {
   const remark = weakened.includes('call-forgotten') ? ' (at any time)' : completed ? '' : ' (outcome unknown)';
-  return `#${id} ${cut(words, longestWords)}${remark}`;
+  const part = weakened.includes('part-of-answer') ? ' (part of its answer)' : '';
+  return `#${id} ${cut(words, longestWords)}${part}${remark}`;
 }

@@ -89,7 +89,7 @@ describe('covered', () => {
       ),
     ).toMatchObject({
       validity: 'valid',
-      summary: 'read succeeded; there were no faults; no cas succeeded, of 1 that were asked for',
+      summary: 'read succeeded; there were no faults; no cas succeeded, of 1 that was asked for',
     });
     expect(verdictOf(coverage, foreign([['cas', 'fail']]))).toMatchObject({ validity: 'unknown', reason: 'no-data' });
   });

@@ -237,12 +237,21 @@ describe('the longest order as a table', () => {
     ];
     expect(tableOf('mutex', list)).toMatchInlineSnapshot(`
       "
-      longest valid order, from any state:
+      longest valid order, from the state that suits it best:
         start        the lock is free
         #2 acquire   the lock is held by process 1
       ✗ #3 acquire   invalid: the lock is held by process 1
       "
     `);
+  });
+
+  test('says when an operation stands for a part of an answer', () => {
+    const list: Written[] = [
+      { f: 'add', input: 1, at: [0, 1] },
+      { f: 'add', input: 2, at: [0, 1] },
+      { f: 'read', output: [2], at: [4, 5] },
+    ];
+    expect(tableOf('set', list)).toContain('#2 contains 1 -> false (part of its answer)');
   });
 
   test('marks operations that may take effect at any time', () => {
