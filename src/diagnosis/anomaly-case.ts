@@ -1,8 +1,10 @@
 /**
  * An anomaly as its checker explains it, as a case of the diagnosis.
  */
-import { countOf, showValue } from '../base/text.ts';
+import { countOf, enumerate, showValue } from '../base/text.ts';
 import type { Anomaly } from '../checker/checker.ts';
+import { lastAnswers } from '../checker/convergence/final-reads.ts';
+import { staleOrLost } from '../checker/violations.ts';
 import { nameFault } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
@@ -11,7 +13,7 @@ import { sameValue } from '../model/value.ts';
 import { type Causes, causesOf } from './causes.ts';
 import type { CitedOperation, FoundCase } from './finding.ts';
 import { rivalLeaders } from './leaders.ts';
-import { isFoundLater } from './missed-writes.ts';
+import { doubtsAbout } from './missed-writes.ts';
 
 export function anomalyCase(history: History, anomaly: Anomaly): FoundCase {
   const { violation = 'wrong-answer', key, explanation } = anomaly;
@@ -22,22 +24,44 @@ export function anomalyCase(history: History, anomaly: Anomaly): FoundCase {
     .toSorted((one, other) => one.id - other.id);
   const [first, last] = [operations[0], operations.at(-1)];
   const causes = first && last ? causesOf(history, { promised: first, broken: last }) : { faults: [], during: null };
-  const mayBeLost = violation === 'stale-read' && !isFoundLater(history, operations);
+  const doubt = doubtIn(history, anomaly, operations);
   return {
     violation,
-    mayBeLost,
+    shownAs: doubt?.title,
     ...(anomaly.title === undefined ? {} : { title: anomaly.title }),
     key,
     sentences: [
       ...explanation.split('\n'),
       ...faultSentence(causes, causes.during === 'promised' ? first : last),
       ...(last ? rivalLeaders(history, causes, last) : []),
+      ...(doubt?.sentences ?? []),
     ],
     expected: null,
     actual: null,
     operations: partsOf(anomaly, operations),
     faults: causes.faults.map(({ fault }) => fault.id),
     weight: causes.during === null ? 0 : 1,
+  };
+}
+
+interface Doubt {
+  readonly title: string;
+  readonly sentences: readonly string[];
+}
+
+/** What the history leaves open, although the usual title would claim it. */
+function doubtIn(history: History, { violation, kind }: Anomaly, operations: readonly Operation[]): Doubt | null {
+  if (violation === 'stale-read') {
+    const sentences = doubtsAbout(history, operations);
+    return sentences.length === 0 ? null : { title: staleOrLost, sentences };
+  }
+  if (kind !== 'lost-element') return null;
+  const answered = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ node }) => node));
+  const silent = history.header.nodes.filter(name => !answered.has(name));
+  if (answered.size === 0 || answered.has(null) || silent.length === 0) return null;
+  return {
+    title: 'Acknowledged writes are missing on the replicas that answered',
+    sentences: [`${enumerate(silent)} never answered a final read, and may still have it.`],
   };
 }
 

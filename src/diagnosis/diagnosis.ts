@@ -10,14 +10,15 @@ import { present } from '../base/assert.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { Key } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
-import { staleOrLost, type Violation, violations } from '../checker/violations.ts';
+import { type Violation, violations } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
 import { anomalyCase } from './anomaly-case.ts';
 import { type ErrorGroup, errorGroups } from './errors.ts';
 import type { Case, Finding, FoundCase } from './finding.ts';
 import { lostWrites } from './missed-writes.ts';
+import { phantomCases } from './phantoms.ts';
 import { valueCases } from './registers/registers.ts';
-import { hiddenDifference, notFoundLater } from './words.ts';
+import { hiddenDifference } from './words.ts';
 
 export interface Diagnosis {
   /** The gravest first; empty when nothing is wrong. */
@@ -52,7 +53,7 @@ export function diagnose(history: History, results: readonly CheckResult[]): Dia
         return {
           violation,
           signature: `${violation}:${isUsual ? history.header.workload : title}`,
-          title: cases.every(({ mayBeLost }) => mayBeLost) ? staleOrLost : title,
+          title: clearestOfEachKey(cases)[0]?.shownAs ?? title,
           ...casesOf(history, cases, isUsual ? counted(refusals, violation) : 0),
         };
       });
@@ -104,19 +105,16 @@ function counted(results: readonly Refusal[], violation: Violation): number | nu
 
 function clearestOfEachKey(cases: readonly CheckedCase[]): readonly CheckedCase[] {
   const inOrder = cases.toSorted(
-    (one, other) => Number(one.mayBeLost ?? false) - Number(other.mayBeLost ?? false) || other.weight - one.weight,
+    (one, other) =>
+      Number(one.shownAs !== undefined) - Number(other.shownAs !== undefined) || other.weight - one.weight,
   );
   const keys = new Set<Key>();
   return inOrder.filter(({ key }) => key === null || (!keys.has(key) && keys.add(key)));
 }
 
 function asCase(history: History, found: FoundCase): Case {
-  const { key, expected, actual, operations, faults, mayBeLost } = found;
-  const sentences = [
-    ...found.sentences,
-    ...hiddenDifference(operations.map(({ id }) => history.operations.get(id))),
-    ...(mayBeLost ? [notFoundLater] : []),
-  ];
+  const { key, expected, actual, operations, faults } = found;
+  const sentences = [...found.sentences, ...hiddenDifference(operations.map(({ id }) => history.operations.get(id)))];
   return { key, sentences, expected, actual, operations, faults };
 }
 
@@ -126,8 +124,9 @@ export function citedInDiagnosis({ findings }: Pick<Diagnosis, 'findings'>): rea
 }
 
 function casesIn(history: History, { anomalies, refuted }: Refusal): readonly FoundCase[] {
-  const ofValues = refuted?.holds === 'value' ? valueCases(history, refuted.keys) : [];
+  const ofValues = refuted?.holds === 'value' ? valueCases(history, refuted) : [];
   const explained = new Set(ofValues.map(({ key }) => key));
   const others = anomalies.filter(anomaly => !explained.has(anomaly.key));
-  return [...ofValues, ...others.map(anomaly => anomalyCase(history, anomaly))];
+  const hidden = refuted?.holds === 'elements' ? phantomCases(history, refuted, anomalies) : [];
+  return [...ofValues, ...others.map(anomaly => anomalyCase(history, anomaly)), ...hidden];
 }

@@ -31,10 +31,12 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
     return group;
   });
   const silent = emptyGroup('no answer, and no error');
+  const failed = emptyGroup('failed, and gave no reason');
   for (let id = 0; id < outcome.length; id++) {
     // A refused compare-and-set has a result, and is an answer.
     if (outcome[id] === outcomeCodes.ok || output[id] !== absent) continue;
-    const group = error[id] === absent ? silent : (byError[error[id] as number] as Group);
+    const unexplained = outcome[id] === outcomeCodes.fail ? failed : silent;
+    const group = error[id] === absent ? unexplained : (byError[error[id] as number] as Group);
     group.count++;
     group.nodes.add(node[id] as number);
     group.functions.add(f[id] as number);
@@ -44,7 +46,7 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
     group.to = Math.max(group.to, time);
   }
   const nameOf = (id: number): NodeName => nodes[id] ?? '';
-  return [...groups.values(), silent]
+  return [...groups.values(), silent, failed]
     .filter(({ count }) => count > 0)
     .toSorted((one, other) => other.count - one.count)
     .slice(0, mostGroups)

@@ -79,6 +79,6 @@ export interface FoundCase extends Case {
   /** @default that of the violation */
   readonly title?: string;
   readonly weight: number;
-  /** Of a stale read: no later read has what it lacked. @default false */
-  readonly mayBeLost?: boolean;
+  /** The title for readers, where the usual one would say more than this case proves. The signature stays. */
+  readonly shownAs?: string | undefined;
 }

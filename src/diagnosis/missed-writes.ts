@@ -1,138 +1,179 @@
 /**
  * What became of a write that a read lacked, in sets, logs, texts, queues and transactions.
  *
- * It was only late if a later read has it. It is lost if nothing can have removed it, and the final reads of all replicas lack it.
- * Anything else can be either.
- *
- * How it can mislead: operations are known by their names, so this says nothing about a model of the user's.
+ * It was only late if a later read has it. It is lost if nothing can have removed it, and the final reads of all replicas lack it; or,
+ * without final reads, if another entry has taken its place in a list. Anything else can be either.
  */
 import { groupBy } from '../base/group-by.ts';
-import type { Key } from '../base/names.ts';
 import { enumerate, showValue } from '../base/text.ts';
 import type { Anomaly } from '../checker/checker.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
 import { atNode, showKey } from '../checker/findings/words.ts';
-import type { Access } from '../history/access.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
-import { leftBy } from '../model/guarded-value.ts';
-import { valueKey } from '../model/value.ts';
+import { sameValue, valueKey } from '../model/value.ts';
 import { causesOf } from './causes.ts';
 import type { FoundCase } from './finding.ts';
 import { rivalLeaders } from './leaders.ts';
-import { at, duringFault, faultAfter, node } from './words.ts';
+import { adding, holder, isAnswer, isEmpty, isWrite, type Step, stepsOf, stepsOn } from './steps.ts';
+import { at, duringFault, faultAfter, node, notFoundLater } from './words.ts';
 
-/** What an operation, or a part of a transaction, wrote to a key or found there. */
-interface Step {
-  readonly operation: Operation;
-  readonly f: string;
-  readonly key: Key | null;
-  readonly value: unknown;
-}
-
-const reading = new Set(['r', 'read', 'get', 'dequeue', 'pop', 'take']);
-const adding = new Set(['add', 'append']);
-const writing = new Set([...adding, 'w', 'write', 'cas', 'put', 'enqueue', 'push']);
-
-/** Whether a write that one of these operations lacked was found afterwards, and nothing had written the same again. */
-export function isFoundLater(history: History, operations: readonly Operation[]): boolean {
+/** Of the stale read that an anomaly cites: why something may be lost all the same. Nothing if it was only late. */
+export function doubtsAbout(history: History, operations: readonly Operation[]): readonly string[] {
   const cited = operations.flatMap(stepsOf);
-  return cited.filter(isWrite).some(write => {
-    const lacking = cited.findLast(step => isAnswer(step) && step.key === write.key && !holder(step)(write));
-    if (!lacking || lacking.operation.return < write.operation.call) return false;
-    const steps = stepsOn(history, write);
-    const writers = steps.filter(step => isWrite(step) && valueKey(step.value) === valueKey(write.value));
-    const later = steps.filter(step => isAnswer(step) && step.operation.call > lacking.operation.call);
-    return writers.length === 1 && later.some(step => holder(step)(write));
-  });
+  const late = cited.find(change => isFoundLater(history, change, cited));
+  if (!late) return [cited.some(({ f }) => f === 'remove') ? notFoundLater('the removal') : notFoundLater()];
+  const steps = stepsOn(history, late);
+  const last = plainReads(steps).at(-1);
+  const latest = last ? plainReads(steps).filter(({ operation }) => operation.return > last.operation.call) : [];
+  const [missing] = last && onlyGrows(steps) ? lackedBy(latest, steps) : [];
+  if (!last || !missing) return [];
+  const write = `${missing.f} ${showValue(missing.value)} (#${missing.operation.id})`;
+  return [`The last read (#${last.operation.id}) lacks ${write}, which had been acknowledged.`, notFoundLater('that')];
 }
 
-/** For each key, the first acknowledged write that no replica has in the end. `anomaly`: one that shows which data was judged. */
+/** Whether a cited answer lacked this write or removal, a later one has it, and nothing had done the same again. */
+function isFoundLater(history: History, change: Step, cited: readonly Step[]): boolean {
+  if (!isWrite(change) && change.f !== 'remove') return false;
+  const { operation, key, f, value } = change;
+  const lacking = cited.findLast(
+    step => step.key === key && step.operation !== operation && shows(step, change) === false,
+  );
+  if (!lacking || lacking.operation.return < operation.call) return false;
+  // An answer does not lack what its own value has replaced.
+  const replacing = cited.filter(step => step.key === key && isWrite(step) && !adding.has(step.f));
+  const isReplaced = replacing.some(step => step.operation.call > operation.return && shows(lacking, step));
+  if (isReplaced && ['r', 'read', 'get'].includes(lacking.f)) return false;
+  const steps = stepsOn(history, change);
+  const same = steps.filter(step => (f === 'remove' ? step.f === f : isWrite(step)) && sameValue(step.value, value));
+  return same.length === 1 && steps.some(step => step.operation.call > lacking.operation.call && shows(step, change));
+}
+
+/** Whether an answer shows the effect of a write or a removal; null if it says nothing about it. */
+function shows(step: Step, change: Step): boolean | null {
+  const isAdded = change.f !== 'remove';
+  if (isAnswer(step)) return holder(step)(change) === isAdded;
+  const { f, outcome, input, output } = step.operation;
+  return f === 'contains' && outcome === 'ok' && sameValue(input, change.value) ? output === isAdded : null;
+}
+
+/** For each key, the first acknowledged write that is gone. `anomaly`: one that shows which data was judged. */
 export function lostWrites(history: History, anomaly: Anomaly): readonly FoundCase[] {
   if (!/^(isolation|(linearizable|sequential):(set|log|kv)):/.test(anomaly.signature)) return [];
   const answers = lastAnswers(history, last => last.node !== null).flatMap(stepsOf);
   const finals = groupBy(answers.filter(isAnswer), ({ key }) => key);
-  if (finals.size === 0) return [];
   const steps = Array.from(history.operations, stepsOf).flat();
   return [...groupBy(steps, ({ key }) => key)].flatMap(([key, own]) => {
-    const reads = finals.get(key) ?? [];
-    const asked = new Set(reads.map(({ operation }) => operation.node));
-    if (reads.length === 0 || history.header.nodes.some(name => !asked.has(name))) return [];
-    const writes = own.filter(isWrite);
-    if (own.some(({ f }) => f === 'remove') || writes.some(isEmpty)) return [];
-    // What is missing of values that replace each other may have been replaced, unless nothing is left.
-    if (!writes.every(({ f }) => adding.has(f)) && !reads.every(isEmpty)) return [];
-    const holders = reads.map(holder);
-    const asking = Math.min(...reads.map(({ operation }) => operation.call));
-    const acknowledged = writes.filter(({ operation }) => operation.outcome === 'ok' && operation.return < asking);
-    const [first, ...others] = acknowledged.filter(write => !holders.some(holds => holds(write)));
-    return first ? [lostCase(history, first, { reads, others })] : [];
+    const loss = finals.size === 0 ? displaced(own) : goneInTheEnd(history, own, finals.get(key) ?? []);
+    return loss ? [lostCase(history, loss)] : [];
   });
+}
+
+interface Loss {
+  readonly write: Step;
+  /** The reads that lack it, in order of their calls. */
+  readonly reads: readonly Operation[];
+  /** An earlier read that had it. */
+  readonly shownBy?: Operation | undefined;
+  /** The sentence that shows the loss. */
+  readonly proof: string;
+}
+
+function goneInTheEnd({ header }: History, steps: readonly Step[], finals: readonly Step[]): Loss | null {
+  const asked = new Set(finals.map(({ operation }) => operation.node));
+  if (finals.length === 0 || header.nodes.some(name => !asked.has(name))) return null;
+  if (steps.some(step => step.f === 'remove' || (isWrite(step) && isEmpty(step)))) return null;
+  // What is missing of values that replace each other may have been replaced, unless nothing is left.
+  if (!onlyGrows(steps) && !finals.every(isEmpty)) return null;
+  const lacked = lackedBy(finals, steps);
+  const [write] = lacked;
+  if (!write) return null;
+  const reads = finals.map(({ operation }) => operation).toSorted((one, other) => one.id - other.id);
+  const missing = enumerate(lacked.map(({ value }) => showValue(value)));
+  const see = `see the final ${reads.length === 1 ? 'read' : 'reads'} of ${enumerate(reads.map(atNode))}`;
+  return { write, reads, proof: `In the end, no replica has ${missing}: ${see}.` };
+}
+
+/** An entry that the last read of each node lacks, and in whose place the very last one has another. No lag leads to that. */
+function displaced(steps: readonly Step[]): Loss | null {
+  const lasts = lastReads(steps);
+  const last = lasts.at(-1);
+  if (!last || !Array.isArray(last.value) || steps.some(step => isWrite(step) && step.f !== 'append')) return null;
+  const entries: readonly unknown[] = last.value;
+  const lacked = lackedBy([last], steps);
+  const holders = lasts.map(holder);
+  const gone = new Map(lacked.filter(one => !holders.some(holds => holds(one))).map(one => [valueKey(one.value), one]));
+  const loss = (write: Step, place: number, shownBy?: Operation): Loss => {
+    const had = shownBy ? `#${shownBy.id} read it as entry ${place}` : `It was told that it is entry ${place}`;
+    const instead = `the last read (#${last.operation.id}) has ${showValue(entries[place])} in its place`;
+    const proof = `${had}, but ${instead}: the list went on without ${showValue(write.value)}.`;
+    return { write, reads: [last.operation], shownBy, proof };
+  };
+  for (const { operation, value } of gone.size === 0 ? [] : plainReads(steps)) {
+    if (operation.return > last.operation.call || !Array.isArray(value)) continue;
+    const place = value.slice(0, entries.length).findIndex(entry => gone.has(valueKey(entry)));
+    const write = place === -1 ? undefined : gone.get(valueKey(value[place]));
+    if (write) return loss(write, place, operation);
+  }
+  for (const write of gone.values()) {
+    const { output } = write.operation;
+    // Some clients answer an append with its own entry, which is no offset.
+    if (typeof output === 'number' && output !== write.value && output in entries) return loss(write, output);
+  }
+  return null;
+}
+
+function onlyGrows(steps: readonly Step[]): boolean {
+  return steps.every(step => (isWrite(step) ? adding.has(step.f) : step.f !== 'remove'));
+}
+
+/** Without those of transactions that write the key too, and so see what is not committed. */
+function plainReads(steps: readonly Step[]): readonly Step[] {
+  const writers = new Set(steps.filter(isWrite).map(({ operation }) => operation.id));
+  return steps.filter(step => isAnswer(step) && !writers.has(step.operation.id));
+}
+
+/** The last one of each node, and all that had not returned when the very last one began; in order of their calls. */
+function lastReads(steps: readonly Step[]): readonly Step[] {
+  const reads = plainReads(steps);
+  const byNode = new Map(reads.map(read => [read.operation.node, read]));
+  const begin = reads.at(-1)?.operation.call ?? 0;
+  return reads.filter(read => byNode.get(read.operation.node) === read || read.operation.return > begin);
+}
+
+/** The writes that were acknowledged before all of these reads began, and that none of them has. */
+function lackedBy(reads: readonly Step[], steps: readonly Step[]): readonly Step[] {
+  const holders = reads.map(holder);
+  const asking = Math.min(...reads.map(({ operation }) => operation.call));
+  return steps
+    .filter(step => isWrite(step) && step.operation.outcome === 'ok' && step.operation.return < asking)
+    .filter(write => !holders.some(holds => holds(write)));
 }
 
 function lostCase(
   history: History,
-  { operation: write, f, key, value }: Step,
-  { reads, others }: Readonly<Record<'reads' | 'others', readonly Step[]>>,
+  { write: { operation: write, f, key, value }, reads, shownBy, proof }: Loss,
 ): FoundCase {
-  const finals = reads.map(({ operation }) => operation).toSorted((one, other) => one.id - other.id);
-  const [broken = write] = finals;
+  const [broken = write] = reads;
   const causes = causesOf(history, { promised: write, broken });
   const where = key === null ? '' : ` on key ${showKey(key)}`;
-  const missing = enumerate([value, ...others.map(other => other.value)].map(one => showValue(one)));
-  const who = enumerate(finals.map(atNode));
   return {
     violation: 'lost-write',
     key,
     sentences: [
       `${node(write)} acknowledged ${f === 'w' ? 'write' : f} ${showValue(value)} (#${write.id})${where} ${at(write)}${duringFault(causes, 'promised')}.`,
       ...(causes.during === 'promised' ? [] : faultAfter(causes, write, 'Then')),
-      `In the end, no replica has ${missing}: ${finals.length === 1 ? 'see the final read' : 'see the final reads'} of ${who}.`,
+      proof,
       ...rivalLeaders(history, causes, broken),
     ],
     expected: null,
     actual: null,
     operations: [
-      { id: write.id, part: 'lost', remark: 'acknowledged, then lost' },
-      ...finals.map(({ id }) => ({ id, part: 'wrong', remark: `lacks ${showValue(value, 24)}` }) as const),
-    ],
+      { id: write.id, part: 'lost', remark: 'acknowledged, then lost' } as const,
+      ...(shownBy ? [{ id: shownBy.id, part: 'before', remark: `has ${showValue(value, 24)}` } as const] : []),
+      ...reads.map(({ id }) => ({ id, part: 'wrong', remark: `lacks ${showValue(value, 24)}` }) as const),
+    ].toSorted((one, other) => one.id - other.id),
     faults: causes.faults.map(({ fault }) => fault.id),
     weight: causes.during === null ? 0 : 1,
   };
-}
-
-function stepsOf(operation: Operation): readonly Step[] {
-  const { f, key, input, output, outcome } = operation;
-  if (outcome === 'fail') return [];
-  if (f !== 'txn') {
-    return [{ operation, f, key, value: reading.has(f) ? output : f === 'cas' ? leftBy(operation) : input }];
-  }
-  const accesses = outcome === 'ok' ? output : input;
-  const steps = (Array.isArray(accesses) ? accesses.filter(Array.isArray) : []) as unknown as readonly Access[];
-  return steps.map(access => ({ operation, f: access[0], key: access[1], value: access[2] }));
-}
-
-function stepsOn({ operations }: History, { operation, key }: Step): readonly Step[] {
-  const ids = operation.f === 'txn' ? undefined : operations.byKey().get(key);
-  const steps = ids ? Array.from(ids, id => stepsOf(operations.get(id))) : Array.from(operations, stepsOf);
-  return steps.flat().filter(step => step.key === key);
-}
-
-function isWrite({ f }: Step): boolean {
-  return writing.has(f);
-}
-
-function isAnswer({ f, operation }: Step): boolean {
-  return reading.has(f) && operation.outcome === 'ok';
-}
-
-function isEmpty({ value = null }: Step): boolean {
-  return value === null || value === '' || (Array.isArray(value) && value.length === 0);
-}
-
-/** Tells whether an answer is what a write wrote, or has it among its elements or in its text. */
-function holder({ value: answer = null }: Step): (write: Step) => boolean {
-  const held = new Set([answer, ...(Array.isArray(answer) ? (answer as readonly unknown[]) : [])].map(valueKey));
-  return ({ f, value }) =>
-    held.has(valueKey(value)) || (f === 'append' && typeof answer === 'string' && answer.includes(String(value)));
 }

@@ -40,7 +40,9 @@ export function faultAfter({ faults }: Causes, operation: Operation, when: strin
 }
 
 /** What is said of a stale read unless a later one has what it lacked. */
-export const notFoundLater = 'The history does not show whether what was missing is lost or was only late.';
+export function notFoundLater(what = 'what was missing'): string {
+  return `The history does not show whether ${what} is lost or was only late.`;
+}
 
 /** Where two values differ that look the same when they are cut; nothing if there are none. */
 export function hiddenDifference(operations: readonly Operation[]): readonly string[] {

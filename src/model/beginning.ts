@@ -9,6 +9,19 @@ import { OrdealError } from '../base/errors.ts';
 import { showValue } from '../base/text.ts';
 import type { Model } from './model.ts';
 
+/** A model as it begins by itself, and what it holds at first instead. */
+export interface Beginning {
+  readonly model: Model;
+  readonly value: unknown;
+}
+
+const beginnings = new WeakMap<Model, Beginning>();
+
+/** What `beginningWith` made this model of; undefined for any other. */
+export function beginningOf(begun: Model): Beginning | undefined {
+  return beginnings.get(begun);
+}
+
 /** Errors: `NO_SUCH_BEGINNING`. */
 export function beginningWith(model: Model, value: unknown): Model {
   if (model.stateOf === undefined) {
@@ -26,5 +39,7 @@ export function beginningWith(model: Model, value: unknown): Model {
   }
   // These two know only the state that the model begins with by itself.
   const hints = Object.entries(model.hints ?? {}).filter(([name]) => name !== 'object' && name !== 'simplify');
-  return { ...model, initial: beginning.state, hints: Object.fromEntries(hints) };
+  const begun = { ...model, initial: beginning.state, hints: Object.fromEntries(hints) };
+  beginnings.set(begun, { model, value });
+  return begun;
 }

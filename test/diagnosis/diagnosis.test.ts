@@ -102,7 +102,7 @@ test('lists that begin anew have lost their appends, and only elements that chan
       'In the end, no replica has 1: see the final read of n1 (#4).',
     ],
   });
-  expect(worst('list-append', anew).title).toBe('Stale reads or lost writes');
+  expect(worst('list-append', anew).title).toBe('Acknowledged writes were lost');
   expect(worst('list-append', [append(1), append(2), list('[1,2]'), list('[2,1]')]).title).toBe('Wrong order');
 });
 
@@ -110,7 +110,7 @@ test('the order of two appends comes with the read that shows it', () => {
   const { title, sentences, cited } = worst('list-append', [append(1), `n2 ${append(2)}`, `n3 ${list('[2]')}`]);
   expect([title, sentences[0], cited]).toEqual([
     'Stale reads or lost writes',
-    '#0 had returned before #1 was called; but #1 appended 2 to x, before #0 appended 1 to x, because #2 read [2] from x, ' +
+    '#0 had returned before #1 was called; but #1, which appended 2 to x, must come before #0, which appended 1 to x, because #2 read [2] from x, ' +
       'which has only the first. So neither can have come first.',
     [0, 1, 2],
   ]);
@@ -150,6 +150,22 @@ test('elements that no replica has are counted apart from those that some have, 
     'Acknowledged writes were lost (8 cases)',
     'Replicas did not converge (7 cases)',
   ]);
+});
+
+test('an element is not called lost while a replica that may have it is silent; the signature is the same', () => {
+  const lines = ['n2 add - 1', 'phase final-reads', 'read -> []'];
+  expect(findingsIn(lines, [set])).toMatchObject([
+    {
+      title: 'Acknowledged writes are missing on the replicas that answered',
+      signature: 'lost-write:g-set',
+      cases: [{ sentences: [expect.any(String), 'n2 never answered a final read, and may still have it.'] }],
+    },
+  ]);
+});
+
+test('an operation that failed is not counted as one without an answer', () => {
+  const { errors } = diagnose(history('p0 invoke write x 1\np0 info\np1 invoke read x\np1 fail'), []);
+  expect(errors.map(({ text }) => text)).toEqual(['no answer, and no error', 'failed, and gave no reason']);
 });
 
 test('keys are counted only if all of them are known', () => {

@@ -92,7 +92,7 @@ test('an old value came back when its write was still open while a newer one was
     "old-value
     n3 acknowledged write 2 on key x at 0.004 s.
     Then 1 was back: read -> 1 on n2 at 0.008 s.
-    1 was written only once (#0), so that write took effect twice."
+    1 was written only once (#0), so that write may have taken effect twice."
   `);
 });
 

@@ -3,8 +3,11 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { groupBy } from '../../src/base/group-by.ts';
 import { check } from '../../src/checker/check.ts';
 import { defaultBudget } from '../../src/checker/checker.ts';
+import { firstDefect } from '../../src/checker/counterexample/defect/defect.ts';
+import { knownOf } from '../../src/checker/linearizable/known-models.ts';
 import { linearizable } from '../../src/checker/linearizable/linearizable.ts';
 import type { History } from '../../src/history/history.ts';
 import { beginningWith } from '../../src/model/beginning.ts';
@@ -41,6 +44,13 @@ describe('judging from an initial value agrees with trying every order', () => {
       const { validity } = linearizable(beginningWith(model, value), { explain: false }).check(history, defaultBudget);
       expect(validity).toBe(explainable(model, operations, [start]) ? 'valid' : 'invalid');
       tally[validity]++;
+      // Nor is a defect told of a history that is right.
+      const { holds, defect } = knownOf(model);
+      if (validity !== 'valid' || !holds || !defect) return;
+      for (const part of groupBy(operations, ({ key }) => key).values()) {
+        const suspects = part.filter(one => one.outcome === 'ok' || model.observes?.(one) === true);
+        expect(firstDefect(defect, { model, part, suspects, initial: value })).toBe(null);
+      }
     });
     fc.assert(property, { numRuns: fuzzRuns(300) });
     expect(Math.min(tally.valid, tally.invalid)).toBeGreaterThan(0);

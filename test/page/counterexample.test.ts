@@ -212,8 +212,8 @@ describe('transactions that depend on each other in a circle', () => {
       '#1r y → nothing, append x 1process 1 on n2',
     ]);
     expect(await texts(page, '.cycle .because')).toEqual([
-      '#0 read nothing from x, before #1 appended 1 to x',
-      '#1 read nothing from y, before #0 appended 1 to y',
+      '#0, which read nothing from x, must come before #1, which appended 1 to x',
+      '#1, which read nothing from y, must come before #0, which appended 1 to y',
     ]);
     await page.click('.cycle .transaction >> nth=1');
     expect(await page.locator('.cycle .transaction.selected').count()).toBe(1);

@@ -42,6 +42,7 @@ export interface Consistency<R> extends Rules {
   readonly crew?: (history: History, work: DecideOptions<KeySearch & R>) => Decided<R> | null;
   /** What a key of the model holds. */
   readonly holds: RefutedKeys['holds'];
+  readonly initial?: unknown;
   /** Replaces the counterexample by a single sentence. */
   readonly briefly?: (part: Part, refuted: R) => Counterexample;
 }
@@ -111,7 +112,7 @@ function invalid<R>(
   consistency: Consistency<R>,
   { decided, clock, stats }: { readonly decided: Decided<R>; readonly clock: Clock; readonly stats: Stats },
 ): CheckResult {
-  const { name, precedence, beginnings, briefly, holds } = consistency;
+  const { name, precedence, beginnings, briefly, holds, initial } = consistency;
   const adjective = { 'real-time': 'linearizable', 'process-order': 'sequentially consistent' }[precedence];
   const explainUntil = clock.now() + explainMs * nanosPerMs;
   const found: Counterexample[] = [];
@@ -141,7 +142,7 @@ function invalid<R>(
     checker: name,
     validity: 'invalid',
     anomalies: [anomaly, ...others.map(other => other.anomaly)],
-    refuted: { keys: refuted, holds },
+    refuted: { keys: refuted, holds, ...(initial === undefined ? {} : { initial }) },
     summary: `${what} not ${adjective}${open}`,
     stats: { ...stats, invalid: refuted.length, ...ofBest },
   };

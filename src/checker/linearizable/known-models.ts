@@ -19,6 +19,7 @@ import { register } from '../../model/register.ts';
 import { semaphore } from '../../model/semaphore.ts';
 import { set } from '../../model/set.ts';
 import { stack } from '../../model/stack.ts';
+import type { RefutedKeys } from '../checker.ts';
 import { amountDefect } from '../counterexample/defect/amount.ts';
 import type { FindDefect } from '../counterexample/defect/defect.ts';
 import { elementDefect } from '../counterexample/defect/element.ts';
@@ -43,19 +44,19 @@ interface Knowledge {
   readonly monitor?: Monitor;
   /** Finds violations of linearizability that a sentence can prove. */
   readonly defect?: FindDefect;
-  /** Whether the state is a single value, null at first, that `read`, `write` and `cas` work on. */
-  readonly isValue?: true;
+  /** What the state is. Only then does `defect` allow for another beginning, which `monitor` never does. */
+  readonly holds?: Exclude<RefutedKeys['holds'], 'other'>;
 }
 
 const known: ReadonlyMap<Model, Knowledge> = new Map<Model, Knowledge>([
-  [register, { monitor: registerMonitor, defect: valueDefect, isValue: true }],
-  [casRegister, { monitor: casRegisterMonitor, defect: valueDefect, isValue: true }],
-  [set, { monitor: setMonitor, defect: elementDefect }],
+  [register, { monitor: registerMonitor, defect: valueDefect, holds: 'value' }],
+  [casRegister, { monitor: casRegisterMonitor, defect: valueDefect, holds: 'value' }],
+  [set, { monitor: setMonitor, defect: elementDefect, holds: 'elements' }],
   [queue, { monitor: queueMonitor, defect: itemDefect }],
   [stack, { monitor: stackMonitor, defect: itemDefect }],
   [priorityQueue, { monitor: priorityQueueMonitor }],
   [bag, { monitor: bagMonitor, defect: bagDefect }],
-  [log, { monitor: logMonitor, defect: entryDefect }],
+  [log, { monitor: logMonitor, defect: entryDefect, holds: 'elements' }],
   [counter, { monitor: counterMonitor, defect: amountDefect }],
   [mutex, { monitor: mutexMonitor, defect: lockDefect }],
   [fencedMutex, { monitor: fencedMutexMonitor }],

@@ -5,6 +5,7 @@
 import { present } from '../../base/assert.ts';
 import { type Clock, systemClock } from '../../base/time.ts';
 import type { History } from '../../history/history.ts';
+import { beginningOf } from '../../model/beginning.ts';
 import type { Model } from '../../model/model.ts';
 import type { Checker } from '../checker.ts';
 import { type Consistency, judgeKeys, type KeySearch, workOf } from '../consistency/consistency.ts';
@@ -51,10 +52,14 @@ export function linearizable(model: Model, options: LinearizableOptions = {}): C
 }
 
 function linearizability(model: Model): Consistency<Refuted> {
+  const { model: origin, value: initial } = beginningOf(model) ?? { model, value: undefined };
+  const { holds = 'other', defect } = knownOf(origin);
+  const find = origin === model || holds !== 'other' ? defect : undefined;
   return {
     name: 'linearizable',
     precedence: 'real-time',
-    holds: knownOf(model).isValue ? 'value' : 'other',
+    holds,
+    initial,
     begin: subhistory => new Decision(model, subhistory),
     search(operations, starts) {
       const subhistory = subhistoryOf(model, operations);
@@ -67,9 +72,10 @@ function linearizability(model: Model): Consistency<Refuted> {
         ? [ask => narrow(model, refuted, ask), ask => lastOperations(model, refuted, ask)]
         : [ask => lastOperations(model, refuted, ask) ?? narrow(model, refuted, ask)],
     defect(part, { operations }) {
-      const find = knownOf(model).defect;
       const completed = new Set(operations.filter(({ outcome }) => outcome !== 'info').map(({ id }) => id));
-      return find ? firstDefect(find, { model, part, suspects: part.filter(({ id }) => completed.has(id)) }) : null;
+      return find
+        ? firstDefect(find, { model, part, initial, suspects: part.filter(({ id }) => completed.has(id)) })
+        : null;
     },
   };
 }

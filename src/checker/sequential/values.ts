@@ -10,7 +10,7 @@ import { knownOf } from '../linearizable/known-models.ts';
 export type ValueKey = string | number;
 
 export function isValueModel(model: Model): boolean {
-  return knownOf(model).isValue === true;
+  return knownOf(model).holds === 'value';
 }
 
 /** The value that the operation needs; undefined when it needs no particular one. */

@@ -5,7 +5,7 @@ import type { Dependency as OperationDependency } from '../checker.ts';
 import type { Violation } from '../violations.ts';
 import type { Level } from './levels.ts';
 
-/** Between transactions. `#11 read nothing from 9, before #17 wrote 3` */
+/** Between transactions. `#11, which read nothing from 9, must come before #17, which wrote 3` */
 export interface Dependency extends OperationDependency {
   /** For two writes: the transaction whose read shows their order, and whether it does so by lacking the second one. */
   readonly shownBy?: { readonly reader: number; readonly isMissed: boolean };

@@ -38,7 +38,9 @@ export function dependencyOf(
   const { accesses, because, ...shown } = prove(from, to, why);
   const [first, second] = accesses.map(access => accessWords(transactions, access)) as [string, string];
   const words =
-    why === reason.wr ? `#${from} ${first}, and #${to} ${second}` : `#${from} ${first}, before #${to} ${second}`;
+    why === reason.wr
+      ? `#${from} ${first}, and #${to} ${second}`
+      : `#${from}, which ${first}, must come before #${to}, which ${second}`;
   return {
     ...edge,
     ...shown,

@@ -92,7 +92,7 @@ const beginningHint = 'did the data hold this before the first operation? Then s
 /** Whether something was found in the history of another tool that nobody had put there: it may have been there at first. */
 function beganOtherwise({ header, results }: Judgement): boolean {
   const found = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
-  return isForeign(header) && found.some(({ signature }) => /^linearizable:.*:phantom-/.test(signature));
+  return isForeign(header) && found.some(({ signature }) => /^linearizable:.*:(phantom|future)-/.test(signature));
 }
 
 const echoHint =

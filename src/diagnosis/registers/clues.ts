@@ -10,7 +10,7 @@
  * - a node returned a newer value and then the old one, and nobody finds the newer one any more.
  *
  * Then an acknowledged value is lost, and one that was never acknowledged should not have been read. If the write of the old value
- * was still open when the newer one came, it took effect twice: the old value came back.
+ * was still open when the newer one came, it may have taken effect twice: the old value came back.
  *
  * How it can mislead: where each node passes reads on to changing replicas, some of them far behind, a value that was overwritten
  * before anybody read it again can look like the last one.
@@ -20,7 +20,7 @@ import type { Operation } from '../../history/operation.ts';
 import { isRefusedCas } from '../../model/guarded-value.ts';
 import type { Sides } from '../sides.ts';
 import { dirtyReads } from './dirty-reads.ts';
-import { type Race, racesIn, rivalTakes } from './lost-updates.ts';
+import { type Race, racesIn, rivalTakes, successorsIn } from './lost-updates.ts';
 import { type FindNewer, newerVersions, type Sighting, type Version, type Versions } from './versions.ts';
 
 export type ValueViolation = Extract<
@@ -56,6 +56,7 @@ export function cluesIn(versions: Versions, { settled, sides }: ClueContext): re
     writers === 1 && seen && !sides.isCutOff(seen) ? Math.min(seen.return, until) : until;
   const last = new Set(settled.map(({ id }) => id));
   const races = racesIn(versions);
+  const successors = successorsIn(versions);
   const updates = new Map(
     rivalTakes(versions).map(({ take: { operation, version }, rival }) => [operation, { operation, version, rival }]),
   );
@@ -65,7 +66,7 @@ export function cluesIn(versions: Versions, { settled, sides }: ClueContext): re
   for (const sighting of versions.sightings) {
     const { operation, version } = sighting;
     if (version.writers === 0) {
-      if (version.seen === operation) clues.push({ ...sighting, ...unwritten(version) });
+      if (version.seen === operation) clues.push({ ...sighting, ...unwritten(sighting) });
       continue;
     }
     const { call, f } = operation;
@@ -75,6 +76,7 @@ export function cluesIn(versions: Versions, { settled, sides }: ClueContext): re
     const race = known ? undefined : races.get(version);
     const newer = known ?? (race && race.write.acknowledged.return < call ? race.write : null);
     const between = search.found(lasting, call);
+    const successor = successors.get(version);
     // A cas may have replaced an old value without harm to the newer one.
     const isGone = (newer?.lastSeen?.call ?? 0) < call;
     if (newer && isGone && (f === 'cas' || last.has(operation.id))) {
@@ -94,25 +96,40 @@ export function cluesIn(versions: Versions, { settled, sides }: ClueContext): re
       const isForgotten = replaced?.acknowledged && sides.mayLoseOnlyCopy(replaced.acknowledged.return, call);
       clues.push({
         ...clue,
-        violation: isForgotten && !isNewerFoundLater(clue, versions) ? 'lost-write' : 'stale-read',
+        violation: isForgotten && !mayBeFoundLater(clue, versions) ? 'lost-write' : 'stale-read',
       });
+    } else if (f === 'read' && successor?.acknowledged && successor.acknowledged.return < call) {
+      clues.push({ ...sighting, violation: 'stale-read', newer: successor });
     }
   }
   const others = Array.from(updates.values(), (update): Clue => ({ ...update, violation: 'lost-update', newer: null }));
   return [...clues, ...others];
 }
 
-/** Whether a newer value that was there before this answer was asked for is found afterwards, so that it was not lost. */
-export function isNewerFoundLater(
-  { operation: { call }, version, newer }: Omit<Clue, 'violation'>,
-  { all }: Versions,
-): boolean {
-  return all.some(
-    each =>
-      (each.lastSeen?.call ?? 0) > call &&
-      each !== version &&
-      (each === newer || each.from > (newer?.from ?? Infinity)) &&
-      [each.acknowledged, each.seen].some(known => known && known.return < call),
+type Answer = Omit<Clue, 'violation'>;
+
+/** Whether a newer value that was there before this answer was asked for is found afterwards, before anything wrote it again. */
+export function isNewerFoundLater(answer: Answer, { all, sightings }: Versions): boolean {
+  const { call } = answer.operation;
+  const writtenAgain = ({ writes }: Version): number =>
+    writes.length === 1 ? Infinity : (writes.find(write => write.return > call)?.call ?? Infinity);
+  const deadlines = new Map(all.filter(each => isMissedBy(answer, each)).map(each => [each, writtenAgain(each)]));
+  return sightings.some(
+    ({ operation, version }) => operation.call > call && operation.return < (deadlines.get(version) ?? -1),
+  );
+}
+
+/** Whether such a value is found afterwards at all, whichever write has left it. */
+function mayBeFoundLater(answer: Answer, { all }: Versions): boolean {
+  return all.some(each => (each.lastSeen?.call ?? 0) > answer.operation.call && isMissedBy(answer, each));
+}
+
+function isMissedBy({ operation, version, newer }: Answer, other: Version): boolean {
+  return (
+    other !== version &&
+    other.writers > 0 &&
+    (other === newer || other.from > (newer?.from ?? Infinity)) &&
+    [other.acknowledged, other.seen].some(known => known && known.return < operation.call)
   );
 }
 
@@ -137,7 +154,8 @@ function searchesIn({ all }: Versions): Searches {
 
 /**
  * Whether a value came back: its write was still open when a newer one was acknowledged, which is never found again, and the node
- * that returned the old one had returned a newer one before, so it does not lag behind.
+ * that returned the old one had returned a newer one before, so it does not lag behind. Without nodes, any answer may be that of
+ * another replica.
  */
 function isWrittenAgain(
   { operation, version }: Sighting,
@@ -148,7 +166,7 @@ function isWrittenAgain(
     return false;
   const hadNewer = sightings.some(
     ({ operation: { node, return: end }, version: other }) =>
-      node === operation.node && end < operation.call && other.from >= from,
+      node !== null && node === operation.node && end < operation.call && other.writers > 0 && other.from >= from,
   );
   return hadNewer && !sides.mayLose(acknowledged.call, operation.return);
 }
@@ -157,7 +175,7 @@ function isWrittenAgain(
  * A value that nothing can have written. If a write of it had failed, that write should not be seen; a cas that was refused
  * because the value was another did take effect.
  */
-function unwritten({ failed }: Version): Pick<Clue, 'violation' | 'newer'> {
-  const violation = failed === null ? 'phantom' : isRefusedCas(failed) ? 'wrong-refusal' : 'dirty-read';
-  return { violation, newer: null };
+function unwritten({ operation, version: { failed } }: Sighting): Pick<Clue, 'violation' | 'newer'> {
+  if (failed === null || failed.call > operation.return) return { violation: 'phantom', newer: null };
+  return { violation: isRefusedCas(failed) ? 'wrong-refusal' : 'dirty-read', newer: null };
 }

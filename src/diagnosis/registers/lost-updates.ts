@@ -15,6 +15,11 @@ export function rivalTakes({ takes }: Versions): readonly { readonly take: Take;
   });
 }
 
+/** For a value that was written only once, what a successful compare-and-set made of it, even if its write was still open. */
+export function successorsIn({ takes }: Versions): ReadonlyMap<Version, Version> {
+  return new Map(takes.filter(isCertain).map(({ version, result }) => [version, result]));
+}
+
 /** A compare-and-set, and a write that was acknowledged while it ran, and took effect after it. */
 export interface Race {
   readonly take: Take;

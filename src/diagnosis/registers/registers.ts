@@ -4,7 +4,9 @@
 import { groupBy } from '../../base/group-by.ts';
 import type { Key } from '../../base/names.ts';
 import { nanosPerSecond } from '../../base/time.ts';
+import type { RefutedKeys } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
+import { staleOrLost } from '../../checker/violations.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';
@@ -12,6 +14,7 @@ import { causesOf } from '../causes.ts';
 import type { FoundCase } from '../finding.ts';
 import { rivalLeaders } from '../leaders.ts';
 import { type Sides, sidesIn } from '../sides.ts';
+import { notFoundLater } from '../words.ts';
 import { type Clue, cluesIn, isNewerFoundLater } from './clues.ts';
 import { promisedIn, type Story, storyOf } from './story.ts';
 import { type Versions, versionsOf } from './versions.ts';
@@ -23,7 +26,7 @@ const mostOperations = 150_000;
  * `keys`: those that no order explains. There is no case for a key on which only the proof by all orders helps, nor for those that
  * are left when `mostOperations` have been looked at; the keys with the fewest operations come first.
  */
-export function valueCases(history: History, keys: readonly (Key | null)[]): readonly FoundCase[] {
+export function valueCases(history: History, { keys, initial = null }: RefutedKeys): readonly FoundCase[] {
   const sides = sidesIn(history);
   const settled = settledReads(history);
   const byKey = history.operations.byKey();
@@ -33,7 +36,10 @@ export function valueCases(history: History, keys: readonly (Key | null)[]): rea
     .toSorted((one, other) => one.ids.length - other.ids.length)
     .filter(({ ids }) => (seen += ids.length) <= mostOperations)
     .flatMap(({ key, ids }) => {
-      const versions = versionsOf(Array.from(ids, id => history.operations.get(id)));
+      const versions = versionsOf(
+        Array.from(ids, id => history.operations.get(id)),
+        initial,
+      );
       const last = settled.get(key) ?? [];
       const clues = cluesIn(versions, { settled: last, sides });
       return [...groupBy(clues, ({ violation }) => violation).values()].map(group =>
@@ -69,9 +75,16 @@ const mostWeighed = 50;
 /** In seconds. A fault that was active says more than any length of time. */
 const weightOfFault = 1e6;
 
-/** Takes the clue that says most: one that leaves no doubt, that a fault explains, and with the longest time between promise and answer. */
+const foundByCas = 'A compare-and-set found something that nobody had written';
+
+/**
+ * Takes the clue that says most: one that leaves no doubt, that a fault explains, and with the longest time between promise and answer.
+ * But a stale read with which the key ends may be a loss, which no read that was only late must hide.
+ */
 function caseOf(history: History, { clues, versions, settled, sides }: KeyClues): FoundCase {
-  const weighed = clues
+  const last = versions.sightings.at(-1)?.operation;
+  const ending = clues.filter(({ violation, operation }) => violation === 'stale-read' && operation === last);
+  const weighed = (ending.length > 0 ? ending : clues)
     .map(clue => ({ clue, seconds: secondsBetween(clue) }))
     .toSorted((one, other) => other.seconds - one.seconds)
     .slice(0, mostWeighed)
@@ -85,13 +98,15 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
     other.weight > one.weight ? other : one,
   );
   const { clue, causes, mayBeLost, weight } = best;
+  const closing = [...rivalLeaders(history, causes, clue.operation), ...(mayBeLost ? [notFoundLater()] : [])];
+  const isCas = clue.violation === 'phantom' && clue.operation.f === 'cas';
   return {
     violation: clue.violation,
     weight,
-    mayBeLost,
+    shownAs: mayBeLost ? staleOrLost : isCas ? foundByCas : undefined,
     key: clue.operation.key,
     faults: causes.faults.map(({ fault }) => fault.id),
-    ...withRemarks(storyOf({ clue, versions, settled, causes, sides }), rivalLeaders(history, causes, clue.operation)),
+    ...withRemarks(storyOf({ clue, versions, settled, causes, sides }), closing),
   };
 }
 
@@ -103,11 +118,11 @@ function beginningOf(clue: Clue, versions: Versions): Operation {
 
 function withRemarks(
   { operations, sentences, expected, actual }: Story,
-  leaders: readonly string[],
+  closing: readonly string[],
 ): Omit<FoundCase, 'violation' | 'weight' | 'key' | 'faults'> {
   const remarks = { lost: 'acknowledged, then lost', wrong: expected && `expected ${expected.value}`, before: null };
   return {
-    sentences: [...sentences, ...leaders],
+    sentences: [...sentences, ...closing],
     expected,
     actual,
     operations: operations.map(cited => ({ ...cited, remark: remarks[cited.part] })),

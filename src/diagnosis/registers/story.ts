@@ -6,6 +6,7 @@ import { formatNanos } from '../../base/time.ts';
 import { showKey } from '../../checker/findings/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import { describeValueOperation } from '../../model/guarded-value.ts';
+import { sameValue } from '../../model/value.ts';
 import type { Causes } from '../causes.ts';
 import type { Case, CitedOperation } from '../finding.ts';
 import type { Sides } from '../sides.ts';
@@ -99,7 +100,7 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
         `${acknowledgedBy(promise)}${duringFault(causes, 'promised')}.`,
         ...(causes.during === 'promised' ? [] : faultAfter(causes, promise, 'Next')),
         `${back}.`,
-        `${old} was written only once${write ? ` (#${write.id})` : ''}, so that write took effect twice.`,
+        `${old} was written only once${write ? ` (#${write.id})` : ''}, so that write may have taken effect twice.`,
       ],
       expected: { value, source: sourceOf(promise) },
       actual: { value: old, source: clue.isSettled ? replicas(settled) : null },
@@ -188,16 +189,22 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
       ]),
     };
   },
-  phantom({ clue }: Told): Story {
+  phantom({ clue, versions }: Told): Story {
     const { operation, version } = clue;
+    const shown = showValue(version.value);
+    const later = versions.all.find(({ value }) => sameValue(value, version.value))?.writes[0];
     return {
       sentences: [
-        `${node(operation)} returned ${showValue(version.value)}${onKey(operation)} ${at(operation)}.`,
-        `Nothing had ever written ${showValue(version.value)} there.`,
+        operation.f === 'cas'
+          ? `${acknowledgedBy(operation)}, so it had found ${shown}.`
+          : `${node(operation)} returned ${shown}${onKey(operation)} ${at(operation)}.`,
+        later
+          ? `Nothing had written ${shown} there yet: ${describeValueOperation(later)} (#${later.id}) began only afterwards.`
+          : `Nothing had ever written ${shown} there.`,
       ],
       expected: null,
       actual: { value: showValue(version.value), source: null },
-      operations: cited([['wrong', operation]]),
+      operations: cited([['wrong', operation], ...(later ? [['before', later] as const] : [])]),
     };
   },
   'wrong-refusal'({ clue }: Told): Story {

@@ -6,7 +6,8 @@
  *     read -> 1                    |---|      before this read began
  *
  * Only the order of events counts, and which value is newer follows from the writes alone: a read may be wrong. A value that
- * several operations wrote is certain only after the last of them.
+ * several operations wrote is certain only after the last of them. What was found before any write of it began is a version of its own,
+ * which nobody wrote.
  */
 import { countWhile } from '../../base/bisect.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -17,6 +18,8 @@ export interface Version {
   readonly value: unknown;
   /** How many operations may have left the value. */
   writers: number;
+  /** These operations. */
+  readonly writes: Operation[];
   /** The last of them; null for what was there at first. */
   writer: Operation | null;
   /** Index from which on it may have been there. */
@@ -52,42 +55,48 @@ export interface Versions {
   readonly sightings: readonly Sighting[];
 }
 
-export function versionsOf(operations: Iterable<Operation>): Versions {
-  const versions = new Map<string | number, Version>();
-  const versionOf = (value: unknown): Version => {
-    const key = valueKey(value);
-    let version = versions.get(key);
-    if (version === undefined) {
-      version = {
-        value,
-        writers: 0,
-        writer: null,
-        from: Infinity,
-        until: -1,
-        acknowledged: null,
-        seen: null,
-        lastSeen: null,
-        failed: null,
-      };
-      versions.set(key, version);
-    }
-    return version;
+/** `initial`: what was there at first. */
+export function versionsOf(operations: readonly Operation[], initial: unknown): Versions {
+  const [written, early] = [new Map<string | number, Version>(), new Map<string | number, Version>()];
+  Object.assign(versionIn(written, initial), { writers: 1, from: -1 });
+  for (const operation of operations) {
+    if (!isValueRead(operation) || isRefusedCas(operation)) noteWrite(versionIn(written, leftBy(operation)), operation);
+  }
+  const foundBy = (operation: Operation): Version => {
+    const version = versionIn(written, neededBy(operation));
+    if (version.writers === 0 || version.from < operation.return) return version;
+    return Object.assign(versionIn(early, version.value), { failed: version.failed });
   };
-  Object.assign(versionOf(null), { writers: 1, from: -1 });
   const sightings: Sighting[] = [];
   const takes: Take[] = [];
   for (const operation of operations) {
-    if (!isValueRead(operation) || isRefusedCas(operation)) noteWrite(versionOf(leftBy(operation)), operation);
     if (operation.f === 'cas' && operation.outcome !== 'fail' && !isValueRead(operation)) {
-      takes.push({ operation, version: versionOf(neededBy(operation)), result: versionOf(leftBy(operation)) });
+      takes.push({ operation, version: foundBy(operation), result: versionIn(written, leftBy(operation)) });
     }
     if (operation.f === 'write' || operation.outcome !== 'ok') continue;
-    const version = versionOf(neededBy(operation));
+    const version = foundBy(operation);
     if (version.seen === null || operation.return < version.seen.return) version.seen = operation;
     version.lastSeen = operation;
     sightings.push({ operation, version });
   }
-  return { all: [...versions.values()], takes, sightings };
+  return { all: [...written.values(), ...early.values()], takes, sightings };
+}
+
+function versionIn(versions: Map<string | number, Version>, value: unknown): Version {
+  const version = versions.get(valueKey(value)) ?? {
+    value,
+    writers: 0,
+    writes: [],
+    writer: null,
+    from: Infinity,
+    until: -1,
+    acknowledged: null,
+    seen: null,
+    lastSeen: null,
+    failed: null,
+  };
+  versions.set(valueKey(value), version);
+  return version;
 }
 
 function noteWrite(version: Version, operation: Operation): void {
@@ -96,6 +105,7 @@ function noteWrite(version: Version, operation: Operation): void {
     return;
   }
   version.writers++;
+  version.writes.push(operation);
   version.writer = operation;
   version.from = Math.min(version.from, operation.call);
   version.until = Math.max(version.until, operation.return);

@@ -50,10 +50,20 @@ describe('transactions', () => {
       violation: 'write-skew',
       operations: [0, 1],
       explanation:
-        '#0 read nothing from x, before #1 appended 1 to x; but #1 read nothing from y, before #0 appended 1 to y. So neither can have come first.',
+        '#0, which read nothing from x, must come before #1, which appended 1 to x; but #1, which read nothing from y, must come before #0, which appended 1 to y. So neither can have come first.',
       cycle: [
-        { from: 0, to: 1, reason: 'rw', words: '#0 read nothing from x, before #1 appended 1 to x' },
-        { from: 1, to: 0, reason: 'rw', words: '#1 read nothing from y, before #0 appended 1 to y' },
+        {
+          from: 0,
+          to: 1,
+          reason: 'rw',
+          words: '#0, which read nothing from x, must come before #1, which appended 1 to x',
+        },
+        {
+          from: 1,
+          to: 0,
+          reason: 'rw',
+          words: '#1, which read nothing from y, must come before #0, which appended 1 to y',
+        },
       ],
     });
   });

@@ -29,6 +29,8 @@ export interface Question {
   /** The completed operations that a counterexample needs, `late` among them. */
   readonly suspects: readonly Operation[];
   readonly words: Phrases;
+  /** What the key held at first, as it was given to `beginningWith`. @default nothing */
+  readonly initial?: unknown;
 }
 
 export type FindDefect = (question: Question) => Defect | null;
@@ -36,12 +38,12 @@ export type FindDefect = (question: Question) => Defect | null;
 /** The defect of the latest answer that has one. */
 export function firstDefect(
   find: FindDefect,
-  { model, part, suspects }: { readonly model: Model } & Pick<Question, 'part' | 'suspects'>,
+  { model, part, suspects, initial }: { readonly model: Model } & Omit<Question, 'late' | 'words'>,
 ): Defect | null {
   const words = phrases(model);
   const latestFirst = suspects.toSorted((one, other) => other.return - one.return);
   for (const late of latestFirst) {
-    const defect = find({ late, part, suspects: latestFirst, words });
+    const defect = find({ late, part, suspects: latestFirst, words, initial });
     if (defect) return defect;
   }
   return null;
@@ -91,6 +93,11 @@ export function span({ call, callTime, return: end, returnTime, outcome }: Opera
 /** `1.101 s`, or `event 5` */
 export function ended({ returnTime, return: end }: Operation): string {
   return moment(returnTime, end);
+}
+
+/** The elements that a set or a log had at first. */
+export function firstElements({ initial }: Question): readonly unknown[] {
+  return Array.isArray(initial) ? initial : [];
 }
 
 export function mayHaveHappened({ outcome }: Operation): boolean {

@@ -5,7 +5,7 @@ import { showValue } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { missedBy, shownBy } from '../../../model/set.ts';
 import { valueKey } from '../../../model/value.ts';
-import { type Defect, latest, mayHaveHappened, type Question } from './defect.ts';
+import { type Defect, firstElements, latest, mayHaveHappened, type Question } from './defect.ts';
 
 export function elementDefect(question: Question): Defect | null {
   const { part, late } = question;
@@ -44,11 +44,14 @@ function missing({ late, words }: Question, changes: ByElement): Defect | null {
   return null;
 }
 
-function shownWrongly({ late, words }: Question, changes: ByElement): Defect | null {
+function shownWrongly(question: Question, changes: ByElement): Defect | null {
+  const { late, words } = question;
+  const first = new Set(firstElements(question).map(valueKey));
   for (const element of shownBy(late)) {
     const { adds = [], removals = [], failed: [failed] = [] } = changes.get(valueKey(element)) ?? {};
     const last = latest(adds);
     if (!last) {
+      if (first.has(valueKey(element))) continue;
       const text = `${words.impossible(late)}nobody had added ${showValue(element)} by then`;
       return failed
         ? {

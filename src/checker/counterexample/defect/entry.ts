@@ -6,7 +6,7 @@ import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { tellsOffset } from '../../../model/log.ts';
 import { sameValue, valueKey } from '../../../model/value.ts';
-import { type Defect, ended, mayHaveHappened, type Question } from './defect.ts';
+import { type Defect, ended, firstElements, mayHaveHappened, type Question } from './defect.ts';
 
 export function entryDefect(question: Question): Defect | null {
   const { late, part } = question;
@@ -21,12 +21,15 @@ export function entryDefect(question: Question): Defect | null {
     if (known) known.push(append);
     else byEntry.set(key, [append]);
   }
+  // Of what was there at first, nobody knows which append it is.
+  const first = new Set(firstElements(question).map(valueKey));
+  const appended = shown.filter(entry => !first.has(valueKey(entry)));
   return (
-    tooOften(question, shown, byEntry) ??
+    tooOften(question, appended, byEntry) ??
     missing(question, shown, byEntry) ??
     otherRead(question, shown) ??
     otherOffset(question, shown) ??
-    outOfOrder(question, shown, byEntry)
+    outOfOrder(question, appended, byEntry)
   );
 }
 
@@ -134,7 +137,8 @@ function outOfOrder({ words, late }: Question, shown: readonly unknown[], byEntr
   return null;
 }
 
-function wrongOffset({ words, late, suspects }: Question, appends: readonly Operation[]): Defect | null {
+function wrongOffset(question: Question, appends: readonly Operation[]): Defect | null {
+  const { words, late, suspects } = question;
   const offset = offsetOf(late);
   const defect = (shape: string, why: string, others: readonly Operation[] = []): Defect => ({
     shape,
@@ -144,7 +148,7 @@ function wrongOffset({ words, late, suspects }: Question, appends: readonly Oper
   });
   if (offset === null) return defect('wrong-offset', 'the offset of an entry is a whole number, 0 or more');
   const possible = appends.filter(mayHaveHappened);
-  if (offset > possible.length) {
+  if (offset > firstElements(question).length + possible.length) {
     const most = possible.length === 0 ? 'no other append' : `at most ${countOf(possible.length, 'other append')}`;
     return defect('offset-too-high', `${most} can have come before it`);
   }

@@ -15,11 +15,11 @@ export function valueDefect(question: Question): Defect | null {
 }
 
 /** Nobody had asked to write the value when the answer was given. */
-function neverThere({ words, part, late }: Question): Defect | null {
+function neverThere({ words, part, late, initial = null }: Question): Defect | null {
   const value = neededBy(late);
   const leaving = part.filter(operation => operation.f !== 'read' && sameValue(leftBy(operation), value));
   const possible = leaving.filter(operation => mayHaveHappened(operation) && leaves(operation));
-  if (sameValue(value, null) || possible.some(({ call }) => call < late.return)) return null;
+  if (sameValue(value, initial) || possible.some(({ call }) => call < late.return)) return null;
   const text = `${words.impossible(late)}nothing had written ${showValue(value)} by then`;
   const failed = leaving.find(operation => !mayHaveHappened(operation) && operation.call < late.return);
   if (failed) {
@@ -34,17 +34,18 @@ function neverThere({ words, part, late }: Question): Defect | null {
 }
 
 /** Two cas replaced the same value, and nothing wrote it again in between. */
-function takenTwice({ words: { told }, part, late }: Question): Defect | null {
+function takenTwice(question: Question): Defect | null {
+  const { words, part, late } = question;
   if (late.f !== 'cas' || !leaves(late)) return null;
   const value = neededBy(late);
   const leaving = leavingBefore(part, value, late);
   for (const other of part) {
     const takes = other.f === 'cas' && other.outcome === 'ok' && leaves(other) && sameValue(neededBy(other), value);
     if (!takes || other === late || other.return > late.return) continue;
-    const { until, seenBy } = lastMoment(part, leaving, [late, other]);
+    const { until, seenBy } = lastMoment(question, leaving, [late, other]);
     if (until >= Math.min(late.call, other.call)) continue;
     const text =
-      `${told(other)}. ${told(late)}. Both succeeded, and that is impossible: the first of them took ` +
+      `${words.told(other)}. ${words.told(late)}. Both succeeded, and that is impossible: the first of them took ` +
       `${showValue(value)} away, and nothing wrote it again. One of the two updates is lost.`;
     const operations = [...source(leaving), ...(seenBy ? [seenBy] : []), other, late];
     return { shape: 'lost-update', violation: 'lost-update', text, operations };
@@ -53,10 +54,11 @@ function takenTwice({ words: { told }, part, late }: Question): Defect | null {
 }
 
 /** After every write of this value, and before the answer was asked for, another value was certainly there. */
-function gone({ words, part, late, suspects }: Question): Defect | null {
+function gone(question: Question): Defect | null {
+  const { words, part, late, suspects } = question;
   const value = neededBy(late);
   const leaving = leavingBefore(part, value, late);
-  const { until, seenBy } = lastMoment(part, leaving, [late]);
+  const { until, seenBy } = lastMoment(question, leaving, [late]);
   const proofs = part.filter(
     proof => proof !== late && proof.return < late.call && proof.call > until && showsOther(proof, value),
   );
@@ -99,7 +101,7 @@ function mayReplace(one: Operation, value: unknown, { after, before }: Between):
 }
 
 /** A cas was refused although its value was there all the time. */
-function refusedInVain({ words: { told, by }, part, late }: Question): Defect | null {
+function refusedInVain({ words: { told, by }, part, late, initial = null }: Question): Defect | null {
   const value = neededBy(late);
   const proofs = part.filter(
     one =>
@@ -109,7 +111,7 @@ function refusedInVain({ words: { told, by }, part, late }: Question): Defect | 
     one => leaves(one) && mayHaveHappened(one) && one.call < late.return && !sameValue(leftBy(one), value),
   );
   const text = `${told(late)}, although ${showValue(value)} was there all the time. `;
-  if (others.length === 0 && sameValue(value, null)) {
+  if (others.length === 0 && sameValue(value, initial)) {
     return {
       shape: 'wrong-refusal',
       violation: 'wrong-refusal',
@@ -154,13 +156,13 @@ function leavingBefore(part: readonly Operation[], value: unknown, late: Operati
  * value was not there at first, it had taken effect when somebody else saw the value.
  */
 function lastMoment(
-  part: readonly Operation[],
+  { part, initial = null }: Question,
   leaving: readonly Operation[],
   except: readonly Operation[],
 ): { readonly until: number; readonly seenBy: Operation | null } {
   const until = latest(leaving)?.return ?? -Infinity;
   const [only, ...more] = leaving;
-  if (!only || more.length > 0 || sameValue(leftBy(only), null)) return { until, seenBy: null };
+  if (!only || more.length > 0 || sameValue(leftBy(only), initial)) return { until, seenBy: null };
   const witnesses = part.filter(
     one => needsValue(one) && !except.includes(one) && sameValue(neededBy(one), leftBy(only)) && one.return < until,
   );

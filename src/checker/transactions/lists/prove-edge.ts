@@ -51,7 +51,7 @@ export function proveEdge(transactions: Transactions, { place }: LongestLists, {
       const [reading, writing] = missed();
       return {
         accesses: find([write, write], (one, other) => one < 0 && other < 0),
-        because: `#${from} ${accessWords(transactions, reading)}, before #${to} ${accessWords(transactions, writing)}`,
+        because: `#${from}, which ${accessWords(transactions, reading)}, must come before #${to}, which ${accessWords(transactions, writing)}`,
       };
     }
   }

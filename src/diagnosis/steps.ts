@@ -1,0 +1,59 @@
+/**
+ * Operations on sets, logs, texts and queues, and the parts of transactions, in one form: what was written or found on which key.
+ *
+ * How it can mislead: operations are known by their names, so this says nothing about a model of the user's.
+ */
+import type { Key } from '../base/names.ts';
+import type { Access } from '../history/access.ts';
+import type { History } from '../history/history.ts';
+import type { Operation } from '../history/operation.ts';
+import { leftBy } from '../model/guarded-value.ts';
+import { valueKey } from '../model/value.ts';
+
+/** What an operation, or a part of a transaction, wrote to a key or found there. */
+export interface Step {
+  readonly operation: Operation;
+  readonly f: string;
+  readonly key: Key | null;
+  readonly value: unknown;
+}
+
+const reading = new Set(['r', 'read', 'get', 'dequeue', 'pop', 'take']);
+export const adding = new Set(['add', 'append']);
+const writing = new Set([...adding, 'w', 'write', 'cas', 'put', 'enqueue', 'push']);
+
+export function stepsOf(operation: Operation): readonly Step[] {
+  const { f, key, input, output, outcome } = operation;
+  if (outcome === 'fail') return [];
+  if (f !== 'txn') {
+    return [{ operation, f, key, value: reading.has(f) ? output : f === 'cas' ? leftBy(operation) : input }];
+  }
+  const accesses = outcome === 'ok' ? output : input;
+  const steps = (Array.isArray(accesses) ? accesses.filter(Array.isArray) : []) as unknown as readonly Access[];
+  return steps.map(access => ({ operation, f: access[0], key: access[1], value: access[2] }));
+}
+
+export function stepsOn({ operations }: History, { operation, key }: Pick<Step, 'operation' | 'key'>): readonly Step[] {
+  const ids = operation.f === 'txn' ? undefined : operations.byKey().get(key);
+  const steps = ids ? Array.from(ids, id => stepsOf(operations.get(id))) : Array.from(operations, stepsOf);
+  return steps.flat().filter(step => step.key === key);
+}
+
+export function isWrite({ f }: Step): boolean {
+  return writing.has(f);
+}
+
+export function isAnswer({ f, operation }: Step): boolean {
+  return reading.has(f) && operation.outcome === 'ok';
+}
+
+export function isEmpty({ value = null }: Step): boolean {
+  return value === null || value === '' || (Array.isArray(value) && value.length === 0);
+}
+
+/** Tells whether an answer is what a write wrote, or has it among its elements or in its text. */
+export function holder({ value: answer = null }: Step): (write: Step) => boolean {
+  const held = new Set([answer, ...(Array.isArray(answer) ? (answer as readonly unknown[]) : [])].map(valueKey));
+  return ({ f, value }) =>
+    held.has(valueKey(value)) || (f === 'append' && typeof answer === 'string' && answer.includes(String(value)));
+}

@@ -1,0 +1,105 @@
+/**
+ * The smallest histories on which a title could say more, or less, than they prove.
+ */
+import { expect, test } from 'vitest';
+import { defaultBudget } from '../../src/checker/checker.ts';
+import { consistent } from '../../src/checker/consistency/consistent.ts';
+import { diagnose } from '../../src/diagnosis/diagnosis.ts';
+import { history } from '../history/build.ts';
+
+const [stale, unclear, lost] = ['Stale reads', 'Stale reads or lost writes', 'Acknowledged writes were lost'];
+const phantom = 'A read returned something that nobody had written';
+
+/** `steps`: `request -> answer` on key x, each by a new process, or events of p0; between them `;`. No client has a node. */
+function worst(model: string, steps: string, initial?: unknown) {
+  const events = steps.split('; ').map((step, at) => {
+    if (step.startsWith('p0')) return step;
+    const [, f, input = '', answer = f === 'txn' ? input : ''] = /^(\w+)(?: ([^- ]+))?(?: -> (.*))?$/.exec(step) ?? [];
+    return `p${at + 1} invoke ${f} x ${input}\np${at + 1} ok ${answer}`;
+  });
+  const seen = history(events.join('\n'), { nodes: [] });
+  const [finding] = diagnose(seen, [
+    consistent(['linearizable'], { model, initial }).check(seen, defaultBudget),
+  ]).findings;
+  return { title: finding?.title, sentences: finding?.cases[0].sentences };
+}
+
+test('a value that is read before it is written is blamed on that read', () => {
+  expect(worst('register', 'read -> 0; write 1; read -> 1; write 0; read -> 0')).toEqual({
+    title: phantom,
+    sentences: [
+      'process 1 returned 0 for key x at 0.001 s.',
+      'Nothing had written 0 there yet: write 0 (#3) began only afterwards.',
+    ],
+  });
+});
+
+test('a compare-and-set is not called a read', () => {
+  expect(worst('cas-register', 'cas [5,6]')).toEqual({
+    title: 'A compare-and-set found something that nobody had written',
+    sentences: [
+      'process 1 acknowledged cas 5 to 6 on key x at 0.001 s, so it had found 5.',
+      'Nothing had ever written 5 there.',
+    ],
+  });
+});
+
+test('an entry in whose place a log has another one is lost', () => {
+  expect(worst('log', 'append 1; append 2; read -> [1,2]; append 3; read -> [1,3]')).toEqual({
+    title: lost,
+    sentences: [
+      'process 2 acknowledged append 2 (#1) on key x at 0.003 s.',
+      '#2 read it as entry 1, but the last read (#4) has 3 in its place: the list went on without 2.',
+    ],
+  });
+});
+
+test('a read that was only late does not hide a write that the last read lacks', () => {
+  expect(worst('set', 'add 1; read -> []; read -> [1]; add 2; read -> [1]')).toEqual({
+    title: unclear,
+    sentences: [
+      expect.any(String),
+      'The last read (#4) lacks add 2 (#3), which had been acknowledged.',
+      'The history does not show whether that is lost or was only late.',
+    ],
+  });
+});
+
+test('of an element that is still there, it is the removal that may be lost', () => {
+  expect(worst('set', 'add 1; remove 1; read -> [1]').sentences?.at(-1)).toBe(
+    'The history does not show whether the removal is lost or was only late.',
+  );
+});
+
+const overwriting =
+  'txn [["r","x",null],["w","x",3]] -> [["r","x",1],["w","x",3]]; txn [["r","x",null]] -> [["r","x",3]]';
+
+test.each([
+  ['register', 'read -> 1; write 1; read -> 1', phantom],
+  ['register', 'p0 invoke write x 1; read -> 1; write 2; read -> 2; p0 ok; read -> 1', unclear],
+  ['register', 'write 1; write 2; read -> 1; write 3; write 2; read -> 2', unclear],
+  ['register', 'write 1; write 2; read -> 1; read -> 2; write 3; write 2', stale],
+  ['register', 'write 1; write 2; read -> 1; read -> 2; write 3; read -> 2', unclear],
+  ['cas-register', 'p0 invoke write x 1; cas [1,2]; p0 ok; read -> 1; read -> 2', stale],
+  ['rw-register', `txn [["w","x",1]]; txn [["w","x",2]]; ${overwriting}`, unclear],
+  ['log', 'append 1 -> 0; append 2 -> 0; read -> [2]', lost],
+  ['log', 'p0 invoke append x 1; append 2; p0 ok; read -> [1]; read -> [2]', lost],
+  ['log', 'append 1; read -> []; read -> [1]; append 2; append 3; read -> [1,3]', unclear],
+  ['log', 'append 1; append 2; read -> [1,2]; read -> [1]', unclear],
+  ['set', 'add 1; read -> []; read -> [1]; read -> [1,9]', phantom],
+  ['set', 'add 1; remove 1; read -> [1]; read -> []', stale],
+  ['set', 'add 1; contains 1 -> false; contains 1 -> true', stale],
+])('%s: %s', (model, steps, title) => {
+  expect(worst(model, steps).title).toBe(title);
+});
+
+test.each([
+  ['register', 0, 'write 1; read -> 0; read -> 1', stale],
+  ['register', 0, 'write 1; read -> 0; write 0', unclear],
+  ['register', 0, 'read -> null', phantom],
+  ['cas-register', 0, 'cas [0,1]; cas [0,2]', lost],
+  ['set', [9], 'add 1; read -> [9]; read -> [9,1]', stale],
+  ['log', [9], 'append 1 -> 1; read -> [9]; read -> [9,1]', stale],
+])('%s that begins with %j: %s', (model, initial, steps, title) => {
+  expect(worst(model, steps, initial).title).toBe(title);
+});
