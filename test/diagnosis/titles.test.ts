@@ -103,3 +103,8 @@ test.each([
 ])('%s that begins with %j: %s', (model, initial, steps, title) => {
   expect(worst(model, steps, initial).title).toBe(title);
 });
+
+test('a write that is read later is never the one that is called lost', () => {
+  const { sentences } = worst('cas-register', 'write 1; write 2; write 3; cas [1,4]; read -> 3');
+  expect(sentences?.[0]).toContain('acknowledged write 2');
+});

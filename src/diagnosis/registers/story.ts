@@ -41,12 +41,13 @@ export function promisedIn(clue: Clue, versions: Versions): { readonly value: st
   return { value: showValue(newest.value), promise: known ?? newest.acknowledged ?? clue.operation };
 }
 
-/** The newest value that should have been there: the one that was written last before the answer was asked for. */
-function newestOf({ operation, newer }: Clue, { all }: Versions): Version | null {
+/** The newest value that should have been there: the one that was written last before the answer was asked for. A loss names none that is read later. */
+function newestOf({ operation, newer, violation }: Clue, { all }: Versions): Version | null {
   if (!newer?.acknowledged) return newer;
   return all.reduce((newest, each) => {
     const end = each.acknowledged?.return ?? Infinity;
-    return each.from > newest.until && end < operation.call ? each : newest;
+    const isKept = violation === 'lost-write' && (each.lastSeen?.call ?? 0) > operation.call;
+    return !isKept && each.from > newest.until && end < operation.call ? each : newest;
   }, newer);
 }
 
