@@ -96,7 +96,7 @@ class Scanner {
     const token = this.take(numberToken);
     if (token === null) this.fail('a number');
     if (Math.abs(Number(token)) > Number.MAX_SAFE_INTEGER) {
-      this.refuse(begin, `the number ${token} is too large to be held exactly`);
+      this.refuse(begin, `the number ${token} is too large to be held exactly; write it as text, in quotes`);
     }
   }
 

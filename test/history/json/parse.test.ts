@@ -45,7 +45,7 @@ test('JSON is parsed like JSON.parse does, but duplicate names, lost digits and 
     { a: 'x: ": ', b: [{ c: 1 }] },
     'the member "a" is a duplicate',
     'the member "a" is a duplicate',
-    'the number 1e16 is too large to be held exactly',
+    'the number 1e16 is too large to be held exactly; write it as text, in quotes',
     'not JSON: expected a name in double quotes, but the line ends',
   ]);
 });
@@ -94,8 +94,8 @@ fine
     const texts = ['{"a":1,"b":{"c":1,"c":2}}', '{"a":9007199254740993}', '[1e400]', '{"\\u0061":1,"a":2}'];
     expect(texts.map(shown).join('\n')).toBe(`\
 {"a":1,"b":{"c":1,^"c":2}}  the member "c" is a duplicate
-{"a":^9007199254740993}  the number 9007199254740993 is too large to be held exactly
-[^1e400]  the number 1e400 is too large to be held exactly
+{"a":^9007199254740993}  the number 9007199254740993 is too large to be held exactly; write it as text, in quotes
+[^1e400]  the number 1e400 is too large to be held exactly; write it as text, in quotes
 {"\\u0061":1,^"a":2}  the member "a" is a duplicate`);
     expect(jsonProblem(deep)).toEqual({
       offset: 201,

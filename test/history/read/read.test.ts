@@ -298,10 +298,10 @@ describe('a malformed file is refused with its place', () => {
 
   test('when a number would lose digits', () => {
     expect(second('{"index":1,"time":5,"process":3,"type":"ok","value":9007199254740993}')).toBe(
-      ':53: the number 9007199254740993 is too large to be held exactly',
+      ':53: the number 9007199254740993 is too large to be held exactly; write it as text, in quotes',
     );
     expect(second('{"index":1,"time":5,"process":3,"type":"ok","value":[{"a":-1e16}]}')).toBe(
-      ':59: the number -1e16 is too large to be held exactly',
+      ':59: the number -1e16 is too large to be held exactly; write it as text, in quotes',
     );
     const fits = readText(`${headerLine}\n{"index":0,"time":5,${write.replace('4', '-9007199254740991')}}\n`);
     expect(fits.operations.get(0).input).toBe(Number.MIN_SAFE_INTEGER);
