@@ -2,7 +2,8 @@
  * A counter whose increments return the new number: each must be greater than all that were returned before, and no two may be equal.
  * Otherwise an acknowledged increment has no effect.
  *
- * The counter begins at 0 and grows by one. So no number is greater than the count of the increments that had begun and did not fail.
+ * The counter begins at 0 and grows by one. So no number is greater than the count of the increments that had begun and did not fail,
+ * and no increment returns less than 1.
  *
  * How it can mislead: an increment that took effect twice, or although it was refused, is hidden by one of unknown outcome that took none.
  */
@@ -41,13 +42,13 @@ function check(history: History): CheckResult {
   const answered = [...history.operations].filter(
     ({ f, outcome }) => outcome === 'ok' && (f === 'increment' || f === 'read'),
   );
-  for (const operation of answered.filter(one => !isGiven(one))) {
+  for (const operation of answered.filter(one => !isCount(one))) {
     findings.add('malformed-answer', () => malformed(operation));
   }
-  const increments = answered.filter(isGiven).filter(({ f }) => f === 'increment');
-  const reads = answered.filter(isGiven).filter(({ f }) => f === 'read');
+  const increments = answered.filter(isCount).filter(({ f }) => f === 'increment');
+  const reads = answered.filter(isCount).filter(({ f }) => f === 'read');
   const attempts = attemptsIn(history);
-  for (const operation of answered.filter(isGiven)) {
+  for (const operation of answered.filter(isCount)) {
     const most = countWhile(attempts.length, index => (attempts[index]?.call ?? 0) < operation.return);
     if (numberOf(operation) > most) findings.add('excess-number', () => excess(operation, most));
   }
@@ -76,6 +77,16 @@ function check(history: History): CheckResult {
   });
 }
 
+/** Whether the answer is a number that a counter can give at all. */
+function isCount(operation: Operation): operation is Given {
+  const number = Number(numberOf(operation));
+  return Number.isInteger(number) && number >= leastOf(operation);
+}
+
+function leastOf({ f }: Operation): number {
+  return f === 'increment' ? 1 : 0;
+}
+
 /** The increments that may have taken effect, in order of invocation. */
 function attemptsIn({ operations }: History): readonly Operation[] {
   const attempts = [...operations].filter(({ f, outcome }) => f === 'increment' && outcome !== 'fail');
@@ -98,7 +109,11 @@ function excess(operation: Given, most: number): Finding {
 }
 
 function malformed(operation: Operation): Finding {
-  const explanation = `${atNode(operation)} answered ${operation.f} with ${showValue(operation.output)}, which is not a number.`;
+  const { f, output } = operation;
+  const wanted = isGiven(operation)
+    ? `a whole number from ${leastOf(operation)} on: the counter begins at 0, and an increment returns the new number`
+    : 'a number';
+  const explanation = `${atNode(operation)} answered ${f} with ${showValue(output)}, which is not ${wanted}.`;
   return { explanation, operations: [operation.id] };
 }
 

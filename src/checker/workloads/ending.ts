@@ -7,7 +7,7 @@
  * How it can mislead: nothing tells whether the other tool gave the replicas time to catch up before that read.
  */
 import { isForeign } from '../../history/event.ts';
-import type { History } from '../../history/history.ts';
+import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { lastAnswers } from '../convergence/final-reads.ts';
 
@@ -18,15 +18,27 @@ export function finalAnswers(
   counts: (read: Operation) => boolean = () => true,
 ): readonly Operation[] {
   if (!isUnmarked(history)) return lastAnswers(history, one => reads.includes(one.f) && counts(one));
+  const begin = finalsBegin(history, f => !reads.includes(f));
   let last: Operation | null = null;
-  let changedUntil = -1;
   for (const operation of history.operations) {
-    const isAnswered = operation.outcome === 'ok';
-    if (!reads.includes(operation.f))
-      changedUntil = Math.max(changedUntil, isAnswered ? operation.return : operation.call);
-    else if (isAnswered && counts(operation)) last = operation;
+    if (operation.call > begin && operation.outcome === 'ok' && counts(operation)) last = operation;
   }
-  return last !== null && last.call > changedUntil ? [last] : [];
+  return last === null ? [] : [last];
+}
+
+/** The index of the event after which reads are final; `Infinity` when the history ends before. */
+export function finalsBegin(history: History, isChange: (f: string) => boolean): number {
+  if (!isUnmarked(history)) return phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
+  let changedUntil = -1;
+  for (const { f, outcome, call, return: end } of history.operations) {
+    if (isChange(f)) changedUntil = Math.max(changedUntil, outcome === 'ok' ? end : call);
+  }
+  return changedUntil;
+}
+
+/** Why final reads prove nothing without an acknowledged change; otherwise null. Of our own runs, `coverage` says so. */
+export function nothingWritten({ header }: History, acknowledged: number): string | null {
+  return acknowledged === 0 && isForeign(header) ? 'nothing was written with success, so nothing could be lost' : null;
 }
 
 /** Adds to a sentence about missing final reads what the history of another tool needs to have one. */

@@ -3,7 +3,8 @@
  *
  * A client that stopped for a while may have lost its lock without knowing, because its lease ran out, and another client may have it then.
  * That is no mistake of the store. So a client is taken for the holder only until a `release` that succeeded: with it the store confirms that
- * nobody else had the lock in between, whatever the client did meanwhile. Without such a release, it may have held it for a moment only.
+ * nobody else had the lock in between, whatever the client did meanwhile. A `renew` that succeeded confirms the same. Without either, it may have
+ * held it for a moment only.
  *
  * The anomalies:
  * - `two-holders`: a client acquired the lock while another one certainly held it.
@@ -13,11 +14,13 @@
 import { groupBy } from '../../base/group-by.ts';
 import type { ProcessId } from '../../base/names.ts';
 import { countOf, showValue, times } from '../../base/text.ts';
+import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { createFindings, type Findings } from '../findings/findings.ts';
 import { atNode, moment } from '../findings/words.ts';
+import { UnsupportedOperation } from '../unsupported.ts';
 import { greatestBefore, isGiven, notGreater, numberOf } from './given-numbers.ts';
 import { requireShape } from './shape.ts';
 
@@ -35,23 +38,25 @@ export const lock: Checker = {
   check,
 };
 
-/** One that is released held the lock from the return of `acquire` to the call of `release`. */
+/** The client held the lock from the return of `acquire` to the call of `end`. */
 interface Hold {
   readonly acquire: Operation;
-  readonly release: Operation | null;
+  /** The `release` that succeeded, or else the last `renew` that did. */
+  readonly end: Operation | null;
 }
 
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'lock', functions: ['acquire', 'renew', 'release'] });
   const findings = createFindings('lock', kinds);
   const holds = [...groupBy([...history.operations], ({ key }) => key).values()].map(holdsIn);
+  if (isForeign(history.header)) requireTokens(holds.flat());
   for (const ofLock of holds) {
     const overlapping = judgeHolders(ofLock, findings);
     if (overlapping === 0) judgeOrder(ofLock, findings);
     judgeTokens(ofLock, findings);
   }
   const acquired = holds.flat().length;
-  const released = holds.flat().filter(({ release }) => release !== null).length;
+  const released = holds.flat().filter(({ end }) => end?.f === 'release').length;
   return findings.result({
     stats: { locks: holds.length, acquired, released },
     summary: `${countOf(holds.length, 'lock')}, held ${times(acquired)} by one client at a time, with tokens that grow`,
@@ -60,20 +65,30 @@ function check(history: History): CheckResult {
 }
 
 function holdsIn(operations: readonly Operation[]): readonly Hold[] {
-  const releases = new Map<Operation, Operation>();
+  const ends = new Map<Operation, Operation>();
   const last = new Map<ProcessId, Operation>();
   for (const operation of operations) {
     const { f, process, outcome } = operation;
     if (outcome !== 'ok') continue;
     if (f === 'acquire') last.set(process, operation);
     const acquire = last.get(process);
-    if (f !== 'release' || !acquire) continue;
-    releases.set(acquire, operation);
-    last.delete(process);
+    if (!acquire) continue;
+    if (f === 'release' || f === 'renew') ends.set(acquire, operation);
+    if (f === 'release') last.delete(process);
   }
   return operations
     .filter(({ f, outcome }) => f === 'acquire' && outcome === 'ok')
-    .map(acquire => ({ acquire, release: releases.get(acquire) ?? null }));
+    .map(acquire => ({ acquire, end: ends.get(acquire) ?? null }));
+}
+
+/** Another tool may have tested a lock that has none, which is no mistake of its store. Errors: `UNSUPPORTED_OPERATION`. */
+function requireTokens(holds: readonly Hold[]): void {
+  const [first] = holds;
+  if (!first || holds.some(({ acquire }) => isGiven(acquire))) return;
+  throw new UnsupportedOperation('the checker lock needs fencing tokens, but no acquire returned one', {
+    event: first.acquire.return,
+    hint: 'judge a lock without tokens by --model mutex, or by --model unowned-mutex if anybody may release it',
+  });
 }
 
 type Found = Findings<keyof typeof kinds>;
@@ -82,22 +97,21 @@ type Found = Findings<keyof typeof kinds>;
 function judgeHolders(holds: readonly Hold[], findings: Found): number {
   let found = 0;
   const longest = greatestBefore(
-    holds.filter(({ release }) => release !== null),
-    { since: ({ acquire }) => acquire.return, size: ({ release }) => release?.call ?? 0 },
+    holds.filter(({ end }) => end !== null),
+    { since: ({ acquire }) => acquire.return, size: ({ end }) => end?.call ?? 0 },
   );
-  for (const { acquire, release } of holds) {
-    // Without a release that succeeded, it may have had the lock at any moment of its acquire, and only then.
-    const before = longest(release ? acquire.return : acquire.call);
-    if (!before?.release || before.release.call < acquire.return) continue;
-    const { release: end, acquire: begin } = before;
+  for (const { acquire, end } of holds) {
+    // Without a confirmed end, it may have had the lock at any moment of its acquire, and only then.
+    const before = longest(end ? acquire.return : acquire.call);
+    if (!before?.end || before.end.call < acquire.return) continue;
+    const { end: last, acquire: begin } = before;
     found++;
     findings.add('two-holders', () => ({
       key: acquire.key,
       explanation:
         `${atNode(acquire)} gave the lock to process ${acquire.process} by ${moment(acquire.returnTime, acquire.return)}, while process ` +
-        `${begin.process} held it: it had got it from ${atNode(begin)} by ${moment(begin.returnTime, begin.return)}, and released it only ` +
-        `after ${moment(end.callTime, end.call)} (#${end.id}).`,
-      operations: [begin.id, acquire.id, end.id, ...(release ? [release.id] : [])],
+        `${begin.process} held it: it had got it from ${atNode(begin)} by ${moment(begin.returnTime, begin.return)}, and ${ended(last)}.`,
+      operations: [begin.id, acquire.id, last.id, ...(end ? [end.id] : [])],
     }));
   }
   return found;
@@ -107,22 +121,25 @@ function judgeHolders(holds: readonly Hold[], findings: Found): number {
 function judgeOrder(holds: readonly Hold[], findings: Found): void {
   const granted = holds.filter(({ acquire }) => isGiven(acquire));
   const longest = greatestBefore(
-    granted.filter(({ release }) => release !== null),
-    { since: ({ acquire }) => numberOf(acquire), size: ({ release }) => release?.call ?? 0 },
+    granted.filter(({ end }) => end !== null),
+    { since: ({ acquire }) => numberOf(acquire), size: ({ end }) => end?.call ?? 0 },
   );
   for (const { acquire } of granted) {
-    const { acquire: first, release } = longest(numberOf(acquire)) ?? {};
+    const { acquire: first, end } = longest(numberOf(acquire)) ?? {};
     // A smaller token that was asked for afterwards is an old token.
-    if (!first || !release || release.call < acquire.return || acquire.return < first.call) continue;
+    if (!first || !end || end.call < acquire.return || acquire.return < first.call) continue;
     findings.add('early-token', () => ({
       key: acquire.key,
       explanation:
         `${atNode(acquire)} gave the lock with the token ${showValue(acquire.output)} by ${moment(acquire.returnTime, acquire.return)}. ` +
-        `But process ${first.process} had got it with the smaller token ${showValue(first.output)} from ${atNode(first)}, and released it only ` +
-        `after ${moment(release.callTime, release.call)} (#${release.id}).`,
-      operations: [first.id, acquire.id, release.id],
+        `But process ${first.process} had got it with the smaller token ${showValue(first.output)} from ${atNode(first)}, and ${ended(end)}.`,
+      operations: [first.id, acquire.id, end.id],
     }));
   }
+}
+
+function ended({ id, f, call, callTime }: Operation): string {
+  return `${f === 'renew' ? 'renewed it' : 'released it only'} after ${moment(callTime, call)} (#${id})`;
 }
 
 function judgeTokens(holds: readonly Hold[], findings: Found): void {

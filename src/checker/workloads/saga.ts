@@ -6,13 +6,15 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
+import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { lastAnswers } from '../convergence/final-reads.ts';
 import { createFindings, type Finding, type Findings } from '../findings/findings.ts';
 import { acknowledged, atNode, showRequest } from '../findings/words.ts';
-import { requireShape } from './shape.ts';
+import { UnsupportedOperation } from '../unsupported.ts';
+import { finalsBegin, withAdvice } from './ending.ts';
+import { requireMember, requireShape } from './shape.ts';
 
 const kinds = {
   'lost-saga': { noun: 'lost saga', violation: 'lost-write' },
@@ -30,9 +32,6 @@ export const saga: Checker = {
   check,
 };
 
-const howToMark =
-  '; put the line {"type":"phase","name":"final-reads"} before the last read of each service, with time and index if the others have them';
-
 type SagaFindings = Findings<keyof typeof kinds>;
 
 /** The last answer of a service: how often it has carried out each step. */
@@ -43,9 +42,11 @@ interface Service {
 
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'saga', functions: ['start', 'read'], looks: ['read'] });
+  if (isForeign(history.header)) {
+    requireMember(history, { checker: 'saga', functions: ['read'], member: 'node', meaning: 'the service' });
+  }
   const findings: SagaFindings = createFindings('saga', kinds);
-  const answers = lastAnswers(history, ({ f }) => f === 'read');
-  const services = answers.flatMap((read): readonly Service[] => {
+  const services = lastReads(history).flatMap((read): readonly Service[] => {
     const times = timesOf(read.output);
     if (times !== null) return [{ read, times }];
     const explanation = `${atNode(read)} answered a read with ${showValue(read.output)}, which is not a list of numbers.`;
@@ -54,23 +55,48 @@ function check(history: History): CheckResult {
   });
   const starts = groupBy(
     [...history.operations].filter(({ f }) => f === 'start'),
-    ({ input }) => input as number,
+    numberOf,
   );
   const listed = services.flatMap(({ times }) => Array.from(times.keys(), Math.abs));
   const sagas = new Set([...starts.keys(), ...listed]);
   const silent = history.header.nodes.filter(name =>
     services.every(({ read: { node } }) => node !== null && node !== name),
   );
-  const isComplete = silent.length === 0;
+  const isComplete = services.length > 0 && silent.length === 0;
+  const unanswered = silent.length === 0 ? 'no service answered' : `${enumerate(silent)} never answered`;
   for (const id of sagas) judge({ id, starts: starts.get(id) ?? [], services, isComplete }, findings);
   return findings.result({
     stats: { sagas: sagas.size },
     summary: `${countOf(sagas.size, 'saga')}, each of them done by all services or by none`,
-    missing:
-      services.length === 0 || silent.length > 0
-        ? `${enumerate(silent)} never answered a final read, so it is not known how the sagas ended${history.phases.length === 0 ? howToMark : ''}`
-        : null,
+    missing: isComplete
+      ? null
+      : withAdvice(
+          history,
+          `${unanswered} a final read, so it is not known how the sagas ended`,
+          'a read of each service',
+        ),
   });
+}
+
+/** The last final read that each service answered. */
+function lastReads(history: History): readonly Operation[] {
+  const begin = finalsBegin(history, f => f === 'start');
+  const finals = [...history.operations].filter(
+    ({ f, outcome, call }) => f === 'read' && outcome === 'ok' && call > begin,
+  );
+  return [...new Map(finals.map(read => [read.node, read])).values()];
+}
+
+/** Errors: `UNSUPPORTED_OPERATION`. */
+function numberOf({ id, input, call }: Operation): number {
+  if (typeof input === 'number' && input > 0) return input;
+  throw new UnsupportedOperation(
+    `the number of a saga must be greater than 0, but that of #${id} is ${showValue(input)}`,
+    {
+      event: call,
+      hint: 'count sagas from 1: a read lists n for a step that was done, and -n for one that was undone',
+    },
+  );
 }
 
 /** Null when the answer is not a list of numbers. */

@@ -43,6 +43,24 @@ export function requireShape({ operations }: History, { checker, functions, look
   });
 }
 
+export interface Needed extends Pick<Shape, 'checker' | 'functions'> {
+  readonly member: 'key' | 'node';
+  /** What it stands for: `the log`. */
+  readonly meaning: string;
+}
+
+/** Refuses an operation of these functions that lacks the member. Errors: `UNSUPPORTED_OPERATION`. */
+export function requireMember({ operations }: History, { checker, functions, member, meaning }: Needed): void {
+  for (const operation of operations) {
+    const { id, f, call } = operation;
+    if (operation[member] !== null || !functions.includes(f)) continue;
+    throw new UnsupportedOperation(`the checker ${checker} needs the ${member} of each ${f}, but #${id} has none`, {
+      event: call,
+      hint: `name ${meaning} beside the value: "${member}": "a" in JSON, :${member} "a" in EDN`,
+    });
+  }
+}
+
 function withKey({ id, key }: Operation): string {
   return `#${id} has ${key === null ? 'no key' : `the key ${showKey(key)}`}`;
 }

@@ -68,3 +68,11 @@ describe('cas-counter', () => {
     expect(shortVerdict(casCounter, increments().run('n1', 'read', { output: 0 }).history())).toBe('unknown no-data');
   });
 });
+
+test('an increment returns a whole number from 1 on, and a read one from 0 on', () => {
+  expect(explanations(casCounter, increments(0, 1).history())).toEqual([
+    'n1 (#0) answered increment with 0, which is not a whole number from 1 on: the counter begins at 0, and an increment returns the new number.',
+  ]);
+  const stories = [increments(-5), increments(1, 1.5), increments().run('n1', 'read', { output: -1 })];
+  for (const story of stories) expect(shortVerdict(casCounter, story.history())).toBe('malformed-answer');
+});

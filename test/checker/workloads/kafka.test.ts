@@ -324,3 +324,14 @@ describe('committed offsets', () => {
     ]);
   });
 });
+
+test('without phases, the polls after the last send are the final ones', () => {
+  const sent = () => new Logs().send('x', 0).poll('n1', 0, [[0, 'x']]);
+  expect([sent(), sent().poll('n1', 0, [])].map(logs => shortVerdict(kafka, logs.foreign()))).toEqual([
+    'valid',
+    'unseen-message',
+  ]);
+  expect(explanations(kafka, sent().send('y', 1).foreign())).toEqual([
+    'no final poll of the log a was answered, so lost messages cannot be found; end the history with a poll that begins after the last change',
+  ]);
+});

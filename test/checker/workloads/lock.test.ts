@@ -59,6 +59,29 @@ describe('locks', () => {
     expect(shortVerdict(lock, story.history())).toBe('two-holders');
   });
 
+  test('a renewal that succeeds confirms the holder as a release does', () => {
+    const renewed = (outcome: 'ok' | 'fail') =>
+      new Story('lock')
+        .run('n1', 'acquire', { process: 1, output: 1 })
+        .run('n2', 'acquire', { process: 2, output: 2 })
+        .run('n1', 'renew', { process: 1, outcome })
+        .run('n2', 'release', { process: 2 })
+        .history();
+    expect(shortVerdict(lock, renewed('fail'))).toBe('valid');
+    expect(explanations(lock, renewed('ok'))).toEqual([
+      'n2 (#1) gave the lock to process 2 by 0.300 s, while process 1 held it: it had got it from n1 (#0) by 0.100 s, and renewed it ' +
+        'after 0.400 s (#2).',
+    ]);
+  });
+
+  test('the history of another tool is refused if its lock has no tokens at all', () => {
+    const story = new Story('lock').run('n1', 'acquire', { process: 1 }).run('n1', 'release', { process: 1 });
+    expect(() => shortVerdict(lock, story.foreign())).toThrow(
+      'the checker lock needs fencing tokens, but no acquire returned one',
+    );
+    expect(shortVerdict(lock, story.history())).toBe('malformed-answer');
+  });
+
   test('tokens beyond 2^53, which a history has as text, are compared to the last digit', () => {
     const held = (...tokens: readonly unknown[]) => {
       const story = new Story('lock');

@@ -104,3 +104,24 @@ describe('saga', () => {
     ]);
   });
 });
+
+test('without phases, the last read of each service is final, if it began after the last start', () => {
+  const told = (first: readonly number[], second: readonly number[]) =>
+    new Story('saga')
+      .run('n1', 'start', { input: 1 })
+      .run('n1', 'read', { output: first })
+      .run('n2', 'read', { output: second });
+  expect([told([1], [1]), told([1], [])].map(story => shortVerdict(saga, story.foreign()))).toEqual([
+    'valid',
+    'half-done-saga',
+  ]);
+  expect(explanations(saga, told([1], []).run('n1', 'start', { input: 2 }).foreign())).toEqual([
+    expect.stringMatching(/ended; end the history with a read of each service that begins after the last change$/),
+  ]);
+});
+
+test.each([0, -1, 'a'])('saga %j is refused, for its step could not be told from its undoing', input => {
+  expect(() => shortVerdict(saga, new Story('saga').run('n1', 'start', { input }).history())).toThrow(
+    `the number of a saga must be greater than 0, but that of #0 is ${JSON.stringify(input)}`,
+  );
+});

@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { checkerByName } from '../../../src/checker/catalogue.ts';
 import { Story } from '../story.ts';
-import { shortVerdict } from '../verdicts.ts';
+import { explanations, shortVerdict } from '../verdicts.ts';
 
 /** A checker, an operation that changes its data, and one that looks at them. */
 const ofOneKey = [
@@ -52,5 +52,34 @@ test('one key is judged, and so are changes of several keys that a read without 
   expect([told('a', { key: 'a' }), told('b', {})].map(one => shortVerdict(checkerByName('set'), one))).toEqual([
     'valid',
     'valid',
+  ]);
+});
+
+test.each([
+  ['kafka', 'send', 'key', 'n1', {}],
+  ['overwritten', 'put', 'key', 'n1', {}],
+  ['overwritten', 'get', 'node', null, { key: 'a' }],
+  ['saga', 'read', 'node', null, {}],
+])('%s refuses a %s that names no %s', (name, f, member, node, told) => {
+  expect(() => shortVerdict(checkerByName(name), new Story('mine').run(node, f, told).foreign())).toThrow(
+    `the checker ${name} needs the ${member} of each ${f}, but #0 has none`,
+  );
+});
+
+test('a set does not take removing for its way of adding', () => {
+  const story = new Story('mine').run('n1', 'remove', { input: 1 }).run('n1', 'read', { output: [] });
+  expect(() => shortVerdict(checkerByName('set'), story.foreign())).toThrow(
+    'the checker set does not know the operation "remove" (#0)',
+  );
+});
+
+test.each([
+  ['set', 'add', 'read', []],
+  ['counter', 'add', 'read', 0],
+  ['at-least-once', 'enqueue', 'drain', []],
+])('%s does not pass the history of another tool in which nothing was written', (name, change, look, output) => {
+  const story = new Story('mine').run('n1', change, { input: 1, outcome: 'fail' }).run('n1', look, { output });
+  expect(explanations(checkerByName(name), story.foreign())).toEqual([
+    'nothing was written with success, so nothing could be lost',
   ]);
 });

@@ -18,7 +18,7 @@ import type { Budget, Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { atNode } from '../../findings/words.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
-import { finalAnswers, withAdvice } from '../ending.ts';
+import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
 import { requireShape } from '../shape.ts';
 import { type SubsetSums, subsetSums } from './subset-sums.ts';
 
@@ -77,7 +77,9 @@ function check(history: History, budget: Budget): CheckResult {
       'final reads': finals.length,
     },
     summary: `${countOf(acknowledged, 'acknowledged addition')}, accounted for in ${countOf(finals.length, 'final read')}`,
-    missing: nothingToJudge(history, { additions: additions.length, reads: reads.length, finals: finals.length }),
+    missing:
+      nothingToJudge(history, { additions: additions.length, reads: reads.length, finals: finals.length }) ??
+      nothingWritten(history, acknowledged),
   });
 }
 

@@ -22,7 +22,7 @@ import type { History } from '../../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Kind } from '../../findings/findings.ts';
 import { atNode } from '../../findings/words.ts';
-import { requireShape } from '../shape.ts';
+import { requireMember, requireShape } from '../shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';
 import { observeLogs } from './observations.ts';
 import { judgeOffsets, type OffsetKind } from './offsets.ts';
@@ -57,6 +57,7 @@ export const kafka: Checker = {
 
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'kafka', functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'] });
+  requireMember(history, { checker: 'kafka', functions: ['send'], member: 'key', meaning: 'the log' });
   const findings = createFindings('kafka', kinds);
   const seen = observeLogs(history);
   for (const { operation, problem } of seen.malformed) {

@@ -9,17 +9,19 @@
  * end.
  */
 import { countOf, enumerate, showValue } from '../../../base/text.ts';
-import { type History, phaseStart } from '../../../history/history.ts';
+import { isForeign } from '../../../history/event.ts';
+import type { History } from '../../../history/history.ts';
 import type { Finding, Findings } from '../../findings/findings.ts';
 import { acknowledged, atNode, showKey } from '../../findings/words.ts';
+import { finalsBegin, withAdvice } from '../ending.ts';
 import type { AcknowledgedSend, Log, LogObservations, LogPoll } from './observations.ts';
 
 export type UnseenKind = 'unseen-message';
 
 /** Returns what could not be judged, in words; null when everything could. */
 export function judgeUnseen(history: History, seen: LogObservations, findings: Findings<UnseenKind>): string | null {
-  const finalsBegin = phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
-  const finalPolls = (log: Log) => log.polls.filter(({ operation }) => operation.call > finalsBegin);
+  const begin = finalsBegin(history, f => f === 'send');
+  const finalPolls = (log: Log) => log.polls.filter(({ operation }) => operation.call > begin);
   const filled = [...seen.logs.values()].flatMap(finalPolls).filter(({ entries }) => entries.length > 0);
   const mayBeCut = new Set(filled.map(({ operation }) => operation.id));
   let open = 0;
@@ -29,6 +31,12 @@ export function judgeUnseen(history: History, seen: LogObservations, findings: F
     const sends = notReached(log, { polls, last });
     if (last.some(({ operation }) => mayBeCut.has(operation.id))) open += sends.length;
     else for (const send of sends) findings.add('unseen-message', () => unseenMessage({ log, send, last, seen }));
+  }
+  const unread = [...seen.logs.values()].find(log => log.acknowledged.length > 0 && finalPolls(log).length === 0);
+  // Of our own runs, `coverage` says so.
+  if (unread && isForeign(history.header)) {
+    const missing = `no final poll of the log ${showKey(unread.key)} was answered, so lost messages cannot be found`;
+    return withAdvice(history, missing, 'a poll');
   }
   if (open === 0) return null;
   return `the final polls end before ${countOf(open, 'acknowledged message')}, but were not continued until nothing came, so a loss is not certain`;

@@ -36,7 +36,7 @@ import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
 import { acknowledged, atNode, showKey, showRequest } from '../../findings/words.ts';
 import { forgettingSpans, type Span } from '../forgetting.ts';
-import { requireShape } from '../shape.ts';
+import { requireMember, requireShape } from '../shape.ts';
 import { type Ban, bansOf, type ForgettingOf, lastOverwrite, observeRegister, putOnce, type Register } from './bans.ts';
 
 const kinds = {
@@ -55,7 +55,10 @@ export const overwritten: Checker = {
 type OverwrittenFindings = Findings<keyof typeof kinds>;
 
 function check(history: History): CheckResult {
-  requireShape(history, { checker: 'overwritten', functions: ['put', 'remove', 'get'] });
+  const shape = { checker: 'overwritten', functions: ['put', 'remove', 'get'] };
+  requireShape(history, shape);
+  requireMember(history, { ...shape, member: 'key', meaning: 'the entry of the map' });
+  requireMember(history, { ...shape, member: 'node', meaning: 'the replica that was asked' });
   const findings: OverwrittenFindings = createFindings('overwritten', kinds);
   const table = new Interner<unknown>();
   const forgotten = forgettingOf(history);

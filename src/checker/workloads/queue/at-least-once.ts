@@ -18,7 +18,7 @@ import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { acknowledged, atNode } from '../../findings/words.ts';
-import { finalAnswers, withAdvice } from '../ending.ts';
+import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
 import { type Message, observeQueue, takes } from './observations.ts';
 import { findPhantom, phantomKind } from './phantoms.ts';
 
@@ -51,7 +51,7 @@ function check(history: History): CheckResult {
   return findings.result({
     stats: { messages: promised.length, 'delivered again': again, 'unanswered dequeues': unanswered.length },
     summary: `${countOf(promised.length, 'acknowledged message')}, all of them delivered${again === 0 ? '' : `, ${again} more than once`}`,
-    missing: missing ?? (absent.length > 0 ? open : null),
+    missing: missing ?? (absent.length > 0 ? open : nothingWritten(history, promised.length)),
   });
 }
 

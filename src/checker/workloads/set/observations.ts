@@ -41,7 +41,7 @@ export interface SetObservations {
 
 /** A workload may have its own name for adding, but only one. Errors: `UNSUPPORTED_OPERATION`. */
 export function requireSet(history: History, checker: string): void {
-  const changes = history.operations.functions.filter(f => f !== 'read' && !isOfTests(f));
+  const changes = history.operations.functions.filter(f => !['read', 'remove', 'delete'].includes(f) && !isOfTests(f));
   const adds = changes.includes('add') ? 'add' : (changes[0] ?? 'add');
   requireShape(history, { checker, functions: [adds, 'read'], looks: ['read'] });
 }

@@ -20,7 +20,7 @@ import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
 import { acknowledged, atNode, showRequest } from '../../findings/words.ts';
-import { finalAnswers, withAdvice } from '../ending.ts';
+import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
 import { forgettingSpans } from '../forgetting.ts';
 import { observeSet, requireSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
 import { findVanished } from './vanishing.ts';
@@ -57,7 +57,7 @@ function check(history: History): CheckResult {
   return findings.result({
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}`,
-    missing: finals.length > 0 ? null : withAdvice(history, noFinalRead),
+    missing: finals.length > 0 ? nothingWritten(history, promised) : withAdvice(history, noFinalRead),
   });
 }
 
