@@ -18,6 +18,11 @@ export interface Inference {
   readonly nodes: number;
   /** By access. Of a read, the transaction that wrote what it returned, or `nobody`, or `notOthers`. Of a write, `notOthers`. */
   readonly source: Int32Array;
+  /**
+   * Of lists only, and only if read committed holds. By access: the last append of another transaction in the list that it read or
+   * appended to; -1 if there is none, or if it is not known. From a read, this leads to everybody who has an element in its list.
+   */
+  readonly below?: () => Int32Array;
   /** What takes no cycle to prove. The gravest first. */
   readonly refusals: readonly Refusal[];
   /** Finds the two accesses that prove an edge of the reason ww, wr, rw or forced. */

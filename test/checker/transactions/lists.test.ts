@@ -2,6 +2,7 @@
  * The isolation levels of transactions on lists.
  */
 import { describe, expect, test } from 'vitest';
+import { Random } from '../../../src/base/random.ts';
 import { includes, levels } from '../../../src/checker/transactions/levels.ts';
 import { judgeLists } from '../../../src/checker/transactions/lists/judge-lists.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
@@ -30,6 +31,30 @@ test('verdicts on random histories are those of the definitions, and every proof
   for (let number = 1; number <= fuzzRuns(200); number++) {
     const { faults } = compareLists(listHistory(number));
     if (faults.length > 0) expect({ number, faults, history: listHistory(number) }).toBeNull();
+  }
+});
+
+/** Six transactions, one after the other, mostly appending at first. A read returns any beginning of what the others have appended. */
+function lagging(random: Random): readonly string[] {
+  const lists = { x: '', y: '', z: '' };
+  return Array.from({ length: 6 }, (_, at) => {
+    const [one, other] = [random.pick(['x', 'y'] as const), random.pick(['y', 'z'] as const)];
+    const accesses = [...new Set(random.chance(0.5) ? [one, other] : [other, one])].map(key => {
+      const { length } = lists[key];
+      if (random.chance(at / 6))
+        return `r${key}${lists[key].slice(0, random.chance(0.6) ? length : random.integer(0, length))}`;
+      lists[key] += String(length + 1);
+      return `a${key}${length + 1}`;
+    });
+    return `p${random.integer(1, 6)} ${accesses.join(' ')}`;
+  });
+}
+
+test('so are verdicts on reads that lag behind longer lists, where the weak levels differ', () => {
+  for (let number = 1; number <= fuzzRuns(200); number++) {
+    const transactions = lagging(Random.fromSeed(number));
+    const { faults } = compareLists(told(transactions, { oneByOne: true }), { runs: false });
+    expect({ transactions, faults }).toEqual({ transactions, faults: [] });
   }
 });
 

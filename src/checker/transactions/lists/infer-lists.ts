@@ -33,9 +33,20 @@ export function inferLists(transactions: Transactions, writes: Writes): Inferenc
     edges,
     nodes: addOrders(edges, transactions, committed, { perTransaction: 1, nodes }),
     source,
+    below: () => appendsBelow(given),
     refusals: refusals.list(),
     prove: (from, to, why) => proveEdge(transactions, lists, { from, to, why }),
   };
+}
+
+function appendsBelow({ transactions: { key }, owners, lists: { first, appends, place } }: Given): Int32Array {
+  const below = new Int32Array(key.length).fill(-1);
+  for (let access = 0; access < key.length; access++) {
+    if (place[access]! <= 0) continue;
+    const last = appends[first[key[access]!]! + place[access]! - 1]!;
+    below[access] = owners[last] === owners[access] ? below[last]! : last;
+  }
+  return below;
 }
 
 /** Those with an unknown outcome, too, if somebody saw anything of them. */

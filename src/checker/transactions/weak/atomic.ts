@@ -4,27 +4,23 @@
  * - Monotonic atomic view: whoever was read from is seen by all later reads of the transaction.
  * - Read atomic: by all its reads, and so is what its own process wrote before.
  *
+ * A list is read from everybody who has an element in it.
+ *
  * For each transaction that was read from, the shorter list is walked: the keys that it writes, or the reads of the reader. A reader of
  * everything, and a writer of everything, would otherwise take quadratic time.
  */
-import type { Transactions } from '../columns.ts';
-import { type Inference, nobody, notOthers } from '../inference.ts';
+import { ownersOf } from '../columns.ts';
+import { nobody, notOthers } from '../inference.ts';
 import type { Conclusions } from './conclusions.ts';
-import type { Sessions } from './sessions.ts';
-import type { WrittenKeys } from './written-keys.ts';
-
-export interface Given {
-  readonly transactions: Transactions;
-  readonly source: Inference['source'];
-  readonly sessions: Sessions;
-  readonly written: WrittenKeys;
-}
+import type { Given } from './given.ts';
 
 export function concludeFromReads(
   level: 'monotonic-atomic-view' | 'read-atomic',
-  { transactions, source, sessions, written }: Given,
+  given: Given,
   conclusions: Conclusions,
 ): void {
+  const { transactions, source, sessions, written } = given;
+  const eachWriter = writersOfReads(given);
   const { first, key, keys, count } = transactions;
   const isAtomic = level === 'read-atomic';
   /** By transaction: the first access that read from it. By key: a read of it. Both hold for the current transaction only. */
@@ -45,9 +41,8 @@ export function concludeFromReads(
   };
   const conclude = (t: number, begin: number, end: number): void => {
     for (let access = end - 1; access >= begin; access--) {
-      const from = source[access]!;
-      if (from === notOthers) continue;
-      if (from !== nobody) firstFrom[from] = access;
+      if (source[access] === notOthers) continue;
+      eachWriter(access, writer => (firstFrom[writer] = access));
       if (isAtomic) readOf[key[access]!] = access;
     }
     // Backwards, so that `readOf` has the next read of the key if later reads are all that counts.
@@ -56,7 +51,9 @@ export function concludeFromReads(
       if (from === notOthers) continue;
       const other = readOf[key[access]!]!;
       if (other >= begin && other < end) conclusions.add(from, other, t);
-      if (from !== nobody && firstFrom[from] === access) see(from, t, isAtomic ? begin : access + 1, end);
+      eachWriter(access, writer => {
+        if (firstFrom[writer] === access) see(writer, t, isAtomic ? begin : access + 1, end);
+      });
       if (!isAtomic) readOf[key[access]!] = access;
       else {
         conclusions.add(source[other]!, access, t);
@@ -75,4 +72,21 @@ export function concludeFromReads(
     }
     for (const t of members) markWriter(t, nobody);
   }
+}
+
+/** The returned function goes through the other transactions that wrote what a read returned. */
+function writersOfReads({
+  transactions,
+  source,
+  below,
+}: Given): (access: number, use: (writer: number) => void) => void {
+  if (below === null) {
+    return (access, use) => {
+      if (source[access] !== nobody) use(source[access]!);
+    };
+  }
+  const owners = ownersOf(transactions);
+  return (access, use) => {
+    for (let append = below[access]!; append >= 0; append = below[append]!) use(owners[append]!);
+  };
 }

@@ -1,24 +1,25 @@
 /**
  * What causal consistency concludes: a transaction sees everything in its past, which is what its process did before, whom it read
- * from, and the past of all of these.
+ * from, and the past of all of these. A list is read from everybody who has an element in it, but to append to it shows nothing.
  *
  * One session at a time. Then the past of a transaction is a single number: how many transactions of that session are in it. Only the
  * time from the first transaction of the session to the last read of a key that it writes is looked at, so that thousands of short
  * sessions take no longer than a few long ones.
  */
 import { nobody, notOthers } from '../inference.ts';
-import type { Given } from './atomic.ts';
 import type { Conclusions } from './conclusions.ts';
+import type { Given } from './given.ts';
 
-/** `order`: the committed transactions, each after its past. */
-export function concludeFromPast(given: Given, order: Int32Array, conclusions: Conclusions): void {
-  const { transactions, source, sessions } = given;
+export function concludeFromPast(given: Given, conclusions: Conclusions): void {
+  const { transactions, source, below, sessions, order, position } = given;
   const { first, key, count, keys } = transactions;
   const { of, place, members } = sessions;
-  const [past, position] = [new Int32Array(count), new Int32Array(count)];
+  const past = new Int32Array(count);
+  /** By append: the past of the list that ends with it. */
+  const listPast = new Int32Array(below?.length ?? 0);
+  const pastBelow = (access: number): number => (below === null || below[access]! < 0 ? 0 : listPast[below[access]!]!);
   const lastRead = new Int32Array(keys.length);
   order.forEach((t, at) => {
-    position[t] = at;
     for (let access = first[t]!; access < first[t + 1]!; access++) {
       if (source[access] !== notOthers) lastRead[key[access]!] = at;
     }
@@ -33,9 +34,12 @@ export function concludeFromPast(given: Given, order: Int32Array, conclusions: C
       let known = place[t] === 0 ? 0 : past[members[sessions.first[of[t]!]! + place[t]! - 1]!]!;
       for (let access = first[t]!; access < first[t + 1]!; access++) {
         const from = source[access]!;
-        if (from >= 0 && past[from]! > known) known = past[from]!;
+        if (from >= 0) known = Math.max(known, past[from]!, pastBelow(access));
       }
       past[t] = of[t] === session ? place[t]! + 1 : known;
+      for (let access = first[t]!; below !== null && access < first[t + 1]!; access++) {
+        listPast[access] = Math.max(past[t], pastBelow(access));
+      }
       if (known === 0) continue;
       for (let access = first[t]!; access < first[t + 1]!; access++) {
         const from = source[access]!;
@@ -45,7 +49,11 @@ export function concludeFromPast(given: Given, order: Int32Array, conclusions: C
         if (last >= 0 && (from === nobody || past[from]! <= last)) conclusions.add(members[begin + last]!, access, t);
       }
     }
-    for (let at = since; at <= until; at++) past[order[at]!] = 0;
+    for (let at = since; at <= until; at++) {
+      const t = order[at]!;
+      past[t] = 0;
+      for (let access = first[t]!; below !== null && access < first[t + 1]!; access++) listPast[access] = 0;
+    }
   }
 }
 

@@ -4,7 +4,8 @@
  */
 import { type Transactions, write } from '../columns.ts';
 import { Edges, reason } from '../graph/edges.ts';
-import { type Inference, nobody, type Proof } from '../inference.ts';
+import { nobody, type Proof } from '../inference.ts';
+import type { Given } from './given.ts';
 
 export interface Conclusions {
   /** `forced`: seen before read from. `rw`: the reader found nothing at all, and so missed what it must have seen. */
@@ -15,7 +16,7 @@ export interface Conclusions {
   prove(from: number, to: number, why: number): Proof;
 }
 
-export function createConclusions(transactions: Transactions, { source }: Pick<Inference, 'source'>): Conclusions {
+export function createConclusions({ transactions, source, below, position }: Given): Conclusions {
   const edges = new Edges();
   const readers: number[] = [];
   const accesses: number[] = [];
@@ -24,6 +25,8 @@ export function createConclusions(transactions: Transactions, { source }: Pick<I
     add(seen, access, reader) {
       const from = source[access]!;
       if (seen === from || seen === reader || seen === nobody) return;
+      // Lists show the order of their writers, so this is known already. An edge for each element of each read would fill the memory.
+      if (below !== null && from !== nobody && position[seen]! < position[from]!) return;
       if (from === nobody) edges.add(reader, seen, reason.rw);
       else edges.add(seen, from, reason.forced);
       readers.push(reader);

@@ -8,16 +8,13 @@ import { shortestCycle } from '../graph/cycle.ts';
 import { cyclicPart } from '../graph/cyclic-part.ts';
 import { Edges, reason } from '../graph/edges.ts';
 import { componentsOf, graphOf } from '../graph/graph.ts';
-import { topologicalOrder } from '../graph/topological.ts';
 import type { Inference } from '../inference.ts';
-import { present } from '../../../base/assert.ts';
 import { cycleAnomaly, type Refuted, withStronger } from '../judge-graph.ts';
 import type { TransactionAnomaly } from '../verdict.ts';
-import { concludeFromReads, type Given } from './atomic.ts';
+import { concludeFromReads } from './atomic.ts';
 import { concludeFromPast } from './causal.ts';
 import { type Conclusions, createConclusions } from './conclusions.ts';
-import { sessionsOf } from './sessions.ts';
-import { writtenKeysOf } from './written-keys.ts';
+import { givenOf } from './given.ts';
 
 const { ww, wr, rw, forced, session, realTime, link } = reason;
 
@@ -32,24 +29,16 @@ type WeakLevel = keyof typeof weakLevels;
 /** Adds what is refuted to what `judgeGraph` found. */
 export function judgeWeak(transactions: Transactions, inference: Inference, refuted: Refuted): Refuted {
   if (refuted.has('monotonic-atomic-view')) return refuted;
-  const { committed, source, nodes } = inference;
-  const sessions = sessionsOf(transactions, committed);
-  const given: Given = { transactions, source, sessions, written: writtenKeysOf(transactions, committed) };
+  const { nodes } = inference;
   const known = withoutRealTime(inference);
+  const given = givenOf(transactions, inference, known);
   const conclude: Readonly<Record<WeakLevel, (conclusions: Conclusions) => void>> = {
     'monotonic-atomic-view': conclusions => concludeFromReads('monotonic-atomic-view', given, conclusions),
     'read-atomic': conclusions => concludeFromReads('read-atomic', given, conclusions),
-    causal: conclusions => {
-      const order = present(topologicalOrder(graphOf(nodes, known)), 'session read committed must hold');
-      concludeFromPast(
-        given,
-        order.filter(node => committed[node] === 1),
-        conclusions,
-      );
-    },
+    causal: conclusions => concludeFromPast(given, conclusions),
   };
   const anomalyOf = (level: WeakLevel): TransactionAnomaly | null => {
-    const conclusions = createConclusions(transactions, inference);
+    const conclusions = createConclusions(given);
     conclude[level](conclusions);
     return contradiction(transactions, { nodes, known, conclusions, level }, inference);
   };

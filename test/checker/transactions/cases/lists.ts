@@ -220,6 +220,30 @@ export const listCases: readonly SmallCase[] = [
     anomalies: ['read-skew G-single', 'read-skew OTV'],
   },
   {
+    name: 'buried-half: who is in the middle of a list is seen, too',
+    transactions: ['ax1 ay1', 'ax2', 'rx12 ry'],
+    fails: ['consistent-view', 'monotonic-atomic-view'],
+    anomalies: ['read-skew G-single'],
+  },
+  {
+    name: 'buried-half-later: it is missed first, and then seen in the middle of a list',
+    transactions: ['ax1 ay1', 'ax2', 'ry rx12'],
+    fails: ['consistent-view', 'read-atomic'],
+    anomalies: ['read-skew G-single'],
+  },
+  {
+    name: 'buried-cause: so is what came before the middle of a list',
+    transactions: ['ay1', 'ry1 ax1', 'ax2', 'rx12 ry'],
+    fails: ['consistent-view', 'causal'],
+    anomalies: ['read-skew G-single'],
+  },
+  {
+    name: 'blind-append: who appends to a list has not seen it',
+    transactions: ['ax1 ay1', 'ax2 az1', 'rz1 ry', 'rx12'],
+    fails: ['consistent-view'],
+    anomalies: ['read-skew G-single'],
+  },
+  {
     name: 'non-repeatable: two reads of one key, two states',
     transactions: ['ax1', 'rx rx1'],
     fails: ['consistent-view', 'read-atomic'],

@@ -1,6 +1,7 @@
 /**
  * Monotonic atomic view, read atomic and causal consistency by their axioms (Biswas and Enea, 2019): it looks for an order of commits
- * in which nobody reads a version when it must already have seen a later one.
+ * in which nobody reads a version when it must already have seen a later one. A read of a list has seen everybody who has an
+ * element in it.
  */
 import type { Holding } from '../../../../src/model/transactional.ts';
 import type { SmallTransaction } from '../small.ts';
@@ -13,6 +14,8 @@ interface Read {
   readonly key: string;
   /** Null: nobody had written the key. */
   readonly from: SmallTransaction | null;
+  /** The writers of all that it returned. */
+  readonly seen: readonly SmallTransaction[];
 }
 
 type Sees = (read: Read, other: SmallTransaction) => boolean;
@@ -24,7 +27,7 @@ export function levelsByAxioms(transactions: readonly SmallTransaction[], holdin
       const reads = readsOf(committed, holding);
       if (!reads) return false;
       const readsFrom = (reader: SmallTransaction, other: SmallTransaction): boolean =>
-        reads.some(read => read.reader === reader && read.from === other);
+        reads.some(read => read.reader === reader && read.seen.includes(other));
       const isCause = (one: SmallTransaction, other: SmallTransaction): boolean =>
         isBefore['session-'](one, other) || readsFrom(other, one);
       const pastOf = (one: SmallTransaction, past = new Set<SmallTransaction>()): ReadonlySet<SmallTransaction> => {
@@ -34,7 +37,7 @@ export function levelsByAxioms(transactions: readonly SmallTransaction[], holdin
       const pasts = new Map(committed.map(one => [one, pastOf(one)]));
       const sees: Readonly<Record<WeakLevel, Sees>> = {
         'monotonic-atomic-view': ({ reader, at }, other) =>
-          reads.some(read => read.reader === reader && read.at < at && read.from === other),
+          reads.some(read => read.reader === reader && read.at < at && read.seen.includes(other)),
         'read-atomic': ({ reader }, other) => isCause(other, reader),
         causal: ({ reader }, other) => pasts.get(reader)!.has(other),
       };
@@ -110,7 +113,7 @@ function readsOf(committed: readonly SmallTransaction[], holding: Holding): read
       const from = writers.at(-1) ?? null;
       const last = from?.accesses.findLast(one => one.f === 'write' && one.key === key);
       if (last?.f === 'write' && last.value !== others.at(-1)) return null;
-      reads.push({ reader, at, key, from });
+      reads.push({ reader, at, key, from, seen: writers.filter(one => one !== undefined) });
     }
   }
   return reads;
