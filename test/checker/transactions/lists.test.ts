@@ -34,10 +34,10 @@ test('verdicts on random histories are those of the definitions, and every proof
   }
 });
 
-/** Six transactions, one after the other, mostly appending at first. A read returns any beginning of what the others have appended. */
+/** Six transactions, mostly appending at first, whose reads return any beginning of the list. A seventh reads everything. */
 function lagging(random: Random): readonly string[] {
   const lists = { x: '', y: '', z: '' };
-  return Array.from({ length: 6 }, (_, at) => {
+  const six = Array.from({ length: 6 }, (_, at) => {
     const [one, other] = [random.pick(['x', 'y'] as const), random.pick(['y', 'z'] as const)];
     const accesses = [...new Set(random.chance(0.5) ? [one, other] : [other, one])].map(key => {
       const { length } = lists[key];
@@ -48,6 +48,7 @@ function lagging(random: Random): readonly string[] {
     });
     return `p${random.integer(1, 6)} ${accesses.join(' ')}`;
   });
+  return [...six, `rx${lists.x} ry${lists.y} rz${lists.z}`];
 }
 
 test('so are verdicts on reads that lag behind longer lists, where the weak levels differ', () => {
