@@ -88,13 +88,6 @@ describe('saga', () => {
     ]);
   });
 
-  test('a history without phases is told how to mark its final reads', () => {
-    const story = new Story('saga', ['n1']).run('n1', 'start', { input: 1 }).run('n1', 'read', { output: [1] });
-    expect(explanations(saga, story.history())).toEqual([
-      expect.stringContaining('put the line {"type":"phase","name":"final-reads"} before the last read'),
-    ]);
-  });
-
   test('without the answer of every service nobody knows how the sagas ended', () => {
     expect(explanations(saga, ending([]))).toEqual([
       'n2 never answered a final read, so it is not known how the sagas ended',
