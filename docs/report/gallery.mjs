@@ -104,7 +104,7 @@ function start(args) {
   return spawnSync(ordeal, args, { cwd: root, stdio: 'inherit' }).status;
 }
 
-/** Takes the first screen of each page, and a dark one of the stale read. */
+/** Takes the first screen of each page, and of the stale read only the finding, for the README. */
 async function takePictures(shown) {
   const { chromium } = await import('playwright-core');
   const browser = await chromium.launch({
@@ -112,14 +112,16 @@ async function takePictures(shown) {
     args: ['--no-sandbox'],
   });
   for (const name of [...shown, 'index']) {
-    for (const colorScheme of name === 'toy-stale-read' ? ['light', 'dark'] : ['light']) {
-      const page = await browser.newPage({ viewport: { width: 1280, height: 1000 }, colorScheme });
-      await page.goto(pathToFileURL(join(out, `${name}.html`)).href);
-      await page.waitForSelector('html[data-ready=yes]', { state: 'attached' });
-      await page.waitForTimeout(500);
-      await page.screenshot({ path: join(here, `${name}${colorScheme === 'dark' ? '-dark' : ''}.png`) });
-      await page.close();
-    }
+    const page = await browser.newPage({ viewport: { width: 1280, height: 1000 }, colorScheme: 'light' });
+    await page.goto(pathToFileURL(join(out, `${name}.html`)).href);
+    await page.waitForSelector('html[data-ready=yes]', { state: 'attached' });
+    await page.waitForTimeout(500);
+    if (name === 'toy-stale-read') {
+      const { y, height } = await page.locator('svg').first().boundingBox();
+      const clip = { x: 0, y: 0, width: 1280, height: y + height + 8 };
+      await page.screenshot({ path: join(here, 'first-screen.png'), clip });
+    } else await page.screenshot({ path: join(here, `${name}.png`) });
+    await page.close();
   }
   await browser.close();
 }
