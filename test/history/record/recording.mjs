@@ -30,8 +30,8 @@ for (let operation = 0; ; operation++) {
     break;
   }
   if (operation === 1000) {
-    // Events are written a few milliseconds after they were recorded.
-    await new Promise(resolve => setTimeout(resolve, 20));
+    // The timer of the recorder, which writes the events, is shorter than this one.
+    await new Promise(resolve => setTimeout(resolve, 200));
     process.stdout.write('begun\n');
   }
 }
