@@ -2,7 +2,7 @@
  * Makes a folder that the user has named, with its parents. The recursive `mkdir` of Node never returns for a path below `/proc`, and says
  * "the file already exists" of a parent that is a file.
  */
-import { existsSync, mkdirSync, opendirSync } from 'node:fs';
+import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 export function makeFolder(folder: string): void {
@@ -12,7 +12,7 @@ export function makeFolder(folder: string): void {
     mkdirSync(path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-    // Throws ENOTDIR if it is a file.
-    opendirSync(path).closeSync();
+    // With the slash, this throws ENOTDIR if it is a file.
+    statSync(`${path}/`);
   }
 }
