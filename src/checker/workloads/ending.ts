@@ -36,9 +36,11 @@ export function finalsBegin(history: History, isChange: (f: string) => boolean):
   return changedUntil;
 }
 
-/** Why final reads prove nothing without an acknowledged change; otherwise null. Of our own runs, `coverage` says so. */
-export function nothingWritten({ header }: History, acknowledged: number): string | null {
-  return acknowledged === 0 && isForeign(header) ? 'nothing was written with success, so nothing could be lost' : null;
+/** Why final reads prove nothing without an acknowledged change; otherwise null. Of our own runs, `coverage` says so; one of many simulated episodes may be empty. */
+export function nothingWritten(history: History, acknowledged: number): string | null {
+  return acknowledged === 0 && isUnmarked(history)
+    ? 'nothing was written with success, so nothing could be lost'
+    : null;
 }
 
 /** Adds to a sentence about missing final reads what the history of another tool needs to have one. */
