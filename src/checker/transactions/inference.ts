@@ -25,7 +25,7 @@ export interface Inference {
   readonly below?: () => Int32Array;
   /** What takes no cycle to prove. The gravest first. */
   readonly refusals: readonly Refusal[];
-  /** Finds the two accesses that prove an edge of the reason ww, wr, rw or forced. */
+  /** Finds the two accesses that prove an edge of the reason ww, wr, rw, forced or assumed. */
   prove(from: number, to: number, why: number): Proof;
 }
 

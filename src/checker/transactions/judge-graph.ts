@@ -9,7 +9,7 @@ import type { Transactions } from './columns.ts';
 import { type CycleStep, shortestCycle } from './graph/cycle.ts';
 import { cyclicPart } from './graph/cyclic-part.ts';
 import { reason } from './graph/edges.ts';
-import { type Components, componentsOf, type Graph, graphOf } from './graph/graph.ts';
+import { type Components, componentsOf, type Graph, graphOf, inOrder } from './graph/graph.ts';
 import { snapshotGraph } from './graph/snapshots.ts';
 import type { Inference } from './inference.ts';
 import { included, type Level, levels, type OrderedLevel, orderedLevels } from './levels.ts';
@@ -20,8 +20,8 @@ import { dependencyOf } from './words.ts';
 /** The levels that fail, with the proof. Any other level may hold; it does if the order of all versions is known. */
 export type Refuted = ReadonlyMap<Level, TransactionAnomaly>;
 
-const { ww, wr, rw, forced, session, realTime } = reason;
-const versions = ww | wr | forced;
+const { ww, wr, rw, forced, assumed, session, realTime } = reason;
+const versions = ww | wr | forced | assumed;
 /** Whatever follows from the data. */
 export const fromData = versions | rw;
 
@@ -52,35 +52,47 @@ export function judgeGraph(
   for (const { level, anomaly } of inference.refusals) if (!refuted.has(level)) refuted.set(level, anomaly);
   if (!dependencies.components.isCyclic) return withStronger(refuted);
   const { graph, names } = cyclicPart(dependencies.graph, dependencies.components);
-  const snapshots = snapshotGraph(graph);
   for (const [prefix, order] of orders) {
     for (const level of orderedLevels) {
       // Whatever refutes a weaker level, or this one with fewer orders, refutes this one.
       if (withStronger(refuted).has(`${prefix}${level}`)) continue;
-      const cycle = cycleAgainst(level, order, { graph, snapshots });
-      const isSnapshot = level === 'snapshot-isolation';
-      const steps = cycle?.map(step => ({ ...step, node: names[isSnapshot ? step.node >> 1 : step.node]! }));
+      const steps = cycleAgainst({ level, order }, graph)?.map(step => ({ ...step, node: names[step.node]! }));
       if (steps) refuted.set(`${prefix}${level}`, cycleAnomaly(transactions, steps, inference));
     }
   }
   return withStronger(refuted);
 }
 
-interface Graphs {
-  readonly graph: Graph;
-  readonly snapshots: Graph;
+/** Says which cycles are forbidden. */
+export interface Forbidden {
+  readonly level: OrderedLevel;
+  /** The reasons that it respects besides the data. */
+  readonly order: number;
 }
 
-function cycleAgainst(level: OrderedLevel, order: number, { graph, snapshots }: Graphs): readonly CycleStep[] | null {
-  if (level === 'consistent-view') return shortestCycle(graph, { mask: versions | order, once: rw });
-  const part = level === 'snapshot-isolation' ? snapshots : graph;
+export function cycleAgainst({ level, order }: Forbidden, graph: Graph): readonly CycleStep[] | null {
+  const isSnapshot = level === 'snapshot-isolation';
+  const part = isSnapshot ? snapshotGraph(graph) : graph;
   const mask = masks[level] | order;
-  return componentsOf(part, mask).isCyclic ? shortestCycle(part, { mask }) : null;
+  const missed = level === 'consistent-view' ? shortestCycle(graph, { mask, once: rw }) : null;
+  if (missed) return missed;
+  const cycle = componentsOf(part, mask).isCyclic ? shortestCycle(part, { mask }) : null;
+  return cycle && isSnapshot ? cycle.map(step => ({ ...step, node: step.node >> 1 })) : cycle;
 }
 
-const masks: Readonly<Record<Exclude<OrderedLevel, 'consistent-view'>, number>> = {
+/** All nodes, in an order in which they can have committed. There must be no forbidden cycle. */
+export function orderOfCommits({ level, order }: Forbidden, graph: Graph): Int32Array {
+  const mask = masks[level] | order;
+  if (level !== 'snapshot-isolation') return inOrder(componentsOf(graph, mask), new Uint8Array(graph.nodes).fill(1));
+  const commits = new Uint8Array(graph.nodes * 2).map((_, event) => event & 1);
+  return inOrder(componentsOf(snapshotGraph(graph), mask), commits).map(event => event >> 1);
+}
+
+/** The reasons of which a level forbids any cycle. Consistent view also forbids one that has a single rw besides them. */
+const masks: Readonly<Record<OrderedLevel, number>> = {
   'read-uncommitted': ww,
   'read-committed': ww | wr,
+  'consistent-view': versions,
   'snapshot-isolation': fromData,
   serializable: fromData,
 };

@@ -22,7 +22,7 @@ export interface TransactionAnomaly {
   /** Number of the key; null when it takes several. */
   readonly key: number | null;
   readonly transactions: readonly number[];
-  /** A cycle: each transaction comes before the next one, and the last one before the first. Empty when one transaction is enough. */
+  /** A cycle: each transaction comes before the next one, and the last one before the first. Empty when it takes no cycle, or several. */
   readonly cycle: readonly Dependency[];
   /** One or two sentences, which name transactions as `#17`. */
   readonly explanation: string;
@@ -38,7 +38,7 @@ export interface IsolationVerdict {
   readonly levels: Readonly<Record<Level, LevelVerdict>>;
   /**
    * The transactions in an order that explains every answer, for the strongest serializable or snapshot level that holds. Null when none
-   * of them does, and in rare cases when no order was found that shows it.
+   * of them does.
    */
   readonly order: Int32Array | null;
 }

@@ -13,6 +13,7 @@ const reasons: Readonly<Record<number, Dependency['reason']>> = {
   [reason.session]: 'session',
   [reason.realTime]: 'real-time',
   [reason.forced]: 'ww',
+  [reason.assumed]: 'ww',
 };
 
 export interface ProvenEdge {

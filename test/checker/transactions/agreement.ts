@@ -24,7 +24,7 @@ export function compareLists(history: readonly SmallTransaction[], { runs = true
   const holding = levels.filter(level => verdicts[level].validity === 'holds');
   const expected = new Set<Level>([...levelsByVersionOrders(history), ...levelsByAxioms(history, 'lists')]);
   const faults = levels
-    .filter(level => holding.includes(level) !== expected.has(level))
+    .filter(level => verdicts[level].validity !== (expected.has(level) ? 'holds' : 'fails'))
     .map(level => `${level} ${expected.has(level) ? 'holds' : 'fails'}`);
   const executed = runs ? levelsByExecution(history, 'lists') : executableLevels.filter(level => expected.has(level));
   if (executableLevels.some(level => executed.includes(level) !== expected.has(level)))
@@ -39,18 +39,9 @@ export function compareLists(history: readonly SmallTransaction[], { runs = true
   const inOrder = Array.from(order ?? [], t => history[t]!);
   const isWhole = history.every(each => each.outcome !== 'ok' || inOrder.includes(each));
   if (strongest === undefined ? order !== null : !isWhole || !isExplained(inOrder, strongest, 'lists')) {
-    const mayLack = order === null && strongest?.endsWith('snapshot-isolation') && hasUnseenOrder(history);
-    if (!mayLack) faults.push(`the order does not show that ${strongest ?? 'no level'} holds`);
+    faults.push(`the order does not show that ${strongest ?? 'no level'} holds`);
   }
   return { faults, holding };
-}
-
-/** Whether there are two appends to one key that nobody saw. */
-function hasUnseenOrder(history: readonly SmallTransaction[]): boolean {
-  const accesses = history.flatMap(each => each.accesses);
-  const seen = accesses.flatMap(each => (each.f === 'read' ? (each.found ?? []) : []));
-  const unseen = accesses.flatMap(each => (each.f === 'write' && !seen.includes(each.value) ? [each.key] : []));
-  return new Set(unseen).size < unseen.length;
 }
 
 /** The history with this number, which is always the same. */

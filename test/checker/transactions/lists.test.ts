@@ -34,7 +34,7 @@ test('verdicts on random histories are those of the definitions, and every proof
   }
 });
 
-/** Six transactions, mostly appending at first, whose reads return any beginning of the list. A seventh reads everything. */
+/** Six transactions, mostly appending at first, whose reads return any beginning of the list. A seventh may read everything. */
 function lagging(random: Random): readonly string[] {
   const lists = { x: '', y: '', z: '' };
   const six = Array.from({ length: 6 }, (_, at) => {
@@ -48,7 +48,7 @@ function lagging(random: Random): readonly string[] {
     });
     return `p${random.integer(1, 6)} ${accesses.join(' ')}`;
   });
-  return [...six, `rx${lists.x} ry${lists.y} rz${lists.z}`];
+  return random.chance(0.5) ? six : [...six, `rx${lists.x} ry${lists.y} rz${lists.z}`];
 }
 
 test('so are verdicts on reads that lag behind longer lists, where the weak levels differ', () => {
@@ -57,6 +57,18 @@ test('so are verdicts on reads that lag behind longer lists, where the weak leve
     const { faults } = compareLists(told(transactions, { oneByOne: true }), { runs: false });
     expect({ transactions, faults }).toEqual({ transactions, faults: [] });
   }
+});
+
+test('a level fails if each order of the appends that nobody read contradicts it in another way', () => {
+  const history = told(['ax1 ay1', 'ay2', 'ay3 az1', 'ax2 ay4', 'rz rx12', 'rz1 rx1']);
+  expect(compareLists(history).faults).toEqual([]);
+  expect(judgeLists(recorded(history, 'lists')).levels['consistent-view']).toMatchObject({
+    anomaly: {
+      transactions: [0, 1, 2, 3, 4, 5],
+      explanation:
+        'No read shows in which order #0, #1, #2 and #3 appended, and every order leads to a contradiction. In one of them, #2 appended 1 to z, and #5 read [1] from z; #5, which read [1] from x, must come before #3, which appended 2 to x; but #3, which appended 4 to y, must come before #2, which appended 3 to y. So none of them can have come first.',
+    },
+  });
 });
 
 test('a value that was appended twice decides nothing, and the detail says where', () => {

@@ -21,6 +21,8 @@ export const reason = {
   link: 32,
   /** As ww, but only because the other order would break consistent view: the first one missed a write of the second one. */
   forced: 64,
+  /** As ww, but only in one of the orders that are tried for appends that nobody saw. */
+  assumed: 128,
 } as const;
 
 /** A growing list of edges. */
@@ -45,7 +47,7 @@ export class Edges {
   }
 
   private grow(): void {
-    const capacity = this.from.length * 2;
+    const capacity = Math.max(1, this.from.length * 2);
     const { from, to, reasons } = this;
     this.from = new Int32Array(capacity);
     this.to = new Int32Array(capacity);

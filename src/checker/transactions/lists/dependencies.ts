@@ -13,6 +13,8 @@ export interface Dependencies {
   readonly nodes: number;
   /** As in `Inference`. */
   readonly source: Int32Array;
+  /** For each key to which several transactions appended what nobody saw: those transactions. */
+  readonly unseen: readonly (readonly number[])[];
 }
 
 export function addDependencies(edges: Edges, given: Given, followed: Uint8Array): Dependencies {
@@ -21,7 +23,8 @@ export function addDependencies(edges: Edges, given: Given, followed: Uint8Array
   let nodes = given.transactions.count;
   for (const tail of tails.values()) nodes = addTail(edges, tail, nodes);
   addForced(edges, tails, nodes);
-  return { nodes, source };
+  const unseen = Array.from(tails.values(), ({ writers }) => writers).filter(({ length }) => length > 1);
+  return { nodes, source, unseen };
 }
 
 /** Returns, by key, who wrote the last append that was seen; -1 if none was. */

@@ -1,37 +1,39 @@
 /**
- * An order of the transactions that explains every answer. Any order in which all edges of the graph lead forwards is one.
+ * An order of the transactions that explains every answer. Any order in which all edges of the graph lead forwards is one. It is replayed
+ * before it is returned.
  */
 import { assert } from '../../../base/assert.ts';
 import type { Transactions } from '../columns.ts';
-import { componentsOf, inOrder } from '../graph/graph.ts';
-import { snapshotGraph } from '../graph/snapshots.ts';
-import { type AllDependencies, fromData, orders, type Refuted } from '../judge-graph.ts';
+import { componentsOf, type Graph, inOrder } from '../graph/graph.ts';
+import { type AllDependencies, fromData, orderOfCommits, type orders } from '../judge-graph.ts';
+import type { Rules } from '../rules.ts';
 import { orderFault } from './replay.ts';
 
-/**
- * For the strongest level that promises an order and holds; null if there is none. For snapshot isolation it is the order of the commits,
- * and null also if appends that nobody saw would need another one.
- */
-export function explainingOrder(
+type Order = (typeof orders)[number];
+
+export function serialOrder(
   transactions: Transactions,
   { graph, components }: AllDependencies,
   committed: Uint8Array,
-  refuted: Refuted,
-): Int32Array | null {
-  const strongestFirst = orders.toReversed();
-  const serial = strongestFirst.find(([prefix]) => !refuted.has(`${prefix}serializable`));
-  if (serial) {
-    const [, needed, order] = serial;
-    const all = inOrder(components.isCyclic ? componentsOf(graph, fromData | needed) : components, committed);
-    const fault = orderFault(transactions, all, { isolation: 'serializable', order });
-    assert(fault === null, `the order that shows that transactions are serializable is wrong: ${fault}`);
-    return all;
-  }
-  const snapshot = strongestFirst.find(([prefix]) => !refuted.has(`${prefix}snapshot-isolation`));
-  if (!snapshot) return null;
-  const [, needed, order] = snapshot;
-  const commits = new Uint8Array(committed.length * 2);
-  committed.forEach((mark, t) => (commits[2 * t + 1] = mark));
-  const all = inOrder(componentsOf(snapshotGraph(graph), fromData | needed), commits).map(event => event >> 1);
-  return orderFault(transactions, all, { isolation: 'snapshot-isolation', order }) === null ? all : null;
+  [, needed, order]: Order,
+): Int32Array {
+  const all = inOrder(components.isCyclic ? componentsOf(graph, fromData | needed) : components, committed);
+  return replayed(transactions, all, { isolation: 'serializable', order });
+}
+
+/** The order of the commits. The graph must also order the appends that nobody saw. */
+export function snapshotOrder(
+  transactions: Transactions,
+  graph: Graph,
+  committed: Uint8Array,
+  [, needed, order]: Order,
+): Int32Array {
+  const all = orderOfCommits({ level: 'snapshot-isolation', order: needed }, graph).filter(t => committed[t] === 1);
+  return replayed(transactions, all, { isolation: 'snapshot-isolation', order });
+}
+
+function replayed(transactions: Transactions, all: Int32Array, rules: Rules): Int32Array {
+  const fault = orderFault(transactions, all, rules);
+  assert(fault === null, `the order that shows that ${rules.isolation} holds is wrong: ${fault}`);
+  return all;
 }

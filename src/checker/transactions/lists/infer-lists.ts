@@ -8,15 +8,17 @@ import { addOrders } from '../graph/orders.ts';
 import type { Inference } from '../inference.ts';
 import { createRefusals } from '../refusals.ts';
 import type { Writes } from '../writes.ts';
-import { addDependencies } from './dependencies.ts';
+import { addDependencies, type Dependencies } from './dependencies.ts';
 import { type LongestLists, longestLists } from './longest-lists.ts';
 import { findLostUpdates } from './lost-updates.ts';
 import { checkOwnAccesses, type Given } from './own-accesses.ts';
 import { proveEdge } from './prove-edge.ts';
 import { withoutRolledBack } from './rolled-back.ts';
 
+export type ListInference = Inference & Pick<Dependencies, 'unseen'>;
+
 /** No value may be repeated in `writes`. */
-export function inferLists(transactions: Transactions, writes: Writes): Inference {
+export function inferLists(transactions: Transactions, writes: Writes): ListInference {
   const refusals = createRefusals();
   const owners = ownersOf(transactions);
   const sources = { writes, owners, refusals };
@@ -27,12 +29,13 @@ export function inferLists(transactions: Transactions, writes: Writes): Inferenc
   const followed = checkOwnAccesses(given);
   findLostUpdates(given);
   const edges = new Edges(transactions.kind.length * 2 + transactions.count * 4);
-  const { nodes, source } = addDependencies(edges, given, followed);
+  const { nodes, source, unseen } = addDependencies(edges, given, followed);
   return {
     committed,
     edges,
     nodes: addOrders(edges, transactions, committed, { perTransaction: 1, nodes }),
     source,
+    unseen,
     below: () => appendsBelow(given),
     refusals: refusals.list(),
     prove: (from, to, why) => proveEdge(transactions, lists, { from, to, why }),

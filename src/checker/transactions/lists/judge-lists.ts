@@ -1,30 +1,115 @@
 /**
  * Which isolation levels hold for transactions that append to lists and read them. Such reads show the order of the appends, so every
- * level can be decided, in nearly linear time.
+ * level can be decided, in nearly linear time. Only appends that nobody saw need a search.
  */
+import { enumerate } from '../../../base/text.ts';
 import type { Transactions } from '../columns.ts';
-import { graphOfAll, judgeGraph } from '../judge-graph.ts';
-import { byLevel } from '../levels.ts';
+import type { CycleStep } from '../graph/cycle.ts';
+import { type Edges, reason } from '../graph/edges.ts';
+import { graphOf } from '../graph/graph.ts';
+import { cycleAnomaly, graphOfAll, judgeGraph, orders, type Refuted, withStronger } from '../judge-graph.ts';
+import { byLevel, includes, type Level } from '../levels.ts';
 import { undecidable } from '../repeated-values.ts';
-import type { IsolationVerdict } from '../verdict.ts';
+import type { IsolationVerdict, TransactionAnomaly } from '../verdict.ts';
 import { judgeWeak } from '../weak/judge-weak.ts';
 import { writesOf } from '../writes.ts';
-import { explainingOrder } from './explaining-order.ts';
-import { inferLists } from './infer-lists.ts';
+import { serialOrder, snapshotOrder } from './explaining-order.ts';
+import { inferLists, type ListInference } from './infer-lists.ts';
+import { orderUnseen } from './order-unseen.ts';
 
 export function judgeLists(transactions: Transactions): IsolationVerdict {
   const writes = writesOf(transactions);
   if (writes.repeated) return undecidable(transactions, writes.repeated);
   const inference = inferLists(transactions, writes);
   const dependencies = graphOfAll(inference);
-  const byCycles = judgeGraph(transactions, inference, dependencies);
+  const searched = searchOrders(transactions, inference, judgeGraph(transactions, inference, dependencies));
+  const holds = (level: Level): boolean => [...searched.held.keys()].some(one => includes(one, level));
   // The weak levels are included in this one.
-  const refuted = byCycles.has('session-consistent-view') ? judgeWeak(transactions, inference, byCycles) : byCycles;
+  const refuted = holds('session-consistent-view')
+    ? searched.refuted
+    : judgeWeak(transactions, inference, searched.refuted);
+  const [serial, snapshot] = (['serializable', 'snapshot-isolation'] as const).map(level =>
+    orders.findLast(([prefix]) => holds(`${prefix}${level}`)),
+  );
+  const { nodes, edges, committed } = inference;
   return {
     levels: byLevel(level => {
       const anomaly = refuted.get(level);
-      return anomaly ? { validity: 'fails', anomaly } : { validity: 'holds' };
+      if (anomaly) return { validity: 'fails', anomaly };
+      return holds(level) || !includes(level, 'consistent-view') ? { validity: 'holds' } : tooHard;
     }),
-    order: explainingOrder(transactions, dependencies, inference.committed, refuted),
+    order: serial
+      ? serialOrder(transactions, dependencies, committed, serial)
+      : snapshot
+        ? snapshotOrder(
+            transactions,
+            graphOf(nodes, edges, ...searched.held.get(`${snapshot[0]}snapshot-isolation`)!),
+            committed,
+            snapshot,
+          )
+        : null,
   };
+}
+
+const tooHard = {
+  validity: 'unknown',
+  detail:
+    'no read shows the order of some appends, and there are too many orders to try; end the history with a read of every list',
+} as const;
+
+interface Searched {
+  readonly refuted: Refuted;
+  /** The strongest levels from consistent view on that hold, each with the order of unseen appends that it needs. */
+  readonly held: ReadonlyMap<Level, readonly Edges[]>;
+}
+
+/** Decides the levels from consistent view on that no cycle refutes. A level that is too hard is neither held nor refuted. */
+function searchOrders(transactions: Transactions, inference: ListInference, byCycles: Refuted): Searched {
+  const refuted = new Map(byCycles);
+  const held = new Map<Level, readonly Edges[]>();
+  for (const level of ['serializable', 'snapshot-isolation', 'consistent-view'] as const) {
+    for (const [prefix, order] of orders.toReversed()) {
+      const name: Level = `${prefix}${level}`;
+      if (refuted.has(name) || [...held.keys()].some(one => includes(one, name))) continue;
+      // Any serial order that fits the graph also orders the unseen appends.
+      if (level === 'serializable' || inference.unseen.length === 0) {
+        held.set(name, []);
+        continue;
+      }
+      const result = orderUnseen(inference, { level, order });
+      if (result.outcome === 'found') held.set(name, [result.edges]);
+      if (result.outcome === 'impossible') refuted.set(name, noOrder(transactions, inference, result.cycles));
+    }
+  }
+  return { refuted: withStronger(refuted), held };
+}
+
+/** It is named after the cycle of one order. No cycle is shown as the proof, because none of them is certain. */
+function noOrder(
+  transactions: Transactions,
+  inference: ListInference,
+  cycles: readonly (readonly CycleStep[])[],
+): TransactionAnomaly {
+  const example = cycleAnomaly(
+    transactions,
+    cycles.find(steps => steps.some(step => step.reason === reason.rw))!,
+    inference,
+  );
+  const writers = cycles.flatMap(steps =>
+    steps.flatMap((step, at) =>
+      step.reason === reason.assumed ? [step.node, steps[(at + 1) % steps.length]!.node] : [],
+    ),
+  );
+  const names = distinct(writers).map(t => `#${t}`);
+  return {
+    ...example,
+    key: null,
+    transactions: distinct(cycles.flat().map(({ node }) => node)),
+    cycle: [],
+    explanation: `No read shows in which order ${enumerate(names)} appended, and every order leads to a contradiction. In one of them, ${example.explanation}`,
+  };
+}
+
+function distinct(ids: readonly number[]): readonly number[] {
+  return [...new Set(ids)].toSorted((one, other) => one - other);
 }

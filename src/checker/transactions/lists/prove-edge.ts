@@ -33,6 +33,7 @@ export function proveEdge(transactions: Transactions, { place }: LongestLists, {
   // The place of an append that nobody saw is negative, and after all others. That of a read that tells nothing is so, too.
   const missed = (): Proof['accesses'] =>
     find([read, write], (length, append) => length >= 0 && (append < 0 || append >= length));
+  const unseen = (): Proof['accesses'] => find([write, write], (one, other) => one < 0 && other < 0);
   switch (why) {
     case reason.ww: {
       const accesses = find([write, write], (one, other) => one >= 0 && (other < 0 || other > one));
@@ -47,10 +48,12 @@ export function proveEdge(transactions: Transactions, { place }: LongestLists, {
       return { accesses: find([write, read], (append, length) => append >= 0 && append === length - 1) };
     case reason.rw:
       return { accesses: missed() };
+    case reason.assumed:
+      return { accesses: unseen() };
     default: {
       const [reading, writing] = missed();
       return {
-        accesses: find([write, write], (one, other) => one < 0 && other < 0),
+        accesses: unseen(),
         because: `#${from}, which ${accessWords(transactions, reading)}, must come before #${to}, which ${accessWords(transactions, writing)}`,
       };
     }

@@ -70,9 +70,17 @@ function chainsOf(key: string, committed: readonly SmallTransaction[]): readonly
   const seen = longest.map(value => versions.find(each => each.value === value));
   if (new Set(seen).size < seen.length || seen.includes(undefined)) return [];
   const unseen = versions.filter(version => !seen.includes(version));
-  return permutations(unseen)
+  return interleavings(unseen)
     .map(rest => ({ key, versions: [...(seen as readonly Version[]), ...rest] }))
     .filter(chain => committed.every(transaction => seesItself(transaction, chain)));
+}
+
+/** Every order in which the versions of each writer keep their own order. */
+function interleavings(versions: readonly Version[]): readonly (readonly Version[])[] {
+  if (versions.length === 0) return [[]];
+  return versions.flatMap((one, at) =>
+    versions[at - 1]?.writer === one.writer ? [] : interleavings(versions.toSpliced(at, 1)).map(rest => [one, ...rest]),
+  );
 }
 
 function seesItself(transaction: SmallTransaction, { key, versions }: Chain): boolean {
