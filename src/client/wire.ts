@@ -1,6 +1,6 @@
 /**
- * The types from which the requests and answers of Kafka and Cassandra are made: numbers with the most significant byte first, and
- * texts, bytes and lists after their length.
+ * The types from which the requests and answers of Kafka, Cassandra and ZooKeeper are made: numbers with the most significant byte
+ * first, and texts, bytes and lists after their length.
  */
 import { ProtocolError } from './socket-connection.ts';
 

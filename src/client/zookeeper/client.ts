@@ -12,12 +12,13 @@
  */
 import { present } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
-import { type Client, DefiniteError, withoutEffect } from '../client.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
+import { type Client, DefiniteError, withoutEffect } from '../client.ts';
+import { int8, int32 } from '../wire.ts';
 import { errorCodes, showError, zooKeeperError } from './errors.ts';
 import { elementPath, elementsIn, keyPath } from './nodes.ts';
 import type { Reply, Session } from './session.ts';
-import { anyVersion, buffer, flag, int, openToAll, requests, text } from './wire.ts';
+import { anyVersion, openToAll, requests, text, textIn, versionIn } from './wire.ts';
 
 /**
  * What is done before a read. `sync`: the member catches up with the leader that it knows. `quorum`: the member takes
@@ -67,6 +68,8 @@ const operations: Readonly<Record<string, Readonly<Record<string, Operation>>>> 
 /** The default first. */
 export const zooKeeperWorkloads: readonly string[] = Object.keys(operations);
 
+const noWatch = int8(0);
+
 /** What a node holds, and its version, which is null when the node does not exist. */
 interface Held {
   readonly value: unknown;
@@ -75,19 +78,18 @@ interface Held {
 
 /** What this member holds, without catching up first. */
 export async function localValue(session: Session, key: Key | null): Promise<Held> {
-  const reply = await session.request(requests.getData, text(keyPath(key)), flag(false));
+  const reply = await session.request(requests.getData, text(keyPath(key)), noWatch);
   if (reply.error === errorCodes.noNode) return { value: null, version: null };
   requireSuccess(reply);
-  const data = reply.body.buffer();
-  const value = JSON.parse((data ?? Buffer.from('null')).toString('utf8')) as unknown;
-  return { value, version: reply.body.versionOfStat() };
+  const value = JSON.parse(textIn(reply.body) ?? 'null') as unknown;
+  return { value, version: versionIn(reply.body) };
 }
 
 /** Names of the nodes under the root, as this member knows them. */
 export async function childrenOfRoot(session: Session): Promise<readonly string[]> {
-  const reply = await session.request(requests.getChildren, text('/'), flag(false));
+  const reply = await session.request(requests.getChildren, text('/'), noWatch);
   requireSuccess(reply);
-  return reply.body.texts();
+  return reply.body.list(() => textIn(reply.body) ?? '');
 }
 
 function lookUp(target: Target, key: Key | null): Promise<Held> {
@@ -100,7 +102,7 @@ async function catchUp({ session, reads }: Target): Promise<void> {
   const barrier =
     reads === 'sync'
       ? session.request(requests.sync, text('/'))
-      : session.request(requests.setData, text('/'), buffer(Buffer.alloc(0)), int(anyVersion));
+      : session.request(requests.setData, text('/'), text(''), int32(anyVersion));
   requireSuccess(await barrier);
 }
 
@@ -140,18 +142,14 @@ async function add({ session }: Target, { value }: Invocation): Promise<Completi
 
 function create(session: Session, path: string, value: unknown): Promise<Reply> {
   const persistent = 0;
-  return session.request(requests.create, text(path), dataOf(value), openToAll(), int(persistent));
+  return session.request(requests.create, text(path), text(JSON.stringify(value)), openToAll(), int32(persistent));
 }
 
 function set(
   session: Session,
   { path, value, version }: { readonly path: string; readonly value: unknown; readonly version: number },
 ): Promise<Reply> {
-  return session.request(requests.setData, text(path), dataOf(value), int(version));
-}
-
-function dataOf(value: unknown): Buffer {
-  return buffer(Buffer.from(JSON.stringify(value), 'utf8'));
+  return session.request(requests.setData, text(path), text(JSON.stringify(value)), int32(version));
 }
 
 function written({ error }: Reply): Completion {

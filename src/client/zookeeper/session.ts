@@ -9,12 +9,13 @@
  */
 import type { Socket } from 'node:net';
 import { assert } from '../../base/assert.ts';
-import type { Clock } from '../../base/time.ts';
+import { type Clock, every } from '../../base/time.ts';
 import { DefiniteError } from '../client.ts';
 import { Frames } from '../frames.ts';
 import { type ConnectOptions, connectTo } from '../socket.ts';
 import { ProtocolError } from '../socket-connection.ts';
-import { connectRequest, frame, int, Reader, requests, xids } from './wire.ts';
+import { int32, Reader } from '../wire.ts';
+import { connectRequest, frame, requests, xids } from './wire.ts';
 
 export interface Reply {
   /** 0, or a code of `errors.ts`. */
@@ -94,7 +95,7 @@ export class Session implements AsyncDisposable {
     const { xid } = this;
     return new Promise((resolve, reject) => {
       this.waiting = { xid, resolve, reject };
-      this.socket.write(frame(int(xid), int(type), ...body));
+      this.socket.write(frame(int32(xid), int32(type), ...body));
     });
   }
 
@@ -104,7 +105,7 @@ export class Session implements AsyncDisposable {
     this.closing = true;
     this.cancelPing();
     const cancel = this.clock.schedule(closeDeadlineMs, () => this.end('closed by us'));
-    this.socket.write(frame(int(0), int(requests.closeSession)));
+    this.socket.write(frame(int32(0), int32(requests.closeSession)));
     await this.closed;
     cancel();
   }
@@ -136,30 +137,24 @@ export class Session implements AsyncDisposable {
   }
 
   private opened(reader: Reader): void {
-    reader.int();
-    const timeoutMs = reader.int();
+    reader.int32();
+    const timeoutMs = reader.int32();
     if (timeoutMs <= 0) {
       this.end('the server granted none');
       return;
     }
     this.opening?.resolve();
     this.opening = null;
-    this.pingEvery(timeoutMs / 3);
-  }
-
-  /** Pings also while a request waits, because the server counts the time since it received anything. */
-  private pingEvery(intervalMs: number): void {
-    this.cancelPing = this.clock.schedule(intervalMs, () => {
-      this.socket.write(frame(int(xids.ping), int(requests.ping)));
-      this.pingEvery(intervalMs);
-    });
+    // Pings also while a request waits, because the server counts the time since it received anything.
+    const ping = frame(int32(xids.ping), int32(requests.ping));
+    this.cancelPing = every(this.clock, timeoutMs / 3, () => this.socket.write(ping));
   }
 
   private answer(reader: Reader): void {
-    const xid = reader.int();
+    const xid = reader.int32();
     if (xid === xids.ping || xid === xids.watchEvent) return;
-    reader.long();
-    const error = reader.int();
+    reader.int64();
+    const error = reader.int32();
     const { waiting } = this;
     if (waiting?.xid === xid) {
       this.waiting = null;

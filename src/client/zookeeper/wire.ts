@@ -7,6 +7,7 @@
  * Source: `zookeeper.jute` of ZooKeeper 3.8.
  */
 import { ProtocolError } from '../socket-connection.ts';
+import { bytes, int8, int32, int64, type Reader } from '../wire.ts';
 
 /** Types of requests. */
 export const requests = {
@@ -25,93 +26,37 @@ export const xids = { watchEvent: -1, ping: -2 } as const;
 /** Makes `setData` succeed for any version. */
 export const anyVersion = -1;
 
-export function int(value: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32BE(value);
-  return bytes;
-}
-
-export function long(value: bigint): Buffer {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigInt64BE(value);
-  return bytes;
-}
-
-export function flag(value: boolean): Buffer {
-  return Buffer.of(value ? 1 : 0);
-}
-
-export function buffer(value: Buffer): Buffer {
-  return Buffer.concat([int(value.length), value]);
-}
-
+/** Unlike that of Kafka, its length has four bytes. */
 export function text(value: string): Buffer {
-  return buffer(Buffer.from(value, 'utf8'));
+  return bytes(Buffer.from(value, 'utf8'));
 }
 
 /** An access list that allows everything to everybody. */
 export function openToAll(): Buffer {
   const all = 31;
-  return Buffer.concat([int(1), int(all), text('world'), text('anyone')]);
+  return Buffer.concat([int32(1), int32(all), text('world'), text('anyone')]);
 }
 
 /** Joins the parts to one message, preceded by its length. */
 export function frame(...parts: readonly Buffer[]): Buffer {
-  return buffer(Buffer.concat(parts));
+  return bytes(Buffer.concat(parts));
 }
 
 /** The first message of a connection, which asks for a new session. */
 export function connectRequest(sessionTimeoutMs: number): Buffer {
   const noPassword = Buffer.alloc(16);
-  return frame(int(0), long(0n), int(sessionTimeoutMs), long(0n), buffer(noPassword), flag(false));
+  return frame(int32(0), int64(0), int32(sessionTimeoutMs), int64(0), bytes(noPassword), int8(0));
 }
 
-/** Reads the values of a frame one after the other. */
-export class Reader {
-  private readonly bytes: Buffer;
-  private at = 0;
+/** Reads a text. Null is written as the length -1. */
+export function textIn(reader: Reader): string | null {
+  const length = reader.int32();
+  if (length < -1) throw new ProtocolError(`a text of ${length} bytes`);
+  return length === -1 ? null : reader.take(length).toString();
+}
 
-  constructor(bytes: Buffer) {
-    this.bytes = bytes;
-  }
-
-  int(): number {
-    return this.take(4).readInt32BE();
-  }
-
-  long(): bigint {
-    return this.take(8).readBigInt64BE();
-  }
-
-  /** Null is written as the length -1. */
-  buffer(): Buffer | null {
-    const length = this.int();
-    return length === -1 ? null : this.take(length);
-  }
-
-  text(): string {
-    return (this.buffer() ?? Buffer.alloc(0)).toString('utf8');
-  }
-
-  texts(): readonly string[] {
-    const count = this.int();
-    // Each text takes at least four bytes, so a wrong count cannot cause a huge array.
-    if (count > this.bytes.length / 4)
-      throw new ProtocolError(`a list of ${count} texts in ${this.bytes.length} bytes`);
-    return Array.from({ length: Math.max(0, count) }, () => this.text());
-  }
-
-  /** Reads the version from the `Stat` of a node, which follows its data. */
-  versionOfStat(): number {
-    this.take(4 * 8);
-    return this.int();
-  }
-
-  private take(length: number): Buffer {
-    if (length < 0 || this.at + length > this.bytes.length) {
-      throw new ProtocolError(`${length} bytes needed, but only ${this.bytes.length - this.at} are left`);
-    }
-    this.at += length;
-    return this.bytes.subarray(this.at - length, this.at);
-  }
+/** Reads the version from the `Stat` of a node, which follows its data. */
+export function versionIn(stat: Reader): number {
+  stat.take(4 * 8);
+  return stat.int32();
 }

@@ -2,11 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../../src/base/time.ts';
 import { DefiniteError } from '../../../src/client/client.ts';
-import { workloads } from '../../../src/generator/workloads/catalogue.ts';
-import type { Completion, Invocation } from '../../../src/history/event.ts';
 import { type Reads, zooKeeperClient, zooKeeperWorkloads } from '../../../src/client/zookeeper/client.ts';
 import { showError, zooKeeperError, zooKeeperErrors } from '../../../src/client/zookeeper/errors.ts';
 import { openSession } from '../../../src/client/zookeeper/session.ts';
+import { workloads } from '../../../src/generator/workloads/catalogue.ts';
+import type { Completion, Invocation } from '../../../src/history/event.ts';
 import { FakeClock, settled } from '../../fake-clock.ts';
 import { children, data, done, type Script, ScriptedServer, type Turn } from './scripted-server.ts';
 
@@ -229,10 +229,12 @@ describe('a connection that breaks after the request was sent', () => {
 
   test('makes a read fail when the answer is too short', async () => {
     expect((await ask(read, [{ error: 0, body: Buffer.of(0, 0) }])).outcome).toBe(
-      'fail: 4 bytes needed, but only 2 are left',
+      'fail: an answer that ends too early',
     );
     const list = { error: 0, body: Buffer.of(0x7f, 0, 0, 0) };
-    expect((await ask({ ...read, key: null }, [list], { workload: 'g-set' })).outcome).toMatch(/^fail: a list of/);
+    expect((await ask({ ...read, key: null }, [list], { workload: 'g-set' })).outcome).toMatch(
+      /^fail: an answer that ends/,
+    );
   });
 });
 

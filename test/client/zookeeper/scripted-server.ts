@@ -3,9 +3,10 @@
  * the connection.
  */
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
 import { Frames } from '../../../src/client/frames.ts';
-import { buffer, flag, frame, int, long, Reader, requests } from '../../../src/client/zookeeper/wire.ts';
+import { bytes, int8, int32, int64, Reader } from '../../../src/client/wire.ts';
+import { frame, requests, textIn } from '../../../src/client/zookeeper/wire.ts';
+import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
 
 /** The answer to a request, or how the connection ends. */
 export type Turn = { readonly error: number; readonly body?: Buffer } | 'hang' | 'eof' | 'reset' | 'garbage';
@@ -65,8 +66,8 @@ export class ScriptedServer implements AsyncDisposable {
     socket.on('close', () => this.sockets.delete(socket));
     socket.on('error', () => undefined);
     socket.on('data', piece => {
-      for (const bytes of frames.push(piece)) {
-        const reader = new Reader(bytes);
+      for (const request of frames.push(piece)) {
+        const reader = new Reader(request);
         if (begun) this.answer(socket, reader);
         else if (session === 'given' || session === 'expired')
           socket.write(sessionAnswer(session === 'given' ? 9_000 : 0));
@@ -77,8 +78,8 @@ export class ScriptedServer implements AsyncDisposable {
   }
 
   private answer(socket: Socket, reader: Reader): void {
-    const xid = reader.int();
-    const type = reader.int();
+    const xid = reader.int32();
+    const type = reader.int32();
     const name = Object.entries(requests).find(([, number]) => number === type)?.[0] ?? String(type);
     if (type === requests.ping) {
       this.heard.push('ping');
@@ -87,7 +88,7 @@ export class ScriptedServer implements AsyncDisposable {
       this.heard.push('closeSession');
       socket.end(reply(xid, { error: 0 }));
     } else {
-      this.heard.push(`${name} ${reader.text()}`);
+      this.heard.push(`${name} ${textIn(reader)}`);
       const turn = this.turns.shift() ?? 'hang';
       if (typeof turn === 'string') end(socket, turn);
       else socket.write(reply(xid, turn));
@@ -97,23 +98,23 @@ export class ScriptedServer implements AsyncDisposable {
 
 /** The answer to `getData`. */
 export function data(value: unknown, version = 0): Turn {
-  const stat = Buffer.concat([Buffer.alloc(32), int(version), Buffer.alloc(32)]);
-  return { error: 0, body: Buffer.concat([buffer(Buffer.from(JSON.stringify(value))), stat]) };
+  const stat = Buffer.concat([Buffer.alloc(32), int32(version), Buffer.alloc(32)]);
+  return { error: 0, body: Buffer.concat([bytes(Buffer.from(JSON.stringify(value))), stat]) };
 }
 
 /** The answer to `getChildren`. */
 export function children(...names: readonly string[]): Turn {
-  return { error: 0, body: Buffer.concat([int(names.length), ...names.map(name => buffer(Buffer.from(name)))]) };
+  return { error: 0, body: Buffer.concat([int32(names.length), ...names.map(name => bytes(Buffer.from(name)))]) };
 }
 
 export const done: Turn = { error: 0 };
 
 function reply(xid: number, { error, body = Buffer.alloc(0) }: { error: number; body?: Buffer }): Buffer {
-  return frame(int(xid), long(7n), int(error), body);
+  return frame(int32(xid), int64(7), int32(error), body);
 }
 
 function sessionAnswer(timeoutMs: number): Buffer {
-  return frame(int(0), int(timeoutMs), long(1n), buffer(Buffer.alloc(16)), flag(false));
+  return frame(int32(0), int32(timeoutMs), int64(1), bytes(Buffer.alloc(16)), int8(0));
 }
 
 function end(socket: Socket, how: 'hang' | 'eof' | 'reset' | 'garbage'): void {

@@ -1,11 +1,12 @@
 import { createServer, type Server } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
-import type { NodeContext } from '../../../src/client/protocol.ts';
-import { modeIn } from '../../../src/client/zookeeper/four-letters.ts';
 import { Frames } from '../../../src/client/frames.ts';
-import { frame, int, Reader, text } from '../../../src/client/zookeeper/wire.ts';
+import type { NodeContext } from '../../../src/client/protocol.ts';
+import { int32, Reader } from '../../../src/client/wire.ts';
+import { modeIn } from '../../../src/client/zookeeper/four-letters.ts';
+import { frame, text, textIn } from '../../../src/client/zookeeper/wire.ts';
+import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
 import { zooKeeper } from '../../../src/system/zookeeper/zookeeper.ts';
 import { contextOf } from '../../client/context.ts';
 import { children, data, ScriptedServer } from '../../client/zookeeper/scripted-server.ts';
@@ -152,19 +153,19 @@ describe('the data of a member', () => {
 
 describe('the wire', () => {
   test('frames are complete, whatever the chunks', () => {
-    const bytes = Buffer.concat([frame(text('one')), frame(), frame(int(2))]);
+    const bytes = Buffer.concat([frame(text('one')), frame(), frame(int32(2))]);
     for (let size = 1; size <= bytes.length; size++) {
       const frames = new Frames();
       const complete: Buffer[] = [];
       for (let at = 0; at < bytes.length; at += size) complete.push(...frames.push(bytes.subarray(at, at + size)));
-      expect(complete).toEqual([text('one'), Buffer.alloc(0), int(2)]);
+      expect(complete).toEqual([text('one'), Buffer.alloc(0), int32(2)]);
     }
   });
 
   test('an invalid or incomplete frame is refused', () => {
-    expect(() => new Frames().push(int(-1))).toThrow('a frame of -1 bytes');
-    expect(() => new Reader(int(9)).text()).toThrow('9 bytes needed, but only 0 are left');
-    expect(() => new Reader(int(-5)).text()).toThrow('-5 bytes needed');
-    expect(new Reader(int(-1)).buffer()).toBe(null);
+    expect(() => new Frames().push(int32(-1))).toThrow('a frame of -1 bytes');
+    expect(() => textIn(new Reader(int32(9)))).toThrow('an answer that ends too early');
+    expect(() => textIn(new Reader(int32(-5)))).toThrow('a text of -5 bytes');
+    expect(textIn(new Reader(int32(-1)))).toBe(null);
   });
 });
