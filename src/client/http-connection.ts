@@ -43,6 +43,13 @@ export class HttpConnection implements AsyncDisposable {
   private readonly closed = new AbortController();
   private socket: Socket | null = null;
 
+  /** Rejects when it cannot connect. The signal cancels only the connecting. */
+  static async opened(options: HttpOptions): Promise<HttpConnection> {
+    const connection = new HttpConnection(options);
+    await connection.open(options.signal);
+    return connection;
+  }
+
   /** Connects when `open` is called, or with the first request. */
   constructor(options: Omit<HttpOptions, 'signal'>) {
     this.options = options;
@@ -68,6 +75,10 @@ export class HttpConnection implements AsyncDisposable {
       });
     }
     return await this.send(request, signal);
+  }
+
+  get(path: string, signal?: AbortSignal): Promise<HttpAnswer> {
+    return this.exchange({ method: 'GET', path, headers: {}, body: null }, signal);
   }
 
   private send({ method, path, headers, body }: HttpRequest, signal?: AbortSignal): Promise<HttpAnswer> {
@@ -99,6 +110,12 @@ export class HttpConnection implements AsyncDisposable {
     this.agent.destroy();
     this.socket?.destroy();
   }
+}
+
+/** One GET on a connection of its own. */
+export async function getOnce(options: HttpOptions, path: string): Promise<HttpAnswer> {
+  await using connection = new HttpConnection(options);
+  return await connection.get(path, options.signal);
 }
 
 /** Rejects when the connection ends before the body does, and when the body is not in UTF-8. */

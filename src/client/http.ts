@@ -54,8 +54,7 @@ export interface HttpClientOptions extends HttpOptions {
 /** Rejects when it cannot connect. The signal cancels only the connecting. */
 export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientOptions, 'tls'>): Promise<Client> {
   const secured = { ...options, tls: spec.tls };
-  const connection = new HttpConnection(secured);
-  await connection.open(options.signal);
+  const connection = await HttpConnection.opened(secured);
   let last: Answering | null = null;
 
   async function carryOut(step: HttpStep, f: string, parts: Parts, signal: AbortSignal): Promise<Ended> {

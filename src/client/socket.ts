@@ -21,9 +21,8 @@ export interface ConnectOptions {
  * is closed when that fails or takes too long.
  */
 export async function connectTo<T>(options: ConnectOptions, greet: (socket: Socket) => T | Promise<T>): Promise<T> {
-  const { endpoint, deadlineMs = 1_000, ...rest } = options;
-  const what = `connecting to ${endpoint.host}:${endpoint.port}`;
-  return await withDeadline({ ...rest, deadlineMs, what }, async signal => {
+  const { endpoint } = options;
+  return await whileConnecting(options, async signal => {
     const socket = connect({ host: endpoint.host, port: endpoint.port, noDelay: true });
     // What was sent and has not arrived must not arrive later, when somebody has asked again.
     const abort = (): void => void (socket.connecting ? socket.destroy() : socket.resetAndDestroy());
@@ -38,6 +37,14 @@ export async function connectTo<T>(options: ConnectOptions, greet: (socket: Sock
       signal.removeEventListener('abort', abort);
     }
   });
+}
+
+/** Keeps the deadline of the options for a task that opens a connection, also for that of a driver. */
+export function whileConnecting<T>(
+  { endpoint, deadlineMs = 1_000, ...rest }: ConnectOptions,
+  task: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  return withDeadline({ ...rest, deadlineMs, what: `connecting to ${endpoint.host}:${endpoint.port}` }, task);
 }
 
 function connected(socket: Socket): Promise<void> {

@@ -5,9 +5,8 @@
  * reason is kept here.
  */
 import type Amqp from 'amqplib';
-import { withDeadline } from '../../base/time.ts';
 import { driver } from '../driver.ts';
-import type { ConnectOptions } from '../socket.ts';
+import { type ConnectOptions, whileConnecting } from '../socket.ts';
 
 export interface AmqpConnection extends AsyncDisposable {
   readonly channel: Amqp.ConfirmChannel;
@@ -24,10 +23,8 @@ const heartbeatSeconds = 2;
 const openingMs = 4_000;
 
 /** Rejects when there is no connection: nothing of an operation was sent. */
-export async function openConnection(
-  { endpoint, clock, signal }: ConnectOptions,
-  directory?: string,
-): Promise<AmqpConnection> {
+export async function openConnection(options: ConnectOptions, directory?: string): Promise<AmqpConnection> {
+  const { endpoint } = options;
   const { connect } = driver('amqplib', directory) as typeof Amqp;
   const cut = new AbortController();
   let ending: Error | null = null;
@@ -35,9 +32,8 @@ export async function openConnection(
   const end = (error?: Error): void => {
     if (ending === null || ending === unexplained) ending = error ?? unexplained;
   };
-  const what = `connecting to ${endpoint.host}:${endpoint.port}`;
   try {
-    return await withDeadline({ clock, deadlineMs: openingMs, what, ...(signal && { signal }) }, async () => {
+    return await whileConnecting({ ...options, deadlineMs: openingMs }, async () => {
       const address = { hostname: endpoint.host, port: endpoint.port, heartbeat: heartbeatSeconds };
       // A socket of Node takes the signal, which is the only way to end a connection that does not answer.
       const socket = { noDelay: true, signal: cut.signal };

@@ -74,7 +74,7 @@ export async function pairs(
 
 /** Consul answers 404 where nothing is found. */
 async function get(connection: HttpConnection, path: string): Promise<readonly JsonObject[]> {
-  const answer = await connection.exchange({ method: 'GET', path: `/v1/kv/${path}`, headers: {}, body: null });
+  const answer = await connection.get(`/v1/kv/${path}`);
   if (answer.status === 404) return [];
   if (answer.status !== 200) throw refusal(answer);
   return JSON.parse(answer.body) as readonly JsonObject[];

@@ -4,8 +4,8 @@
 import { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';
 import type { Role } from '../../history/event.ts';
-import { HttpConnection } from '../http-connection.ts';
-import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { getOnce, HttpConnection } from '../http-connection.ts';
+import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { consulClient, operations, pairs } from './client.ts';
 
 const consulPort = 8500;
@@ -30,8 +30,7 @@ export const consulProtocol = {
     return null;
   },
   async connect(context) {
-    const connection = new HttpConnection(portOf(context, consulPort));
-    await connection.open(context.signal);
+    const connection = await HttpConnection.opened(portOf(context, consulPort));
     return consulClient({ connection, workload: context.workload, reads: context.settings.reads });
   },
   async role(context): Promise<Role> {
@@ -50,9 +49,7 @@ type Stats = Readonly<Record<string, Readonly<Record<string, string>> | undefine
 
 /** What the server says of itself, with or without a leader. */
 async function stats(context: NodeContext<unknown>): Promise<Stats> {
-  await using connection = new HttpConnection(portOf(context, consulPort));
-  const request = { method: 'GET', path: '/v1/agent/self', headers: {}, body: null };
-  const { status, body } = await connection.exchange(request, context.signal);
+  const { status, body } = await getOnce(portOf(context, consulPort), '/v1/agent/self');
   const found = parseJsonObject(body)?.['Stats'];
   if (status !== 200 || !found) throw new Error(`${context.node} answers with HTTP ${status}: ${body.slice(0, 100)}`);
   return found as Stats;

@@ -11,7 +11,7 @@ import { withDeadline } from '../../base/time.ts';
 import type { Role } from '../../history/event.ts';
 import type { Client } from '../client.ts';
 import { commandClient } from '../command.ts';
-import { type HttpAnswer, HttpConnection } from '../http-connection.ts';
+import { getOnce, type HttpAnswer, HttpConnection } from '../http-connection.ts';
 import { type ClusterContext, type ConnectContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { parsed } from '../stored-json.ts';
 import { etcdClient } from './client.ts';
@@ -68,8 +68,7 @@ async function ready(context: NodeContext<Settings>): Promise<string | null> {
 
 /** What the member says of itself; `true` when it has a leader and can read through it. */
 export async function health(context: NodeContext<unknown>): Promise<HttpAnswer> {
-  await using connection = new HttpConnection(portOf(context, etcdPorts.metrics));
-  return await connection.exchange({ method: 'GET', path: '/health', headers: {}, body: null }, context.signal);
+  return await getOnce(portOf(context, etcdPorts.metrics), '/health');
 }
 
 async function prepare(context: ClusterContext<Settings>): Promise<void> {
@@ -82,8 +81,7 @@ async function connect(context: ConnectContext<Settings>): Promise<Client> {
   const { workload, settings: chosen } = context;
   const lockDeadlineMs = lockDeadlinesMs[workload];
   if (lockDeadlineMs !== undefined) return await connectToProcess(context, lockDeadlineMs);
-  const connection = new HttpConnection(portOf(context, etcdPorts.client));
-  await connection.open(context.signal);
+  const connection = await HttpConnection.opened(portOf(context, etcdPorts.client));
   return etcdClient({ connection, workload, reads: chosen.reads, adds: chosen.adds });
 }
 

@@ -40,7 +40,7 @@ export async function contentOf(
   name: Invocation['key'],
   signal?: AbortSignal,
 ): Promise<unknown> {
-  const answer = await connection.exchange({ method: 'GET', path: pathOf(name), headers: {}, body: null }, signal);
+  const answer = await connection.get(pathOf(name), signal);
   if (answer.status === 404) return null;
   if (answer.status !== 200) throw errorOf(answer);
   return parsed(answer.body);

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { connectedClient } from '../connected-client.ts';
 import { HttpConnection } from '../http-connection.ts';
-import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { contentOf, operations } from './client.ts';
 
 export const agentPort = 7117;
@@ -17,8 +17,7 @@ export const filesProtocol = {
   ports: [agentPort],
   ready: context => ask(context, ''),
   async connect(context) {
-    const connection = new HttpConnection(portOf(context, agentPort));
-    await connection.open(context.signal);
+    const connection = await HttpConnection.opened(portOf(context, agentPort));
     return connectedClient({ connection, workload: context.workload }, operations);
   },
 } satisfies Protocol;

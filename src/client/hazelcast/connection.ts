@@ -2,9 +2,8 @@
  * The driver of Hazelcast (npm `hazelcast-client`), tied to one member: it knows no other, does not connect again, and sends nothing twice.
  */
 import type Hazelcast from 'hazelcast-client';
-import { withDeadline } from '../../base/time.ts';
 import { driver } from '../driver.ts';
-import type { ConnectOptions } from '../socket.ts';
+import { type ConnectOptions, whileConnecting } from '../socket.ts';
 
 export interface HazelcastConnection extends AsyncDisposable {
   readonly client: Hazelcast.Client;
@@ -30,13 +29,12 @@ export interface HazelcastOptions extends ConnectOptions {
 
 /** Rejects when there is no member, or when it has not joined its cluster yet. */
 export async function openConnection(options: HazelcastOptions): Promise<HazelcastConnection> {
-  const { endpoint, clock, signal, clusterName, directory } = options;
+  const { endpoint, clusterName, directory } = options;
   const { Client, ReconnectMode } = driver('hazelcast-client', directory) as typeof Hazelcast;
-  const address = `${endpoint.host}:${endpoint.port}`;
   const opening = Client.newHazelcastClient({
     clusterName,
     network: {
-      clusterMembers: [address],
+      clusterMembers: [`${endpoint.host}:${endpoint.port}`],
       smartRouting: false,
       redoOperation: false,
       connectionTimeout: connectingMs,
@@ -49,9 +47,8 @@ export async function openConnection(options: HazelcastOptions): Promise<Hazelca
       'hazelcast.client.invocation.timeout.millis': retryingMs,
     },
   });
-  const what = `connecting to ${address}`;
   try {
-    const client = await withDeadline({ clock, deadlineMs: openingMs, what, ...(signal && { signal }) }, () => opening);
+    const client = await whileConnecting({ ...options, deadlineMs: openingMs }, () => opening);
     return {
       client,
       get ended() {

@@ -4,8 +4,8 @@
 import { z } from 'zod';
 import { isJsonObject, type JsonObject, parseJsonObject } from '../../base/json-object.ts';
 import type { Role } from '../../history/event.ts';
-import { HttpConnection } from '../http-connection.ts';
-import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { getOnce } from '../http-connection.ts';
+import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { ask, natsClient } from './client.ts';
 import { openConnection } from './connection.ts';
 import { configurationOf, streamOf, streams } from './streams.ts';
@@ -92,8 +92,7 @@ export async function ownReplica(context: NodeContext<unknown>): Promise<JsonObj
 }
 
 export async function monitored(context: NodeContext<unknown>, path: string): Promise<JsonObject> {
-  await using connection = new HttpConnection(portOf(context, natsPorts.monitoring));
-  const { status, body } = await connection.exchange({ method: 'GET', path, headers: {}, body: null }, context.signal);
+  const { status, body } = await getOnce(portOf(context, natsPorts.monitoring), path);
   const answer = parseJsonObject(body);
   if (status !== 200 || !answer)
     throw new Error(`${context.node} answers ${path} with ${status}: ${body.slice(0, 100)}`);

@@ -1,8 +1,7 @@
 /**
  * A connection to a database that speaks SQL, whatever its protocol; and how the databases write what is not the same everywhere.
  */
-import { withDeadline } from '../../base/time.ts';
-import type { ConnectOptions } from '../socket.ts';
+import { type ConnectOptions, whileConnecting } from '../socket.ts';
 
 export interface SqlConnection extends Disposable {
   /** Whether no statement can be sent any more. */
@@ -35,11 +34,10 @@ const openingMs = 3_000;
 export async function opened(
   connection: SqlConnection,
   connect: () => Promise<void>,
-  { endpoint, clock, signal }: ConnectOptions,
+  options: ConnectOptions,
 ): Promise<SqlConnection> {
-  const what = `connecting to ${endpoint.host}:${endpoint.port}`;
   try {
-    await withDeadline({ clock, deadlineMs: openingMs, what, ...(signal && { signal }) }, connect);
+    await whileConnecting({ ...options, deadlineMs: openingMs }, connect);
     return connection;
   } catch (error) {
     connection[Symbol.dispose]();

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import type { Client } from '../client.ts';
 import { HttpConnection } from '../http-connection.ts';
-import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { webHdfsClient } from './client.ts';
 import { refusalOf } from './errors.ts';
 
@@ -83,7 +83,7 @@ interface NameNodeState {
 
 async function get(context: NodeContext<unknown>, path: string): Promise<string> {
   await using connection = connectionTo(context);
-  const answer = await connection.exchange({ method: 'GET', path, headers: {}, body: null }, context.signal);
+  const answer = await connection.get(path, context.signal);
   if (answer.status !== 200) throw new Error(refusalOf(answer).text);
   return answer.body;
 }

@@ -4,7 +4,7 @@
  * How it can mislead: behind a published port a proxy listens even when the node does not. There, ask for an answer
  * over HTTP.
  */
-import { HttpConnection, type HttpOptions } from '../../client/http-connection.ts';
+import { getOnce, type HttpOptions } from '../../client/http-connection.ts';
 import { type ConnectOptions, connectTo } from '../../client/socket.ts';
 
 /** Null, or a sentence that says what is missing. Never rejects. */
@@ -25,11 +25,10 @@ export interface HttpQuestion extends HttpOptions {
 }
 
 /** Null, or a sentence that says what is missing. Never rejects. */
-export async function answersHttp({ path, status, signal, ...options }: HttpQuestion): Promise<string | null> {
+export async function answersHttp({ path, status, ...options }: HttpQuestion): Promise<string | null> {
   const url = `${options.tls ? 'https' : 'http'}://${options.endpoint.host}:${options.endpoint.port}${path}`;
   try {
-    await using connection = new HttpConnection(options);
-    const answer = await connection.exchange({ method: 'GET', path, headers: {}, body: null }, signal);
+    const answer = await getOnce(options, path);
     if (status.length === 0 || status.includes(answer.status)) return null;
     return `${url} answers with status ${answer.status}, not ${status.join(' or ')}`;
   } catch (error) {

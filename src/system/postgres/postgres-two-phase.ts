@@ -8,7 +8,7 @@
 import { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
-import { HttpConnection } from '../../client/http-connection.ts';
+import { getOnce, HttpConnection } from '../../client/http-connection.ts';
 import { postgresPort, postgresProtocol } from '../../client/postgres/postgres.ts';
 import { type ClusterContext, portOf } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
@@ -66,8 +66,7 @@ export const postgresTwoPhase = {
       : `the coordinator has not finished its transactions on ${servers.join(' and ')}`;
   },
   async connect(context) {
-    const connection = new HttpConnection(coordinatorOf(context));
-    await connection.open(context.signal);
+    const connection = await HttpConnection.opened(coordinatorOf(context));
     return coordinatorClient({ connection, workload: context.workload });
   },
   role: async ({ node, nodes }) => ({ leads: node === nodes[0] }),
@@ -107,7 +106,6 @@ function coordinatorOf(context: ClusterContext<Settings>) {
 
 /** The servers on which transactions may have been left behind. */
 async function leftBehind(context: ClusterContext<Settings>): Promise<readonly string[]> {
-  await using connection = new HttpConnection(coordinatorOf(context));
-  const { body } = await connection.exchange({ method: 'GET', path: '/', headers: {}, body: null }, context.signal);
+  const { body } = await getOnce(coordinatorOf(context), '/');
   return JSON.parse(body) as readonly string[];
 }

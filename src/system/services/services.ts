@@ -9,7 +9,7 @@ import { OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { amqpPort, amqpProtocol } from '../../client/amqp/amqp.ts';
 import { type HttpClientSpec, httpClient } from '../../client/http.ts';
-import { HttpConnection } from '../../client/http-connection.ts';
+import { getOnce } from '../../client/http-connection.ts';
 import { type NodeContext, portOf } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { rabbitmq } from '../rabbitmq/rabbitmq.ts';
@@ -68,8 +68,7 @@ export const services = {
   pod,
   async ready(context) {
     if (isBroker(context)) return await amqpProtocol.ready(context);
-    await using connection = new HttpConnection(portOf(context, port));
-    const { status } = await connection.exchange({ method: 'GET', path: '/orders', headers: {}, body: null });
+    const { status } = await getOnce(portOf(context, port), '/orders');
     return status === 200 ? null : `it answers with status ${status}`;
   },
   async connect(context) {
