@@ -5,6 +5,7 @@
  * nothing but its name.
  */
 import { z } from 'zod';
+import { present } from '../base/assert.ts';
 import type { NodeName, ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { Clock } from '../base/time.ts';
@@ -81,6 +82,16 @@ export interface ClusterContext<S> {
 
 export interface NodeContext<S> extends ClusterContext<S> {
   readonly node: NodeName;
+}
+
+/** The context of the first node, for what is asked of any one. */
+export function atFirstNode<S>(context: ClusterContext<S>): NodeContext<S> {
+  return { ...context, node: present(context.nodes[0]) };
+}
+
+/** The node that a store means by this host: stores know their members by name or by address. */
+export function nodeKnownAs({ nodes, nodeAt }: ClusterContext<unknown>, host: string): NodeName | null {
+  return nodes.includes(host) ? host : nodeAt(host);
 }
 
 /** How to connect to this port of the node. */

@@ -2,7 +2,7 @@
  * AMQP 0-9-1, spoken to one node of RabbitMQ or of another broker.
  */
 import { z } from 'zod';
-import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { amqpClient } from './client.ts';
 import { type AmqpConnection, openConnection } from './connection.ts';
 
@@ -33,8 +33,7 @@ export const amqpProtocol = {
     return null;
   },
   async prepare(context: ClusterContext<QueueSettings>) {
-    const [node = ''] = context.nodes;
-    await using connection = await connectTo({ ...context, node });
+    await using connection = await connectTo(atFirstNode(context));
     const type = context.settings.queue === 'quorum' ? 'quorum' : 'classic';
     // Types of queues are an extension of RabbitMQ. Qpid closes the connection when it does not know an argument.
     const extensions = /rabbitmq/i.test(connection.product) ? { 'x-queue-type': type } : {};

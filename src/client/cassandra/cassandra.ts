@@ -2,7 +2,7 @@
  * The native protocol of Cassandra (CQL), spoken to the node that the client belongs to, which asks the replicas.
  */
 import { z } from 'zod';
-import { type ClusterContext, portOf, type Protocol } from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type Protocol, portOf } from '../protocol.ts';
 import { cassandraClient, operations } from './client.ts';
 import { type CassandraConnection, openConnection } from './connection.ts';
 import { execute } from './query.ts';
@@ -44,8 +44,7 @@ const elements = 'elements (list int, element text, PRIMARY KEY (list, element))
  */
 async function prepare(context: ClusterContext<Settings>): Promise<void> {
   const { nodes, workload } = context;
-  const [node = ''] = nodes;
-  using connection = await openConnection(portOf({ ...context, node }, cassandraPort));
+  using connection = await openConnection(portOf(atFirstNode(context), cassandraPort));
   await expectAgreement(connection, nodes.length);
   const replication = `{'class': 'SimpleStrategy', 'replication_factor': ${Math.min(nodes.length, mostReplicas)}}`;
   await ask(connection, `CREATE KEYSPACE IF NOT EXISTS ordeal WITH replication = ${replication}`);

@@ -2,8 +2,7 @@
  * The protocol of Kafka, spoken to the brokers that lead the partitions of one topic.
  */
 import { z } from 'zod';
-import type { NodeName } from '../../base/names.ts';
-import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
 import { Brokers } from './brokers.ts';
 import { kafkaClient, operations } from './client.ts';
 import { openConnection } from './connection.ts';
@@ -42,7 +41,7 @@ export const kafkaProtocol = {
     const { workload, settings: chosen } = context;
     const own = await openConnection(portOf(context, kafkaPort));
     const brokers = new Brokers(own, async address => {
-      const node = nodeOf(context, address);
+      const node = nodeKnownAs(context, address);
       if (node === null) throw new Error(`a broker says that its address is ${address}, which is no node's`);
       return await openConnection(portOf({ ...context, node }, kafkaPort));
     });
@@ -53,18 +52,12 @@ export const kafkaProtocol = {
   leadsAlone: async context => (await ledPartitions(context)).some(({ inSync }) => inSync.length === 1),
 } satisfies Protocol<typeof settings>;
 
-/** A broker may be known by the name of its node. */
-function nodeOf({ nodes, nodeAt }: ClusterContext<unknown>, address: string): NodeName | null {
-  return nodes.find(node => node === address) ?? nodeAt(address);
-}
-
 export const mostReplicas = 3;
 
 /** Creates the topic. One broker leads all partitions at first, so that a fault of the leader concerns every message. */
 async function prepare(context: ClusterContext<Settings>): Promise<void> {
   const { nodes, settings: chosen } = context;
-  const [node = ''] = nodes;
-  using connection = await openConnection(portOf({ ...context, node }, kafkaPort));
+  using connection = await openConnection(portOf(atFirstNode(context), kafkaPort));
   const { brokers } = await metadata(connection);
   if (brokers.size < nodes.length) throw new Error(`only ${brokers.size} of ${nodes.length} brokers have registered`);
   const replicas = [...brokers.keys()].toSorted((left, right) => left - right).slice(0, mostReplicas);
@@ -97,7 +90,9 @@ export async function topicMisses(context: ClusterContext<unknown>): Promise<str
 /** What the broker itself believes; one that was cut off may be told later than the others that it was replaced. */
 async function ledPartitions(context: NodeContext<unknown>): Promise<readonly Partition[]> {
   const { brokers, partitions } = await metadataOf(context);
-  return [...partitions.values()].filter(({ leader }) => nodeOf(context, brokers.get(leader) ?? '') === context.node);
+  return [...partitions.values()].filter(
+    ({ leader }) => nodeKnownAs(context, brokers.get(leader) ?? '') === context.node,
+  );
 }
 
 async function metadataOf(context: NodeContext<unknown>): Promise<Metadata> {

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import type { NodeName } from '../../base/names.ts';
-import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import { type ClusterContext, type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
 import { mongodbClient, operations } from './client.ts';
 import { type Document, type Greeted, type MongodbConnection, openConnection } from './connection.ts';
 
@@ -54,14 +54,9 @@ async function connectToPrimary(context: NodeContext<Settings>): Promise<Mongodb
   if (isWritablePrimary === true) return own;
   own[Symbol.dispose]();
   if (typeof primary !== 'string') throw new Error(`${context.node} knows no primary`);
-  const node = nodeOf(context, primary.replace(/:\d+$/, ''));
+  const node = nodeKnownAs(context, primary.replace(/:\d+$/, ''));
   if (node === null) throw new Error(`${context.node} says that the primary is ${primary}, which is no node`);
   return (await connectTo(context, node)).connection;
-}
-
-/** The set may know its members by their names or by their addresses. */
-function nodeOf({ nodes, nodeAt }: ClusterContext<unknown>, host: string): NodeName | null {
-  return nodes.find(node => node === host) ?? nodeAt(host);
 }
 
 function connectTo(context: ClusterContext<unknown>, node: NodeName): Promise<Greeted> {

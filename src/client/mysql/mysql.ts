@@ -2,7 +2,14 @@
  * The protocol of MySQL and MariaDB, spoken to the node that the client belongs to.
  */
 import { z } from 'zod';
-import { type ClusterContext, type ConnectContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import {
+  atFirstNode,
+  type ClusterContext,
+  type ConnectContext,
+  type NodeContext,
+  type Protocol,
+  portOf,
+} from '../protocol.ts';
 import { isSingle, sqlClient, sqlWorkloads } from '../sql/client.ts';
 import type { Dialect, SqlConnection } from '../sql/connection.ts';
 import { createTables } from '../sql/rows.ts';
@@ -56,9 +63,8 @@ export const mysqlProtocol = {
     return null;
   },
   async prepare(context) {
-    const [node = ''] = context.nodes;
     const { database } = context.settings;
-    using connection = await connectTo({ ...context, node }, database);
+    using connection = await connectTo(atFirstNode(context), database);
     // An ordinary user may not create one.
     if (!database) {
       await connection.query(

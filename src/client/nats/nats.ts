@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { isJsonObject, type JsonObject, parseJsonObject } from '../../base/json-object.ts';
 import type { Role } from '../../history/event.ts';
 import { getOnce } from '../http-connection.ts';
-import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { ask, natsClient } from './client.ts';
 import { openConnection } from './connection.ts';
 import { configurationOf, streamOf, streams } from './streams.ts';
@@ -54,17 +54,15 @@ export function replicaCount({ nodes, settings: { replicas } }: ClusterContext<N
 
 /** Creates the stream. Where it exists with another configuration, this is an error. */
 async function prepare(context: ClusterContext<NatsSettings>): Promise<void> {
-  const { nodes, workload } = context;
-  const [node = ''] = nodes;
-  using connection = await openConnection(portOf({ ...context, node }, natsPorts.client));
+  const { workload } = context;
+  using connection = await openConnection(portOf(atFirstNode(context), natsPorts.client));
   const configuration = configurationOf(workload, replicaCount(context));
   await ask(connection, `STREAM.CREATE.${streamOf(workload).name}`, configuration);
 }
 
 /** Null when the stream has a leader and all its replicas are up to date; otherwise what is missing. */
 export async function streamMisses(context: ClusterContext<unknown>): Promise<string | null> {
-  const [node = ''] = context.nodes;
-  using connection = await openConnection(portOf({ ...context, node }, natsPorts.client));
+  using connection = await openConnection(portOf(atFirstNode(context), natsPorts.client));
   const { cluster } = await ask(connection, `STREAM.INFO.${streamOf(context.workload).name}`);
   const { leader, replicas = [] } = (cluster ?? {}) as {
     readonly leader?: string;

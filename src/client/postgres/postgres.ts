@@ -2,7 +2,14 @@
  * PostgreSQL's own protocol, spoken to the node that the client belongs to.
  */
 import { z } from 'zod';
-import { type ClusterContext, type ConnectContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import {
+  atFirstNode,
+  type ClusterContext,
+  type ConnectContext,
+  type NodeContext,
+  type Protocol,
+  portOf,
+} from '../protocol.ts';
 import { isSingle, sqlClient, sqlWorkloads } from '../sql/client.ts';
 import type { Dialect, SqlConnection } from '../sql/connection.ts';
 import { createTables } from '../sql/rows.ts';
@@ -53,8 +60,7 @@ export const postgresProtocol = {
     return null;
   },
   async prepare(context) {
-    const [node = ''] = context.nodes;
-    using connection = await connectTo({ ...context, node });
+    using connection = await connectTo(atFirstNode(context));
     await createTables({ connection, dialect, workload: context.workload });
   },
   connect,
@@ -86,9 +92,9 @@ async function isStandby(connection: SqlConnection): Promise<boolean> {
 
 /** Null when every standby follows the primary. */
 export async function standbysMissing(context: ClusterContext<Settings>): Promise<string | null> {
-  const [node = '', ...standbys] = context.nodes;
+  const standbys = context.nodes.slice(1);
   if (standbys.length === 0) return null;
-  using connection = await connectTo({ ...context, node });
+  using connection = await connectTo(atFirstNode(context));
   const { rows } = await connection.query("SELECT 1 FROM pg_stat_replication WHERE state = 'streaming'");
   return rows.length === standbys.length ? null : `${rows.length} of ${standbys.length} standbys follow the primary`;
 }

@@ -4,10 +4,9 @@
  * How it can mislead: whatever node a client belongs to, it asks the NameNode, and then the DataNode to which it is sent.
  */
 import { z } from 'zod';
-import { present } from '../../base/assert.ts';
 import type { Client } from '../client.ts';
 import { HttpConnection } from '../http-connection.ts';
-import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
 import { webHdfsClient } from './client.ts';
 import { refusalOf } from './errors.ts';
 
@@ -48,12 +47,12 @@ export const webHdfsProtocol = {
 } satisfies Protocol<typeof settings>;
 
 function clientOf(context: ClusterContext<z.output<typeof settings>>, name: string): Client {
-  const { nodes, nodeAt, clock } = context;
+  const { clock } = context;
   return webHdfsClient({
     ...context.settings,
-    nameNode: connectionTo({ ...context, node: present(nodes[0]) }),
+    nameNode: connectionTo(atFirstNode(context)),
     dataNodeAt(host) {
-      const node = nodes.find(each => each === host) ?? nodeAt(host);
+      const node = nodeKnownAs(context, host);
       return node === null ? null : connectionTo({ ...context, node });
     },
     unusedName: () => `draft-${name}-${clock.now()}`,
@@ -62,11 +61,8 @@ function clientOf(context: ClusterContext<z.output<typeof settings>>, name: stri
 
 /** Null when the NameNode accepts writes, and hears from every DataNode. */
 export async function dataNodesMissing(context: ClusterContext<unknown>): Promise<string | null> {
-  const [node, ...dataNodes] = context.nodes;
-  const body = await get(
-    { ...context, node: present(node) },
-    '/jmx?qry=Hadoop:service=NameNode,name=FSNamesystemState',
-  );
+  const dataNodes = context.nodes.slice(1);
+  const body = await get(atFirstNode(context), '/jmx?qry=Hadoop:service=NameNode,name=FSNamesystemState');
   const [state] = (JSON.parse(body) as { beans: readonly NameNodeState[] }).beans;
   const heard = state ? state.NumLiveDataNodes - state.NumStaleDataNodes : 0;
   if (heard < dataNodes.length) return `the NameNode hears from ${heard} of ${dataNodes.length} DataNodes`;

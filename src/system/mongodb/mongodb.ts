@@ -4,7 +4,7 @@
 import type { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import { ask, helloOf, mongodbPort, mongodbProtocol } from '../../client/mongodb/mongodb.ts';
-import type { ClusterContext } from '../../client/protocol.ts';
+import { atFirstNode, type ClusterContext } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { chosenImage, imageSetting } from '../docker/version.ts';
 
@@ -58,12 +58,11 @@ const alreadyInitialized = 23;
 
 /** Makes the nodes a replica set, whose members know each other by their names. */
 async function prepare(context: ClusterContext<Settings>): Promise<void> {
-  const [node = ''] = context.nodes;
   const members = context.nodes.map((name, index) => ({ _id: index, host: `${name}:${mongodbPort}` }));
   // A primary that is not heard of for 2 s is replaced, instead of 10 s.
   const timing = { electionTimeoutMillis: 2_000, heartbeatIntervalMillis: 500 };
   const configuration = { _id: replicaSet, members, settings: timing };
-  const reply = await ask({ ...context, node }, { replSetInitiate: configuration, $db: 'admin' });
+  const reply = await ask(atFirstNode(context), { replSetInitiate: configuration, $db: 'admin' });
   if (reply['ok'] !== 1 && reply['code'] !== alreadyInitialized) throw new Error(String(reply['errmsg']));
 }
 

@@ -10,7 +10,7 @@ import { OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { getOnce, HttpConnection } from '../../client/http-connection.ts';
 import { postgresPort, postgresProtocol } from '../../client/postgres/postgres.ts';
-import { type ClusterContext, portOf } from '../../client/protocol.ts';
+import { atFirstNode, type ClusterContext, portOf } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { coordinatorClient, coordinatorWorkloads } from './coordinator-client.ts';
 import { server } from './server.ts';
@@ -66,7 +66,7 @@ export const postgresTwoPhase = {
       : `the coordinator has not finished its transactions on ${servers.join(' and ')}`;
   },
   async connect(context) {
-    const connection = await HttpConnection.opened(coordinatorOf(context));
+    const connection = await HttpConnection.opened(portOf(atFirstNode(context), port));
     return coordinatorClient({ connection, workload: context.workload });
   },
   role: async ({ node, nodes }) => ({ leads: node === nodes[0] }),
@@ -99,13 +99,8 @@ function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec 
   };
 }
 
-function coordinatorOf(context: ClusterContext<Settings>) {
-  const [node = ''] = context.nodes;
-  return portOf({ ...context, node }, port);
-}
-
 /** The servers on which transactions may have been left behind. */
 async function leftBehind(context: ClusterContext<Settings>): Promise<readonly string[]> {
-  const { body } = await getOnce(coordinatorOf(context), '/');
+  const { body } = await getOnce(portOf(atFirstNode(context), port), '/');
   return JSON.parse(body) as readonly string[];
 }

@@ -10,7 +10,7 @@ import { packageFile } from '../../base/package-files.ts';
 import { amqpPort, amqpProtocol } from '../../client/amqp/amqp.ts';
 import { type HttpClientSpec, httpClient } from '../../client/http.ts';
 import { getOnce } from '../../client/http-connection.ts';
-import { type NodeContext, portOf } from '../../client/protocol.ts';
+import { atFirstNode, type NodeContext, portOf } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { rabbitmq } from '../rabbitmq/rabbitmq.ts';
 
@@ -72,8 +72,7 @@ export const services = {
     return status === 200 ? null : `it answers with status ${status}`;
   },
   async connect(context) {
-    const [orders = ''] = context.nodes;
-    return await httpClient(client, portOf(isBroker(context) ? { ...context, node: orders } : context, port));
+    return await httpClient(client, portOf(isBroker(context) ? atFirstNode(context) : context, port));
   },
 } satisfies DockerDescription<typeof settings>;
 
