@@ -35,6 +35,19 @@ export class DefiniteError extends Error {
   override readonly name = 'DefiniteError';
 }
 
+/** A row in the table of the errors that a store answers with. */
+export interface KnownError<Code> {
+  readonly code: Code;
+  readonly meaning: string;
+  /** The operation had no effect and never will. */
+  readonly definite: boolean;
+}
+
+/** Whether an error with this code proves that nothing happened. One that is not in the table proves nothing. */
+export function isDefiniteIn(table: readonly KnownError<unknown>[], code: unknown): boolean {
+  return table.some(known => known.code === code && known.definite);
+}
+
 /** Makes every error of an operation that only reads a `DefiniteError`, because it cannot have had an effect. */
 export async function withoutEffect<T>(answer: Promise<T>): Promise<T> {
   try {

@@ -9,14 +9,9 @@
  *
  * Sources: the specification of AMQP 0-9-1, and `rabbit_channel.erl` of RabbitMQ 3.10. Those marked "(seen)" were provoked.
  */
-export interface ReplyCode {
-  readonly code: number;
-  readonly name: string;
-  readonly meaning: string;
-  readonly definite: boolean;
-}
+import { isDefiniteIn, type KnownError } from '../client.ts';
 
-const replyCodes: readonly ReplyCode[] = [
+const replyCodes: readonly (KnownError<number> & { readonly name: string })[] = [
   { code: 312, name: 'NO_ROUTE', meaning: 'no queue took the message (seen)', definite: true },
   { code: 403, name: 'ACCESS_REFUSED', meaning: 'checked before the message is routed', definite: true },
   { code: 404, name: 'NOT_FOUND', meaning: 'there is no such exchange or queue (seen)', definite: true },
@@ -31,5 +26,5 @@ const replyCodes: readonly ReplyCode[] = [
 
 /** Whether an error with this code proves that nothing happened. One that is not in the table proves nothing. */
 export function isDefinite(code: unknown): boolean {
-  return replyCodes.some(known => known.code === code && known.definite);
+  return isDefiniteIn(replyCodes, code);
 }

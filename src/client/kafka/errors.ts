@@ -7,17 +7,11 @@
  *
  * Sources: the list of error codes in Kafka's documentation; for what is definite, `ReplicaManager` and `DelayedProduce` of 3.9.
  */
-import { DefiniteError } from '../client.ts';
-
-export interface KafkaError {
-  readonly code: number;
-  readonly meaning: string;
-  readonly definite: boolean;
-}
+import { DefiniteError, type KnownError } from '../client.ts';
 
 export const topicExists = 36;
 
-const kafkaErrors: readonly KafkaError[] = [
+const kafkaErrors: readonly KnownError<number>[] = [
   { code: 1, meaning: 'the log has no such offset', definite: true },
   { code: 2, meaning: 'the message is damaged', definite: true },
   { code: 3, meaning: 'the broker knows no such topic or partition', definite: true },

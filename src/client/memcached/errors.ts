@@ -7,14 +7,10 @@
  *
  * Sources: doc/protocol.txt; `process_update_command` in proto_text.c of memcached 1.6.18.
  */
-export interface Refusal {
-  /** The first word of the reply. */
-  readonly code: string;
-  readonly meaning: string;
-  readonly definite: boolean;
-}
+import { isDefiniteIn, type KnownError } from '../client.ts';
 
-export const refusals: readonly Refusal[] = [
+/** By the first word of the reply. */
+export const refusals: readonly KnownError<string>[] = [
   { code: 'EXISTS', meaning: 'another client has written since the token was given out', definite: true },
   { code: 'NOT_STORED', meaning: 'there is a value, and add needs that there is none', definite: true },
   { code: 'NOT_FOUND', meaning: 'there is no value, and cas needs one', definite: true },
@@ -26,5 +22,5 @@ export const refusals: readonly Refusal[] = [
 /** Whether this reply proves that nothing happened. One that is not in the table proves nothing. */
 export function isDefinite(reply: string): boolean {
   const [code] = reply.split(' ');
-  return refusals.some(refusal => refusal.code === code && refusal.definite);
+  return isDefiniteIn(refusals, code);
 }

@@ -8,16 +8,10 @@
  * Sources: `error_codes.yml`, and `RunCommandAndWaitForWriteConcern` in `service_entry_point_shard_role.cpp` of MongoDB. Those marked
  * "(seen)" were provoked with 8.3.
  */
-import { DefiniteError } from '../client.ts';
+import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
 import type { Document } from './connection.ts';
 
-export interface MongodbError {
-  readonly code: number;
-  readonly meaning: string;
-  readonly definite: boolean;
-}
-
-const mongodbErrors: readonly MongodbError[] = [
+const mongodbErrors: readonly KnownError<number>[] = [
   { code: 10_107, meaning: 'the node is not the primary (seen)', definite: true },
   { code: 13_435, meaning: 'the node is a secondary, and only the primary may answer (seen)', definite: true },
   { code: 13_436, meaning: 'the node is neither primary nor secondary: it starts, or rolls back', definite: true },
@@ -36,7 +30,7 @@ export function errorIn(reply: Document): Error | null {
   const [refused] = (writeErrors ?? []) as readonly Document[];
   if (reply['ok'] === 1 && refused === undefined) return null;
   const error = refused ?? reply;
-  const isDefinite = mongodbErrors.some(({ code, definite }) => definite && code === error['code']);
+  const isDefinite = isDefiniteIn(mongodbErrors, error['code']);
   return isDefinite ? new DefiniteError(described(error)) : new Error(described(error));
 }
 

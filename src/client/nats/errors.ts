@@ -6,20 +6,14 @@
  *
  * Source: `server/errors.json` of nats-server. 10037, 10071 and the status 503 were provoked with 2.9.10.
  */
-import { isJsonObject, parseJsonObject, type JsonObject } from '../../base/json-object.ts';
-import { DefiniteError } from '../client.ts';
+import { isJsonObject, type JsonObject, parseJsonObject } from '../../base/json-object.ts';
+import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
 import type { NatsReply } from './connection.ts';
-
-export interface JetStreamError {
-  readonly code: number;
-  readonly meaning: string;
-  readonly definite: boolean;
-}
 
 export const noMessageFound = 10_037;
 export const wrongLastSequence = 10_071;
 
-const jetStreamErrors: readonly JetStreamError[] = [
+const jetStreamErrors: readonly KnownError<number>[] = [
   { code: wrongLastSequence, meaning: 'somebody has written since the value was read', definite: true },
   { code: noMessageFound, meaning: 'the key has no value', definite: true },
   { code: 10_059, meaning: 'there is no such stream', definite: true },
@@ -43,7 +37,7 @@ export function answerIn({ status, body }: NatsReply): JsonObject {
 /** An error with the code of JetStream as its `code`. */
 function refusal(code: number, description: string): Error {
   const message = `${description} (${code})`;
-  const definite = jetStreamErrors.some(known => known.code === code && known.definite);
+  const definite = isDefiniteIn(jetStreamErrors, code);
   return Object.assign(definite ? new DefiniteError(message) : new Error(message), { code });
 }
 

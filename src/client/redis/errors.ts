@@ -11,16 +11,10 @@
  * Sources: src/server.c, src/cluster.c and src/sentinel.c of Redis 7.0. Errors marked "(known)" are taken from there;
  * all others were reproduced.
  */
+import type { KnownError } from '../client.ts';
 
-export interface RedisError {
-  /** The first word of the reply. */
-  readonly code: string;
-  readonly meaning: string;
-  /** The command did not happen and never will. */
-  readonly definite: boolean;
-}
-
-export const redisErrors: readonly RedisError[] = [
+/** By the first word of the reply. */
+export const redisErrors: readonly KnownError<string>[] = [
   { code: 'ERR', meaning: 'anything else; from Infinispan also a write that timed out half done', definite: false },
   { code: 'READONLY', meaning: 'this node is a replica', definite: true },
   { code: 'LOADING', meaning: 'the node is loading its data from disk', definite: true },
@@ -55,7 +49,7 @@ const neverBegun = /^ERR (unknown command|max number of clients)/;
 const byCode = new Map(redisErrors.map(error => [error.code, error]));
 
 /** The error by the first word of the reply. An unknown one is indefinite, whatever its text says. */
-export function redisError(reply: string): RedisError {
+export function redisError(reply: string): KnownError<string> {
   if (neverBegun.test(reply)) return { code: 'ERR', meaning: 'the command was not begun', definite: true };
   const code = /^[A-Z]+(?= |$)/.exec(reply)?.[0] ?? '';
   return byCode.get(code) ?? { code, meaning: 'an error that is not in the table', definite: false };

@@ -7,6 +7,7 @@
  * Sources: "Error Responses" in the WebHDFS REST API; `FSDirRenameOp` and `FSDirWriteFileOp` of Hadoop 3.4.1.
  */
 import { z } from 'zod';
+import { parseJsonObject } from '../../base/json-object.ts';
 import type { HttpAnswer } from '../http-connection.ts';
 
 /** That which was to be created exists, or is being written. */
@@ -24,11 +25,9 @@ export interface Refusal {
 const remote = z.object({ RemoteException: z.object({ exception: z.string(), message: z.string() }) });
 
 export function refusalOf({ status, body }: HttpAnswer): Refusal {
-  try {
-    const { exception, message } = remote.parse(JSON.parse(body)).RemoteException;
-    // A stack trace may follow.
-    return { exception, text: `${exception}: ${message.split('\n')[0]}` };
-  } catch {
-    return { exception: '', text: `HTTP ${status}` };
-  }
+  const { data } = remote.safeParse(parseJsonObject(body));
+  if (!data) return { exception: '', text: `HTTP ${status}` };
+  const { exception, message } = data.RemoteException;
+  // A stack trace may follow.
+  return { exception, text: `${exception}: ${message.split('\n')[0]}` };
 }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { DefiniteError } from '../../../src/client/client.ts';
 import { answered, failures } from '../../../src/client/hazelcast/errors.ts';
 
-test.each(failures)('$name is an error of the driver, and definite: $definite', async ({ name, definite }) => {
+test.each(failures)('$code is an error of the driver, and definite: $definite', async ({ code: name, definite }) => {
   const Failure = Hazelcast[name as 'NotLeaderError'];
   const error = await answered(Promise.reject(new Failure('n2 says so'))).catch((reason: unknown) => reason);
   expect(error instanceof DefiniteError).toBe(definite);
