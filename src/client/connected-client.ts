@@ -11,10 +11,13 @@ export interface Connected {
   readonly workload: string;
 }
 
-/** By the names of the workload and of the operation. */
-export type Operations<Options> = Readonly<
-  Record<string, Readonly<Record<string, (options: Options, invocation: Invocation) => Promise<Completion>>>>
+/** By the name of the operation. */
+export type WorkloadOperations<Options> = Readonly<
+  Record<string, (options: Options, invocation: Invocation) => Promise<Completion>>
 >;
+
+/** By the name of the workload. */
+export type Operations<Options> = Readonly<Record<string, WorkloadOperations<Options>>>;
 
 /** A `read` that is not answered had no effect, whatever the error. */
 export function connectedClient<Options extends Connected>(options: Options, operations: Operations<Options>): Client {

@@ -9,8 +9,9 @@
 import type { Message } from 'amqplib';
 import { present } from '../../base/assert.ts';
 import { type Clock, sleep, withDeadline } from '../../base/time.ts';
-import type { Completion, Invocation } from '../../history/event.ts';
+import type { Completion } from '../../history/event.ts';
 import { type Client, DefiniteError, withoutEffect } from '../client.ts';
+import type { WorkloadOperations } from '../connected-client.ts';
 import type { AmqpConnection } from './connection.ts';
 import { isDefinite } from './errors.ts';
 
@@ -40,9 +41,7 @@ export function amqpClient(options: AmqpClientOptions): Client {
   };
 }
 
-type Operation = (options: AmqpClientOptions, invocation: Invocation) => Promise<Completion>;
-
-const operations: Readonly<Record<string, Operation>> = {
+const operations: WorkloadOperations<AmqpClientOptions> = {
   async enqueue({ connection, queue }, { value }) {
     const returned: Message[] = [];
     const note = (message: Message): void => void returned.push(message);

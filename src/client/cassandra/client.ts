@@ -7,9 +7,8 @@
  * How it can mislead: of two plain writes, the one with the later timestamp wins. The timestamps are those of the nodes, as nobody else
  * sends any. So a node whose clock is behind writes what nobody ever reads.
  */
-import type { Completion, Invocation } from '../../history/event.ts';
 import type { Client } from '../client.ts';
-import { connectedClient, type Connected, type Operations } from '../connected-client.ts';
+import { type Connected, connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
 import type { CassandraConnection } from './connection.ts';
 import { execute, type Level, type Query } from './query.ts';
 
@@ -20,11 +19,9 @@ export interface CassandraClientOptions extends Connected {
 
 export const cassandraClient = (options: CassandraClientOptions): Client => connectedClient(options, operations);
 
-type Operation = (options: CassandraClientOptions, invocation: Invocation) => Promise<Completion>;
-
 const update = 'UPDATE ordeal.registers SET value = ? WHERE key = ?';
 
-const registers: Readonly<Record<string, Operation>> = {
+const registers: WorkloadOperations<CassandraClientOptions> = {
   async read({ connection, level }, { key }) {
     const statement = 'SELECT value FROM ordeal.registers WHERE key = ?';
     const [value] = await column(connection, { statement, values: [String(key)], level });

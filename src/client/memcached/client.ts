@@ -10,8 +10,9 @@
  * because a server that was restarted gives out the same tokens again.
  */
 import { present } from '../../base/assert.ts';
-import { type Client, DefiniteError, withoutEffect } from '../client.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
+import { type Client, DefiniteError, withoutEffect } from '../client.ts';
+import type { WorkloadOperations } from '../connected-client.ts';
 import type { MemcachedConnection } from './connection.ts';
 import { isDefinite } from './errors.ts';
 
@@ -35,9 +36,7 @@ export async function carryOut(invocation: Invocation, connection: MemcachedConn
   return await operation(connection, invocation);
 }
 
-type Operation = (connection: MemcachedConnection, invocation: Invocation) => Promise<Completion>;
-
-const operations: Readonly<Record<string, Operation>> = {
+const operations: WorkloadOperations<MemcachedConnection> = {
   read: async (connection, { key }) => ({ type: 'ok', value: (await lookUp(connection, key)).value }),
   write: (connection, { key, value }) => store(connection, { command: 'set', key, value }),
   async cas(connection, { key, value }) {

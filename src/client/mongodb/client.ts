@@ -4,9 +4,9 @@
  * Values are stored as JSON text, so that a comparison is exact: MongoDB takes a list for equal to each of its elements. Only a counter
  * is a number, to which the server adds.
  */
-import type { Completion, Invocation } from '../../history/event.ts';
+import type { Invocation } from '../../history/event.ts';
 import { type Client, withoutEffect } from '../client.ts';
-import { type Connected, connectedClient, type Operations } from '../connected-client.ts';
+import { type Connected, connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import type { Document, MongodbConnection } from './connection.ts';
 import { errorIn } from './errors.ts';
@@ -20,9 +20,7 @@ export interface MongodbClientOptions extends Connected {
 
 export const mongodbClient = (options: MongodbClientOptions): Client => connectedClient(options, operations);
 
-type Operation = (options: MongodbClientOptions, invocation: Invocation) => Promise<Completion>;
-
-const counter: Readonly<Record<string, Operation>> = {
+const counter: WorkloadOperations<MongodbClientOptions> = {
   async add(options, { value }) {
     await update(options, { q: { _id: 'total' }, u: { $inc: { value } }, upsert: true });
     return { type: 'ok' };

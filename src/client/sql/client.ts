@@ -7,7 +7,7 @@ import type { Clock } from '../../base/time.ts';
 import { type Access, accessesOf } from '../../history/access.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { type Client, DefiniteError, withoutEffect } from '../client.ts';
-import { type Connected, connectedClient, type Operations } from '../connected-client.ts';
+import { type Connected, connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import type { Dialect, SqlConnection } from './connection.ts';
 import { addRow, allRows, changeText, readText, replaceText } from './rows.ts';
@@ -32,9 +32,7 @@ export function sqlClient(options: SqlClientOptions): Client {
   return connectedClient<Numbered>({ ...options, next: () => options.random.fork(count++) }, operations);
 }
 
-type Operation = (options: Numbered, invocation: Invocation) => Promise<Completion>;
-
-const registers: Readonly<Record<string, Operation>> = {
+const registers: WorkloadOperations<Numbered> = {
   async read(options, { key }) {
     const text = await readText(options, { key: key ?? '' });
     return { type: 'ok', value: text === null ? null : parsed(text) };

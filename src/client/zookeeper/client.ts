@@ -14,6 +14,7 @@ import { present } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { type Client, DefiniteError, withoutEffect } from '../client.ts';
+import type { Operations } from '../connected-client.ts';
 import { int8, int32 } from '../wire.ts';
 import { errorCodes, showError, zooKeeperError } from './errors.ts';
 import { elementPath, elementsIn, keyPath } from './nodes.ts';
@@ -48,9 +49,8 @@ export function zooKeeperClient({ session, workload, reads }: ZooKeeperClientOpt
 }
 
 type Target = Pick<ZooKeeperClientOptions, 'session' | 'reads'>;
-type Operation = (target: Target, invocation: Invocation) => Promise<Completion>;
 
-const operations: Readonly<Record<string, Readonly<Record<string, Operation>>>> = {
+const operations: Operations<Target> = {
   'lin-kv': {
     read: async (target, { key }) => ({ type: 'ok', value: (await lookUp(target, key)).value }),
     write,
