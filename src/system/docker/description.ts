@@ -6,6 +6,7 @@
  * workloads are expected to pass and to fail.
  */
 import type { z } from 'zod';
+import { OrdealError } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
 import type { ClusterContext, NodeContext, Protocol } from '../../client/protocol.ts';
 import type { Capability } from '../../runtime/cluster.ts';
@@ -92,4 +93,21 @@ export interface PodContext<S> {
   readonly settings: S;
   readonly workload: string;
   readonly random: Random;
+}
+
+/** For `pod` to throw when the store cannot have so many nodes. */
+export function unsupportedNodes(message: string, hint = 'leave --nodes out'): OrdealError {
+  return new OrdealError(message, { code: 'UNSUPPORTED_NODES', hint });
+}
+
+/** `cluster` names the system that has several nodes of the same store. */
+export function requireSingleNode(
+  nodes: readonly NodeAddress[],
+  { name, cluster }: Record<'name' | 'cluster', string>,
+): void {
+  if (nodes.length === 1) return;
+  throw unsupportedNodes(
+    `${name} is a single server, and ${nodes.length} nodes were asked for`,
+    `leave --nodes out, or use ${cluster}`,
+  );
 }

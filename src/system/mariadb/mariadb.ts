@@ -1,9 +1,8 @@
 /**
  * MariaDB 10.11 as a single server. README.md says what passes and what fails.
  */
-import { OrdealError } from '../../base/errors.ts';
 import { mysqlProtocol } from '../../client/mysql/mysql.ts';
-import type { DockerDescription } from '../docker/description.ts';
+import { type DockerDescription, requireSingleNode } from '../docker/description.ts';
 import { createData, dataFolder, mariadbSettings, promises, server } from './settings.ts';
 
 // `exec` puts the server in the place of the shell, so that signals reach it.
@@ -21,12 +20,7 @@ export const mariadb = {
   promises,
   defaults: () => ({ workload: 'list-append', nemesis: ['kill-one'], nodes: 1, concurrency: '6' }),
   pod({ nodes, settings }) {
-    if (nodes.length !== 1) {
-      throw new OrdealError(`mariadb is a single server, and ${nodes.length} nodes were asked for`, {
-        code: 'UNSUPPORTED_NODES',
-        hint: 'leave --nodes out, or use galera',
-      });
-    }
+    requireSingleNode(nodes, { name: 'mariadb', cluster: 'galera' });
     return server(start, settings);
   },
 } satisfies DockerDescription<typeof mariadbSettings>;

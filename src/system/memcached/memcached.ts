@@ -3,10 +3,9 @@
  * long as it runs. It keeps everything in memory: a server that was killed comes back empty.
  */
 import { z } from 'zod';
-import { OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { memcachedPort, memcachedProtocol } from '../../client/memcached/memcached.ts';
-import type { DockerDescription, NodeSpec } from '../docker/description.ts';
+import { type DockerDescription, type NodeSpec, requireSingleNode } from '../docker/description.ts';
 
 export const imageSetting = z
   .string()
@@ -26,12 +25,7 @@ export const memcached = {
   // No kill: it would fail every run.
   defaults: () => ({ workload: 'lin-kv', nemesis: ['cut-clients', 'pause-one'], nodes: 1 }),
   pod({ nodes, settings: { image } }) {
-    if (nodes.length !== 1) {
-      throw new OrdealError(`memcached is a single server, and ${nodes.length} nodes were asked for`, {
-        code: 'UNSUPPORTED_NODES',
-        hint: 'leave --nodes out, or use memcached-ring',
-      });
-    }
+    requireSingleNode(nodes, { name: 'memcached', cluster: 'memcached-ring' });
     return server(image);
   },
 } satisfies DockerDescription<typeof settings>;

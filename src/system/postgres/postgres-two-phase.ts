@@ -6,12 +6,11 @@
  * whichever node the client belongs to.
  */
 import { z } from 'zod';
-import { OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { getOnce, HttpConnection } from '../../client/http-connection.ts';
 import { postgresPort, postgresProtocol } from '../../client/postgres/postgres.ts';
 import { atFirstNode, type ClusterContext, portOf } from '../../client/protocol.ts';
-import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { coordinatorClient, coordinatorWorkloads } from './coordinator-client.ts';
 import { server } from './server.ts';
 
@@ -75,12 +74,8 @@ export const postgresTwoPhase = {
 function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec {
   const [first, ...servers] = nodes;
   if (first === undefined || servers.length < 2) {
-    throw new OrdealError(
+    throw unsupportedNodes(
       `postgres-two-phase needs a coordinator and at least two servers, not ${nodes.length} nodes`,
-      {
-        code: 'UNSUPPORTED_NODES',
-        hint: 'leave --nodes out',
-      },
     );
   }
   if (node.name !== first.name) return server({ parameters: { max_prepared_transactions: 100 } });

@@ -5,9 +5,8 @@
  * Nobody promotes the standby: it shows what reads from a copy are like.
  */
 import { z } from 'zod';
-import { OrdealError } from '../../base/errors.ts';
 import { postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
-import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { imageSetting } from '../docker/version.ts';
 import { server } from './server.ts';
 
@@ -59,12 +58,8 @@ function pod({
   const [first] = nodes;
   const expected = standby === 'on' ? 2 : 1;
   if (first === undefined || nodes.length !== expected) {
-    throw new OrdealError(
+    throw unsupportedNodes(
       `postgres with standby=${standby} has ${expected} nodes, and ${nodes.length} were asked for`,
-      {
-        code: 'UNSUPPORTED_NODES',
-        hint: 'leave --nodes out',
-      },
     );
   }
   return server({

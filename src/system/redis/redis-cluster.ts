@@ -6,18 +6,17 @@
  */
 import { createHash } from 'node:crypto';
 import type { NodeName } from '../../base/names.ts';
-import { OrdealError } from '../../base/errors.ts';
 import { portOf } from '../../client/protocol.ts';
 import { texts } from '../../client/redis/operations.ts';
 import { plain, probe } from '../../client/redis/probe.ts';
 import { redisPort } from '../../client/redis/redis.ts';
 import { redisClusterProtocol } from '../../client/redis/redis-cluster.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
-import type { DockerDescription } from '../docker/description.ts';
+import { type DockerDescription, unsupportedNodes } from '../docker/description.ts';
 import {
   asArguments,
-  dataPath,
   type Directive,
+  dataPath,
   image,
   imageSetting,
   persistenceSetting,
@@ -42,10 +41,10 @@ export const redisCluster = {
   defaults: () => ({ workload: 'lin-kv', nemesis: ['move-shards'], nodes: 3 }),
   pod({ node, nodes, settings: chosen }) {
     if (nodes.length < leastNodes) {
-      throw new OrdealError(`redis-cluster needs at least ${leastNodes} nodes, not ${nodes.length}`, {
-        code: 'UNSUPPORTED_NODES',
-        hint: 'with fewer, no majority is left when one of them is cut off',
-      });
+      throw unsupportedNodes(
+        `redis-cluster needs at least ${leastNodes} nodes, not ${nodes.length}`,
+        'with fewer, no majority is left when one of them is cut off',
+      );
     }
     const directives: readonly Directive[] = [
       ...serverDirectives(chosen.persistence),

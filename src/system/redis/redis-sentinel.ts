@@ -9,14 +9,13 @@
  * and pause affect only the server, because a sentinel that was paused does nothing for the next thirty seconds (TILT).
  */
 import { z } from 'zod';
-import { OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
 import { type ClusterContext, portOf } from '../../client/protocol.ts';
 import { redisPort } from '../../client/redis/redis.ts';
 import { redisSentinelProtocol, replicaCount, sentinelPort } from '../../client/redis/redis-sentinel.ts';
 import { primaryAddress, primaryMisses, primaryName, sentinelMisses } from '../../client/redis/sentinel.ts';
 import type { ContainerSpec } from '../../runtime/docker/spec.ts';
-import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import {
   asFile,
   type Directive,
@@ -72,10 +71,10 @@ const startFile = '/ordeal/start-sentinel.sh';
 function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec {
   const [first] = nodes;
   if (first === undefined || nodes.length < leastNodes) {
-    throw new OrdealError(`redis-sentinel needs at least ${leastNodes} nodes, not ${nodes.length}`, {
-      code: 'UNSUPPORTED_NODES',
-      hint: 'with fewer, there is no majority of sentinels when one of them is cut off',
-    });
+    throw unsupportedNodes(
+      `redis-sentinel needs at least ${leastNodes} nodes, not ${nodes.length}`,
+      'with fewer, there is no majority of sentinels when one of them is cut off',
+    );
   }
   const isFirst = node.name === first.name;
   const directives: readonly Directive[] = [

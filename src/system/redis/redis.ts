@@ -5,9 +5,8 @@
  * What is tested is whether it does: after SIGKILL it comes back with what it had written to disk.
  */
 import { z } from 'zod';
-import { OrdealError } from '../../base/errors.ts';
 import { redisProtocol } from '../../client/redis/redis.ts';
-import type { DockerDescription } from '../docker/description.ts';
+import { type DockerDescription, requireSingleNode } from '../docker/description.ts';
 import { asArguments, dataPath, image, imageSetting, persistenceSetting, serverDirectives } from './settings.ts';
 
 const settings = redisProtocol.settings.extend({
@@ -31,12 +30,7 @@ export const redis = {
   settings,
   defaults: () => ({ workload: 'g-set', nemesis: ['kill-one'], nodes: 1 }),
   pod({ nodes, settings: chosen }) {
-    if (nodes.length !== 1) {
-      throw new OrdealError(`redis is a single server, and ${nodes.length} nodes were asked for`, {
-        code: 'UNSUPPORTED_NODES',
-        hint: 'leave --nodes out, or use redis-sentinel',
-      });
-    }
+    requireSingleNode(nodes, { name: 'redis', cluster: 'redis-sentinel' });
     const asLog = chosen['restore-as'] === 'auto' && chosen.persistence.startsWith('aof');
     return {
       image: image(chosen.image),

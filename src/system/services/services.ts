@@ -5,13 +5,12 @@
  * The broker has no data to show, so clients of its node ask the order service.
  */
 import { z } from 'zod';
-import { OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { amqpPort, amqpProtocol } from '../../client/amqp/amqp.ts';
 import { type HttpClientSpec, httpClient } from '../../client/http.ts';
 import { getOnce } from '../../client/http-connection.ts';
 import { atFirstNode, type NodeContext, portOf } from '../../client/protocol.ts';
-import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { rabbitmq } from '../rabbitmq/rabbitmq.ts';
 
 const settings = z.strictObject({
@@ -83,10 +82,7 @@ function isBroker({ node, nodes }: NodeContext<Settings>): boolean {
 function pod({ node, nodes, settings: { consumer, publish }, ...others }: PodContext<Settings>): NodeSpec {
   const [orders, stock, broker] = nodes;
   if (!orders || !stock || !broker || nodes.length > 3) {
-    throw new OrdealError(`services has two services and a broker, but ${nodes.length} nodes were asked for`, {
-      code: 'UNSUPPORTED_NODES',
-      hint: 'leave --nodes out',
-    });
+    throw unsupportedNodes(`services has two services and a broker, but ${nodes.length} nodes were asked for`);
   }
   if (node.name === broker.name) {
     return rabbitmq.pod({ ...others, node, nodes: [node], settings: rabbitmq.settings.parse({ queue: 'classic' }) });
