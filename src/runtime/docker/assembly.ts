@@ -21,14 +21,14 @@ import type { Engine } from './engine/engine.ts';
 import { ensureImage } from './engine/image.ts';
 import { labelsOf } from './labels.ts';
 import { answers, hasAddress } from './network/reach.ts';
-import { createRunNetwork, type NetworkWishes, type RunNetwork } from './network/run-network.ts';
+import { createRunNetwork, type RunNetwork } from './network/run-network.ts';
 import { addressesIn, overlayAddress } from './network/subnet.ts';
 import { clockFile } from './pod/controls.ts';
 import { defaultDataBytes, type Holder, holderClock, holderData, startHolder } from './pod/holder.ts';
 import { holderImage } from './pod/holder-image.ts';
 import type { PodParts } from './pod/pod.ts';
 import { createDevice, detach } from './pod/real-disk.ts';
-import type { ContainerSpec, ImageSpec, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
+import type { ContainerSpec, ImageSpec, NetworkWishes, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
 import { SupportContainer } from './support.ts';
 
 export interface AssemblyOptions extends NetworkWishes {

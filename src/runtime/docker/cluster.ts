@@ -51,11 +51,10 @@ import { type Holder, holderData } from './pod/holder.ts';
 import { Pod } from './pod/pod.ts';
 import { type MountedDisk, powerControl } from './pod/power-loss.ts';
 import { canMount, stallControl } from './pod/real-disk.ts';
-import type { DependencyCondition, Endpoint, NetworkKind, SupportSpec } from './spec.ts';
+import type { DependencyCondition, Endpoint, NetworkKind, NetworkWishes, SupportSpec } from './spec.ts';
 import { type Startable, startInOrder } from './start-order.ts';
 
-export interface DockerClusterOptions
-  extends Pick<AssemblyOptions, 'nodes' | 'pod' | 'clock' | 'fixedAddresses' | 'ipv6'> {
+export interface DockerClusterOptions extends NetworkWishes, Pick<AssemblyOptions, 'nodes' | 'pod' | 'clock'> {
   readonly support?: SupportSpec;
   /** The compose project whose running containers are the nodes. Then nothing is created from `pod` and `support`. */
   readonly attach?: string;

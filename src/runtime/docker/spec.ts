@@ -140,6 +140,14 @@ export interface HealthCheck {
   readonly retries: number;
 }
 
+/** What the user's compose file asks of the network of a run. */
+export interface NetworkWishes {
+  /** @default the run has a subnet of its own */
+  readonly fixedAddresses?: FixedAddresses | undefined;
+  /** @default false, as in Docker: with IPv6, `hostname -i` prints two addresses */
+  readonly ipv6?: boolean | undefined;
+}
+
 /** Addresses that stand in the user's files, so that the containers must have them. */
 export interface FixedAddresses {
   /** `10.0.0.0/24` */

@@ -19,11 +19,11 @@ import {
   type ClusterContext,
   type ConnectContext,
   type NodeContext,
-  portOf,
   type Protocol,
+  portOf,
 } from '../../client/protocol.ts';
 import type { Role } from '../../history/event.ts';
-import type { Endpoint, FixedAddresses, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
+import type { Endpoint, NetworkWishes, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { Program } from '../../runtime/processes/program.ts';
 import type { DockerDescription, PodContext } from '../docker/description.ts';
 import { ownTestsDescription } from '../own-tests/description.ts';
@@ -51,7 +51,7 @@ export interface StoredSecret {
   readonly from?: { readonly file: string; readonly variable: string };
 }
 
-export interface DescribedSystem {
+export interface DescribedSystem extends NetworkWishes {
   /**
    * `alike`: every node is this pod, with placeholders in its command, entrypoint, environment and files; there are
    * `count` nodes unless the user asks for another number. `each`: the pods by the names of their nodes, without
@@ -61,9 +61,6 @@ export interface DescribedSystem {
     | { readonly form: 'alike'; readonly pod: PodSpec; readonly count: number }
     | { readonly form: 'each'; readonly pods: Readonly<Record<NodeName, PodSpec>> };
   readonly support?: SupportSpec;
-  /** Those that the compose file gives its services. */
-  readonly fixedAddresses?: FixedAddresses;
-  readonly ipv6?: boolean;
   readonly client: DescribedClient;
   /**
    * @default what the built-in client asks, when all of its ports were given; otherwise that the client's port listens
@@ -96,7 +93,7 @@ export type DescribedClient =
   | {
       readonly type: 'command';
       readonly command: readonly string[];
-      /** The folder of the configuration, in which the program runs. Missing in plans of older versions. */
+      /** The folder of the configuration, in which the program runs. @default the current one */
       readonly directory?: string;
     }
   /** There is none: the system brings its tests along. */
@@ -115,9 +112,10 @@ export function describedSystem(
   protocols: readonly Protocol[],
 ): DockerDescription {
   const { client, support, fixedAddresses, ipv6, primary, setup, readyDeadlineMs } = described;
+  const networkWishes = { fixedAddresses, ipv6 };
   if (client.type === 'own-tests') {
     assert(described.pods.form === 'each', 'services with tests of their own differ');
-    return ownTestsDescription(described.pods.pods, { name, support, fixedAddresses, ipv6 });
+    return { ...ownTestsDescription(described.pods.pods, { name, support }), networkWishes };
   }
   const talking =
     client.type === 'built-in' ? protocolClient(client, described, protocols) : ownClient(client, described);
@@ -129,8 +127,7 @@ export function describedSystem(
     ...(primary === 'client' && { clientTellsRole: true }),
     ...(typeof primary === 'object' && { role: context => roleOverHttp(primary, context) }),
     ...(support ? { support: () => support } : {}),
-    ...(fixedAddresses ? { fixedAddresses } : {}),
-    ...(ipv6 && { ipv6 }),
+    networkWishes,
     ...(setup ? { setup } : {}),
     ...(readyDeadlineMs === undefined ? {} : { readyDeadlineMs }),
   };

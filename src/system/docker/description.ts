@@ -10,7 +10,7 @@ import { OrdealError } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
 import type { ClusterContext, NodeContext, Protocol } from '../../client/protocol.ts';
 import type { Capability } from '../../runtime/cluster.ts';
-import type { FixedAddresses, NodeAddress, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
+import type { NetworkWishes, NodeAddress, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { SystemDefaults } from '../system.ts';
 
 /** The settings are those of the protocol and of the cluster. */
@@ -25,8 +25,7 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   readonly setup?: readonly string[];
   /** Containers that the nodes need, and that faults never touch. */
   support?(settings: z.output<S>, random: Random): SupportSpec;
-  readonly fixedAddresses?: FixedAddresses;
-  readonly ipv6?: boolean;
+  readonly networkWishes?: NetworkWishes;
   /** Faults that do not concern this store, or that it cannot recover from by design, each with the reason. They are not offered for it. */
   readonly without?: Readonly<Partial<Record<Capability, string>>>;
   /** How long a node may take to get ready, at first and after each fault. @default 60_000 */

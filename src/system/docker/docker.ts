@@ -2,17 +2,17 @@
  * Opens a store that runs in Docker, given its description: starts the cluster, or attaches to one that runs already, waits until
  * it has formed, and connects clients to it.
  */
-import { exitCode, OrdealError } from '../../base/errors.ts';
 import { present } from '../../base/assert.ts';
+import { exitCode, OrdealError } from '../../base/errors.ts';
 import type { NodeName, ProcessId } from '../../base/names.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
-import { DockerCluster, type DockerClusterOptions } from '../../runtime/docker/cluster.ts';
 import type { Client } from '../../client/client.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
+import { DockerCluster, type DockerClusterOptions } from '../../runtime/docker/cluster.ts';
 import type { Endpoint } from '../../runtime/docker/spec.ts';
+import { firstFreeKey, withOwnKeys } from '../own-keys.ts';
 import { giveLibrary } from '../own-tests/library.ts';
 import { missingHealth, ownTests, type RunningTests } from '../own-tests/own-tests.ts';
-import { firstFreeKey, withOwnKeys } from '../own-keys.ts';
 import type { OpenOptions, OpenSystem, System } from '../system.ts';
 import { clientRoles } from './client-roles.ts';
 import type { DockerDescription, PodContext } from './description.ts';
@@ -32,7 +32,7 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
       ...(description.leadsAlone ? (['primary-alone'] as const) : []),
     ],
     isReusable: !description.hasOwnTests,
-    runsSideBySide: description.fixedAddresses === undefined,
+    runsSideBySide: description.networkWishes?.fixedAddresses === undefined,
     // Images may have to be built or pulled first.
     openDeadlineMs: 15 * 60_000 + (description.readyDeadlineMs ?? 0),
     open: options => open(description, settings, options),
@@ -57,7 +57,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     clock,
     signal,
   });
-  const { without = {}, readyDeadlineMs, fixedAddresses, ipv6 } = description;
+  const { without = {}, readyDeadlineMs } = description;
   const noMembers = description.membership?.impossible?.(settings);
   let notes: readonly string[] = [];
   const cluster = await DockerCluster.start({
@@ -65,8 +65,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     support: description.support?.(settings, random.fork('support')) ?? {},
     without: { ...without, ...(noMembers && { members: noMembers }) },
     ...(readyDeadlineMs === undefined ? {} : { readyDeadlineMs }),
-    ...(fixedAddresses && { fixedAddresses }),
-    ...(ipv6 && { ipv6 }),
+    ...description.networkWishes,
     ...membersOf(description, { settings, options, contextOf }),
     ...(description.shards && { shards: of => present(description.shards?.(contextOf(of, neverAborted))) }),
     ready: (node, of, signal) =>

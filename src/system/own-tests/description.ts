@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
-import type { FixedAddresses, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
+import type { PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DockerDescription } from '../docker/description.ts';
 import type { SystemDefaults } from '../system.ts';
 import { withGiven } from './given.ts';
@@ -16,13 +16,11 @@ const operationTimeoutMs = 120_000;
 export interface OwnTestsSystem {
   readonly name: string;
   readonly support?: SupportSpec | undefined;
-  readonly fixedAddresses?: FixedAddresses | undefined;
-  readonly ipv6?: boolean | undefined;
 }
 
 export function ownTestsDescription(
   pods: Readonly<Record<NodeName, PodSpec>>,
-  { name, support = {}, fixedAddresses, ipv6 }: OwnTestsSystem,
+  { name, support = {} }: OwnTestsSystem,
 ): DockerDescription {
   const nodes = Object.keys(pods).length;
   const defaults: SystemDefaults = {
@@ -49,7 +47,5 @@ export function ownTestsDescription(
       Object.fromEntries(
         Object.entries(support).map(([each, container]) => [each, withGiven(container, random.fork(each))]),
       ),
-    ...(fixedAddresses ? { fixedAddresses } : {}),
-    ...(ipv6 && { ipv6 }),
   };
 }

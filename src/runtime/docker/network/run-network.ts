@@ -6,19 +6,12 @@ import { exitCode, OrdealError } from '../../../base/errors.ts';
 import { Random } from '../../../base/random.ts';
 import { statusOf } from '../engine/engine.ts';
 import { labelsOf } from '../labels.ts';
-import type { FixedAddresses } from '../spec.ts';
+import type { NetworkWishes } from '../spec.ts';
 import { chooseSubnet, fixedSubnet, type Subnet } from './subnet.ts';
 
 export interface RunNetwork {
   readonly name: string;
   readonly subnet: Subnet;
-}
-
-export interface NetworkWishes {
-  /** @default the run has a subnet of its own */
-  readonly fixedAddresses?: FixedAddresses;
-  /** @default false, as in Docker: with IPv6, `hostname -i` prints two addresses */
-  readonly ipv6?: boolean;
 }
 
 const attempts = 8;
