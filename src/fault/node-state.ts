@@ -4,7 +4,7 @@
  */
 import { OrdealError } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
-import { type Clock, nanosPerMs, sleep } from '../base/time.ts';
+import { type Clock, repeatUntil } from '../base/time.ts';
 import type { ProcessControl, ProcessState } from '../runtime/cluster.ts';
 import type { Effect } from './fault.ts';
 
@@ -71,12 +71,8 @@ export async function awaitStatus(
   { clock, inspect }: { readonly clock: Clock; readonly inspect: () => Promise<ProcessState> },
   isWanted: (status: ProcessState['status']) => boolean,
 ): Promise<ProcessState> {
-  const deadline = clock.now() + signalWithinMs * nanosPerMs;
-  for (;;) {
-    const state = await inspect();
-    if (isWanted(state.status) || clock.now() >= deadline) return state;
-    await sleep(clock, betweenLooksMs);
-  }
+  const limits = { clock, withinMs: signalWithinMs, everyMs: betweenLooksMs };
+  return await repeatUntil(limits, inspect, ({ status }) => isWanted(status));
 }
 
 const signalWithinMs = 1_000;

@@ -3,7 +3,7 @@
  * again if it did.
  */
 import type { NodeName } from '../base/names.ts';
-import { nanosPerMs, sleep } from '../base/time.ts';
+import { repeatUntil } from '../base/time.ts';
 import type { FaultContext } from './fault.ts';
 import { revive } from './node-state.ts';
 
@@ -21,12 +21,8 @@ export interface RestartOptions extends Pick<FaultContext, 'cluster' | 'clock'> 
 export async function restartAfter({ cluster, clock, node, removeCause, onDeath }: RestartOptions): Promise<void> {
   const { processes } = cluster;
   await removeCause();
-  const deadline = clock.now() + mayStillDieMs * nanosPerMs;
-  for (;;) {
-    const { status } = await processes.inspect(node);
-    if (status === 'dead') await onDeath?.();
-    if (status === 'dead' || clock.now() >= deadline) break;
-    await sleep(clock, betweenLooksMs);
-  }
+  const isDead = async (): Promise<boolean> => (await processes.inspect(node)).status === 'dead';
+  if (await repeatUntil({ clock, withinMs: mayStillDieMs, everyMs: betweenLooksMs }, isDead, Boolean))
+    await onDeath?.();
   await revive(processes, node);
 }

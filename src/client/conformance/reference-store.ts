@@ -1,6 +1,7 @@
 /**
  * A store over HTTP that behaves, and refuses when it is told to. What it speaks is described in `docs/client-protocol.md`.
  */
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { parseJsonObject } from '../../base/json-object.ts';
 import { cut } from '../../base/text.ts';
@@ -24,9 +25,7 @@ export class ReferenceStore implements Disposable {
   /** `note` is told each request with its answer. */
   static async listen(note: (text: string) => void): Promise<ReferenceStore> {
     const store = new ReferenceStore(note);
-    await new Promise<void>((resolve, reject) => {
-      store.server.once('error', reject).listen(0, '127.0.0.1', resolve);
-    });
+    await once(store.server.listen(0, '127.0.0.1'), 'listening');
     return store;
   }
 

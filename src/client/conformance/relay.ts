@@ -6,6 +6,7 @@
  * that in another form (in binary, compressed, encrypted), everything that the store sends during the operation counts as
  * its answer.
  */
+import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Clock } from '../../base/time.ts';
 
@@ -42,9 +43,7 @@ export class Relay implements Disposable {
   /** `note` is told what is done to an answer. */
   static async listen(target: Address, clock: Clock, note: (text: string) => void): Promise<Relay> {
     const relay = new Relay(target, clock, note);
-    await new Promise<void>((resolve, reject) => {
-      relay.server.once('error', reject).listen(0, '127.0.0.1', resolve);
-    });
+    await once(relay.server.listen(0, '127.0.0.1'), 'listening');
     return relay;
   }
 

@@ -2,15 +2,14 @@
  * ZooKeeper's four-letter commands: a word in plain text, an answer in plain text, and the server closes the
  * connection. A server without a leader answers them as well.
  */
+import { buffer } from 'node:stream/consumers';
 import { type ConnectOptions, connectTo } from '../socket.ts';
 
 /** The whole answer. Rejects when it is empty, which is what a proxy gives for a server that is not there. */
 export async function askFourLetters(word: 'srvr', options: ConnectOptions): Promise<string> {
   return await connectTo(options, async socket => {
     socket.write(word);
-    const pieces: Buffer[] = [];
-    for await (const piece of socket) pieces.push(piece as Buffer);
-    const answer = Buffer.concat(pieces).toString('utf8');
+    const answer = (await buffer(socket)).toString();
     if (answer === '') throw new Error('closed the connection without an answer');
     return answer;
   });

@@ -8,7 +8,7 @@
 import { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
-import { nanosPerMs, sleep } from '../../base/time.ts';
+import { repeatUntil } from '../../base/time.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { requireRunning } from '../node-state.ts';
@@ -53,13 +53,10 @@ function clockFault(context: FaultContext, offsetMs: number): Fault {
 
   const set = async (node: NodeName, wantedMs: number): Promise<void> => {
     await clocks.skew(node, wantedMs);
-    const deadline = time.now() + withinMs * nanosPerMs;
-    for (;;) {
-      const measuredMs = await clocks.offsetMs(node);
-      if (Math.abs(measuredMs - wantedMs) <= toleranceMs) return;
-      if (time.now() >= deadline) throw new Error(`its clock is ${off(measuredMs)} and should be ${off(wantedMs)}`);
-      await sleep(time, betweenLooksMs);
-    }
+    const isSet = (ms: number): boolean => Math.abs(ms - wantedMs) <= toleranceMs;
+    const limits = { clock: time, withinMs, everyMs: betweenLooksMs };
+    const measuredMs = await repeatUntil(limits, () => clocks.offsetMs(node), isSet);
+    if (!isSet(measuredMs)) throw new Error(`its clock is ${off(measuredMs)} and should be ${off(wantedMs)}`);
   };
   return nodeFault({
     context,

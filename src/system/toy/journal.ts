@@ -8,7 +8,7 @@
  * A process that is killed in the middle of a write leaves an incomplete last line. It is removed when the file is
  * opened again. No answer depended on it, because answers leave after `flush` has returned.
  */
-import { closeSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { appendFileSync, closeSync, ftruncateSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 export interface Journal<R> {
@@ -34,13 +34,9 @@ export function openJournal<R>(path: string): Journal<R> & { close(): void } {
       waiting += `${JSON.stringify(record)}\n`;
     },
     flush() {
-      if (waiting !== '') writeAll(file, Buffer.from(waiting));
+      if (waiting !== '') appendFileSync(file, waiting);
       waiting = '';
     },
     close: () => closeSync(file),
   };
-}
-
-function writeAll(file: number, bytes: Buffer): void {
-  for (let written = 0; written < bytes.length; ) written += writeSync(file, bytes, written);
 }

@@ -8,7 +8,7 @@
  * How it can mislead: the node receives all messages that arrived together before it settles once. So one write to the
  * disk covers a whole batch.
  */
-import { type Clock, nanosPerMs, systemClock, wallTime } from '../../base/time.ts';
+import { every, nanosPerMs, systemClock, wallTime } from '../../base/time.ts';
 import { errorBody } from '../../runtime/stdio/errors.ts';
 import type { Body, Message } from '../../runtime/stdio/message.ts';
 
@@ -69,7 +69,7 @@ export function serve(make: (surroundings: Surroundings) => NodeProgram): void {
   });
   process.stdin.on('end', () => process.exit(0));
   process.stdout.on('error', () => process.exit(0)); // The harness has ended.
-  everyTick(clock, () => {
+  every(clock, tickMs, () => {
     node?.tick();
     settle();
   });
@@ -89,13 +89,6 @@ function eachBatch(stream: NodeJS.ReadStream, receive: (lines: readonly string[]
     const lines = (rest + chunk).split('\n');
     rest = lines.pop() ?? '';
     receive(lines);
-  });
-}
-
-function everyTick(clock: Clock, callback: () => void): void {
-  clock.schedule(tickMs, () => {
-    callback();
-    everyTick(clock, callback);
   });
 }
 

@@ -3,6 +3,7 @@
  */
 import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
+import { nanosPerMs } from '../../../base/time.ts';
 import { type Belonging, labelsOf } from '../labels.ts';
 import type { ContainerSpec, HealthCheck } from '../spec.ts';
 import { type Copies, partsOf } from './copies.ts';
@@ -100,8 +101,6 @@ export function namedVolumes(run: string, specs: readonly ContainerSpec[]): read
   const names = specs.flatMap(spec => (spec.volumes ?? []).filter(isNamed));
   return [...new Set(names.map(volume => volumeName(run, volume.split(':')[0] ?? '')))];
 }
-
-const nanosPerMs = 1e6;
 
 function healthCheck(check: HealthCheck): Docker.HealthConfig {
   return {

@@ -4,6 +4,7 @@
  *
  * The data volume is mounted in the holder as well, so it is filled and emptied without any tool in the store's image.
  */
+import { buffer } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type { NodeName } from '../../../base/names.ts';
 import { wallMs } from '../../../base/time.ts';
@@ -147,10 +148,9 @@ export function clockControl(find: Find): ClockControl {
     async offsetMs(node) {
       const exec = await find(node).container.exec({ Cmd: ['date', '+%s%3N'], AttachStdout: true });
       const before = wallMs();
-      const chunks: Buffer[] = [];
-      for await (const chunk of await exec.start({})) chunks.push(chunk as Buffer);
+      const printed = await buffer(await exec.start({}));
       const after = wallMs();
-      const there = Number(/\d{13}/.exec(Buffer.concat(chunks).toString('latin1'))?.[0]);
+      const there = Number(/\d{13}/.exec(printed.toString('latin1'))?.[0]);
       if (Number.isNaN(there)) throw new Error(`${node} does not tell its time`);
       return Math.round(there - (before + after) / 2);
     },

@@ -19,7 +19,7 @@
  * How it can mislead: a message has arrived when it was written to the node's standard input; a paused or busy node
  * reads it later. When the disk is full the log ends, and the run continues.
  */
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { appendFileSync, closeSync, openSync } from 'node:fs';
 import type { Nanos, NodeName } from '../../../base/names.ts';
 import { hide, hideIn } from '../../../base/secrets/secrets.ts';
 import { toJson } from '../message.ts';
@@ -158,7 +158,7 @@ export class MessageLog implements Disposable {
     if (this.closed) return;
     try {
       this.file ??= openSync(this.path, 'w');
-      for (let written = 0; written < bytes.length; ) written += writeSync(this.file, bytes, written);
+      appendFileSync(this.file, bytes);
     } catch {
       // The disk is full or the folder is gone. The run will report that where it matters.
       this.close();
