@@ -5,6 +5,7 @@
  * network faults can be active at once, and the end of one leaves the others in force.
  */
 import type { Link, LinkRule, Network } from '../runtime/cluster.ts';
+import { linkName } from '../runtime/link/link-state.ts';
 
 export class LinkTable {
   private readonly network: Network;
@@ -64,9 +65,4 @@ export class LinkTable {
     this.taken = rules;
     this.inForce = true;
   }
-}
-
-/** `n1>n2` */
-export function linkName({ from, to }: Link): string {
-  return `${from}>${to}`;
 }

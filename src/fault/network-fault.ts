@@ -11,8 +11,8 @@ import { groupBy } from '../base/group-by.ts';
 import { countOf } from '../base/text.ts';
 import { nanosPerMs } from '../base/time.ts';
 import type { Link, LinkCounters, LinkRule } from '../runtime/cluster.ts';
+import { linkName } from '../runtime/link/link-state.ts';
 import type { Effect, Fault, FaultContext } from './fault.ts';
-import { linkName } from './link-table.ts';
 import { awaitLinks, type ProbeOptions } from './probe.ts';
 
 export interface NetworkFaultOptions extends Pick<Fault, 'description' | 'targets' | 'groups'> {
@@ -122,28 +122,22 @@ function effectOf({ rules, effect, context }: NetworkFaultOptions, { before, aft
   }
   const isOfService = ({ from, to }: Link): boolean => services?.some(name => name === from || name === to) ?? false;
   const measured = [...groupBy(rules.keys(), at => isOfService(rules[at] as Link))].map(([ofService, positions]) =>
-    measure({
-      before: positions.map(at => before[at]),
-      after: positions.map(at => after[at]),
-      effect: ofService ? 'delayed' : effect,
-    }),
+    measure(
+      positions.map(at => ({ before: before[at], after: after[at] })),
+      ofService ? 'delayed' : effect,
+    ),
   );
   const tookEffect = measured.some(each => each.tookEffect);
   const shown = measured.filter(each => each.tookEffect === tookEffect);
   return { tookEffect, evidence: shown.map(({ evidence }) => evidence).join('; ') };
 }
 
-function measure({
-  before,
-  after,
-  effect,
-}: {
-  readonly before: readonly (LinkCounters | undefined)[];
-  readonly after: readonly (LinkCounters | undefined)[];
-  readonly effect: NetworkFaultOptions['effect'];
-}): Effect {
+function measure(
+  counted: readonly Record<keyof Counted, LinkCounters | undefined>[],
+  effect: NetworkFaultOptions['effect'],
+): Effect {
   const growth = (counter: keyof LinkCounters): number[] =>
-    after.map((counters, index) => (counters?.[counter] ?? 0) - (before[index]?.[counter] ?? 0));
+    counted.map(({ before, after }) => (after?.[counter] ?? 0) - (before?.[counter] ?? 0));
   const hits = growth(effect);
   const total = sum(hits);
   if (total > 0) {

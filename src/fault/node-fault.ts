@@ -5,6 +5,7 @@
  * How it can mislead: a begin that took too long is given up on, and may still be at work when `end` is called. So `strike`
  * must look at `isOver` before every change that `undo` could miss.
  */
+import { present } from '../base/assert.ts';
 import type { NodeName } from '../base/names.ts';
 import type { ProcessState } from '../runtime/cluster.ts';
 import type { Effect, Fault, FaultContext } from './fault.ts';
@@ -40,20 +41,25 @@ export function nodeFault({ context, description, strike, measure, undo }: NodeF
     },
     async effect() {
       const states = await inspectAll(cluster.processes, targets);
-      const effects = await Promise.all(
-        Array.from(states, async ([node, now]) => {
-          const { tookEffect, evidence } = await measure(node, { before: before.get(node) ?? null, now });
-          return { tookEffect, evidence: `${node}: ${evidence}` };
-        }),
+      return await effectOnAll(targets, node =>
+        measure(node, { before: before.get(node) ?? null, now: present(states.get(node)) }),
       );
-      return {
-        tookEffect: effects.some(({ tookEffect }) => tookEffect),
-        evidence: effects.map(({ evidence }) => evidence).join('; '),
-      };
     },
     async end() {
       isOver = true;
       await forEachNode([...struck], undo);
     },
+  };
+}
+
+/** A fault took effect when it did on any of its targets. The evidence names each. */
+export async function effectOnAll(
+  names: readonly string[],
+  effectOn: (name: string) => Effect | Promise<Effect>,
+): Promise<Effect> {
+  const effects = await Promise.all(names.map(async name => ({ name, ...(await effectOn(name)) })));
+  return {
+    tookEffect: effects.some(({ tookEffect }) => tookEffect),
+    evidence: effects.map(({ name, evidence }) => `${name}: ${evidence}`).join('; '),
   };
 }

@@ -6,7 +6,7 @@
  */
 import { type Clock, nanosPerMs, sleep } from '../base/time.ts';
 import type { Link, Network } from '../runtime/cluster.ts';
-import { linkName } from './link-table.ts';
+import { linkName } from '../runtime/link/link-state.ts';
 
 export interface ProbeOptions {
   readonly probe: NonNullable<Network['probe']>;

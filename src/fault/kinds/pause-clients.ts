@@ -8,6 +8,7 @@
 import { present } from '../../base/assert.ts';
 import type { ProcessState } from '../../runtime/cluster.ts';
 import type { Effect, Fault, FaultContext, FaultKind } from '../fault.ts';
+import { effectOnAll } from '../node-fault.ts';
 import { awaitStatus, forEachNode } from '../node-state.ts';
 import { resolveTarget } from '../target.ts';
 
@@ -73,13 +74,7 @@ function pauseClientsFault(context: FaultContext, chosen: readonly string[]): Fa
         paused.set(name, pid);
       });
     },
-    async effect() {
-      const effects = await Promise.all(chosen.map(async name => ({ name, ...(await effectOn(name)) })));
-      return {
-        tookEffect: effects.some(({ tookEffect }) => tookEffect),
-        evidence: effects.map(({ name, evidence }) => `${name}: ${evidence}`).join('; '),
-      };
-    },
+    effect: () => effectOnAll(chosen, effectOn),
     async end() {
       isOver = true;
       await forEachNode([...paused.keys()], async name => {

@@ -9,10 +9,11 @@
 import type { NodeName } from '../../base/names.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
 import type { FaultKind } from '../../fault/fault.ts';
-import { type LinkTable, linkName } from '../../fault/link-table.ts';
+import type { LinkTable } from '../../fault/link-table.ts';
 import { awaitStatus, isNotReady } from '../../fault/node-state.ts';
 import { awaitLinks } from '../../fault/probe.ts';
 import type { ClientProcesses, Cluster, ProcessState } from '../../runtime/cluster.ts';
+import { linkName } from '../../runtime/link/link-state.ts';
 
 export interface HealOptions {
   readonly cluster: Cluster;

@@ -97,6 +97,11 @@ export class LinkState {
   }
 }
 
+/** `n1>n2` */
+export function linkName({ from, to }: Link): string {
+  return `${from}>${to}`;
+}
+
 /** Delays add up, probabilities combine as independent events, and the longest `reorderMs` counts. */
 export function addRule(effect: Effect | null, rule: LinkRule): Effect {
   const before = effect ?? { cut: false, loss: 0, duplicate: 0, delayMs: 0, jitterMs: 0, reorder: 0, reorderMs: 0 };

@@ -10,7 +10,7 @@ import { present } from '../../../../base/assert.ts';
 import type { NodeName } from '../../../../base/names.ts';
 import { type Clock, sleep } from '../../../../base/time.ts';
 import { everyClient, type Link, type LinkCounters, type LinkRule, type Network } from '../../../cluster.ts';
-import { nothingSent } from '../../../link/link-state.ts';
+import { linkName, nothingSent } from '../../../link/link-state.ts';
 import type { Holder } from '../../pod/holder.ts';
 import { fromClients, loadRules, type Peer, probePort, ruleset, toClients } from './rules.ts';
 import { classId, noQueues, queues, showQueues } from './traffic-control.ts';
@@ -72,7 +72,7 @@ export class DirectNetwork implements Network {
   async counters(link: Link): Promise<LinkCounters> {
     const { node, name } = counted(link);
     const [counters, queue] = await Promise.all([this.read(node), this.readQueue(link)]);
-    const probes = this.probes.get(keyOf(link)) ?? { sent: 0, arrived: 0 };
+    const probes = this.probes.get(linkName(link)) ?? { sent: 0, arrived: 0 };
     return {
       ...nothingSent,
       sent: Math.max(0, (counters.get(`sent_${name}`) ?? 0) - probes.sent),
@@ -83,7 +83,7 @@ export class DirectNetwork implements Network {
 
   async probe(links: readonly Link[]): Promise<readonly boolean[]> {
     // Only probes are counted there, so the last count is still right.
-    const before = links.map(link => this.probes.get(keyOf(link))?.arrived ?? 0);
+    const before = links.map(link => this.probes.get(linkName(link))?.arrived ?? 0);
     await Promise.all(
       [...new Set(links.map(({ from }) => from))].map(sender => {
         const receivers = links.filter(({ from }) => from === sender).map(({ to }) => to);
@@ -100,9 +100,9 @@ export class DirectNetwork implements Network {
     const away = await this.withoutNetwork();
     return links.map((link, index) => {
       const isAway = away.has(link.from) || away.has(link.to);
-      const sent = (this.probes.get(keyOf(link))?.sent ?? 0) + (isAway ? 0 : 1);
+      const sent = (this.probes.get(linkName(link))?.sent ?? 0) + (isAway ? 0 : 1);
       const arrived = counts[index] ?? 0;
-      this.probes.set(keyOf(link), { sent, arrived });
+      this.probes.set(linkName(link), { sent, arrived });
       if (!isAway) return isOpen(arrived, index);
       return !this.latest.some(({ from, to, cut }) => cut && from === link.from && to === link.to);
     });
@@ -161,7 +161,7 @@ export class DirectNetwork implements Network {
   }
 
   private async readQueue(link: Link): Promise<QueueCounts> {
-    const kept = this.kept.get(keyOf(link)) ?? { throttled: 0, delayed: 0 };
+    const kept = this.kept.get(linkName(link)) ?? { throttled: 0, delayed: 0 };
     if (link.from === everyClient || (this.inForce.get(link.from)?.queues ?? null) === null) return kept;
     const now = (await this.liveQueues(link.from)).get(link.to);
     return now ? { throttled: kept.throttled + now.throttled, delayed: kept.delayed + now.delayed } : kept;
@@ -170,7 +170,7 @@ export class DirectNetwork implements Network {
   /** Queues lose their counts when they are replaced. */
   private async keepCounts(node: NodeName): Promise<void> {
     for (const [to, now] of await this.liveQueues(node)) {
-      const link = keyOf({ from: node, to });
+      const link = linkName({ from: node, to });
       const { throttled, delayed } = this.kept.get(link) ?? { throttled: 0, delayed: 0 };
       this.kept.set(link, { throttled: throttled + now.throttled, delayed: delayed + now.delayed });
     }
@@ -203,10 +203,6 @@ export class DirectNetwork implements Network {
     const send = addresses.map(address => `echo >/dev/udp/${address}/${probePort}`).join('; ');
     await this.member(from).holder.shell.run(`${send}; true`);
   }
-}
-
-function keyOf({ from, to }: Link): string {
-  return `${from}>${to}`;
 }
 
 /** The node that counts the packets of a link, and the name of its counters. */
