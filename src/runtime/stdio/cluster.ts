@@ -25,12 +25,12 @@ import {
 import type { Latency } from '../link/link-state.ts';
 import { ReaperLink } from '../processes/reaper-link.ts';
 import { type Body, type Message, toJson } from './message.ts';
-import type { Parcel } from './parcel.ts';
 import { controlName, type Endpoint, Endpoints } from './network/endpoint.ts';
 import { MessageLog } from './network/message-log.ts';
 import { MessageNetwork } from './network/network.ts';
 import { Oddities } from './network/oddities.ts';
 import { StdioNode } from './node/node.ts';
+import type { Parcel } from './parcel.ts';
 import { type Service, services } from './services/services.ts';
 
 export interface StdioClusterOptions {
@@ -53,18 +53,6 @@ export interface StdioClusterOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Numbers of messages since the cluster started. The last three count messages that were lost without a fault. */
-export interface Traffic {
-  readonly betweenMembers: number;
-  readonly withClients: number;
-  /** The node was dead when they arrived. */
-  readonly toTheDead: number;
-  /** The node did not read its input, and too much was waiting already. */
-  readonly overflowed: number;
-  /** Replies that arrived after the client had stopped waiting. */
-  readonly late: number;
-}
-
 const possible: readonly Capability[] = [
   ...(['partition', 'one-way', 'loss', 'delay', 'duplicate', 'reorder', 'kill'] as const),
   ...(process.platform === 'win32' ? [] : (['pause'] as const)),
@@ -85,6 +73,8 @@ export class StdioCluster implements Cluster {
   readonly capabilities = stdioCapabilities.capabilities;
   readonly missing = stdioCapabilities.missing;
   readonly crashed: Promise<string>;
+  /** How many messages were sent between nodes, and between nodes and services. */
+  messagesBetweenMembers = 0;
   private readonly members = new Map<NodeName, StdioNode>();
   readonly services: readonly NodeName[];
   private readonly serving: ReadonlyMap<NodeName, Service>;
@@ -94,7 +84,6 @@ export class StdioCluster implements Cluster {
   private readonly messages: MessageNetwork;
   private readonly reaper: ReaperLink;
   private readonly oddities = new Oddities();
-  private readonly counts = { betweenMembers: 0, withClients: 0, toTheDead: 0, overflowed: 0 };
   private closing: Promise<void> | null = null;
 
   /** Starts all nodes in parallel. Rejects with the `OrdealError` of the first that does not get ready. */
@@ -161,10 +150,6 @@ export class StdioCluster implements Cluster {
   /** Adds a client to the network. */
   endpoint(): Endpoint {
     return this.endpoints.create();
-  }
-
-  traffic(): Traffic {
-    return { ...this.counts, late: this.endpoints.late };
   }
 
   /** Sentences about what the nodes did wrong and no operation shows. */
@@ -245,8 +230,7 @@ export class StdioCluster implements Cluster {
 
   private route(from: NodeName, parcel: Parcel): void {
     const to = parcel.message.dest;
-    if (this.isMember(from) && this.isMember(to)) this.counts.betweenMembers++;
-    else this.counts.withClients++;
+    if (this.isMember(from) && this.isMember(to)) this.messagesBetweenMembers++;
     this.messages.send({ from, to }, parcel);
   }
 
@@ -255,8 +239,6 @@ export class StdioCluster implements Cluster {
     if (node) {
       const text = line ?? `${toJson(message)}\n`;
       const taken = this.members.has(message.src) ? node.writeFromNode(text) : node.write(text);
-      if (taken === 'dead') this.counts.toTheDead++;
-      if (taken === 'full') this.counts.overflowed++;
       return taken === 'written' ? null : taken;
     }
     const service = this.serving.get(to);

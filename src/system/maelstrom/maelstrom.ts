@@ -80,7 +80,7 @@ async function openCluster(options: MaelstromSystemOptions, open: OpenOptions): 
   return {
     cluster,
     environment: { runtime: 'processes', engine: null, images: [] },
-    traffic: () => ({ messages: cluster.traffic().betweenMembers, remarks: cluster.remarks() }),
+    traffic: () => ({ messages: cluster.messagesBetweenMembers, remarks: cluster.remarks() }),
     connect: async node => maelstromClient({ endpoint: cluster.endpoint(), node, workload }),
     ...(options.probes && {
       async role(node) {

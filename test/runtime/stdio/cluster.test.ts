@@ -271,12 +271,13 @@ describe('requests of clients', () => {
     await expect.poll(again, patience).toMatchObject({ echo: 'again' });
   });
 
-  test('may get replies that no client expects; these are counted', async () => {
+  test('may get replies that no client expects any more; these are dropped without a remark', async () => {
     await using cluster = await startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'on-request') });
     const client = cluster.endpoint();
     await client.rpc('n1', { type: 'reply-twice' });
     await client.rpc('n1', { type: 'echo' });
-    expect(cluster.traffic()).toMatchObject({ late: 1, betweenMembers: 0, toTheDead: 0, overflowed: 0 });
+    expect(cluster.remarks()).toEqual([]);
+    expect(cluster.messagesBetweenMembers).toBe(0);
   });
 });
 
@@ -328,7 +329,6 @@ describe('a node', () => {
       '1 message of n1 went to "n9", which does not exist, such as {"type":"hello"}',
       'n1 printed 12 bytes that are no message, because no newline followed',
     ]);
-    expect(cluster.traffic().late).toBe(0);
   });
 
   test('continues after a line that was not a message; blank lines are allowed', async () => {
@@ -450,7 +450,7 @@ describe('the services of Maelstrom', () => {
       { type: 'cas_ok', in_reply_to: 1 },
       { type: 'read_ok', value: 'b', in_reply_to: 3 },
     ]);
-    expect(cluster.traffic()).toMatchObject({ betweenMembers: 8, late: 0 });
+    expect(cluster.messagesBetweenMembers).toBe(8);
   });
 
   test('can be cut off by a rule that names them, which holds back what they send', async () => {

@@ -1,8 +1,7 @@
 /**
  * Clients as members of the network: `c1`, `c2`, ... Each sends requests and waits for their replies.
  *
- * There are no timers here: the caller owns the deadline and passes a signal. A reply that arrives later is counted and
- * dropped.
+ * There are no timers here: the caller owns the deadline and passes a signal. A reply that arrives later is dropped.
  *
  * The harness carries all messages, so it knows what a client of a real store cannot know: that a request to a dead
  * node was never delivered. It reports that at once (`NotDeliveredError`). When a node dies *after* it got the request,
@@ -40,8 +39,6 @@ export interface EndpointsOptions {
 }
 
 export class Endpoints {
-  /** Number of replies that arrived when their client no longer waited. */
-  late = 0;
   private readonly options: EndpointsOptions;
   private readonly open = new Map<string, ClientEndpoint>();
   private issued = 0;
@@ -70,8 +67,7 @@ export class Endpoints {
     const endpoint = this.open.get(dest);
     if (endpoint?.receive(body)) return;
     const isLate = typeof body.in_reply_to === 'number' && (endpoint?.hasAsked(body.in_reply_to) ?? true);
-    if (isLate) this.late++;
-    else this.options.onStray(message);
+    if (!isLate) this.options.onStray(message);
   }
 
   /** Rejects all requests that wait for this node, because it will never answer them. */

@@ -46,7 +46,7 @@ describe('an endpoint of a client', () => {
     ]);
   });
 
-  test('counts a reply that arrives after the deadline, and does not assign it to the next request', async () => {
+  test('drops a reply that arrives after the deadline, and does not assign it to the next request', async () => {
     const { endpoints, answer } = makeEndpoints();
     const client = endpoints.create();
     const deadline = new AbortController();
@@ -55,12 +55,11 @@ describe('an endpoint of a client', () => {
     await expect(given).rejects.toThrow('too late');
     const next = client.rpc('n1', { type: 'b' });
     answer('c1', 1);
-    expect(endpoints.late).toBe(1);
     answer('c1', 2, { for: 'b' });
     expect((await next)['for']).toBe('b');
   });
 
-  test('counts and drops a second reply and one for a closed client; a reply to no request is told apart', async () => {
+  test('drops a second reply and one for a closed client; a reply to no request is told apart', async () => {
     const { endpoints, answer, stray } = makeEndpoints();
     const client = endpoints.create();
     const reply = client.rpc('n1', { type: 'a' });
@@ -72,7 +71,6 @@ describe('an endpoint of a client', () => {
     await reply;
     client[Symbol.dispose]();
     answer('c1', 1);
-    expect(endpoints.late).toBe(2);
     expect(stray.map(({ body }) => body.in_reply_to)).toEqual([99, undefined, '1']);
   });
 
