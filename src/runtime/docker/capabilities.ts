@@ -2,7 +2,7 @@
  * What faults can do to a cluster in Docker. It depends on the kernel for links, and on the parts of the nodes for the
  * rest.
  */
-import type { Capability } from '../cluster.ts';
+import type { Capability, Cluster } from '../cluster.ts';
 import type { KernelCapabilities } from './network/direct/kernel-capabilities.ts';
 import { overlayCapabilities } from './network/overlay/overlay-network.ts';
 import type { PodSpec } from './spec.ts';
@@ -22,11 +22,7 @@ export interface CapabilityOptions {
   readonly without: Readonly<Partial<Record<Capability, string>>>;
 }
 
-export interface ClusterCapabilities {
-  readonly capabilities: ReadonlySet<Capability>;
-  /** The reason for each that is missing, where it is known. */
-  readonly missing: ReadonlyMap<Capability, string>;
-}
+type Available = Required<Pick<Cluster, 'capabilities' | 'missing'>>;
 
 const needsData = 'the store has no data folder on a volume of its own';
 const needsRealDisk =
@@ -53,7 +49,7 @@ export function clusterCapabilities({
   members,
   hasShards,
   without,
-}: CapabilityOptions): ClusterCapabilities {
+}: CapabilityOptions): Available {
   const all = (has: (spec: PodSpec) => boolean, ...those: readonly Capability[]): readonly Capability[] =>
     specs.every(has) ? those : [];
   const possible: readonly Capability[] = [

@@ -105,11 +105,7 @@ function commonNetwork(nodes: readonly ProjectContainer[], project: string) {
 function nodeIn(containers: readonly ProjectContainer[], name: NodeName, project: string): ProjectContainer {
   const found = containers.find(each => each.name === name);
   if (found) return found;
-  throw notRunning(name, project, containers);
-}
-
-function notRunning(name: NodeName, project: string, containers: readonly ProjectContainer[]): OrdealError {
-  return new OrdealError(`${name} does not run in the compose project ${project}`, {
+  throw new OrdealError(`${name} does not run in the compose project ${project}`, {
     code: 'NODE_NOT_RUNNING',
     hint: `its log tells why (docker compose -p ${project} logs ${name}); these run: ${containers.map(each => each.name).join(', ')}`,
   });

@@ -3,7 +3,7 @@
  */
 import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
-import { nanosPerMs } from '../../../base/time.ts';
+import { type Clock, nanosPerMs, repeatUntil } from '../../../base/time.ts';
 import { type Belonging, labelsOf } from '../labels.ts';
 import type { ContainerSpec, HealthCheck } from '../spec.ts';
 import { type Copies, partsOf } from './copies.ts';
@@ -42,7 +42,7 @@ export async function createContainer(options: ContainerOptions): Promise<Docker
     name: options.name,
     Image: options.image,
     Labels: labelsOf(belonging),
-    Env: Object.entries(environment).map(([key, value]) => `${key}=${value}`),
+    Env: variablesOf(environment),
     ...(spec.entrypoint && { Entrypoint: [...spec.entrypoint] }),
     ...(spec.command && { Cmd: [...spec.command] }),
     ...(spec.user !== undefined && { User: spec.user }),
@@ -73,6 +73,17 @@ export async function createContainer(options: ContainerOptions): Promise<Docker
     await container.putArchive(archive(spec.files ?? {}, spec.folders), { path: '/' });
   }
   return container;
+}
+
+/** `NAME=value`, as the engine takes an environment. */
+export function variablesOf(environment: Readonly<Record<string, string>>): string[] {
+  return Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+}
+
+/** Of a command whose output has ended; the engine knows it a moment later. Null when the command still runs. */
+export async function exitCodeOf(exec: Docker.Exec, clock: Clock): Promise<number | null> {
+  const look = async (): Promise<number | null> => (await exec.inspect()).ExitCode;
+  return await repeatUntil({ clock, withinMs: 2_000, everyMs: 20 }, look, code => code !== null);
 }
 
 /** In the engine's own terms. */

@@ -5,8 +5,9 @@ import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
-import { type Clock, DeadlineError, repeatUntil, withDeadline } from '../../../base/time.ts';
+import { type Clock, DeadlineError, withDeadline } from '../../../base/time.ts';
 import type { ContainerSpec } from '../spec.ts';
+import { exitCodeOf, variablesOf } from './container.ts';
 
 export interface PostStartOptions {
   readonly clock: Clock;
@@ -18,8 +19,6 @@ export interface PostStartOptions {
 }
 
 const deadlineMs = 120_000;
-const exitMs = 2_000;
-const askEveryMs = 20;
 
 /** Throws `POST_START_FAILED` for the first command that does not end with exit code 0. */
 export async function runPostStart({ clock, name, container, spec, signal }: PostStartOptions): Promise<void> {
@@ -28,7 +27,7 @@ export async function runPostStart({ clock, name, container, spec, signal }: Pos
       Cmd: [...command],
       AttachStdout: true,
       AttachStderr: true,
-      Env: Object.entries(environment).map(([key, value]) => `${key}=${value}`),
+      Env: variablesOf(environment),
       ...(user === undefined ? {} : { User: user }),
       ...(workingDirectory === undefined ? {} : { WorkingDir: workingDirectory }),
     });
@@ -42,14 +41,9 @@ export async function runPostStart({ clock, name, container, spec, signal }: Pos
         if (!(error instanceof DeadlineError)) throw error;
       })
       .finally(() => stream.destroy());
-    const exit = { clock, withinMs: exitMs, everyMs: askEveryMs };
-    const { ExitCode } = await repeatUntil(
-      exit,
-      () => exec.inspect(),
-      now => now.ExitCode !== null,
-    );
-    if (ExitCode === 0) continue;
-    const how = ExitCode === null ? `did not end within ${deadlineMs / 1000} s` : `ended with exit code ${ExitCode}`;
+    const code = await exitCodeOf(exec, clock);
+    if (code === 0) continue;
+    const how = code === null ? `did not end within ${deadlineMs / 1000} s` : `ended with exit code ${code}`;
     const words = Buffer.concat(printed).toString('utf8').trim();
     throw new OrdealError(`post_start of ${name}: ${command.join(' ')} ${how}: ${words}`, {
       code: 'POST_START_FAILED',

@@ -3,17 +3,16 @@
  *
  * How it can mislead: what a command leaves running in the background is not waited for, and goes on.
  */
-import type Docker from 'dockerode';
 import { type Duplex, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
+import type Docker from 'dockerode';
 import type { NodeName } from '../../../base/names.ts';
-import { type Clock, DeadlineError, repeatUntil, withDeadline } from '../../../base/time.ts';
+import { type Clock, DeadlineError, withDeadline } from '../../../base/time.ts';
 import type { CommandControl, CommandOptions, CommandResult } from '../../cluster.ts';
+import { exitCodeOf, variablesOf } from '../container/container.ts';
 import type { Pod } from './pod.ts';
 
 const killMs = 2_000;
-const exitMs = 2_000;
-const askEveryMs = 20;
 
 export interface CommandsOptions {
   readonly find: (node: NodeName) => Pod;
@@ -23,21 +22,17 @@ export interface CommandsOptions {
 }
 
 export class Commands implements CommandControl, Disposable {
-  private readonly find: (node: NodeName) => Pod;
-  private readonly container: (name: NodeName) => Docker.Container;
-  private readonly clock: Clock;
+  private readonly options: CommandsOptions;
   private readonly open = new Set<Shell>();
   /** Commands that may still run although they had to end. */
   private readonly left = new Map<Shell, Docker.Container>();
 
-  constructor({ find, container, clock }: CommandsOptions) {
-    this.find = find;
-    this.container = container;
-    this.clock = clock;
+  constructor(options: CommandsOptions) {
+    this.options = options;
   }
 
   mayDie(node: NodeName, expected: boolean): void {
-    this.find(node).excuse('command', expected);
+    this.options.find(node).excuse('command', expected);
   }
 
   async run(
@@ -46,19 +41,14 @@ export class Commands implements CommandControl, Disposable {
     deadlineMs: number,
     { environment = {}, signal }: CommandOptions = {},
   ): Promise<CommandResult> {
-    const { clock } = this;
-    const container = this.container(node);
+    const { clock } = this.options;
+    const container = this.options.container(node);
     const shell = await start(container, command, environment);
     this.open.add(shell);
     try {
       await withDeadline({ clock, deadlineMs, what: command, ...(signal && { signal }) }, () => shell.ended);
-      const exit = { clock, withinMs: exitMs, everyMs: askEveryMs };
-      const { ExitCode } = await repeatUntil(
-        exit,
-        () => shell.exec.inspect(),
-        now => now.ExitCode !== null,
-      );
-      return { code: ExitCode, output: shell.printed() };
+      const code = await exitCodeOf(shell.exec, clock);
+      return { code, output: shell.printed() };
     } catch (error) {
       if (!(error instanceof DeadlineError) && signal?.aborted !== true) throw error;
       await this.kill(container, shell);
@@ -81,7 +71,7 @@ export class Commands implements CommandControl, Disposable {
 
   private async kill(container: Docker.Container, shell: Shell): Promise<void> {
     this.left.set(shell, container);
-    const limit = { clock: this.clock, deadlineMs: killMs, what: 'the end of a command' };
+    const limit = { clock: this.options.clock, deadlineMs: killMs, what: 'the end of a command' };
     const group = await withDeadline(limit, () => shell.group).catch(() => null);
     const killer = group === null ? null : await start(container, `kill -9 -${group}`).catch(() => null);
     if (killer === null) return;
@@ -114,8 +104,7 @@ async function start(
   environment: NonNullable<CommandOptions['environment']> = {},
 ): Promise<Shell> {
   const Cmd = ['sh', '-c', 'echo $$; exec sh -c "$0" 2>&1', script];
-  const Env = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-  const exec = await container.exec({ Cmd, Env, AttachStdout: true, AttachStderr: true });
+  const exec = await container.exec({ Cmd, Env: variablesOf(environment), AttachStdout: true, AttachStderr: true });
   const stream = await exec.start({});
   let printed = '';
   let begun = false;
