@@ -24,10 +24,10 @@ import { answers, hasAddress } from './network/reach.ts';
 import { createRunNetwork, type RunNetwork } from './network/run-network.ts';
 import { addressesIn, overlayAddress } from './network/subnet.ts';
 import { clockFile } from './pod/controls.ts';
-import { defaultDataBytes, type Holder, holderClock, holderData, startHolder } from './pod/holder.ts';
+import { type Holder, holderClock, startHolder } from './pod/holder.ts';
 import { holderImage } from './pod/holder-image.ts';
 import type { PodParts } from './pod/pod.ts';
-import { createDevice, detach } from './pod/real-disk.ts';
+import { createVolumes, handOver, type Volume } from './pod/volumes.ts';
 import type { ContainerSpec, ImageSpec, NetworkWishes, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
 import { SupportContainer } from './support.ts';
 
@@ -98,7 +98,7 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     }),
   );
   const { holders, direct } = await startHolders(planned, { ...options, network, image: holderNamed });
-  await handOver(planned, holders);
+  await Promise.all(planned.map(({ volumes }, index) => handOver(volumes, present(holders[index]))));
   const copies = await copyForRun(containers, { ...options, docker, image: holderNamed });
   const upgradeTo = options.upgrades ? specs.flatMap(spec => spec.upgradeTo ?? []) : [];
   const images = await ensureImages([...containers.map(({ image }) => image), ...upgradeTo], options);
@@ -149,69 +149,10 @@ function imageIn(images: Images, image: ImageSpec): string {
   return present(images.get(JSON.stringify(image)));
 }
 
-interface Volume {
-  readonly name: string;
-  /** Of a real disk; null for one in memory. */
-  readonly device: string | null;
-  readonly inHolder: string;
-  readonly inSystem: string;
-}
-
 interface PlannedNode {
   readonly node: NodeAddress;
   readonly spec: PodSpec;
   readonly volumes: readonly Volume[];
-}
-
-const clockBytes = 64 * 1024;
-
-/**
- * The volumes are in memory and live as long as the holder: like a disk that is never switched off, and that can be
- * filled.
- */
-async function createVolumes(
-  node: NodeName,
-  { data, faketimeLibrary }: PodSpec,
-  { engine, run, realDisks }: AssemblyOptions,
-): Promise<readonly Volume[]> {
-  const create = async (kind: string, options: Readonly<Record<string, string>>): Promise<string> => {
-    const name = `ordeal-${run}-${node}-${kind}`;
-    await engine.docker.createVolume({
-      Name: name,
-      Driver: 'local',
-      DriverOpts: { ...options },
-      Labels: labelsOf({ run, role: 'data', node }),
-    });
-    return name;
-  };
-  const volumes: Volume[] = [];
-  if (data) {
-    const sizeBytes = data.sizeBytes ?? defaultDataBytes;
-    const device = realDisks ? await createDevice(sizeBytes) : null;
-    const options = device === null ? inMemory(sizeBytes) : { type: 'ext4', device };
-    volumes.push({ name: await create('data', options), device, inHolder: holderData, inSystem: data.path });
-  }
-  if (faketimeLibrary !== undefined) {
-    const name = await create('clock', inMemory(clockBytes));
-    volumes.push({ name, device: null, inHolder: holderClock, inSystem: holderClock });
-  }
-  return volumes;
-}
-
-function inMemory(sizeBytes: number): Readonly<Record<string, string>> {
-  return { type: 'tmpfs', device: 'tmpfs', o: `size=${sizeBytes},mode=1777` };
-}
-
-/** A new disk belongs to root, and has a folder that a store may take for data. */
-async function handOver(planned: readonly PlannedNode[], holders: readonly Holder[]): Promise<void> {
-  await Promise.all(
-    planned.map(async ({ volumes }, index) => {
-      const device = volumes.find(volume => volume.device !== null)?.device;
-      if (!device) return;
-      await present(holders[index]).shell.run(`chmod 1777 ${holderData}; rmdir ${holderData}/lost+found`);
-      await detach(device);
-    }),
-  );
 }
 
 interface Started {
