@@ -16,9 +16,12 @@ export function parseJson(text: string): unknown {
     checkJson(text);
   }
   const count = countMembers(value, maximumDepth + 1);
-  if (count !== 0 && count !== countColons(text)) checkJson(text);
+  if ((count !== 0 && count !== countColons(text)) || mayLoseDigits.test(text)) checkJson(text);
   return value;
 }
+
+/** A double holds 15 digits, unless the number is tiny. */
+const mayLoseDigits = /[\d.]{16}|[eE]-\d{3}\b/;
 
 /** Returns NaN when a number is too large or the value is nested deeper than `levels`. */
 function countMembers(value: unknown, levels: number): number {

@@ -21,6 +21,12 @@ export function memberOffset(text: string, name: string): number | null {
   return scanner.members.get(name) ?? null;
 }
 
+/** Whether a number has digits that are gone once it is a double, so that it would equal another number. */
+export function losesDigits(token: string): boolean {
+  const significant = (text: string) => /^-?0*(\d*[1-9])?/.exec(text.replace('.', ''))?.[1];
+  return significant(token) !== significant(String(Number(token)));
+}
+
 const escapeToken = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
 const numberToken = /-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?/y;
 const wordToken = /true|false|null/y;
@@ -97,6 +103,9 @@ class Scanner {
     if (token === null) this.fail('a number');
     if (Math.abs(Number(token)) > Number.MAX_SAFE_INTEGER) {
       this.refuse(begin, `the number ${token} is too large to be held exactly; write it as text, in quotes`);
+    }
+    if (losesDigits(token)) {
+      this.refuse(begin, `the number ${token} has too many digits to be held exactly; write it as text, in quotes`);
     }
   }
 

@@ -50,6 +50,15 @@ test('JSON is parsed like JSON.parse does, but duplicate names, lost digits and 
   ]);
 });
 
+test('a decimal is refused if a double would make it equal to another one', () => {
+  for (const text of ['0.10000000000000000001', '50.00000000000000001', '12345678901234567891e-10', '1E-400']) {
+    expect(() => parseJson(`[${text}]`)).toThrow(
+      `the number ${text} has too many digits to be held exactly; write it as text, in quotes`,
+    );
+  }
+  expect(parseJson('[0.30000000000000004,2.50000000000000000000,-0.0,5e-324]')).toEqual([0.1 + 0.2, 2.5, -0, 5e-324]);
+});
+
 describe('the slow scanner', () => {
   test('finds the place where a text is not JSON', () => {
     const texts = [

@@ -7,7 +7,7 @@
  * | `:read` `a/b` `\x` | strings: `"read"` `"a/b"` `"x"` |
  * | `[1 2]` `(1 2)` `#{1 2}` | lists; a set keeps the order in which it is written |
  * | `{:a 1}` | an object; a name that is not a string becomes its JSON |
- * | `1/2` `##Inf`, whole numbers that a double cannot hold | strings, exactly as they are written |
+ * | `1/2` `##Inf`, numbers that a double cannot hold | strings, exactly as they are written |
  * | `#inst "..."` and every other tag | the value without the tag |
  *
  * `skip` moves to the next form and `value` reads it. Both throw `EndOfBytes` when the bytes end within a form, so that
@@ -17,6 +17,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { maximumDepth } from '../../../json/intern.ts';
+import { losesDigits } from '../../../json/scan.ts';
 import { Malformed } from '../../../malformed.ts';
 import { characterNamed, unescaped } from './escapes.ts';
 import { mostWords, unlisted, WordTable } from './words.ts';
@@ -196,7 +197,8 @@ export class EdnScanner {
     const bare = text.replace(/^\+/, '').replace(/[NM]$/, '');
     if (bare.includes('/')) return bare;
     const number = Number(bare);
-    return Math.abs(number) > Number.MAX_SAFE_INTEGER ? bare : Object.is(number, -0) ? 0 : number;
+    if (Math.abs(number) > Number.MAX_SAFE_INTEGER || losesDigits(bare)) return bare;
+    return Object.is(number, -0) ? 0 : number;
   }
 
   private string(): string {
