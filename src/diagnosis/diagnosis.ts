@@ -10,6 +10,7 @@ import { present } from '../base/assert.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { Key } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
+import { shareName } from '../checker/findings/findings.ts';
 import { type Violation, violations } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
 import { anomalyCase } from './anomaly-case.ts';
@@ -89,16 +90,18 @@ function unexplainedKeys(result: Refusal, cases: readonly CheckedCase[]): number
 }
 
 /**
- * Checkers explain only the first few findings of a kind, and count all. A kind that shows several violations tells nothing, and what
- * two checkers have seen is counted once. Null if the only checker that reports it ends at its first example.
+ * Checkers explain only the first few findings of a kind, and count all. What two checkers have seen is counted once.
+ * Null if the only checker that reports it ends at its first example.
  */
 function counted(results: readonly Refusal[], violation: Violation): number | null {
   const reporting = results.filter(({ anomalies }) => anomalies.some(one => one.violation === violation));
   if (reporting.length > 0 && reporting.every(({ checker }) => checker === 'isolation')) return null;
   const counts = reporting.map(result => {
     const kinds = [...groupBy(result.anomalies, ({ kind }) => kind)];
-    const whole = kinds.filter(([, anomalies]) => anomalies.every(one => one.violation === violation));
-    return whole.reduce((sum, [kind]) => sum + Number(result.stats[kind] ?? 0), 0);
+    return kinds.reduce((sum, [kind, anomalies]) => {
+      const whole = anomalies.every(one => one.violation === violation) ? result.stats[kind] : 0;
+      return sum + Number(result.stats[shareName(kind, violation)] ?? whole ?? 0);
+    }, 0);
   });
   return Math.max(0, ...counts);
 }

@@ -3,6 +3,7 @@
  *
  * A broken store may show the same defect ten thousand times. A person reads one explanation; a program needs the number.
  */
+import { assert } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
 import { countOf, enumerate } from '../../base/text.ts';
 import type { Anomaly, CheckResult, Stats } from '../checker.ts';
@@ -28,32 +29,47 @@ export interface Finding {
 }
 
 export interface Findings<K extends string> {
-  /** Counts a finding. `explain` is only called for the first few of a kind. */
-  add(kind: K, explain: () => Finding): void;
+  /**
+   * Counts a finding. A function is only called for the first few of a kind, so a finding that may have its own `violation` is
+   * given as it is.
+   */
+  add(kind: K, finding: Finding | (() => Finding)): void;
   /** Invalid if anything was found; else unknown if `missing` says which data the checker lacks; else valid. */
   result(otherwise: { readonly stats: Stats; readonly summary: string; readonly missing?: string | null }): CheckResult;
 }
 
 const explainedPerKind = 5;
 
+/** The name in the stats of the number of findings of one violation. Only kinds that show several violations have it. */
+export function shareName(kind: string, violation: Violation): string {
+  return `${kind} (${violation})`;
+}
+
 /** `kinds`: the gravest first. */
 export function createFindings<K extends string>(checker: string, kinds: Readonly<Record<K, Kind>>): Findings<K> {
   const names = Object.keys(kinds) as K[];
   const counts = new Map<K, number>();
   const anomalies = new Map<K, Anomaly[]>(names.map(kind => [kind, []]));
+  const shares = new Map(names.map(kind => [kind, new Map<Violation, number>()]));
   return {
-    add(kind, explain) {
+    add(kind, given) {
+      const violation = (typeof given === 'function' ? undefined : given.violation) ?? kinds[kind].violation;
+      const share = (shares.get(kind)?.get(violation) ?? 0) + 1;
+      shares.get(kind)?.set(violation, share);
       counts.set(kind, (counts.get(kind) ?? 0) + 1);
-      const explained = anomalies.get(kind) ?? [];
-      if (explained.length >= explainedPerKind) return;
-      const { variant, ...finding } = explain();
+      if (share > explainedPerKind) return;
+      const { variant, ...finding } = typeof given === 'function' ? given() : given;
+      assert((finding.violation ?? violation) === violation, `a finding of ${kind} was counted as another violation`);
       const signature = [checker, kind, ...(variant === undefined ? [] : [variant])].join(':');
-      explained.push({ kind, key: null, signature, violation: kinds[kind].violation, ...finding });
+      anomalies.get(kind)?.push({ kind, key: null, signature, violation, ...finding });
     },
     result({ stats, summary, missing = null }) {
       const [first, ...others] = names.flatMap(kind => anomalies.get(kind) ?? []);
       if (first) {
         const found = names.filter(kind => counts.has(kind)).map(kind => ({ kind, count: counts.get(kind) ?? 0 }));
+        const mixed = [...shares].flatMap(([kind, share]) =>
+          share.size > 1 ? Array.from(share, ([violation, count]) => [shareName(kind, violation), count] as const) : [],
+        );
         return {
           checker,
           validity: 'invalid',
@@ -62,7 +78,11 @@ export function createFindings<K extends string>(checker: string, kinds: Readonl
             found.map(({ kind, count }) => countOf(count, kinds[kind].noun)),
             names.length,
           ),
-          stats: { ...stats, ...Object.fromEntries(found.map(({ kind, count }) => [kind, count])) },
+          stats: {
+            ...stats,
+            ...Object.fromEntries(found.map(({ kind, count }) => [kind, count])),
+            ...Object.fromEntries(mixed),
+          },
         };
       }
       if (missing !== null) {

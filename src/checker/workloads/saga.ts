@@ -123,7 +123,7 @@ function judge({ id, starts, services, isComplete }: Saga, findings: SagaFinding
   // What was refused may be listed as undone.
   const mustHaveBegun = starts.length > 0 ? done : [...done, ...undone];
   const first = mustHaveBegun.find(({ read }) => cause === undefined || cause.call > read.return);
-  if (first) findings.add('phantom-saga', () => phantom(id, starts, first));
+  if (first) findings.add('phantom-saga', phantom(id, starts, first));
   const asked = cause ?? starts[0];
   if (first || asked === undefined) return;
   for (const service of services) {

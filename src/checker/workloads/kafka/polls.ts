@@ -47,7 +47,8 @@ function judgePhantoms(log: Log, seen: LogObservations, findings: Findings<PollK
       if (reported.has(message) || (send !== null && send.call < poll.operation.return)) continue;
       reported.add(message);
       const failed = log.failed.get(message) ?? null;
-      findings.add('phantom-message', () =>
+      findings.add(
+        'phantom-message',
         phantom({ log, poll: poll.operation, value: seen.messages[message], send, failed }),
       );
     }

@@ -98,7 +98,7 @@ function findPhantoms({ key, puts, failed, gets }: Register, findings: Overwritt
     const put = puts.get(value)?.[0] ?? null;
     if (reported.has(value) || (put !== null && put.call < operation.return)) continue;
     reported.add(value);
-    findings.add('phantom-value', () => phantom({ key, get: operation, put, failed: failed.get(value) ?? null }));
+    findings.add('phantom-value', phantom({ key, get: operation, put, failed: failed.get(value) ?? null }));
   }
 }
 

@@ -91,7 +91,7 @@ function findPhantoms(seen: SetObservations, findings: SetFindings): void {
       if (element === undefined || reported.has(id)) continue;
       if (element.addition !== null && element.addition.call < operation.return) continue;
       reported.add(id);
-      findings.add('phantom-element', () => phantom(element, operation));
+      findings.add('phantom-element', phantom(element, operation));
     }
   }
 }
