@@ -57,7 +57,10 @@ function replayed(): Replayed {
   };
 }
 
-/** An append that is answered `true`, or its own entry as in Jepsen, was told no offset; but a number is always one. */
+/**
+ * An append that is answered `true`, or its own entry as in Jepsen, was told no offset. A number counts as one: only the whole history
+ * shows that it repeats the entry (`checker/parts/echoes.ts`).
+ */
 export function tellsOffset({ f, outcome, input, output }: Operation): boolean {
   if (f !== 'append' || outcome !== 'ok' || (output ?? null) === null || output === true) return false;
   return typeof output === 'number' || !sameValue(input, output);

@@ -103,7 +103,8 @@ describe('an answer', () => {
     // An append may answer its offset, or `true`, or repeat an entry that is no number.
     expect(verdict('log', ['append', 'a', 'a'], ['append', 3, 1], ['read', null, ['a', 3]])).toBe('valid');
     expect(verdict('log', ['append', 'a', true], ['append', 3, 1], ['read', null, ['a', 3]])).toBe('valid');
-    expect(verdict('log', ['append', 'a', 'a'], ['append', 7, 7])).toBe('invalid');
+    expect(verdict('log', ['append', 'a', 'a'], ['append', 7, 7])).toBe('valid');
+    expect(verdict('log', ['append', 5, 0], ['append', 7, 7])).toBe('invalid');
     expect(verdict('mutex', ['acquire', null, 17])).toBe(
       'UNSUPPORTED_OPERATION: acquire (#0) was answered 17, which says nothing to the model mutex',
     );

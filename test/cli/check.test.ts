@@ -91,21 +91,6 @@ test('ordeal check --json says that a history is incomplete', () => {
   expect(JSON.parse(stdout)).toMatchObject({ verdict: 'pass', history: { truncated: expect.stringMatching(/line/) } });
 });
 
-test('ordeal check says that it took the answer of an append for an offset, where that may repeat the entry', () => {
-  const run = (answer: number) => {
-    const input = `{:process 0 :type :invoke :f :append :value 1}\n{:process 0 :type :ok :f :append :value ${answer}}\n`;
-    const { status, stdout } = spawnSync(process.execPath, [main, 'check', '-', '--model', 'log'], {
-      encoding: 'utf8',
-      input,
-    });
-    return [status, stdout.includes('taken for its offset')];
-  };
-  expect([run(1), run(2)]).toEqual([
-    [1, true],
-    [1, false],
-  ]);
-});
-
 describe('ordeal check with several histories', () => {
   test('judges them all, whatever is wrong with one, and the gravest exit code counts', () => {
     const directory = scratchDirectory();

@@ -17,6 +17,7 @@ import { guarantee } from '../guarantees/guarantees.ts';
 import { isGuarantee } from '../guarantees/rules.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
 import { crew } from '../linearizable/threads/crew.ts';
+import { withoutEchoes } from '../parts/echoes.ts';
 import { sequential } from '../sequential/sequential.ts';
 import { isolation } from '../transactions/isolation.ts';
 import type { Level } from '../transactions/levels.ts';
@@ -49,7 +50,8 @@ export function consistent(
       refuseOtherData(asked, data);
       const holding = holdingOf(data);
       if (holding) return isolation(holding, asked.map(isolationLevel)).check(history, budget);
-      return strongest(singleOperationCheckers(asked, { data, begun: beginning, bail }), history, budget);
+      const checkers = singleOperationCheckers(asked, { data, begun: beginning, bail });
+      return strongest(checkers, withoutEchoes(data, history), budget);
     },
   };
 }

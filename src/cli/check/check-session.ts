@@ -60,7 +60,6 @@ export async function checkSession(files: readonly string[], flags: CheckFlags, 
     const verdict = conclude(judgement, null);
     const closing = [
       ...(flags.initial === undefined && beganOtherwise(judgement) ? [beginningHint] : []),
-      ...(tookEchoForOffset(judgement) ? [echoHint] : []),
       ...(page ? [page.write({ judgement, verdict, reading })] : []),
     ];
     if (flags.json) {
@@ -93,16 +92,6 @@ const beginningHint = 'did the data hold this before the first operation? Then s
 function beganOtherwise({ header, results }: Judgement): boolean {
   const found = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
   return isForeign(header) && found.some(({ signature }) => /^linearizable:.*:(phantom|future)-/.test(signature));
-}
-
-const echoHint =
-  'a number that answers an append is taken for its offset. If it only repeats the entry, record null instead';
-
-/** Whether an append to a log is blamed that another tool answered with its own entry, as Jepsen's clients do. */
-function tookEchoForOffset({ header, results, operations }: Judgement): boolean {
-  const found = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
-  if (!isForeign(header) || !found.some(({ signature }) => signature.includes(':log:'))) return false;
-  return operations.some(({ f, input, output }) => f === 'append' && typeof output === 'number' && output === input);
 }
 
 function initialOf(text: string): unknown {
