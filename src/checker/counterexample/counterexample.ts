@@ -9,7 +9,8 @@ import { assert, present } from '../../base/assert.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Model } from '../../model/model.ts';
 import type { Anomaly, Stats } from '../checker.ts';
-import { showKey } from '../findings/words.ts';
+import { leftOut, showKey } from '../findings/words.ts';
+import { isJudged } from '../parts/classify.ts';
 import type { Part } from '../parts/parts.ts';
 import { onKey } from '../parts/share-budget.ts';
 import { isRefuted } from './brute-force.ts';
@@ -17,7 +18,7 @@ import { type Core, type Impossible, startsOf } from './core.ts';
 import type { Defect } from './defect/defect.ts';
 import { evidenceOf, mostOperations } from './evidence/evidence.ts';
 import { explore, isCompleted } from './evidence/explore.ts';
-import { explain } from './explain.ts';
+import { explain, mostCited } from './explain.ts';
 import { type MinimiseOptions, minimise, type Questions } from './minimise.ts';
 import type { Precedence } from './precedence.ts';
 
@@ -71,8 +72,9 @@ export function counterexample(model: Model, rules: Rules, { part, beginnings, i
   assert(confirmed !== false, `the search refuses operations that an order explains${onKey(part.key)}: ${ids}`);
   const core = model.hints ? whole : withoutIdle(model, whole);
   const recorded = part.operations();
-  const defect = rules.defect(recorded, core);
-  const evidence = evidenceOf(model, (defect && coreOfCited(model, core, { defect, recorded })) ?? core, recorded);
+  const told = rules.defect(recorded, core);
+  const defect = told && withAllNeeded(model, core, { defect: told, recorded });
+  const evidence = evidenceOf(model, (told && coreOfCited(model, core, { defect: told, recorded })) ?? core, recorded);
   const { shape, violation, text, operations: cited } = defect ?? explain(model, core, { recorded, evidence });
   return {
     anomaly: {
@@ -117,6 +119,29 @@ function withoutIdle(model: Model, core: Core): Core {
   return { ...core, operations: core.operations.filter((one, position) => isCompleted(one) || telling.has(position)) };
 }
 
+interface Sentence {
+  readonly defect: Defect;
+  /** All operations of the key. */
+  readonly recorded: readonly Operation[];
+}
+
+/** The defect with operations that are impossible by themselves, or else with a sentence that says how many are left out. */
+function withAllNeeded(model: Model, { operations, from, precedence }: Core, { defect, recorded }: Sentence): Defect {
+  const { text, operations: cited } = defect;
+  if (cited.length > mostCited) {
+    return { ...defect, text: text + leftOut(cited.length - mostCited), operations: cited.slice(-mostCited) };
+  }
+  const isPossible = (some: readonly Operation[]): boolean =>
+    isRefuted(model, { operations: some.filter(one => isJudged(model, one)), starts: [model.initial], precedence }) ===
+    false;
+  if (!isPossible(cited)) return defect;
+  const ids = new Set([...cited, ...operations].map(({ id }) => id));
+  const needed = recorded.filter(({ id }) => ids.has(id));
+  if (needed.length <= mostCited && !isPossible(needed)) return { ...defect, operations: needed };
+  const earlier = typeof from === 'object' ? from.earlier : 0;
+  return { ...defect, text: text + leftOut(needed.length + earlier - cited.length) };
+}
+
 /**
  * The operations that a sentence cites, as a core of their own, where the core has not all of them: nobody should have to
  * compare a sentence with a picture of others. Null when it has them, or when these alone do not show it.
@@ -124,10 +149,10 @@ function withoutIdle(model: Model, core: Core): Core {
 function coreOfCited(
   model: Model,
   { operations: known, from, precedence }: Core,
-  { defect, recorded }: { readonly defect: Defect; readonly recorded: readonly Operation[] },
+  { defect, recorded }: Sentence,
 ): Core | null {
   const ids = new Set(defect.operations.map(({ id }) => id));
-  if (known.filter(({ id }) => ids.has(id)).length >= ids.size) return null;
+  if (ids.size > mostCited || known.filter(({ id }) => ids.has(id)).length >= ids.size) return null;
   const operations = recorded.filter(({ id }) => ids.has(id));
   const anywhere = from === 'any' ? startsOf(model, { operations, from }) : null;
   const starts = anywhere ?? [model.initial];

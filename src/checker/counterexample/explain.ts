@@ -12,7 +12,7 @@ import type { Core } from './core.ts';
 import { type Defect, place, span } from './defect/defect.ts';
 
 /** Beyond these, only the last operations are cited: nobody reads hundreds. */
-const mostCited = 24;
+export const mostCited = 24;
 /** Partial orders that are shown. */
 const mostOrders = 3;
 /** States that are named. */

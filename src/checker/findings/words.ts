@@ -2,7 +2,7 @@
  * How every checker writes keys, requests, acknowledgements and moments in its explanations.
  */
 import type { Key, Nanos } from '../../base/names.ts';
-import { showValue } from '../../base/text.ts';
+import { countOf, showValue } from '../../base/text.ts';
 import { formatNanos } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 
@@ -32,4 +32,11 @@ export function acknowledged(operation: Operation): string {
 /** A moment of the run: `0.512 s`. Where a history has no times, an event's time is its number: `event 17`. */
 export function moment(time: Nanos, index: number): string {
   return index > 0 && time > 0 && time <= index + 1 ? `event ${index}` : formatNanos(time);
+}
+
+/** Ends an explanation that rests on more operations than it cites; empty if there are none. */
+export function leftOut(count: number): string {
+  if (count <= 0) return '';
+  const verb = count === 1 ? 'is' : 'are';
+  return ` ${countOf(count, 'more operation')} ${verb} needed to show this, and ${verb} left out.`;
 }

@@ -231,7 +231,9 @@ describe('other models', () => {
       "
       linearizable:counter:excess-amount
       Process 2: read -> 4 (#2, 0.040 s to 0.050 s). That is impossible: the changes that had been acknowledged before add up to 1, and 1 more may have been made by then; so the counter was at least 1 and at most 3.
-      process 2  ├ #2 read -> 4 ┤
+      process 0  ├ #0 add 1 ┤
+      process 1               ├ #1 add 2 ────────┤
+      process 2                 ├ #2 read -> 4 ┤
       "
     `);
   });

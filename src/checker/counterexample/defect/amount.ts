@@ -5,7 +5,7 @@ import { showCount } from '../../../base/text.ts';
 import { changeOf } from '../../../model/counter.ts';
 import { type Defect, mayHaveHappened, type Question } from './defect.ts';
 
-export function amountDefect({ late, part, words }: Question): Defect | null {
+export function amountDefect({ late, part, words, initial = 0 }: Question): Defect | null {
   const changes = part.filter(one => one.f !== 'read' && mayHaveHappened(one) && one.call < late.return);
   // Sums of fractions depend on the order.
   const areWhole = changes.every(change => Number.isSafeInteger(changeOf(change)));
@@ -14,17 +14,18 @@ export function amountDefect({ late, part, words }: Question): Defect | null {
   const open = changes.filter(one => one.return > late.call).map(changeOf);
   const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
   const done = sum(certain.map(changeOf));
-  const least = done + sum(open.filter(change => change < 0));
-  const most = done + sum(open.filter(change => change > 0));
+  const least = Number(initial) + done + sum(open.filter(change => change < 0));
+  const most = Number(initial) + done + sum(open.filter(change => change > 0));
   if (late.output >= least && late.output <= most) return null;
   const range = least === most ? `exactly ${least}` : `at least ${least} and at most ${most}`;
+  const began = initial === 0 ? '' : `the counter began at ${Number(initial)}, `;
   const text =
-    `${words.impossible(late)}the changes that had been acknowledged before add up to ${done}, and ` +
+    `${words.impossible(late)}${began}the changes that had been acknowledged before add up to ${done}, and ` +
     `${open.length === 0 ? 'no other was' : `${showCount(open.length)} more may have been`} made by then; so the counter was ${range}.`;
   return {
     shape: late.output < least ? 'missing-amount' : 'excess-amount',
     violation: 'wrong-count',
     text,
-    operations: [late],
+    operations: [...changes, late],
   };
 }

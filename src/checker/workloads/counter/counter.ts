@@ -16,7 +16,7 @@ import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Budget, Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
-import { atNode } from '../../findings/words.ts';
+import { atNode, leftOut } from '../../findings/words.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
 import { requireShape } from '../shape.ts';
@@ -148,7 +148,7 @@ function beyond(read: Operation<unknown, number>, limits: Bounds): Finding {
         ? `no selection of ${words} adds up to that`
         : `${words} can only add up to a total from ${limits.least} to ${limits.greatest}`;
   return {
-    explanation: `${atNode(read)} answered a read with ${value}, but ${possible}.`,
+    explanation: `${atNode(read)} answered a read with ${value}, but ${possible}.${uncited(asked)}`,
     operations: [read.id, ...cited(asked)],
   };
 }
@@ -227,7 +227,7 @@ function impossible({ value, possible: { certain, open, base, sums }, reads }: G
   return {
     explanation:
       `The final read of ${enumerate(reads.map(atNode))} is ${value}. That cannot be: ` +
-      `what was acknowledged (${countOf(certain.length, 'addition')}) comes to ${base}, ${rest}.`,
+      `what was acknowledged (${countOf(certain.length, 'addition')}) comes to ${base}, ${rest}.${uncited([...certain, ...open])}`,
     operations: [...reads.map(({ id }) => id), ...cited([...certain, ...open])],
     variant: where,
   };
@@ -236,6 +236,10 @@ function impossible({ value, possible: { certain, open, base, sums }, reads }: G
 function cited(additions: readonly Addition[]): readonly number[] {
   if (additions.length > citedAdditions) return [];
   return additions.map(({ operation }) => operation.id).toSorted((left, right) => left - right);
+}
+
+function uncited(additions: readonly Addition[]): string {
+  return leftOut(additions.length - cited(additions).length);
 }
 
 /** `3`, `any selection of 1, 2 and 4`, `something from 0 to 94`. */

@@ -263,3 +263,16 @@ describe('a text', () => {
     `);
   });
 });
+
+describe('a counter', () => {
+  const afterAdding = (count: number): string =>
+    said('counter', [
+      ...Array.from({ length: count }, (_, at): Written => ({ f: 'add', input: 1, at: [2 * at, 2 * at + 1] })),
+      { f: 'read', output: 0, at: [100, 101] },
+    ]);
+
+  test('cites the changes that it adds up, or says how many are left out', () => {
+    expect(afterAdding(2)).toContain('missing-amount [0 1 2]');
+    expect(afterAdding(30)).toContain('exactly 30. 7 more operations are needed to show this, and are left out.');
+  });
+});
