@@ -2,7 +2,7 @@
  * What became of a write that a read lacked, in sets, logs, texts, queues and transactions.
  *
  * It was only late if a later read has it. It is lost if nothing can have removed it, and the final reads of all replicas lack it; or,
- * without final reads, if another entry has taken its place in a list. Anything else can be either.
+ * without final reads, if another entry has taken its place in a list, or a queue went on without it. Anything else can be either.
  */
 import { groupBy } from '../base/group-by.ts';
 import { enumerate, showValue } from '../base/text.ts';
@@ -59,12 +59,15 @@ function shows(step: Step, change: Step): boolean | null {
 
 /** For each key, the first acknowledged write that is gone. `anomaly`: one that shows which data was judged. */
 export function lostWrites(history: History, anomaly: Anomaly): readonly FoundCase[] {
-  if (!/^(isolation|(linearizable|sequential):(set|log|kv)):/.test(anomaly.signature)) return [];
+  const isOfItems = /^(linearizable|sequential):(queue|stack|bag):/.test(anomaly.signature);
+  if (!isOfItems && !/^(isolation|(linearizable|sequential):(set|log|kv)):/.test(anomaly.signature)) return [];
   const answers = lastAnswers(history, last => last.node !== null).flatMap(stepsOf);
   const finals = groupBy(answers.filter(isAnswer), ({ key }) => key);
   const steps = Array.from(history.operations, stepsOf).flat();
   return [...groupBy(steps, ({ key }) => key)].flatMap(([key, own]) => {
-    const loss = finals.size === 0 ? displaced(own) : goneInTheEnd(history, own, finals.get(key) ?? []);
+    const ends = finals.size === 0 ? null : (finals.get(key) ?? []);
+    if (ends && history.header.nodes.some(name => ends.every(({ operation }) => operation.node !== name))) return [];
+    const loss = isOfItems ? neverTaken(own, ends) : ends ? goneInTheEnd(own, ends) : displaced(own);
     return loss ? [lostCase(history, loss)] : [];
   });
 }
@@ -79,9 +82,8 @@ interface Loss {
   readonly proof: string;
 }
 
-function goneInTheEnd({ header }: History, steps: readonly Step[], finals: readonly Step[]): Loss | null {
-  const asked = new Set(finals.map(({ operation }) => operation.node));
-  if (finals.length === 0 || header.nodes.some(name => !asked.has(name))) return null;
+function goneInTheEnd(steps: readonly Step[], finals: readonly Step[]): Loss | null {
+  if (finals.length === 0) return null;
   if (steps.some(step => step.f === 'remove' || (isWrite(step) && isEmpty(step)))) return null;
   // What is missing of values that replace each other may have been replaced, unless nothing is left.
   if (!onlyGrows(steps) && !finals.every(isEmpty)) return null;
@@ -121,6 +123,31 @@ function displaced(steps: readonly Step[]): Loss | null {
     if (typeof output === 'number' && output !== write.value && output in entries) return loss(write, output);
   }
   return null;
+}
+
+/**
+ * An item that never came out although nothing was left in the end, and that removals of unknown outcome are too few to have taken.
+ * Without final reads, a queue must also have given out an item that went in later: no lag leads to that.
+ */
+function neverTaken(steps: readonly Step[], finals: readonly Step[] | null): Loss | null {
+  const ends = finals ?? lastReads(steps);
+  if (ends.length === 0 || !ends.every(isEmpty)) return null;
+  const taken = new Set(steps.filter(isAnswer).map(({ value }) => valueKey(value)));
+  const sources = groupBy(steps.filter(isWrite), ({ value }) => valueKey(value));
+  const newest = [...sources].findLast(([item]) => taken.has(item))?.[1][0]?.operation.call ?? -1;
+  const gone = lackedBy(ends, steps).filter(
+    ({ f, value, operation }) =>
+      !taken.has(valueKey(value)) && (finals !== null || (f === 'enqueue' && operation.return < newest)),
+  );
+  const unknown = steps.filter(step => !isWrite(step) && step.operation.outcome === 'info').length;
+  const [write] = gone;
+  if (!write || gone.length <= unknown) return null;
+  const reads = ends.map(({ operation }) => operation).toSorted((one, other) => one.id - other.id);
+  const missing = enumerate(gone.map(({ value }) => showValue(value)));
+  const later = finals ? '' : ', although a later item did';
+  const hidden = unknown === 0 ? '' : ` Removals of unknown outcome can have taken only ${unknown} of them.`;
+  const proof = `${missing} never came out${later}, and in the end ${enumerate(reads.map(atNode))} found nothing left.${hidden}`;
+  return { write, reads, proof };
 }
 
 function onlyGrows(steps: readonly Step[]): boolean {

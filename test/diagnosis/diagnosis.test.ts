@@ -53,7 +53,6 @@ describe.each([
     expect(worst(model, [written, 'phase final-reads', lacking]).title).toBe('Stale reads or lost writes');
   });
 
-  if (model === 'queue') return;
   test('is lost if no replica has it in the end, and the kill in between is named', () => {
     const { title, sentences } = worst(model, [written, ...kill, 'phase final-reads', lacking, `n2 ${lacking}`]);
     expect([title, sentences[1]]).toEqual([
@@ -175,4 +174,13 @@ test('keys are counted only if all of them are known', () => {
     return diagnose(history(''), [findings.result({ stats: {}, summary: '' })]).findings.map(inOneLine);
   };
   expect([said([0, 0, 1]), said([0, 0, 0, 0, 0, 1, 2])]).toEqual([['Wrong order (2 keys)'], ['Wrong order (7 cases)']]);
+});
+
+test('each violation of one kind of finding is shown and counted, however many of the other come first', () => {
+  const failed = [7, 8, 9, 10, 11, 12].map(element => `p0@n1 invoke add - ${element}\np0 fail\n`).join('');
+  const seen = history(`${failed}p0@n1 invoke read\np0 ok [0,1,2,3,4,5,6,7,8,9,10,11,12]`, { workload: 'g-set' });
+  expect(diagnose(seen, [set.check(seen, defaultBudget)]).findings.map(inOneLine)).toEqual([
+    'A read returned a write that never took hold (6 cases)',
+    'A read returned something that nobody had written (7 cases)',
+  ]);
 });

@@ -8,6 +8,7 @@ import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import { history } from '../history/build.ts';
 
 const [stale, unclear, lost] = ['Stale reads', 'Stale reads or lost writes', 'Acknowledged writes were lost'];
+const order = 'Wrong order';
 const phantom = 'A read returned something that nobody had written';
 
 /** `steps`: `request -> answer` on key x, each by a new process, or events of p0; between them `;`. No client has a node. */
@@ -89,6 +90,13 @@ test.each([
   ['set', 'add 1; read -> []; read -> [1]; read -> [1,9]', phantom],
   ['set', 'add 1; remove 1; read -> [1]; read -> []', stale],
   ['set', 'add 1; contains 1 -> false; contains 1 -> true', stale],
+  ['log', 'append 1 -> 1; append 2 -> 2; read -> [1,2]', undefined],
+  ['log', 'append 1 -> 1; append 2 -> 2; read -> [2,1]', order],
+  ['log', 'append 1 -> 1; append 2 -> 1; read -> [1,2]', order],
+  ['queue', 'enqueue 1; dequeue -> null; enqueue 2; dequeue -> 2; dequeue -> null', lost],
+  ['queue', 'enqueue 1; enqueue 2; dequeue -> 1; dequeue -> null', unclear],
+  ['queue', 'enqueue 1; dequeue -> null; p0 invoke dequeue x; enqueue 2; dequeue -> 2; dequeue -> null', unclear],
+  ['queue', 'enqueue 1; dequeue -> null; enqueue 2; dequeue -> 2; dequeue -> 1; dequeue -> null', stale],
 ])('%s: %s', (model, steps, title) => {
   expect(worst(model, steps).title).toBe(title);
 });
@@ -100,6 +108,17 @@ test.each([
   ['cas-register', 0, 'cas [0,1]; cas [0,2]', lost],
   ['set', [9], 'add 1; read -> [9]; read -> [9,1]', stale],
   ['log', [9], 'append 1 -> 1; read -> [9]; read -> [9,1]', stale],
+  ['log', [9], 'append 5 -> 5; read -> [9,5]', undefined],
+  ['counter', 5, 'add 1; read -> 1', 'Wrong count'],
+  ['kv', 'a', 'append "b"; get -> "a"; get -> "ab"', stale],
+  ['kv', 'a', 'get -> "ax"', phantom],
+  ['queue', [9], 'dequeue -> 8', phantom],
+  ['queue', [9], 'dequeue -> 9; dequeue -> 9', 'Duplicates'],
+  ['queue', [9], 'enqueue 1; dequeue -> 1', order],
+  ['queue', [9], 'dequeue -> null', unclear],
+  ['stack', [8, 9], 'pop -> 8', order],
+  ['stack', [9], 'push 1; pop -> 9', order],
+  ['bag', [9], 'put 1; take -> 9; take -> null; take -> 1', stale],
 ])('%s that begins with %j: %s', (model, initial, steps, title) => {
   expect(worst(model, steps, initial).title).toBe(title);
 });

@@ -45,8 +45,8 @@ describe('judging from an initial value agrees with trying every order', () => {
       expect(validity).toBe(explainable(model, operations, [start]) ? 'valid' : 'invalid');
       tally[validity]++;
       // Nor is a defect told of a history that is right.
-      const { holds, defect } = knownOf(model);
-      if (validity !== 'valid' || !holds || !defect) return;
+      const { defect } = knownOf(model);
+      if (validity !== 'valid' || !defect) return;
       for (const part of groupBy(operations, ({ key }) => key).values()) {
         const suspects = part.filter(one => one.outcome === 'ok' || model.observes?.(one) === true);
         expect(firstDefect(defect, { model, part, suspects, initial: value })).toBe(null);

@@ -42,9 +42,9 @@ import { casRegisterMonitor, registerMonitor } from './monitor/value/value.ts';
 interface Knowledge {
   /** Decides most histories in nearly linear time. */
   readonly monitor?: Monitor;
-  /** Finds violations of linearizability that a sentence can prove. */
+  /** Finds violations of linearizability that a sentence can prove. It allows for another beginning, which `monitor` never does. */
   readonly defect?: FindDefect;
-  /** What the state is. Only then does `defect` allow for another beginning, which `monitor` never does. */
+  /** What the state is. */
   readonly holds?: Exclude<RefutedKeys['holds'], 'other'>;
 }
 

@@ -53,8 +53,7 @@ export function linearizable(model: Model, options: LinearizableOptions = {}): C
 
 function linearizability(model: Model): Consistency<Refuted> {
   const { model: origin, value: initial } = beginningOf(model) ?? { model, value: undefined };
-  const { holds = 'other', defect } = knownOf(origin);
-  const find = origin === model || holds !== 'other' ? defect : undefined;
+  const { holds = 'other', defect: find } = knownOf(origin);
   return {
     name: 'linearizable',
     precedence: 'real-time',

@@ -95,7 +95,7 @@ export function ended({ returnTime, return: end }: Operation): string {
   return moment(returnTime, end);
 }
 
-/** The elements that a set or a log had at first. */
+/** The elements that a set, a log, a queue or the like had at first. */
 export function firstElements({ initial }: Question): readonly unknown[] {
   return Array.isArray(initial) ? initial : [];
 }

@@ -5,19 +5,20 @@
 import { countOf, showValue, times } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { sameValue, valueKey } from '../../../model/value.ts';
-import { type Defect, ended, mayHaveHappened, type Question } from './defect.ts';
+import { type Defect, ended, firstElements, mayHaveHappened, type Question } from './defect.ts';
 
 export function bagDefect(question: Question): Defect | null {
   const { late } = question;
   if (!removes(late)) return null;
   const item = late.output ?? null;
   if (item === null) return falseEmpty(question);
-  return neverInserted(question, item) ?? removedTooOften(question, item);
+  const atFirst = firstElements(question).filter(one => sameValue(one, item)).length;
+  return (atFirst === 0 ? neverInserted(question, item) : null) ?? removedTooOften(question, item, atFirst);
 }
 
 /** What is wrong with an answer of a queue or a stack. */
 export function itemDefect(question: Question): Defect | null {
-  return bagDefect(question) ?? outOfOrder(question);
+  return bagDefect(question) ?? aheadOfFirst(question) ?? outOfOrder(question);
 }
 
 function neverInserted({ late, part, words }: Question, item: unknown): Defect | null {
@@ -35,14 +36,17 @@ function neverInserted({ late, part, words }: Question, item: unknown): Defect |
     : { shape: 'phantom-item', violation: 'phantom', text: `${text}.`, operations: [late] };
 }
 
-function removedTooOften({ late, part, words }: Question, item: unknown): Defect | null {
+/** `atFirst`: how often it was there at first. */
+function removedTooOften({ late, part, words }: Question, item: unknown, atFirst: number): Defect | null {
   const insertions = part.filter(one => !removes(one) && mayHaveHappened(one) && sameValue(one.input, item));
   const removals = part.filter(one => removes(one) && one.outcome === 'ok' && sameValue(one.output, item));
-  if (removals.length <= insertions.length) return null;
-  const others = removals.filter(one => one !== late).slice(0, insertions.length);
+  const most = atFirst + insertions.length;
+  if (removals.length <= most) return null;
+  const others = removals.filter(one => one !== late).slice(0, most);
+  const sources = [...(atFirst > 0 ? [`${times(atFirst)} at first`] : []), ...insertions.map(words.named)];
   const text =
-    `${words.impossible(late)}${showValue(item)} went in ${times(insertions.length)} ` +
-    `(${insertions.map(words.named).join(', ')}) and came out ${times(removals.length)}: also by ${others.map(words.by).join(', ')}.`;
+    `${words.impossible(late)}${showValue(item)} went in ${times(most)} ` +
+    `(${sources.join(', ')}) and came out ${times(removals.length)}: also by ${others.map(words.by).join(', ')}.`;
   return { shape: 'duplicate-item', violation: 'duplicate', text, operations: [...insertions, ...others, late] };
 }
 
@@ -52,7 +56,8 @@ function falseEmpty(question: Question): Defect | null {
   const { insertions, removals } = before(question);
   const certain = insertions.filter(one => one.outcome === 'ok' && one.return < late.call);
   const out = removals.filter(one => one.outcome === 'info' || (one.output ?? null) !== null);
-  if (certain.length <= out.length) return null;
+  const count = firstElements(question).length + certain.length;
+  if (count <= out.length) return null;
   const left = certain.find(({ input }) => !out.some(one => sameValue(one.output, input)));
   if (out.length === 0 && left) {
     const text = `${words.impossible(late)}${words.before(left, late)}, and nothing had been taken out.`;
@@ -60,8 +65,28 @@ function falseEmpty(question: Question): Defect | null {
   }
   const nobody = out.some(({ outcome }) => outcome === 'info') ? 'nobody is known to have taken' : 'nobody took';
   const example = left ? `; ${nobody} out what ${words.named(left)} had put in` : '';
-  const text = `${words.impossible(late)}${countOf(certain.length, 'item')} had gone in before this ${late.f} began, and at most ${out.length} came out by its end${example}.`;
+  const text = `${words.impossible(late)}${countOf(count, 'item')} had gone in before this ${late.f} began, and at most ${out.length} came out by its end${example}.`;
   return { shape: 'false-empty', violation: 'stale-read', text, operations: [...(left ? [left] : []), late] };
+}
+
+/** The item came out before one that was there at first and nearer to coming out; or, of a stack, from under one that was pushed. */
+function aheadOfFirst(question: Question): Defect | null {
+  const { late, words } = question;
+  const [item, first] = [late.output ?? null, firstElements(question)];
+  if (!removes(late) || item === null || first.length === 0) return null;
+  const { insertions, removals } = before(question);
+  const isQueue = late.f === 'dequeue';
+  if (removals.some(({ outcome }) => outcome === 'info')) return null;
+  if (!isQueue && insertions.some(({ input }) => sameValue(input, item))) return null;
+  const pushed = isQueue ? [] : insertions.filter(one => one.outcome === 'ok' && one.return < late.call);
+  const inTurn = isQueue ? first : [...pushed.map(({ input }) => input), ...first.toReversed()];
+  const out = new Set(removals.map(({ output }) => valueKey(output)));
+  const place = inTurn.findIndex(one => sameValue(one, item) || !out.has(valueKey(one)));
+  if (place === -1 || sameValue(inTurn[place], item)) return null;
+  const push = pushed[place];
+  const since = push ? `, and ${words.before(push, late)}` : '';
+  const text = `${words.impossible(late)}it began with ${showValue(first)}${since}; so ${showValue(inTurn[place])} had to come out first, and nobody had taken it out by then.`;
+  return { shape: 'out-of-order', violation: 'wrong-order', text, operations: [...(push ? [push] : []), late] };
 }
 
 /** Another item was certainly there, and certainly nearer to coming out. */
@@ -75,7 +100,7 @@ function outOfOrder(question: Question): Defect | null {
   const isQueue = late.f === 'dequeue';
   const own = insertions.filter(({ input }) => sameValue(input, item));
   const [edge] = own.toSorted((one, other) => (isQueue ? one.call - other.call : other.return - one.return));
-  if (!edge) return null;
+  if (!edge || (isQueue && firstElements(question).some(one => sameValue(one, item)))) return null;
   const nearer = insertions.find(
     one =>
       one.outcome === 'ok' &&

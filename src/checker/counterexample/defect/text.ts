@@ -7,10 +7,10 @@ import type { Operation } from '../../../history/operation.ts';
 import { type Defect, mayHaveHappened, type Question } from './defect.ts';
 
 export function textDefect(question: Question): Defect | null {
-  const { late, part, words } = question;
+  const { late, part, words, initial = '' } = question;
   if (late.f !== 'get') return null;
   if (typeof late.output !== 'string') {
-    const text = `${words.impossible(late)}what a get returns is a text, and "" where nothing had been put.`;
+    const text = `${words.impossible(late)}what a get returns is a text, and ${showValue(initial)} where nothing had been put.`;
     return { shape: 'not-a-text', violation: 'malformed-answer', text, operations: [late] };
   }
   const written = part.filter(one => one.f !== 'get' && mayHaveHappened(one) && one.call < late.return);
@@ -48,14 +48,14 @@ function replaced({ late, words }: Question, written: readonly Operation[]): Def
 }
 
 /** A letter occurs more often than in all that may have been written. */
-function unwritten({ late, words }: Question, written: readonly Operation[]): Defect | null {
-  const available = letters(written.map(({ input }) => String(input)));
+function unwritten({ late, words, initial = '' }: Question, written: readonly Operation[]): Defect | null {
+  const available = letters([initial, ...written.map(({ input }) => input)].map(String));
   for (const [letter, count] of letters([String(late.output)])) {
     const most = available.get(letter) ?? 0;
     if (count <= most) continue;
     const often =
       most === 0 ? ', and in nothing' : ` ${countOf(count, 'time')}, and only ${countOf(most, 'time')} in all`;
-    const text = `${words.impossible(late)}${showValue(letter)} is in it${often} that had been put or appended by then.`;
+    const text = `${words.impossible(late)}${showValue(letter)} is in it${often} that ${initial === '' ? '' : 'was there at first or '}had been put or appended by then.`;
     return {
       shape: 'phantom-text',
       violation: 'phantom',

@@ -12,7 +12,7 @@ import { modelByName } from '../../../../src/model/catalogue.ts';
 import { keyOf, type Model } from '../../../../src/model/model.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
 import { historyKinds, samples } from '../../linearizable/histories.ts';
-import { type Written, written } from '../../linearizable/operations.ts';
+import { judged, type Written, written } from '../../linearizable/operations.ts';
 import { explainable } from '../../linearizable/oracle.ts';
 
 const numRuns = fuzzRuns(2_000);
@@ -82,6 +82,40 @@ describe('no defect is found in random histories that an order explains', () => 
     expect(explained).toBeGreaterThan(numRuns / 150);
     const told = [...found.values()].reduce((sum, count) => sum + count, 0);
     expect(told).toBeGreaterThan(numRuns / 30);
+  });
+});
+
+describe('no defect is found in random histories that an order explains from another beginning', () => {
+  test.each(wild.filter(([name]) => name === 'queue' || name === 'stack'))(
+    '%s',
+    { timeout: 3 * hours },
+    (name, steps) => {
+      const model = modelByName(name);
+      const property = fc.property(historyOf(steps), fc.constantFrom(...entries), (part, initial) => {
+        const suspects = part.filter(({ outcome }) => outcome === 'ok');
+        const defect = firstDefect(knownOf(model).defect!, { model, part, suspects, initial });
+        if (defect) expect(explainable(model, part, [initial]), defect.text).toBe(false);
+      });
+      fc.assert(property, { numRuns });
+    },
+  );
+});
+
+describe('the operations that a counterexample cites are impossible by themselves', () => {
+  const counter: readonly Step[] = [
+    ['add', 1, [undefined]],
+    ['read', null, [0, 1, 2]],
+  ];
+  test.each([...wild, ['counter', counter] as const])('%s', { timeout: 3 * hours }, (name, steps) => {
+    const model = modelByName(name);
+    const property = fc.property(historyOf(steps), operations => {
+      const result = judged(name, operations);
+      if (result.validity !== 'invalid') return;
+      const [{ explanation, operations: ids }] = result.anomalies;
+      const cited = operations.filter(({ id }) => ids.includes(id));
+      expect(explainable(model, cited) && !/earlier operation|are needed/.test(explanation), explanation).toBe(false);
+    });
+    fc.assert(property, { numRuns: numRuns / 4 });
   });
 });
 
