@@ -40,7 +40,7 @@ const table = {
   ],
   'read-skew': ['Read skew', 'a transaction read a mixture of an older and a newer state'],
   'long-fork': ['Long fork', 'two transactions saw the same writes in opposite orders'],
-  'wrong-count': ['Wrong count', 'a counter has a value that no order of the additions leads to'],
+  'wrong-count': ['Wrong count', 'a counter or an account has a value that no order of the additions leads to'],
   'wrong-total': [
     'Money appeared or vanished',
     'all balances together have changed, although transfers cannot change their total',

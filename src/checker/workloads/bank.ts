@@ -2,27 +2,35 @@
  * The balances of all accounts have the same total, whoever reads them and whenever: a transfer changes two of them and not their sum.
  * In the workload `bank` that is 0, elsewhere the total of the first read.
  *
- * How it can mislead: a store that forgets whole transfers, even all of them, keeps the total.
+ * A store that forgets whole transfers keeps the total. Any read may be a stale snapshot, so only the final reads of the workload `bank`
+ * prove a loss (`balances.ts`). Elsewhere a last read that shows no trace of the transfers only keeps the history from passing.
+ *
+ * How it can mislead: without final reads, a store that forgets some transfers passes.
  */
 import { isJsonObject } from '../../base/json-object.ts';
 import { countOf, showValue } from '../../base/text.ts';
+import { rollbacksIn } from '../../history/backups.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
+import { sameValue } from '../../model/value.ts';
 import type { Checker, CheckResult } from '../checker.ts';
+import { lastAnswers } from '../convergence/final-reads.ts';
 import { createFindings, type Finding } from '../findings/findings.ts';
 import { atNode } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
+import { bookingsOf, cancelOut, impossibleBalance } from './balances.ts';
 import { requireShape } from './shape.ts';
 
 const kinds = {
   'wrong-total': { noun: 'wrong total', violation: 'wrong-total' },
+  'impossible-balance': { noun: 'impossible balance', violation: 'wrong-count' },
   'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
 } as const;
 
 export const bank: Checker = {
   name: 'bank',
-  summary: 'the balances of all accounts have the same total in every read',
+  summary: 'the balances of all accounts have the same total in every read, and no transfer is missing in the end',
   anomalies: Object.keys(kinds),
   check,
 };
@@ -37,31 +45,60 @@ function check(history: History): CheckResult {
   requireShape(history, { checker: 'bank', functions: ['transfer', 'read'], looks: ['read'] });
   const findings = createFindings('bank', kinds);
   const beginsEmpty = history.header.workload === 'bank';
-  let first: Statement | null = null;
-  let reads = 0;
-  let changed = 0;
+  const statements: Statement[] = [];
+  const transfers: Operation[] = [];
   for (const operation of history.operations) {
-    if (operation.outcome !== 'ok') continue;
-    if (operation.f === 'transfer') changed++;
-    if (operation.f !== 'read') continue;
+    if (operation.f === 'transfer' && operation.outcome !== 'fail') transfers.push(operation);
+    if (operation.f !== 'read' || operation.outcome !== 'ok') continue;
     const statement = statementOf(operation);
     if (statement === null && isForeign(history.header)) throw unreadable(operation);
     const flaw =
-      statement === null ? finding(operation, ', which is no list of numbers.') : otherAccounts(statement, first);
-    if (flaw !== null) findings.add('malformed-answer', () => flaw);
-    if (flaw !== null || statement === null) continue;
-    reads++;
-    first ??= statement;
-    const earlier = beginsEmpty ? null : first;
-    if (statement.total !== (earlier?.total ?? 0)) findings.add('wrong-total', () => wrongTotal(statement, earlier));
+      statement === null
+        ? finding(operation, ', which is no list of numbers.')
+        : otherAccounts(statement, statements[0] ?? null);
+    if (flaw !== null) findings.add('malformed-answer', flaw);
+    else if (statement !== null) statements.push(statement);
   }
+  const [first = null, last = null] = [statements[0], statements.at(-1)];
+  const earlier = beginsEmpty ? null : first;
+  const isWrong = ({ total }: Statement): boolean => total !== (earlier?.total ?? 0);
+  const finalIds = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ id }) => id));
+  const finals = statements.filter(({ read }) => finalIds.has(read.id));
+  const mended = last !== null && ![...finals, last].some(isWrong) ? last : null;
+  for (const statement of statements.filter(isWrong))
+    findings.add('wrong-total', wrongTotal(statement, { earlier, mended }));
+  const bookings = bookingsOf(transfers);
+  const impossible =
+    bookings &&
+    beginsEmpty &&
+    mended &&
+    showEnd(history, finals) &&
+    impossibleBalance(
+      bookings,
+      finals.map(({ read }) => read),
+    );
+  if (impossible) findings.add('impossible-balance', impossible);
+  const [reads, changed] = [statements.length, transfers.filter(({ outcome }) => outcome === 'ok').length];
+  const isAsAtFirst = ({ read: { output } }: Statement): boolean =>
+    beginsEmpty ? Object.values(output ?? []).every(balance => balance === 0) : sameValue(output, first?.read.output);
+  const isTraceless = last !== null && [...finals, last].every(isAsAtFirst) && !(bookings && cancelOut(bookings));
+  const traceless = isTraceless
+    ? 'the last read shows the same balances as at first, so the transfers may be lost; end the history with a read that is up to date'
+    : null;
   const single =
     reads === 1 && !beginsEmpty ? 'the accounts were read only once, so there is no total to compare with' : null;
   return findings.result({
     stats: { reads, transfers: changed },
     summary: `${countOf(reads, 'read')} of all accounts after ${countOf(changed, 'transfer')}, and the total is always ${first?.total}`,
-    missing: reads === 0 || changed === 0 ? 'no transfer succeeded, or nobody read the accounts' : single,
+    missing:
+      reads === 0 || changed === 0 ? 'no transfer succeeded, or nobody read the accounts' : (single ?? traceless),
   });
+}
+
+/** Whether the final reads must show every transfer: all replicas have answered, and no backup was restored. */
+function showEnd(history: History, finals: readonly Statement[]): boolean {
+  const haveAll = history.header.nodes.every(node => finals.some(({ read }) => read.node === node));
+  return haveAll && history.truncated === null && rollbacksIn(history).length === 0;
 }
 
 /** Null unless the answer has whole numbers: in a list, or by account. */
@@ -92,12 +129,23 @@ function otherAccounts({ read, accounts }: Statement, first: Statement | null): 
   return finding(read, `, although ${atNode(first.read)} had found ${countOf(first.accounts, 'account')}.`, first);
 }
 
-function wrongTotal({ read, total }: Statement, earlier: Statement | null): Finding {
+/** `mended`: the last read, if the total is right in the end. */
+function wrongTotal(
+  { read, total }: Statement,
+  { earlier, mended }: Readonly<Record<'earlier' | 'mended', Statement | null>>,
+): Finding {
   const rule =
     earlier === null
       ? 'every transfer leaves the total at 0'
       : `${atNode(earlier.read)} found a total of ${earlier.total}, which no transfer changes`;
-  return finding(read, `. They add up to ${total}, although ${rule}.`, earlier);
+  const wrong = finding(read, `. They add up to ${total}, although ${rule}.`, earlier);
+  if (mended === null || mended.read.call < read.return) return wrong;
+  return {
+    explanation: `${wrong.explanation} In the end the total is right: see ${atNode(mended.read)}.`,
+    operations: [...wrong.operations, mended.read.id],
+    variant: 'torn',
+    violation: 'read-skew',
+  };
 }
 
 function finding(read: Operation, end: string, earlier: Statement | null = null): Finding {

@@ -1,12 +1,13 @@
 /**
- * The total of a bank.
+ * The total of a bank, and its balances in the end.
  */
 import { expect, test } from 'vitest';
 import { defaultBudget } from '../../../src/checker/checker.ts';
 import { bank } from '../../../src/checker/workloads/bank.ts';
+import { diagnose } from '../../../src/diagnosis/diagnosis.ts';
 import { history } from '../../history/build.ts';
 import { Story } from '../story.ts';
-import { explanations } from '../verdicts.ts';
+import { explanations, verdictOf } from '../verdicts.ts';
 
 function judged(text: string) {
   const result = bank.check(history(text, { workload: 'bank' }), defaultBudget);
@@ -23,7 +24,7 @@ test('every read must see the same total, also one that sees no transfer at all'
     p1@n2 invoke read - [0,1,2]
     p1 ok ${balances}
   `;
-  expect(judged(transfer + read('[-5,5,0]') + read('[0,0,0]'))).toEqual([
+  expect(judged(transfer + read('[0,0,0]') + read('[-5,5,0]'))).toEqual([
     '2 reads of all accounts after 1 transfer, and the total is always 0',
   ]);
   expect(judged(transfer + read('[-5,0,0]') + read('[-5,"5",0]'))).toEqual([
@@ -59,4 +60,62 @@ test('the bank of another tool keeps the total of its first read, in a list or b
     'the accounts were read only once, so there is no total to compare with',
   ]);
   expect(() => told([0.5, 0.5])).toThrow('read (#1) was answered [0.5,0.5], which the checker bank cannot add up');
+});
+
+/** A step is `final`, a transfer with its outcome, or a node with the balances that it returns. */
+function bankOf(steps: string): Story {
+  const story = new Story('bank', ['n1', 'n2']);
+  for (const [first = '', list = 'null'] of steps.split('; ').map(step => step.split(' '))) {
+    const value: unknown = JSON.parse(list);
+    if (first === 'final') story.phase('final-reads');
+    else if (first.startsWith('n')) story.run(first, 'read', { input: [0, 1], output: value });
+    else story.run('n1', 'transfer', { input: value, outcome: first as 'ok' | 'info' | 'fail' });
+  }
+  return story;
+}
+
+function titles(seen: ReturnType<Story['history']>): string {
+  const result = verdictOf(bank, seen);
+  return (
+    diagnose(seen, [result])
+      .findings.map(({ title }) => title)
+      .join(', ') || result.validity
+  );
+}
+
+test.each([
+  ['ok [0,1,5]; n1 [-5,5]; final; n1 [0,0]; n2 [0,0]', 'Acknowledged writes were lost'],
+  ['ok [0,1,5]; ok [0,1,2]; info [1,0,1]; final; n1 [-5,5]; n2 [-5,5]', 'Wrong count'],
+  ['ok [0,1,5]; fail [0,1,2]; final; n1 [-7,7]; n2 [-7,7]', 'Wrong count'],
+  ['ok [0,1,5]; n1 [-5,5]; n1 [0,0]; final; n1 [0,0]; n1 [-5,5]; n2 [-5,5]', 'valid'],
+  ['ok [0,1,5]; info [0,1,2]; info [1,0,1]; final; n1 [-4,4]; n2 [-4,4]', 'valid'],
+  ['ok [0,1,5]; ok [1,0,5]; final; n1 [0,0]; n2 [0,0]', 'valid'],
+  ['ok [0,1,5]; final; n1 [-5,5]; n2 [0,0]', 'valid'],
+  ['ok [0,1,5]; final; n2 [0,0]', 'unknown'],
+  ['ok [0,1,5]; info [1,0,5]; final; n1 [0,0]; n2 [0,0]', 'unknown'],
+  ['ok [0,1,5]; n1 [-5,0]; final; n1 [-5,5]; n2 [-5,5]', 'Read skew'],
+  ['ok [0,1,5]; n1 [-5,0]; n2 [0,0]; final; n1 [-5,0]; n2 [-5,0]', 'Money appeared or vanished'],
+])('only the final reads of all replicas show what is gone: %s', (steps, title) => {
+  expect(titles(bankOf(steps).history())).toBe(title);
+});
+
+test.each([
+  ['n1 [50,50]; ok [0,1,5]; n1 [50,50]', 'unknown'],
+  ['n1 [50,50]; ok [0,1,5]; n1 [45,55]; n1 [50,50]', 'unknown'],
+  ['n1 [50,50]; ok [0,1,5]; ok [1,0,5]; n1 [50,50]', 'valid'],
+  ['n1 [50,50]; ok {"from":0,"to":1,"amount":5}; ok {"from":1,"to":0,"amount":5}; n1 [50,50]', 'valid'],
+  ['n1 [50,50]; ok [0,1,5]; n1 [45,50]; n1 [45,55]', 'Read skew'],
+])('without final reads, forgotten transfers neither pass nor fail: %s', (steps, title) => {
+  expect(titles(bankOf(steps).foreign())).toBe(title);
+});
+
+test('an impossible balance is shown with the transfers of its account, or with their number', () => {
+  const told = (count: number) => bankOf(`${'ok [0,1,1]; '.repeat(count)}info [1,0,2]; final; n1 [0,0]; n2 [0,0]`);
+  expect(explanations(bank, told(3).history())).toEqual([
+    'In the end, n1 (#4) and n2 (#5) say that account 0 holds 0. That cannot be: what was acknowledged (3 transfers) leaves it at -3, ' +
+      'and what is of unknown outcome (1 transfer) cannot make up the difference.',
+  ]);
+  expect(bank.check(told(30).history(), defaultBudget)).toMatchObject({
+    anomalies: [{ operations: [31, 32], explanation: expect.stringMatching(/ 31 more operations are needed/) }],
+  });
 });

@@ -1,0 +1,79 @@
+/**
+ * What transfers do to each account of a bank. In the end, an account holds what all acknowledged transfers and some of those of
+ * unknown outcome have left there.
+ *
+ * How it can mislead: each account is judged by itself, and a transfer of unknown outcome hides the loss of one of the same amount.
+ */
+import { groupBy } from '../../base/group-by.ts';
+import { isJsonObject } from '../../base/json-object.ts';
+import { countOf, enumerate, showValue } from '../../base/text.ts';
+import type { Operation } from '../../history/operation.ts';
+import { sameValue, valueKey } from '../../model/value.ts';
+import type { Finding } from '../findings/findings.ts';
+import { atNode, leftOut } from '../findings/words.ts';
+import { subsetSums } from './counter/subset-sums.ts';
+
+/** One half of a transfer. */
+interface Booking {
+  readonly transfer: Operation;
+  readonly account: unknown;
+  readonly amount: number;
+}
+
+/** By the `valueKey` of the account. */
+export type Bookings = ReadonlyMap<string | number, readonly Booking[]>;
+
+/** Nobody adds up more numbers by hand; then only the reads are cited. */
+const citedTransfers = 20;
+const stepsPerAccount = 1_000_000;
+
+/** Null unless each transfer is `[from, to, amount]`, or has members of these names. */
+export function bookingsOf(transfers: readonly Operation[]): Bookings | null {
+  const bookings: Booking[] = [];
+  for (const transfer of transfers) {
+    const { input } = transfer;
+    const parts: unknown = isJsonObject(input) ? [input['from'], input['to'], input['amount']] : input;
+    const [from, to, amount]: readonly unknown[] = Array.isArray(parts) ? parts : [];
+    if (typeof amount !== 'number') return null;
+    bookings.push({ transfer, account: from, amount: -amount }, { transfer, account: to, amount });
+  }
+  return groupBy(bookings, ({ account }) => valueKey(account));
+}
+
+/** Whether the acknowledged transfers together leave every account as it was. */
+export function cancelOut(bookings: Bookings): boolean {
+  return [...bookings.values()].every(own => sum(own.filter(({ transfer }) => transfer.outcome === 'ok')) === 0);
+}
+
+/** Of accounts that began with nothing. `finals`: reads that all return the same balances for the accounts that they name. */
+export function impossibleBalance(bookings: Bookings, finals: readonly Operation[]): Finding | null {
+  const { input: accounts, output: balances } = finals[0] ?? {};
+  if (!Array.isArray(accounts) || !Array.isArray(balances)) return null;
+  if (!finals.every(({ input, output }) => sameValue([input, output], [accounts, balances]))) return null;
+  const asking = Math.min(...finals.map(({ call }) => call));
+  for (const [place, account] of accounts.entries()) {
+    const own = bookings.get(valueKey(account)) ?? [];
+    const certain = own.filter(({ transfer }) => transfer.return < asking);
+    const open = own.filter(({ transfer }) => transfer.return > asking).map(({ amount }) => amount);
+    const balance = Number(balances[place]);
+    if (subsetSums(open, stepsPerAccount).has(balance - sum(certain))) continue;
+    const cited = own.length > citedTransfers ? [] : own.map(({ transfer }) => transfer.id);
+    const rest =
+      open.length === 0
+        ? 'no other can have happened'
+        : `what is of unknown outcome (${countOf(open.length, 'transfer')}) cannot make up the difference`;
+    return {
+      explanation:
+        `In the end, ${enumerate(finals.map(atNode))} ${finals.length === 1 ? 'says' : 'say'} that account ${showValue(account)} holds ${balance}. That cannot be: ` +
+        `what was acknowledged (${countOf(certain.length, 'transfer')}) leaves it at ${sum(certain)}, and ${rest}.${leftOut(own.length - cited.length)}`,
+      operations: [...new Set(cited), ...finals.map(({ id }) => id)],
+      // Any other balances may as well come from a transfer that was carried out twice.
+      ...(balances.every(one => one === 0) ? { variant: 'forgotten', violation: 'lost-write' } : {}),
+    };
+  }
+  return null;
+}
+
+function sum(bookings: readonly Booking[]): number {
+  return bookings.reduce((total, { amount }) => total + amount, 0);
+}
