@@ -7,16 +7,16 @@
 import { maximumDepth } from './intern.ts';
 import { checkJson } from './scan.ts';
 
-/** Throws `Malformed` with the offset. */
-export function parseJson(text: string): unknown {
+/** Throws `Malformed` with the offset. `rounded`: a member of the outermost object whose number may lose digits. */
+export function parseJson(text: string, rounded?: string): unknown {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch {
-    checkJson(text);
+    checkJson(text, rounded);
   }
   const count = countMembers(value, maximumDepth + 1);
-  if ((count !== 0 && count !== countColons(text)) || mayLoseDigits.test(text)) checkJson(text);
+  if ((count !== 0 && count !== countColons(text)) || mayLoseDigits.test(text)) checkJson(text, rounded);
   return value;
 }
 

@@ -5,14 +5,14 @@
 import { Malformed } from '../malformed.ts';
 import { maximumDepth } from './intern.ts';
 
-/** Throws `Malformed` for the first error. It refuses every text that `JSON.parse` refuses. */
-export function checkJson(text: string): void {
-  new Scanner(text).document();
+/** Throws `Malformed` for the first error. It refuses every text that `JSON.parse` refuses. `rounded`: as for `parseJson`. */
+export function checkJson(text: string, rounded?: string): void {
+  new Scanner(text, rounded).document();
 }
 
 /** Returns the offset of the value of a member of the outermost object, or null when there is none. */
-export function memberOffset(text: string, name: string): number | null {
-  const scanner = new Scanner(text);
+export function memberOffset(text: string, name: string, rounded?: string): number | null {
+  const scanner = new Scanner(text, rounded);
   try {
     scanner.document();
   } catch (error) {
@@ -21,10 +21,12 @@ export function memberOffset(text: string, name: string): number | null {
   return scanner.members.get(name) ?? null;
 }
 
-/** Whether a number has digits that are gone once it is a double, so that it would equal another number. */
+/** Whether a number has digits that are gone once it is a double. Programs print a double with up to 17 digits, which loses none. */
 export function losesDigits(token: string): boolean {
-  const significant = (text: string) => /^-?0*(\d*[1-9])?/.exec(text.replace('.', ''))?.[1];
-  return significant(token) !== significant(String(Number(token)));
+  const significant = (text: string) => /^-?0*(\d*[1-9])?/.exec(text.replace('.', ''))?.[1] ?? '';
+  const digits = significant(token);
+  if (digits === significant(String(Number(token)))) return false;
+  return digits.length > 17 || digits !== significant(Number(token).toExponential(Math.max(0, digits.length - 1)));
 }
 
 const escapeToken = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
@@ -35,10 +37,12 @@ class Scanner {
   /** Offsets of the values in the outermost object. */
   readonly members = new Map<string, number>();
   private readonly text: string;
+  private readonly rounded: string | undefined;
   private offset = 0;
 
-  constructor(text: string) {
+  constructor(text: string, rounded?: string) {
     this.text = text;
+    this.rounded = rounded;
   }
 
   document(): void {
@@ -71,7 +75,7 @@ class Scanner {
       this.expect(':');
       this.peek();
       if (depth === 0) this.members.set(name, this.offset);
-      this.value(depth + 1);
+      if (depth > 0 || name !== this.rounded || this.take(numberToken) === null) this.value(depth + 1);
     } while (this.accept(','));
     this.expect('}', '"," or "}"');
   }

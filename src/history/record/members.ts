@@ -57,7 +57,8 @@ export class Members {
 
   time(): number {
     const value = this.raw['time'];
-    return typeof value === 'number' && value >= 0 ? value : this.mustBe('time', 'a number of nanoseconds from 0');
+    const fits = typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER;
+    return fits ? value : this.mustBe('time', 'a number of nanoseconds from 0');
   }
 
   key(): Key | null {

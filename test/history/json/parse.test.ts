@@ -57,6 +57,8 @@ test('a decimal is refused if a double would make it equal to another one', () =
     );
   }
   expect(parseJson('[0.30000000000000004,2.50000000000000000000,-0.0,5e-324]')).toEqual([0.1 + 0.2, 2.5, -0, 5e-324]);
+  // As `%.17g` prints it.
+  expect(parseJson('0.10000000000000001')).toBe(0.1);
 });
 
 describe('the slow scanner', () => {

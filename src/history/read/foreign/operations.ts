@@ -37,6 +37,7 @@ export class ForeignOperations {
   private nemesisLines = 0;
   /** The latest time so far, and how often an earlier one came after it. */
   private latest = 0;
+  private origin: number | null = null;
   private stepsBack = 0;
 
   constructor(independence: Independence) {
@@ -112,7 +113,10 @@ export class ForeignOperations {
   }
 
   /** The order of the lines decides, and some clocks step back: then time stands still. */
-  private inOrder(time: number): number {
+  private inOrder(given: number): number {
+    // No test takes so long: this clock counts from 1970.
+    this.origin ??= given > 1e15 ? given : 0;
+    const time = given - this.origin;
     if (time < this.latest) this.stepsBack++;
     else this.latest = time;
     return this.latest;

@@ -71,7 +71,8 @@ export class Lines {
     }
     if (this.isUnterminated && !this.isWholeObject(text)) return null;
     this.refuseOtherEncodings();
-    const value = parseJson(text);
+    // No verdict depends on the time, and nanoseconds since 1970 have more digits than a double.
+    const value = parseJson(text, 'time');
     if (!isJsonObject(value)) throw new Malformed('the line is not a JSON object');
     return value;
   }
@@ -84,7 +85,7 @@ export class Lines {
   /** Returns the place of an error in the last line, which must be JSON. */
   placeOf({ details }: Malformed): { readonly line: number; readonly column: number } {
     const { key, at = key?.split('.')[0], offset } = details;
-    const found = offset ?? (at === undefined ? null : memberOffset(this.text, at));
+    const found = offset ?? (at === undefined ? null : memberOffset(this.text, at, 'time'));
     return { line: this.number, column: (found ?? 0) + 1 };
   }
 

@@ -52,6 +52,14 @@ describe('the history of another tool', () => {
     }
   });
 
+  test('may count time from 1970, with more digits than a double holds', () => {
+    const timed = (...times: string[]) =>
+      json(times.map((time, process) => `"process":${process},"type":"invoke","f":"read","time":${time}`));
+    expect(readText(timed('1700000000000000001', '1700000002000000001'), optional).duration).toBe(2e9);
+    expect(readText(timed('1700000000.123456789'), optional).operations).toHaveLength(1);
+    expect(() => readText(timed('1', '1e400'), optional)).toThrow('a number of nanoseconds');
+  });
+
   test('may have a key on some lines only; then the reader says that those without are judged by themselves', () => {
     const write = '"process":0,"type":"invoke","f":"write","value":1';
     const read = '"process":1,"type":"invoke","f":"read"';
