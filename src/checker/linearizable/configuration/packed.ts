@@ -58,13 +58,7 @@ export function dominates(
   return infos.rows.atMost(data[one + layout.used]!, data[other + layout.used]!);
 }
 
-/**
-
- * A hash of the state and the guarded operations that are done. It is equal when one configuration dominates the
-
- * other.
-
- */
+/** A hash of the state and the guarded operations that are done. It is equal when one configuration dominates the other. */
 export function dominanceHash(data: Int32Array, at: number, { words, guarded }: OpenOperations): number {
   let hash = Math.imul(data[at + layout.state]! + 1, 0x85eb_ca6b);
   for (let word = 0; word < words; word++) {

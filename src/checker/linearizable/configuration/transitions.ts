@@ -97,11 +97,7 @@ export class Transitions {
     return this.examples.push(example) - 1;
   }
 
-  /**
-
-   * Returns the only successor, or `impossible`, or a lower number that `successors` translates into several states.
-
-   */
+  /** Returns the only successor, or `impossible`, or a lower number that `successors` translates into several states. */
   next(state: number, operationClass: number): number {
     const { entries, mask } = this;
     const need = this.need[operationClass]!;

@@ -186,11 +186,7 @@ export class KeyStream {
     if (unknown >= 0) frontier.callInfo(unknown);
   }
 
-  /**
-
-   * Whether the outcome tells something about the state: the operation took effect, or its failure is an observation.
-
-   */
+  /** Whether the outcome tells something about the state: the operation took effect, or its failure is an observation. */
   private isJudged(ended: Operation): boolean {
     return ended.outcome === 'ok' || (ended.outcome === 'fail' && this.model.observes?.(ended) === true);
   }

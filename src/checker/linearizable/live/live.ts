@@ -70,11 +70,7 @@ export class LiveCheck implements AsyncDisposable {
     else this.cancel ??= this.options.clock.schedule(intervalMs, () => this.send());
   }
 
-  /**
-
-   * Ends the check at once; neither `onAlarm` nor `onLimit` is called any more. Resolves when the thread has ended.
-
-   */
+  /** Ends the check at once; neither `onAlarm` nor `onLimit` is called any more. Resolves when the thread has ended. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.end();
     await this.worker.terminate();

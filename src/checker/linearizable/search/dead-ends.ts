@@ -63,11 +63,7 @@ export class DeadEnds {
     return later === -1 || open === -1 ? Math.max(later, open) : Math.min(later, open);
   }
 
-  /**
-
-   * Returns when the next operation that needs the present state is lost, if the state cannot stay until then; or -1.
-
-   */
+  /** Returns when the next operation that needs the present state is lost, if the state cannot stay until then; or -1. */
   private heldLostAt(walk: Walk): number {
     if (this.later === null) return -1;
     const { source, end, endCall } = this.later;

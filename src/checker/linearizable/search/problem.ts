@@ -62,11 +62,7 @@ export function prepare(
   };
 }
 
-/**
-
- * One operation of each class. Its `id` is the class, and its `return` is the rank of the latest return in the class.
-
- */
+/** One operation of each class. Its `id` is the class, and its `return` is the rank of the latest return in the class. */
 function examplesOf({ classes, length, class: classOf, ...subhistory }: Subhistory): readonly Operation[] {
   const last = new Int32Array(classes.length);
   for (let position = 0; position < length; position++) {

@@ -100,11 +100,7 @@ export class Search {
     return this.nodes.count;
   }
 
-  /**
-
-   * Rank of the latest return at which an order failed. After `invalid`: no later event was needed for the verdict.
-
-   */
+  /** Rank of the latest return at which an order failed. After `invalid`: no later event was needed for the verdict. */
   get deepest(): number {
     return this.lastFailure;
   }

@@ -179,13 +179,7 @@ function refuteToken(
   return { validity: 'invalid', culprits, until: subhistory.return[position]! };
 }
 
-/**
-
- * The process held no permit: it never had one, or had released the last one. The culprits are that hold and this
-
- * release.
-
- */
+/** The process held no permit: it never had one, or had released the last one. The culprits are that hold and this release. */
 function refuteRelease(subhistory: Subhistory, { previous }: Clients, position: number): MonitorVerdict {
   const until = subhistory.return[position]!;
   const last = previous[position]!;

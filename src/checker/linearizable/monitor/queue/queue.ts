@@ -45,13 +45,7 @@ function judge(subhistory: Subhistory): MonitorVerdict {
   return { validity: 'valid', order: orderOf(items, timeline, line) };
 }
 
-/**
-
- * Assigns `info` dequeues to left-over items. Returns the first item for which there is none in time, and its D; or
-
- * null.
-
- */
+/** Assigns `info` dequeues to left-over items. Returns the first item for which there is none in time, and its D; or null. */
 function assignDequeues(
   { subhistory, length, itemOf, removal, removeCall, removeReturn }: QueueItems,
   { left, leftCount, leftBefore, crashed, crashedCount, segment, cuts }: Timeline,

@@ -69,11 +69,7 @@ export class Courses {
     numbers[at + trail] = this.flipped.push(isOwed ? rank * 2 + 1 : rank * 2, numbers[at + trail]!);
   }
 
-  /**
-
-   * Lets a write that was called at `call` make the oldest owed flip that it can make. Returns false if there is none.
-
-   */
+  /** Lets a write that was called at `call` make the oldest owed flip that it can make. Returns false if there is none. */
   pay(course: number, value: number, call: number): boolean {
     const { numbers } = this;
     const at = course * width;
@@ -133,11 +129,7 @@ export class Courses {
     return this.owesNoOlder(at, than, 0, oldest[0]) && this.owesNoOlder(at, than, 1, oldest[1]);
   }
 
-  /**
-
-   * Whether each flip to this value that one course owes is matched by one that the other owes and that is no younger.
-
-   */
+  /** Whether each flip to this value that one course owes is matched by one that the other owes and that is no younger. */
   private owesNoOlder(at: number, than: number, value: number, oldest: number): boolean {
     const { numbers, owing } = this;
     let one = numbers[at + owed + value]!;

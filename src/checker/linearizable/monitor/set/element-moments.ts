@@ -62,11 +62,7 @@ export class ElementMoments {
     served.length = 0;
   }
 
-  /**
-
-   * A write that returns makes the oldest flip that it can make, and `info` writes make the rest: see `presence.ts`.
-
-   */
+  /** A write that returns makes the oldest flip that it can make, and `info` writes make the rest: see `presence.ts`. */
   private findMakers({ cells, from, to }: Timeline, count: number): void {
     const { flips } = this;
     /** By value: the flips without a maker, and the `info` writes. */

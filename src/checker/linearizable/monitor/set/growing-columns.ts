@@ -10,13 +10,7 @@ import type { Subhistory } from '../../../parts/subhistory.ts';
 import { dense, none } from '../dense.ts';
 import { saidChange } from './said.ts';
 
-/**
-
- * What an operation of a class does. `seen`, `missed`: a `contains` by its result. `impossible`: no set gives this
-
- * result.
-
- */
+/** What an operation of a class does. `seen`, `missed`: a `contains` by its result. `impossible`: no set gives this result. */
 export const [addition, seen, missed, read, impossible] = [0, 1, 2, 3, 4] as const;
 
 export interface GrowingSet {

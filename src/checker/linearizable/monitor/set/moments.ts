@@ -21,13 +21,7 @@ export class Moments {
     this.moments[this.count++] = moment;
   }
 
-  /**
-
-   * Returns the positions in the order of their moments. Operations of one moment stay in the order in which they were
-
-   * added.
-
-   */
+  /** Returns the positions in the order of their moments. Operations of one moment stay in the order in which they were added. */
   order(): Int32Array {
     const { positions, moments, count, limit } = this;
     const next = new Int32Array(limit + 1);

@@ -129,13 +129,7 @@ export class Presence {
     return false;
   }
 
-  /**
-
-   * Flips the bit in each course in which the look is due, and removes the course if it cannot. Returns whether any
-
-   * was due.
-
-   */
+  /** Flips the bit in each course in which the look is due, and removes the course if it cannot. Returns whether any was due. */
   private returnLook({ value, index, rank }: Return): boolean {
     const { courses } = this;
     const next = this.dues[value === 0 ? 1 : 0][index]!;

@@ -43,13 +43,7 @@ export function returnOf({ cells }: Timeline, event: number): number {
   return cells[event + (isReturn(cells[event + codeCell]!) ? rankCell : partnerCell)]!;
 }
 
-/**
-
- * Returns the events of some operations. `holds` must give the same answer for the call and the return of an
-
- * operation.
-
- */
+/** Returns the events of some operations. `holds` must give the same answer for the call and the return of an operation. */
 export function onlyThose(timeline: Timeline, holds: (event: number) => boolean): Timeline {
   const { cells, from, to } = timeline;
   const kept = new Int32Array(to - from);
