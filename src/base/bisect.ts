@@ -18,3 +18,15 @@ export function countWhile(length: number, holds: (index: number) => boolean): n
 export function countBelow(sorted: ArrayLike<number>, limit: number): number {
   return countWhile(sorted.length, index => (sorted[index] as number) < limit);
 }
+
+/** The first index from `from` on whose number is not below the limit; `to` if there is none before `to`. For hot loops. */
+export function firstNotBelow(sorted: Int32Array, limit: number, from: number, to: number): number {
+  let low = from;
+  let high = to;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] as number) < limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -8,6 +8,7 @@
  * The state lists the values in order of priority, and equal priorities in the order of their keys, so that the same values
  * are the same state in whatever order they went in.
  */
+import { countWhile } from '../base/bisect.ts';
 import { showValue } from '../base/text.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Model } from './model.ts';
@@ -72,14 +73,7 @@ function step(state: Values, { f, input, output, outcome }: Operation): readonly
 
 /** The index of the first value that does not come before this one. */
 function indexIn(state: Values, value: unknown): number {
-  let low = 0;
-  let high = state.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (comesBefore(state[middle], value)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countWhile(state.length, index => comesBefore(state[index], value));
 }
 
 function comesBefore(one: unknown, other: unknown): boolean {

@@ -4,6 +4,7 @@
  *
  * An order of the versions exists exactly when these conclusions have no cycle.
  */
+import { firstNotBelow } from '../../base/bisect.ts';
 import { Edges, reason } from '../transactions/graph/edges.ts';
 import type { Accesses } from './accesses.ts';
 
@@ -50,12 +51,7 @@ export class Constraints {
 
   private sees(at: number, version: number): boolean {
     const { begin, end, seen } = this.accesses;
-    let [low, high] = [begin[at]!, end[at]! - 1];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (seen[middle]! < version) low = middle + 1;
-      else high = middle;
-    }
-    return low === high && seen[low] === version;
+    const place = firstNotBelow(seen, version, begin[at]!, end[at]!);
+    return place < end[at]! && seen[place] === version;
   }
 }

@@ -4,6 +4,7 @@
  * One process at a time is the *author*. Whoever knows an access of the author knows all that came before it, so what is known is a single
  * number for each access: how many accesses of the author. Only the time in which the keys of the author are used is looked at.
  */
+import { firstNotBelow } from '../../base/bisect.ts';
 import { Edges, reason } from '../transactions/graph/edges.ts';
 import { componentsOf, graphOf } from '../transactions/graph/graph.ts';
 import { topologicalOrder } from '../transactions/graph/topological.ts';
@@ -100,7 +101,8 @@ function conclusions(
     const least = Math.max(knownTo(lanes.read[at]!), isWrite[at] === 1 ? knownTo(lanes.write[at]!) : 0);
     if (least >= most || (grows && isWrite[at] === 1)) return;
     const isNew = (item: number): boolean => item >= authors.first[lane]! && authors.places[item]! >= least;
-    let item = lastBefore(authors, lane, most);
+    // The last version that the lane makes known among these accesses.
+    let item = firstNotBelow(authors.places, most, authors.first[lane]!, authors.first[lane + 1]!) - 1;
     if (grows) {
       for (; isNew(item); item--) constraints.add(authors.version[item]!, at);
       return;
@@ -112,17 +114,6 @@ function conclusions(
     constraints.add(version, at);
     if (latest[at]! < 0 || position[version]! > position[latest[at]!]!) latest[at] = version;
   };
-}
-
-/** The last version that the lane makes known before this place; less than the first one if there is none. */
-function lastBefore({ first, places }: Authors, lane: number, place: number): number {
-  let [low, high] = [first[lane]!, first[lane + 1]! - 1];
-  while (low <= high) {
-    const middle = (low + high) >> 1;
-    if (places[middle]! < place) low = middle + 1;
-    else high = middle - 1;
-  }
-  return high;
 }
 
 /**

@@ -5,6 +5,7 @@
  * Operations that do not are left out: those that failed, unless the model observes something in that, and `info` operations
  * that change nothing.
  */
+import { grown } from '../../base/grown.ts';
 import { enumerate, showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isOfTests } from '../../history/own-tests/test-command.ts';
@@ -101,10 +102,8 @@ class Table {
   private grow(): void {
     const { keys, classes, count } = this;
     const mask = this.places.length * 4 - 1;
-    this.keys = new Int32Array(keys.length * 4);
-    this.keys.set(keys);
-    this.classes = new Int32Array(classes.length * 4);
-    this.classes.set(classes);
+    this.keys = grown(keys, keys.length * 4);
+    this.classes = grown(classes, classes.length * 4);
     this.places = new Int32Array(mask + 1).fill(-1);
     for (let index = 0; index < count; index++) {
       const key = index * keyLength;

@@ -8,6 +8,7 @@
  * so the answer is exact. The cost is exponential only in the number of refused cas that must be tried.
  */
 import { present } from '../../base/assert.ts';
+import { countWhile } from '../../base/bisect.ts';
 import type { Operation } from '../../history/operation.ts';
 import { valueLeft, valueRefused } from './values.ts';
 import type { Conflict, VersionGraph } from './version-graph.ts';
@@ -97,13 +98,8 @@ function topological(
   /** Blocks that wait for no other, the earliest last. */
   const free: number[] = [];
   const release = (block: number): void => {
-    let low = 0;
-    for (let high = free.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if (hint(present(free[middle])) > hint(block)) low = middle + 1;
-      else high = middle;
-    }
-    free.splice(low, 0, block);
+    const place = countWhile(free.length, at => hint(present(free[at])) > hint(block));
+    free.splice(place, 0, block);
   };
   for (const block of blocks.keys()) if (waitsFor[block] === 0) release(block);
   const order: number[] = [];

@@ -1,6 +1,8 @@
 /**
  * A map from small numbers to non-negative numbers. Clearing it takes constant time.
  */
+import { grown } from '../../../base/grown.ts';
+
 export class NumberMap {
   private values = new Int32Array(64);
   /** A key is in the map if its stamp is the current one. */
@@ -32,10 +34,7 @@ export class NumberMap {
   }
 
   private grow(key: number): void {
-    const [values, stamps] = [this.values, this.stamps];
-    this.values = new Int32Array(2 * key);
-    this.stamps = new Int32Array(2 * key);
-    this.values.set(values);
-    this.stamps.set(stamps);
+    this.values = grown(this.values, 2 * key);
+    this.stamps = grown(this.stamps, 2 * key);
   }
 }

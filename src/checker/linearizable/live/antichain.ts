@@ -1,6 +1,7 @@
 /**
  * A set of configurations at one place of the history, none of which dominates another (see `packed.ts`).
  */
+import { grown } from '../../../base/grown.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import type { OpenOperations } from '../configuration/open-operations.ts';
 import { dominanceHash, dominates, pack, packedLength, unpack } from '../configuration/packed.ts';
@@ -73,17 +74,11 @@ export class Antichain {
 
   /** Makes room for another configuration. */
   private makeRoom(): void {
-    if ((this.count + 1) * this.stride > this.data.length) {
-      const larger = new Int32Array(Math.max(this.data.length * 2, (this.count + 1) * this.stride));
-      larger.set(this.data);
-      this.data = larger;
-    }
+    const needed = (this.count + 1) * this.stride;
+    if (needed > this.data.length) this.data = grown(this.data, Math.max(this.data.length * 2, needed));
     if (this.count < this.gone.length) return;
-    const [gone, before] = [this.gone, this.before];
-    this.gone = new Uint8Array(gone.length * 2);
-    this.before = new Int32Array(before.length * 2);
-    this.gone.set(gone);
-    this.before.set(before);
+    this.gone = grown(this.gone);
+    this.before = grown(this.before);
   }
 
   private rehash(): void {

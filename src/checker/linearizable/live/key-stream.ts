@@ -17,6 +17,7 @@
  * that event.
  */
 import { assert } from '../../../base/assert.ts';
+import { countWhile } from '../../../base/bisect.ts';
 import { type CompletionEvent, isRefusal } from '../../../history/event.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isRead, type Model } from '../../../model/model.ts';
@@ -210,19 +211,13 @@ export class KeyStream {
       if (operation.ended !== null && operation.ended.outcome !== 'info') ended.set(operation.end, operation);
     }
     const ends = [...ended.keys()].toSorted((one, other) => one - other);
-    let low = 0;
-    let high = ends.length - 1;
     let isFirst = true;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const step = this.run(base.copy(), from, ends[middle]!);
-      if (step === 'impossible') high = middle;
-      else {
-        low = middle + 1;
-        if (step === 'too many') isFirst = false;
-      }
-    }
-    return { kind: 'impossible', operation: ended.get(ends[high]!)!, isFirst };
+    const possible = countWhile(ends.length - 1, at => {
+      const step = this.run(base.copy(), from, ends[at]!);
+      if (step === 'too many') isFirst = false;
+      return step !== 'impossible';
+    });
+    return { kind: 'impossible', operation: ended.get(ends[possible]!)!, isFirst };
   }
 
   /** Drops the events before the oldest open call. */

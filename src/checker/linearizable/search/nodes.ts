@@ -5,6 +5,7 @@
  * A new configuration that is dominated can be dropped: if it leads to a complete order, so does the older one, whose
  * choices are all tried sooner or later.
  */
+import { grown } from '../../../base/grown.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { dominanceHash, dominates, pack, packedLength, unpack } from '../configuration/packed.ts';
 
@@ -104,7 +105,8 @@ export class Nodes {
   /** Returns the new node, or -1 if an earlier one dominates it. */
   add(from: Configuration, { parent, choice, entered }: Origin): number {
     const { open, at } = from;
-    const base = this.reserve();
+    const base = this.count * this.stride;
+    if (base + this.stride > this.data.length) this.data = grown(this.data);
     const { data } = this;
     pack(from, data, base + header);
     // Configurations at close returns get close places, so a search that makes progress touches little memory.
@@ -126,17 +128,6 @@ export class Nodes {
     this.heads[head] = this.count;
     if (++this.count > this.heads.length) this.rehash();
     return this.count - 1;
-  }
-
-  /** Makes room for another record, and returns where it begins. */
-  private reserve(): number {
-    const base = this.count * this.stride;
-    if (base + this.stride > this.data.length) {
-      const larger = new Int32Array(this.data.length * 2);
-      larger.set(this.data);
-      this.data = larger;
-    }
-    return base;
   }
 
   private rehash(): void {

@@ -3,6 +3,7 @@
  * the state after it. The number of choices follows them, and its index identifies the list. A depth-first search
  * mostly uses up the newest list first, so the array grows and shrinks like a stack.
  */
+import { grown } from '../../../base/grown.ts';
 
 /** The empty list. */
 export const nothing = -1;
@@ -13,7 +14,7 @@ export class Pending {
 
   /** Adds a choice to the list that is being built. The last one added is tried first. */
   add(choice: number, successor: number): void {
-    if (this.length + 3 > this.data.length) this.grow();
+    if (this.length + 3 > this.data.length) this.data = grown(this.data);
     this.data[this.length++] = choice;
     this.data[this.length++] = successor;
   }
@@ -40,11 +41,5 @@ export class Pending {
     if (count === 0) return nothing;
     this.data[list - 2] = count;
     return list - 2;
-  }
-
-  private grow(): void {
-    const larger = new Int32Array(this.data.length * 2);
-    larger.set(this.data);
-    this.data = larger;
   }
 }

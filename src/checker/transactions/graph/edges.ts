@@ -4,6 +4,7 @@
  * Nodes that are no transactions save edges: where every one of many must come before every one of many others, all lead to one such
  * node, and it leads to all. An edge that leaves it is a `link`; the reason is that of the edge by which it was entered.
  */
+import { grown } from '../../../base/grown.ts';
 
 /** Reasons are bits, so that a level can name those which it looks at. */
 export const reason = {
@@ -47,13 +48,8 @@ export class Edges {
   }
 
   private grow(): void {
-    const capacity = Math.max(1, this.from.length * 2);
-    const { from, to, reasons } = this;
-    this.from = new Int32Array(capacity);
-    this.to = new Int32Array(capacity);
-    this.reasons = new Uint8Array(capacity);
-    this.from.set(from);
-    this.to.set(to);
-    this.reasons.set(reasons);
+    this.from = grown(this.from);
+    this.to = grown(this.to);
+    this.reasons = grown(this.reasons);
   }
 }

@@ -6,6 +6,7 @@
  * time from the first transaction of the session to the last read of a key that it writes is looked at, so that thousands of short
  * sessions take no longer than a few long ones.
  */
+import { firstNotBelow } from '../../../base/bisect.ts';
 import { nobody, notOthers } from '../inference.ts';
 import type { Conclusions } from './conclusions.ts';
 import type { Given } from './given.ts';
@@ -93,13 +94,8 @@ function createWriters({ sessions, written }: Given, keys: number): Writers {
       return touched;
     },
     lastBefore(key, end) {
-      let [low, high] = [begins[key]!, ends[key]! - 1];
-      while (low <= high) {
-        const middle = (low + high) >> 1;
-        if (places[middle]! < end) low = middle + 1;
-        else high = middle - 1;
-      }
-      return high < begins[key]! ? -1 : places[high]!;
+      const last = firstNotBelow(places, end, begins[key]!, ends[key]!) - 1;
+      return last < begins[key]! ? -1 : places[last]!;
     },
   };
 }

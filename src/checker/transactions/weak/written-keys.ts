@@ -1,6 +1,7 @@
 /**
  * The keys that each transaction writes, sorted, so that one of them is found by halves.
  */
+import { firstNotBelow } from '../../../base/bisect.ts';
 import { type Transactions, write } from '../columns.ts';
 
 export interface WrittenKeys {
@@ -23,14 +24,9 @@ export function writtenKeysOf({ count, first, kind, key }: Transactions, committ
   }
   begins[count] = end;
   const has = (transaction: number, wanted: number): boolean => {
-    let [low, high] = [begins[transaction]!, begins[transaction + 1]! - 1];
-    while (low <= high) {
-      const middle = (low + high) >> 1;
-      if (all[middle] === wanted) return true;
-      if (all[middle]! < wanted) low = middle + 1;
-      else high = middle - 1;
-    }
-    return false;
+    const until = begins[transaction + 1]!;
+    const place = firstNotBelow(all, wanted, begins[transaction]!, until);
+    return place < until && all[place] === wanted;
   };
   return { first: begins, keys: all, has };
 }

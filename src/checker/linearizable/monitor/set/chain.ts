@@ -2,6 +2,8 @@
  * Immutable linked lists of integers that share their tails. A list is the number of its first link, and 0 is the empty
  * list.
  */
+import { grown } from '../../../../base/grown.ts';
+
 export class Chain {
   private values = new Int32Array(64);
   private nexts = new Int32Array(64);
@@ -14,8 +16,8 @@ export class Chain {
 
   push(value: number, list: number): number {
     if (this.length === this.values.length) {
-      this.values = doubled(this.values);
-      this.nexts = doubled(this.nexts);
+      this.values = grown(this.values);
+      this.nexts = grown(this.nexts);
     }
     this.values[this.length] = value;
     this.nexts[this.length] = list;
@@ -46,10 +48,4 @@ export class Chain {
     this.nexts[last] = this.nexts[found]!;
     return first;
   }
-}
-
-function doubled(array: Int32Array): Int32Array<ArrayBuffer> {
-  const larger = new Int32Array(array.length * 2);
-  larger.set(array);
-  return larger;
 }
