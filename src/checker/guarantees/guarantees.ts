@@ -8,6 +8,7 @@
  * How it can mislead: a compare-and-set is a read and then a write, so two of them may replace the same value. That loses an update, and
  * breaks none of the guarantees.
  */
+import { groupBy } from '../../base/group-by.ts';
 import { countOf } from '../../base/text.ts';
 import { nanosPerMs, systemClock } from '../../base/time.ts';
 import type { Operations } from '../../history/history.ts';
@@ -62,15 +63,9 @@ export function guarantee(name: Guarantee, model: Model, begun = model): Checker
 
 /** The order of the writes of each key. */
 function ordersOf({ isWrite, operation }: Accesses, order: Int32Array): Witness {
-  const orders = new Map<Operation['key'], number[]>();
-  for (const access of order) {
-    if (isWrite[access] === 0) continue;
-    const { key, id } = operation[access]!;
-    const list = orders.get(key);
-    if (list) list.push(id);
-    else orders.set(key, [id]);
-  }
-  return Array.from(orders, ([key, ids]) => ({ key, order: Int32Array.from(ids) }));
+  const writes = order.filter(access => isWrite[access] === 1);
+  const byKey = groupBy(writes, access => operation[access]!.key);
+  return Array.from(byKey, ([key, own]) => ({ key, order: Int32Array.from(own.map(access => operation[access]!.id)) }));
 }
 
 /**

@@ -2,10 +2,9 @@
  * Decides whether some order of the versions keeps to a rule.
  */
 import { present } from '../../base/assert.ts';
-import { shortestCycle } from '../transactions/graph/cycle.ts';
-import { cyclicPart } from '../transactions/graph/cyclic-part.ts';
+import { cycleIn } from '../transactions/graph/cyclic-part.ts';
 import { reason } from '../transactions/graph/edges.ts';
-import { componentsOf, graphOf } from '../transactions/graph/graph.ts';
+import { graphOf } from '../transactions/graph/graph.ts';
 import { topologicalOrder } from '../transactions/graph/topological.ts';
 import type { Accesses } from './accesses.ts';
 import { Constraints, type Link } from './constraints.ts';
@@ -35,7 +34,6 @@ export function judge(accesses: Accesses, rule: Rule, isOver: () => boolean): Ju
   const graph = graphOf(accesses.count, constraints.edges);
   const order = topologicalOrder(graph);
   if (order) return { order };
-  const part = cyclicPart(graph, componentsOf(graph, reason.ww));
-  const cycle = present(shortestCycle(part.graph, { mask: reason.ww })).map(({ node }) => part.names[node]!);
+  const cycle = present(cycleIn(graph, reason.ww)).map(({ node }) => node);
   return { links: cycle.map((older, at) => constraints.linkOf(older, cycle[(at + 1) % cycle.length]!)) };
 }

@@ -60,3 +60,12 @@ export function servedIn({ ok, refused, other }: AnswerTimes, span: Span): Serve
 function countIn(times: Float64Array, { from, to }: Span): number {
   return countBelow(times, to) - countBelow(times, from);
 }
+
+export type Quantiles = Readonly<Record<'p50' | 'p99' | 'max', Nanos>>;
+
+/** Of durations; null when there are none. */
+export function quantiles(sorted: Float64Array): Quantiles | null {
+  if (sorted.length === 0) return null;
+  const at = (part: number): Nanos => sorted[Math.min(sorted.length - 1, Math.floor(part * sorted.length))] ?? 0;
+  return { p50: at(0.5), p99: at(0.99), max: at(1) };
+}

@@ -12,6 +12,7 @@ import { formatNanos, nanosPerMs, nanosPerSecond } from '../../base/time.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
+import { type Quantiles, quantiles } from './answer-times.ts';
 import { askedUntil } from './asked-until.ts';
 import { type Recovery, recoveryInWords, slowestRecovery } from './recovery.ts';
 
@@ -35,7 +36,7 @@ export interface Availability {
   /** Operations that ended `ok` in the main phase, per second. */
   readonly okPerSecond: number;
   /** The time from call to return of `ok` operations. */
-  readonly latency: { readonly p50: Nanos; readonly p99: Nanos; readonly max: Nanos } | null;
+  readonly latency: Quantiles | null;
   /** The longest time without any `ok` in the main phase, while clients asked. */
   readonly longestGap: { readonly from: Nanos; readonly to: Nanos } | null;
   /** The longest time without an `ok` after a fault had ended; null when no fault did. */
@@ -142,7 +143,7 @@ function measure(history: History): Availability {
     byNode: Object.fromEntries(tallies.nodes),
     answered: (total.ok + total.refused) / Math.max(1, sumOf(total)),
     okPerSecond: end > begin ? answers.length / ((end - begin) / nanosPerSecond) : 0,
-    latency: quantiles(latencies),
+    latency: quantiles(Float64Array.from(latencies).toSorted()),
     longestGap: !hasCalls ? null : gapIn(answers, { begin, end }),
     recovery: slowestRecovery(history),
   };
@@ -167,13 +168,6 @@ function tallyOf(tallies: Map<string, Tally>, name: string): Tally {
 function count(tallies: readonly Tally[], { outcome, output }: Operation): void {
   const column = outcome === 'fail' && output !== undefined ? 'refused' : outcome;
   for (const tally of tallies) tally[column]++;
-}
-
-function quantiles(latencies: readonly Nanos[]): Availability['latency'] {
-  if (latencies.length === 0) return null;
-  const sorted = Float64Array.from(latencies).toSorted();
-  const at = (part: number): Nanos => sorted[Math.min(sorted.length - 1, Math.floor(part * sorted.length))] ?? 0;
-  return { p50: at(0.5), p99: at(0.99), max: at(1) };
 }
 
 /** The longest time without an answer. */

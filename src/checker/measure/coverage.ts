@@ -21,7 +21,7 @@ import { whyUnrecorded } from '../../history/record/unrecordable.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import type { OtherRuns } from '../properties/properties.ts';
 import { finalOperations } from '../convergence/final-reads.ts';
-import { availabilityOf } from './availability.ts';
+import { availabilityOf, sumOf } from './availability.ts';
 import { frequentError } from './frequent-error.ts';
 
 /** What the run was meant to do. Members that are left out are not checked. */
@@ -165,9 +165,9 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
 }
 
 function functionsOf(history: History, expected: readonly string[]): Coverage['functions'] {
-  const counts = Object.entries(availabilityOf(history).byFunction).map(([name, { ok, refused, fail, info }]) => [
-    name,
-    { asked: ok + refused + fail + info, ok },
+  const counts = Object.entries(availabilityOf(history).byFunction).map(([f, own]) => [
+    f,
+    { asked: sumOf(own), ok: own.ok },
   ]);
   return Object.fromEntries([...expected.map(name => [name, { asked: 0, ok: 0 }]), ...counts]);
 }

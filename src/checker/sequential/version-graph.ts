@@ -13,6 +13,7 @@
  * suits them; if there are some, such writes stay, as versions that nobody saw.
  */
 import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';
 import { type ProgramOrder, programOrder } from './program-order.ts';
@@ -63,15 +64,7 @@ const initial: ValueKey = valueKey(null);
 /** `unclear` when a value that was seen may have been written by several operations. */
 export function versionGraph(judged: readonly Operation[]): VersionGraph | Conflict | 'unclear' {
   const program = programOrder(judged);
-  const producers = new Map<ValueKey, Operation[]>();
-  for (const operation of judged) {
-    const value = valueLeft(operation);
-    if (value === undefined) continue;
-    const others = producers.get(value);
-    if (others) others.push(operation);
-    else producers.set(value, [operation]);
-  }
-  const required = requiredOperations(judged, producers);
+  const required = requiredOperations(judged);
   if (!(required instanceof Set)) return required;
   const hasRefused = judged.some(operation => valueRefused(operation) !== undefined);
   const left = program.optional.map(({ operation }) => operation).filter(operation => !required.has(operation));
@@ -102,10 +95,8 @@ export function versionGraph(judged: readonly Operation[]): VersionGraph | Confl
 }
 
 /** The completed operations, and the `info` operations that wrote what those need. */
-function requiredOperations(
-  judged: readonly Operation[],
-  producers: ReadonlyMap<ValueKey, readonly Operation[]>,
-): Set<Operation> | Conflict | 'unclear' {
+function requiredOperations(judged: readonly Operation[]): Set<Operation> | Conflict | 'unclear' {
+  const producers = groupBy(judged, valueLeft);
   const required = new Set(judged.filter(({ outcome }) => outcome !== 'info'));
   // Grows while it is walked.
   for (const operation of required) {
@@ -133,7 +124,6 @@ function makeVersions(operations: readonly Operation[]): Version[] {
     const value = valueLeft(operation);
     return value === undefined ? [] : [version(value, operation)];
   });
-  // Last of all values, so that an operation that needs one finds the version that it means.
   return [version(initial, null), ...made];
 }
 

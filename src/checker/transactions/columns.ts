@@ -4,6 +4,7 @@
  * Keys and values are small integers, so that the algorithms compare and index them directly. A list that was read is a range of
  * `elements`.
  */
+import { assert } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
 import { outcomeCodes } from '../../history/columns/columns.ts';
 import type { Holding } from '../../model/transactional.ts';
@@ -55,6 +56,14 @@ export function ownersOf({ count, first }: Pick<Transactions, 'count' | 'first'>
   const owners = new Int32Array(first[count]!);
   for (let t = 0; t < count; t++) owners.fill(t, first[t], first[t + 1]);
   return owners;
+}
+
+/** The last access by which a transaction wrote a key. */
+export function lastWriteOf({ first, kind, key }: Transactions, t: number, itsKey: number): number {
+  let access = first[t + 1]! - 1;
+  while (access >= first[t]! && (kind[access] === read || key[access] !== itsKey)) access--;
+  assert(access >= first[t]!, 'a transaction must have written what others conclude from');
+  return access;
 }
 
 export const { ok, fail, info } = outcomeCodes;

@@ -108,3 +108,21 @@ export function mayHaveHappened({ outcome }: Operation): boolean {
 export function latest(operations: readonly Operation[]): Operation | undefined {
   return operations.toSorted((one, other) => other.return - one.return)[0];
 }
+
+/**
+ * An answer shows something that nobody had put there. `sentence` says that, without a full stop; `failed` had tried to. `noun` ends the
+ * shape: `element`.
+ */
+export function fromNowhere(
+  { late, words }: Question,
+  {
+    noun,
+    sentence,
+    failed,
+  }: { readonly noun: string; readonly sentence: string; readonly failed: Operation | undefined },
+): Defect {
+  const text = `${words.impossible(late)}${sentence}`;
+  if (!failed) return { shape: `phantom-${noun}`, violation: 'phantom', text: `${text}.`, operations: [late] };
+  const why = `${text}; ${words.by(failed)} failed.`;
+  return { shape: `dirty-${noun}`, violation: 'dirty-read', text: why, operations: [failed, late] };
+}

@@ -5,7 +5,7 @@ import { showValue } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { missedBy, shownBy } from '../../../model/set.ts';
 import { valueKey } from '../../../model/value.ts';
-import { type Defect, firstElements, latest, mayHaveHappened, type Question } from './defect.ts';
+import { type Defect, firstElements, fromNowhere, latest, mayHaveHappened, type Question } from './defect.ts';
 
 export function elementDefect(question: Question): Defect | null {
   const { part, late } = question;
@@ -52,15 +52,11 @@ function shownWrongly(question: Question, changes: ByElement): Defect | null {
     const last = latest(adds);
     if (!last) {
       if (first.has(valueKey(element))) continue;
-      const text = `${words.impossible(late)}nobody had added ${showValue(element)} by then`;
-      return failed
-        ? {
-            shape: 'dirty-element',
-            violation: 'dirty-read',
-            text: `${text}; ${words.by(failed)} failed.`,
-            operations: [failed, late],
-          }
-        : { shape: 'phantom-element', violation: 'phantom', text: `${text}.`, operations: [late] };
+      return fromNowhere(question, {
+        noun: 'element',
+        sentence: `nobody had added ${showValue(element)} by then`,
+        failed,
+      });
     }
     const removal = removals.find(one => one.outcome === 'ok' && one.return < late.call && one.call > last.return);
     if (!removal) continue;

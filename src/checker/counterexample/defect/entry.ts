@@ -2,11 +2,12 @@
  * Defects of a log, which only grows: a read shows what nobody appended, or misses what was appended; two reads show
  * different logs; an append was told an offset that it cannot have.
  */
+import { groupBy } from '../../../base/group-by.ts';
 import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { tellsOffset } from '../../../model/log.ts';
 import { sameValue, valueKey } from '../../../model/value.ts';
-import { type Defect, ended, firstElements, mayHaveHappened, type Question } from './defect.ts';
+import { type Defect, ended, firstElements, fromNowhere, mayHaveHappened, type Question } from './defect.ts';
 
 export function entryDefect(question: Question): Defect | null {
   const { late, part } = question;
@@ -14,13 +15,7 @@ export function entryDefect(question: Question): Defect | null {
   if (late.f === 'append') return tellsOffset(late) ? wrongOffset(question, appends) : null;
   if (!Array.isArray(late.output)) return null;
   const shown: readonly unknown[] = late.output;
-  const byEntry = new Map<string | number, Operation[]>();
-  for (const append of appends) {
-    const key = valueKey(append.input);
-    const known = byEntry.get(key);
-    if (known) known.push(append);
-    else byEntry.set(key, [append]);
-  }
+  const byEntry = groupBy(appends, ({ input }) => valueKey(input));
   // Of what was there at first, nobody knows which append it is.
   const first = new Set(firstElements(question).map(valueKey));
   const appended = shown.filter(entry => !first.has(valueKey(entry)));
@@ -37,7 +32,8 @@ export function entryDefect(question: Question): Defect | null {
 type ByEntry = ReadonlyMap<string | number, readonly Operation[]>;
 
 /** Shown more often than it may have been appended. */
-function tooOften({ words, late }: Question, shown: readonly unknown[], byEntry: ByEntry): Defect | null {
+function tooOften(question: Question, shown: readonly unknown[], byEntry: ByEntry): Defect | null {
+  const { words, late } = question;
   for (const [key, count] of counts(shown)) {
     const all = byEntry.get(key) ?? [];
     const appends = all.filter(mayHaveHappened);
@@ -53,16 +49,7 @@ function tooOften({ words, late }: Question, shown: readonly unknown[], byEntry:
         operations: [...appends.slice(0, fewCited), late],
       };
     }
-    const [failed] = all;
-    const text = `${words.impossible(late)}nobody had appended ${entry} by then`;
-    return failed
-      ? {
-          shape: 'dirty-entry',
-          violation: 'dirty-read',
-          text: `${text}; ${words.by(failed)} failed.`,
-          operations: [failed, late],
-        }
-      : { shape: 'phantom-entry', violation: 'phantom', text: `${text}.`, operations: [late] };
+    return fromNowhere(question, { noun: 'entry', sentence: `nobody had appended ${entry} by then`, failed: all[0] });
   }
   return null;
 }

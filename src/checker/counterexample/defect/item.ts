@@ -5,7 +5,7 @@
 import { countOf, showValue, times } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { sameValue, valueKey } from '../../../model/value.ts';
-import { type Defect, ended, firstElements, mayHaveHappened, type Question } from './defect.ts';
+import { type Defect, ended, firstElements, fromNowhere, mayHaveHappened, type Question } from './defect.ts';
 
 export function bagDefect(question: Question): Defect | null {
   const { late } = question;
@@ -21,19 +21,12 @@ export function itemDefect(question: Question): Defect | null {
   return bagDefect(question) ?? aheadOfFirst(question) ?? outOfOrder(question);
 }
 
-function neverInserted({ late, part, words }: Question, item: unknown): Defect | null {
+function neverInserted(question: Question, item: unknown): Defect | null {
+  const { late, part } = question;
   const insertions = part.filter(one => !removes(one) && sameValue(one.input, item) && one.call < late.return);
   if (insertions.some(mayHaveHappened)) return null;
-  const text = `${words.impossible(late)}nobody had put ${showValue(item)} in by then`;
-  const [failed] = insertions;
-  return failed
-    ? {
-        shape: 'dirty-item',
-        violation: 'dirty-read',
-        text: `${text}; ${words.by(failed)} failed.`,
-        operations: [failed, late],
-      }
-    : { shape: 'phantom-item', violation: 'phantom', text: `${text}.`, operations: [late] };
+  const sentence = `nobody had put ${showValue(item)} in by then`;
+  return fromNowhere(question, { noun: 'item', sentence, failed: insertions[0] });
 }
 
 /** `atFirst`: how often it was there at first. */

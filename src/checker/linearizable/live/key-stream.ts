@@ -21,6 +21,7 @@ import { countWhile } from '../../../base/bisect.ts';
 import { type CompletionEvent, isRefusal } from '../../../history/event.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isRead, type Model } from '../../../model/model.ts';
+import { isJudged } from '../../parts/classify.ts';
 import { Infos } from '../configuration/infos.ts';
 import { Transitions } from '../configuration/transitions.ts';
 import { beginning, Frontier, type SavedFrontier, type Scratch, type StepResult } from './frontier.ts';
@@ -118,7 +119,7 @@ export class KeyStream {
     if (operation.position < this.reached && (this.restart?.position ?? Infinity) > operation.position) {
       this.restart = operation;
     }
-    if (this.isJudged(operation.ended)) this.events.push(operation);
+    if (isJudged(this.model, operation.ended)) this.events.push(operation);
   }
 
   /** Checks the events that were added. After a failure, the stream must not be used again. */
@@ -179,17 +180,12 @@ export class KeyStream {
     const { ended } = operation;
     if (ended !== null && ended.outcome !== 'info' && operation.end <= index) {
       if (index === Infinity) operation.before = null;
-      if (this.isJudged(ended)) operation.slot = frontier.call(this.knownClass(operation, ended), operation.end);
+      if (isJudged(this.model, ended)) operation.slot = frontier.call(this.knownClass(operation, ended), operation.end);
       return;
     }
     if (index === Infinity && ended === null) operation.before = frontier.copy();
     const unknown = this.unknownClass(operation);
     if (unknown >= 0) frontier.callInfo(unknown);
-  }
-
-  /** Whether the outcome tells something about the state: the operation took effect, or its failure is an observation. */
-  private isJudged(ended: Operation): boolean {
-    return ended.outcome === 'ok' || (ended.outcome === 'fail' && this.model.observes?.(ended) === true);
   }
 
   private knownClass(operation: TrackedOperation, ended: Operation): number {

@@ -18,6 +18,7 @@ import { rollbacksIn } from '../../../history/backups.ts';
 import { columnsOf, type OperationColumns } from '../../../history/columns/columns.ts';
 import type { AnswerKind } from '../../../history/event.ts';
 import { type History, hasTimes } from '../../../history/history.ts';
+import { type Quantiles, quantiles } from '../answer-times.ts';
 import { type Ages, fresh } from './ages.ts';
 import { elementAges } from './elements.ts';
 import { valueAges } from './values.ts';
@@ -30,7 +31,7 @@ export interface Staleness {
   /** How many of them were out of date. */
   readonly stale: number;
   /** The ages of the stale reads; null when there are none. */
-  readonly age: { readonly p50: Nanos; readonly p99: Nanos; readonly max: Nanos } | null;
+  readonly age: Quantiles | null;
   /** Stale reads, the oldest answers first; at most 10,000. */
   readonly oldest: readonly { readonly operation: number; readonly age: Nanos }[];
   /**
@@ -88,12 +89,6 @@ function summarise(of: Staleness['of'], ages: Ages, columns: OperationColumns): 
     histogram: histogram(sorted),
     byNode: Object.fromEntries(tallies) as Staleness['byNode'],
   };
-}
-
-function quantiles(sorted: Float64Array): Staleness['age'] {
-  if (sorted.length === 0) return null;
-  const at = (part: number): Nanos => sorted[Math.min(sorted.length - 1, Math.floor(part * sorted.length))] ?? 0;
-  return { p50: at(0.5), p99: at(0.99), max: at(1) };
 }
 
 /** Takes the earlier reads among those of the same age. */

@@ -2,8 +2,9 @@
  * The part of a graph that can have cycles: the components of more than one node. It is usually tiny, so every level can be judged there
  * in no time.
  */
+import { type CycleStep, shortestCycle } from './cycle.ts';
 import { Edges } from './edges.ts';
-import { type Components, type Graph, graphOf } from './graph.ts';
+import { type Components, componentsOf, type Graph, graphOf } from './graph.ts';
 
 export interface CyclicPart {
   readonly graph: Graph;
@@ -25,4 +26,12 @@ export function cyclicPart(whole: Graph, { of, sizes }: Components): CyclicPart 
     }
   }
   return { graph: graphOf(names.length, edges), names };
+}
+
+/** The shortest cycle of edges whose reason is in `mask`, looked for in the cyclic part; null if there is none. */
+export function cycleIn(whole: Graph, mask: number): readonly CycleStep[] | null {
+  const components = componentsOf(whole, mask);
+  if (!components.isCyclic) return null;
+  const { graph, names } = cyclicPart(whole, components);
+  return shortestCycle(graph, { mask })!.map(step => ({ ...step, node: names[step.node]! }));
 }

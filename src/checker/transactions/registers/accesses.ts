@@ -3,7 +3,7 @@
  * them.
  */
 import { assert } from '../../../base/assert.ts';
-import { read, type Transactions } from '../columns.ts';
+import { lastWriteOf, type Transactions } from '../columns.ts';
 import { notOthers, type Proof } from '../inference.ts';
 import type { ReadsFrom } from './reads-from.ts';
 
@@ -33,11 +33,7 @@ export class Accesses {
 
   /** The last one. */
   writeOf(key: number, writer: number): number {
-    const { first, kind, key: keys } = this.transactions;
-    let access = first[writer + 1]! - 1;
-    while (access >= first[writer]! && (kind[access] === read || keys[access] !== key)) access--;
-    assert(access >= first[writer]!, 'a transaction must have written what others conclude from');
-    return access;
+    return lastWriteOf(this.transactions, writer, key);
   }
 
   private find(t: number, isIt: (access: number) => boolean): number {

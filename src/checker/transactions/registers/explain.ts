@@ -6,10 +6,9 @@
  */
 import { present } from '../../../base/assert.ts';
 import type { Transactions } from '../columns.ts';
-import { shortestCycle } from '../graph/cycle.ts';
-import { cyclicPart } from '../graph/cyclic-part.ts';
+import { cycleIn } from '../graph/cyclic-part.ts';
 import { Edges, reason } from '../graph/edges.ts';
-import { componentsOf, type Graph, graphOf } from '../graph/graph.ts';
+import { type Graph, graphOf } from '../graph/graph.ts';
 import { type Path, shortestPath } from '../graph/path.ts';
 import { nobody, type Proof } from '../inference.ts';
 import { cycleAnomaly } from '../judge-graph.ts';
@@ -27,13 +26,12 @@ export function explainCycle(
   reads: RegisterReads,
   precedence: Precedence,
 ): TransactionAnomaly {
-  const whole = graphOf(precedence.nodes, precedence.edges);
-  const { graph, names } = cyclicPart(whole, componentsOf(whole, everyReason));
-  const steps = present(shortestCycle(graph, { mask: everyReason & ~reason.link }), 'there must be a cycle');
+  const graph = graphOf(precedence.nodes, precedence.edges);
+  const steps = present(cycleIn(graph, everyReason & ~reason.link), 'there must be a cycle');
   const proofs = new Proofs(transactions, reads, precedence);
   const anomaly = cycleAnomaly(
     transactions,
-    steps.map(step => ({ ...step, node: proofs.transactionOf(names[step.node]!) })),
+    steps.map(step => ({ ...step, node: proofs.transactionOf(step.node) })),
     proofs,
   );
   const { cycle } = anomaly;

@@ -2,7 +2,7 @@
  * One principle decides the weak levels. A transaction sees another one, which wrote a key, and reads that key from somebody else: then
  * what it read is the newer version. All such conclusions and no cycle: the level holds.
  */
-import { type Transactions, write } from '../columns.ts';
+import { lastWriteOf } from '../columns.ts';
 import { Edges, reason } from '../graph/edges.ts';
 import { nobody, type Proof } from '../inference.ts';
 import type { Given } from './given.ts';
@@ -37,17 +37,11 @@ export function createConclusions({ transactions, source, below, position }: Giv
       while (edges.from[at] !== from || edges.to[at] !== to || edges.reasons[at] !== why) at++;
       const access = accesses[at]!;
       const key = transactions.key[access]!;
-      if (why === reason.rw) return { accesses: [access, lastWrite(transactions, to, key)] };
+      if (why === reason.rw) return { accesses: [access, lastWriteOf(transactions, to, key)] };
       return {
-        accesses: [lastWrite(transactions, from, key), lastWrite(transactions, to, key)],
+        accesses: [lastWriteOf(transactions, from, key), lastWriteOf(transactions, to, key)],
         because: `#${readers[at]}, which must have seen #${from}, read from #${to}`,
       };
     },
   };
-}
-
-function lastWrite({ first, kind, key }: Transactions, transaction: number, wanted: number): number {
-  let access = first[transaction + 1]! - 1;
-  while (kind[access] !== write || key[access] !== wanted) access--;
-  return access;
 }

@@ -4,10 +4,9 @@
  */
 
 import type { Transactions } from '../columns.ts';
-import { shortestCycle } from '../graph/cycle.ts';
-import { cyclicPart } from '../graph/cyclic-part.ts';
+import { cycleIn } from '../graph/cyclic-part.ts';
 import { Edges, reason } from '../graph/edges.ts';
-import { componentsOf, graphOf } from '../graph/graph.ts';
+import { graphOf } from '../graph/graph.ts';
 import type { Inference } from '../inference.ts';
 import { cycleAnomaly, type Refuted, withStronger } from '../judge-graph.ts';
 import type { TransactionAnomaly } from '../verdict.ts';
@@ -32,14 +31,10 @@ export function judgeWeak(transactions: Transactions, inference: Inference, refu
   const { nodes } = inference;
   const known = withoutRealTime(inference);
   const given = givenOf(transactions, inference, known);
-  const conclude: Readonly<Record<WeakLevel, (conclusions: Conclusions) => void>> = {
-    'monotonic-atomic-view': conclusions => concludeFromReads('monotonic-atomic-view', given, conclusions),
-    'read-atomic': conclusions => concludeFromReads('read-atomic', given, conclusions),
-    causal: conclusions => concludeFromPast(given, conclusions),
-  };
   const anomalyOf = (level: WeakLevel): TransactionAnomaly | null => {
     const conclusions = createConclusions(given);
-    conclude[level](conclusions);
+    if (level === 'causal') concludeFromPast(given, conclusions);
+    else concludeFromReads(level, given, conclusions);
     return contradiction(transactions, { nodes, known, conclusions, level }, inference);
   };
   // The strongest first: usually it holds, and so do the others.
@@ -76,12 +71,8 @@ function contradiction(
   { level, nodes, known, conclusions }: Concluded,
   inference: Inference,
 ): TransactionAnomaly | null {
-  const whole = graphOf(nodes, known, conclusions.edges);
-  const mask = ww | wr | rw | forced | session;
-  const components = componentsOf(whole, mask);
-  if (!components.isCyclic) return null;
-  const { graph, names } = cyclicPart(whole, components);
-  const steps = shortestCycle(graph, { mask })!.map(step => ({ ...step, node: names[step.node]! }));
+  const steps = cycleIn(graphOf(nodes, known, conclusions.edges), ww | wr | rw | forced | session);
+  if (!steps) return null;
   const anomaly = cycleAnomaly(transactions, steps, {
     prove: (from, to, why) => ((why & (rw | forced)) === 0 ? inference : conclusions).prove(from, to, why),
   });

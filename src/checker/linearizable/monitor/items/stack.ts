@@ -8,9 +8,9 @@
  * inside would have been found.
  */
 import { never } from '../../../parts/subhistory.ts';
+import { chains } from '../chains.ts';
 import { none } from '../dense.ts';
 import type { Monitor } from '../monitor.ts';
-import { chains } from './chains.ts';
 import { cover } from './cover.ts';
 import { kinds } from './items.ts';
 import { type ItemConflict, insideByReturn, judgeItems, type Stay } from './judge-items.ts';

@@ -4,6 +4,7 @@
  * come first, then births and reads in the order of their levels, then operations that find the element there.
  */
 import { never, type Subhistory } from '../../../parts/subhistory.ts';
+import { chains } from '../chains.ts';
 import { none } from '../dense.ts';
 import { addition, type GrowingSet, missed, read } from './growing-columns.ts';
 import type { Levels } from './growing-levels.ts';
@@ -18,7 +19,7 @@ export function orderOfLevels(subhistory: Subhistory, set: GrowingSet, levels: L
     if (kinds[classOf[position]!] === missed) moments.add(position, call[position]!);
   }
   const bornAt = new Int32Array(count).fill(none);
-  const readsOf = positionsByClass(subhistory, kinds);
+  const byClass = chains(classOf, kinds.length);
   const { births, reads, firstAdd, lastMiss } = levels;
   let latest = -1;
   let born = 0;
@@ -34,7 +35,7 @@ export function orderOfLevels(subhistory: Subhistory, set: GrowingSet, levels: L
     }
     latest = next;
     for (const own of reads[number]?.classes ?? []) {
-      for (let position = readsOf.first[own]!; position !== none; position = readsOf.next[position]!) {
+      for (let position = byClass.head[own]!; position !== none; position = byClass.next[position]!) {
         const start = Math.max(latest, call[position]!);
         moments.add(position, start);
         next = Math.max(next, start);
@@ -50,17 +51,4 @@ export function orderOfLevels(subhistory: Subhistory, set: GrowingSet, levels: L
     moments.add(position, Math.max(call[position]!, bornAt[element]!));
   }
   return moments.order();
-}
-
-/** The reads of each class, as linked lists. */
-function positionsByClass({ class: classOf, length }: Subhistory, kinds: Uint8Array) {
-  const first = new Int32Array(kinds.length).fill(none);
-  const next = new Int32Array(length).fill(none);
-  for (let position = length - 1; position >= 0; position--) {
-    const own = classOf[position]!;
-    if (kinds[own] !== read) continue;
-    next[position] = first[own]!;
-    first[own] = position;
-  }
-  return { first, next };
 }

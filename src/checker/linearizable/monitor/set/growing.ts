@@ -21,7 +21,7 @@
 import type { Subhistory } from '../../../parts/subhistory.ts';
 import { leastWith } from '../least-with.ts';
 import type { MonitorVerdict } from '../monitor.ts';
-import { type GrowingSet, growingSetOf } from './growing-columns.ts';
+import { growingSetOf } from './growing-columns.ts';
 import { growingCulprits } from './growing-culprits.ts';
 import { levelsOf } from './growing-levels.ts';
 import { orderOfLevels } from './growing-order.ts';
@@ -32,10 +32,6 @@ export function judgeGrowing(subhistory: Subhistory): MonitorVerdict {
   const levels = levelsOf(subhistory, set, last);
   if (levels.contradiction === null) return { validity: 'valid', order: orderOfLevels(subhistory, set, levels) };
   const until = leastWith(last, rank => levelsOf(subhistory, set, rank).contradiction !== null);
-  return { validity: 'invalid', culprits: culpritsAt(subhistory, set, until), until };
-}
-
-function culpritsAt(subhistory: Subhistory, set: GrowingSet, until: number): readonly number[] {
-  const levels = levelsOf(subhistory, set, until);
-  return growingCulprits(subhistory, set, { levels, until });
+  const culprits = growingCulprits(subhistory, set, { levels: levelsOf(subhistory, set, until), until });
+  return { validity: 'invalid', culprits, until };
 }

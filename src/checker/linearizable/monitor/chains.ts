@@ -1,5 +1,5 @@
 /**
- * Groups numbers by their moments, as linked lists. That is fast enough to place millions of operations in time.
+ * Groups numbers by their moments (or by any other small integers), as linked lists. That is fast enough to place millions of operations in time.
  */
 export interface Chains {
   /** By moment: the first number of its list, or -1. */
