@@ -13,8 +13,8 @@ export interface Evidence {
   readonly operations: readonly EvidenceOperation[];
   /** The states in which an order may begin, in words. None of them helps. */
   readonly starts: readonly string[];
-  /** What an order had to respect. @default 'real-time', in evidence of older versions */
-  readonly precedence?: Precedence;
+  /** What an order had to respect. */
+  readonly precedence: Precedence;
   /** Whether `starts` stands for every state, so that nothing that went before matters. */
   readonly anyStart: boolean;
   /** Completed operations that no partial order gets past, those of the longest orders first. */

@@ -50,7 +50,12 @@ export function consistent(
       refuseOtherData(asked, data);
       const holding = holdingOf(data);
       if (holding) return isolation(holding, asked.map(isolationLevel)).check(history, budget);
-      const checkers = singleOperationCheckers(asked, { data, begun: beginning, bail });
+      const checkers = consistencyModels
+        .filter(({ name }) => asked.includes(name))
+        .map(({ name }) => {
+          if (isGuarantee(name)) return guarantee(name, data, beginning);
+          return name === 'linearizable' ? linearizable(beginning, { crew, bail }) : sequential(beginning);
+        });
       return strongest(checkers, withoutEchoes(data, history), budget);
     },
   };
@@ -69,26 +74,6 @@ function modelOf({ header }: History): Model {
 function isolationLevel(name: string): Level {
   if (name === 'linearizable') return 'strict-serializable';
   return name === 'sequential' ? 'session-serializable' : (name as Level);
-}
-
-interface SingleOperations {
-  readonly data: Model;
-  /** The same data as it begins in this history. */
-  readonly begun: Model;
-  readonly bail: boolean;
-}
-
-/** The strongest first. */
-function singleOperationCheckers(
-  asked: readonly string[],
-  { data, begun, bail }: SingleOperations,
-): readonly Checker[] {
-  return consistencyModels
-    .filter(({ name }) => asked.includes(name))
-    .map(({ name }) => {
-      if (isGuarantee(name)) return guarantee(name, data, begun);
-      return name === 'linearizable' ? linearizable(begun, { crew, bail }) : sequential(begun);
-    });
 }
 
 /**

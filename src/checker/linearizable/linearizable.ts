@@ -8,7 +8,7 @@ import type { History } from '../../history/history.ts';
 import { beginningOf } from '../../model/beginning.ts';
 import type { Model } from '../../model/model.ts';
 import type { Checker } from '../checker.ts';
-import { type Consistency, judgeKeys, type KeySearch, workOf } from '../consistency/consistency.ts';
+import { type Consistency, judgeKeys, type KeySearch } from '../consistency/consistency.ts';
 import type { Counterexample } from '../counterexample/counterexample.ts';
 import { firstDefect } from '../counterexample/defect/defect.ts';
 import { subhistoryOf } from '../parts/cut.ts';
@@ -51,7 +51,7 @@ export function linearizable(model: Model, options: LinearizableOptions = {}): C
   };
 }
 
-function linearizability(model: Model): Consistency<Refuted> {
+export function linearizability(model: Model): Consistency<Refuted> {
   const { model: origin, value: initial } = beginningOf(model) ?? { model, value: undefined };
   const { holds = 'other', defect: find } = knownOf(origin);
   return {
@@ -77,14 +77,6 @@ function linearizability(model: Model): Consistency<Refuted> {
         : null;
     },
   };
-}
-
-/** The work on some keys, for this thread or another. */
-export function partsWork(
-  model: Model,
-  means: Parameters<typeof workOf<Refuted>>[2],
-): ReturnType<typeof workOf<Refuted>> {
-  return workOf(model, linearizability(model), means);
 }
 
 function briefly(model: Model, { key }: Part, { subhistory, until }: Refuted): Counterexample {

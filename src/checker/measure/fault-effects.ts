@@ -25,8 +25,6 @@ import { type AnswerTimes, answerTimes, type Served, type Span, servedIn } from 
 import { askedUntil } from './asked-until.ts';
 import { longestPause } from './longest-pause.ts';
 
-export type { Served } from './answer-times.ts';
-
 export interface FaultEffect {
   /** See `FaultRecord.id`. */
   readonly id: number;

@@ -1,32 +1,19 @@
 /**
  * Makes subhistories out of columns or lists of operations.
  */
-import type { ColumnOperations } from '../../history/columns/columns.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Model } from '../../model/model.ts';
 import { type Classification, classify, unjudged } from './classify.ts';
-import type { GroupedColumns } from './grouped.ts';
-import { type Source, sourceOfKey, sourceOfList } from './source.ts';
+import { type Source, sourceOfList } from './source.ts';
 import { type Classes, never, type Subhistory } from './subhistory.ts';
-
-/** The subhistory of one key. Errors: `UNSUPPORTED_OPERATION`. */
-export function subhistoryOfKey(
-  model: Model,
-  {
-    operations,
-    grouped,
-    key,
-  }: { readonly operations: ColumnOperations; readonly grouped: GroupedColumns; readonly key: number },
-): Subhistory {
-  return cut(model, sourceOfKey(operations, grouped, key));
-}
 
 /** The subhistory of these operations, which are in order of their calls. Errors: `UNSUPPORTED_OPERATION`. */
 export function subhistoryOf(model: Model, operations: readonly Operation[]): Subhistory {
   return cut(model, sourceOfList(operations));
 }
 
-function cut(model: Model, source: Source): Subhistory {
+/** Errors: `UNSUPPORTED_OPERATION`. */
+export function cut(model: Model, source: Source): Subhistory {
   const classification = classify(model, source);
   const { of } = classification;
   const { length, ranks } = sizes(source, of);

@@ -8,8 +8,9 @@ import { ColumnOperations } from '../../history/columns/columns.ts';
 import type { Operations } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { keyOf, type Model } from '../../model/model.ts';
-import { subhistoryOf, subhistoryOfKey } from './cut.ts';
+import { cut, subhistoryOf } from './cut.ts';
 import { type GroupedColumns, groupByKey } from './grouped.ts';
+import { sourceOfKey } from './source.ts';
 import type { Subhistory } from './subhistory.ts';
 
 export interface Part {
@@ -51,7 +52,7 @@ export function keysOf(model: Model, operations: ColumnOperations, grouped: Grou
       key: name,
       size: ids.length,
       operations: () => Array.from(ids, id => operations.get(id)),
-      subhistory: () => subhistoryOfKey(model, { operations, grouped, key }),
+      subhistory: () => cut(model, sourceOfKey(operations, grouped, key)),
       grouped,
     };
   });

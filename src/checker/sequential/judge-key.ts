@@ -7,6 +7,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { Model } from '../../model/model.ts';
 import type { KeySearch } from '../consistency/consistency.ts';
 import { judgedOperations } from '../parts/parts.ts';
+import type { SearchOutcome } from '../parts/share-budget.ts';
 import type { Subhistory } from '../parts/subhistory.ts';
 import { searchOrder } from './search.ts';
 import { isValueModel } from './values.ts';
@@ -18,12 +19,15 @@ const stepsPerLook = 32;
 
 export class Decision implements KeySearch {
   readonly subhistory: Subhistory;
+  readonly why = null;
+  /** Configurations, and orders of versions, that were looked at. */
+  states = 0;
+  /** After `invalid`: what alone shows it, if it is as simple as that. */
+  conflict: Conflict | null = null;
   private readonly steps: Generator<void, readonly Operation[] | null>;
   private order: readonly Operation[] | null = null;
-  private outcome: 'valid' | 'invalid' | 'paused' = 'paused';
-  private found: Conflict | null = null;
+  private outcome: SearchOutcome = 'paused';
   private isSearched = false;
-  private spent = 0;
 
   constructor(model: Model, subhistory: Subhistory) {
     this.subhistory = subhistory;
@@ -38,24 +42,12 @@ export class Decision implements KeySearch {
     return this.isSearched ? 'search' : 'version-order';
   }
 
-  readonly why = null;
-
-  /** Configurations, and orders of versions, that were looked at. */
-  get states(): number {
-    return this.spent;
-  }
-
-  /** After `invalid`: what alone shows it, if it is as simple as that. */
-  get conflict(): Conflict | null {
-    return this.found;
-  }
-
-  run(limit: number, isOver: () => boolean): 'valid' | 'invalid' | 'paused' {
+  run(limit: number, isOver: () => boolean): SearchOutcome {
     for (let count = 0; this.outcome === 'paused' && count < limit; count++) {
       if (count % stepsPerLook === stepsPerLook - 1 && isOver()) break;
       const step = this.steps.next();
       if (step.done !== true) {
-        this.spent++;
+        this.states++;
         continue;
       }
       this.order = step.value;
@@ -85,7 +77,7 @@ export class Decision implements KeySearch {
   }
 
   private refused(conflict: Conflict): null {
-    this.found = conflict;
+    this.conflict = conflict;
     return null;
   }
 }

@@ -48,7 +48,7 @@ export class LiveCheck implements AsyncDisposable {
   private over = false;
 
   constructor(options: LiveOptions) {
-    const { model, memoryMb = defaultMemoryMb, entry } = options;
+    const { model, memoryMb = 512, entry } = options;
     const task: LiveTask = { model };
     this.options = options;
     this.worker = new Worker(entry ?? compiledFile('checker/linearizable/live/live-worker.js'), {
@@ -112,8 +112,6 @@ export class LiveCheck implements AsyncDisposable {
     this.waiting = [];
   }
 }
-
-const defaultMemoryMb = 512;
 
 function reasonOf(error: Error & { readonly code?: string }, memoryMb: number): string {
   return error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? `it needed more than ${memoryMb} MB` : error.message;

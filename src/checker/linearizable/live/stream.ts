@@ -50,6 +50,10 @@ interface OpenCall {
 }
 
 export class LinearizabilityStream {
+  /** The keys that were given up. Nothing is known about them. */
+  readonly givenUp = new Set<Key | null>();
+  /** Why the check has stopped, in words, or null. */
+  stopped: string | null = null;
   private readonly model: Model;
   private readonly functions: ReadonlySet<string>;
   private readonly scratch: Scratch;
@@ -57,7 +61,6 @@ export class LinearizabilityStream {
   private readonly interval: number;
   private readonly awake = new Map<Key | null, KeyStream>();
   private readonly asleep = new Map<Key | null, SavedFrontier>();
-  private readonly lost = new Set<Key | null>();
   private readonly open = new Map<ProcessId, OpenCall>();
   private readonly touched = new Map<KeyStream, Key | null>();
   private readonly fewKeys: number;
@@ -65,7 +68,6 @@ export class LinearizabilityStream {
   private operations = 0;
   private unchecked = 0;
   private alarm: Alarm | null = null;
-  private hindrance: string | null = null;
 
   constructor(model: Model, options: StreamOptions = {}) {
     this.model = model;
@@ -82,7 +84,7 @@ export class LinearizabilityStream {
    * There is at most one alarm.
    */
   add(event: HistoryEvent): Alarm | null {
-    if (this.alarm !== null || this.hindrance !== null) return this.alarm;
+    if (this.alarm !== null || this.stopped !== null) return this.alarm;
     if (event.type === 'invoke') this.call(event);
     else if (event.type === 'ok' || event.type === 'fail' || event.type === 'info') this.complete(event);
     else return null;
@@ -106,16 +108,6 @@ export class LinearizabilityStream {
     return this.alarm;
   }
 
-  /** The keys that were given up. Nothing is known about them. */
-  get givenUp(): ReadonlySet<Key | null> {
-    return this.lost;
-  }
-
-  /** Why the check has stopped, in words, or null. */
-  get stopped(): string | null {
-    return this.hindrance;
-  }
-
   /** How much is kept in memory. */
   get size(): {
     readonly keys: number;
@@ -135,10 +127,10 @@ export class LinearizabilityStream {
 
   private call(event: InvokeEvent): void {
     const asked = askedBy(event, this.operations++);
-    this.hindrance = this.hindranceOf(asked);
-    if (this.hindrance !== null) return;
+    this.stopped = this.hindranceOf(asked);
+    if (this.stopped !== null) return;
     const key = keyOf(this.model, asked);
-    const stream = this.lost.has(key) ? null : this.streamOf(key);
+    const stream = this.givenUp.has(key) ? null : this.streamOf(key);
     this.open.set(event.process, { key, stream, operation: stream?.call(asked) ?? null });
     if (stream !== null) this.touched.set(stream, key);
   }
@@ -146,7 +138,7 @@ export class LinearizabilityStream {
   private complete(event: CompletionEvent): void {
     const { key, stream, operation } = present(this.open.get(event.process), 'every completion has an invocation');
     this.open.delete(event.process);
-    if (stream === null || operation === null || this.lost.has(key)) return;
+    if (stream === null || operation === null || this.givenUp.has(key)) return;
     stream.ended(operation, event);
     this.touched.set(stream, key);
   }
@@ -162,7 +154,7 @@ export class LinearizabilityStream {
   }
 
   private giveUp(key: Key | null): void {
-    this.lost.add(key);
+    this.givenUp.add(key);
     this.awake.delete(key);
   }
 

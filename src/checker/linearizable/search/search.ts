@@ -66,7 +66,8 @@ export class Search {
   private end: Origin | null = null;
   private outcome: SearchOutcome = 'paused';
   private steps = 0;
-  private lastFailure = -1;
+  /** Rank of the latest return at which an order failed. After `invalid`: no later event was needed for the verdict. */
+  deepest = -1;
   /** Rank of the farthest return that was reached. */
   private farthest = -1;
   /** Rank of the latest failure since that return was reached. */
@@ -98,11 +99,6 @@ export class Search {
   /** How many configurations are kept. */
   get states(): number {
     return this.nodes.count;
-  }
-
-  /** Rank of the latest return at which an order failed. After `invalid`: no later event was needed for the verdict. */
-  get deepest(): number {
-    return this.lastFailure;
   }
 
   /** Goes on for at most `limit` steps, or until `isOver` returns true, which is asked now and then. */
@@ -208,7 +204,7 @@ export class Search {
   }
 
   private note(at: number, lostAt: number): void {
-    this.lastFailure = Math.max(this.lastFailure, at, lostAt);
+    this.deepest = Math.max(this.deepest, at, lostAt);
     if (at <= this.farthest) {
       this.stuckAt = Math.max(this.stuckAt, lostAt);
       return;

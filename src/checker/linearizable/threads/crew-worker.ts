@@ -5,9 +5,10 @@ import { workerData } from 'node:worker_threads';
 import { threadClock } from '../../../base/time.ts';
 import { ColumnOperations } from '../../../history/columns/columns.ts';
 import { modelByName } from '../../../model/catalogue.ts';
+import { workOf } from '../../consistency/consistency.ts';
 import { keysOf } from '../../parts/parts.ts';
 import { decide } from '../../parts/share-budget.ts';
-import { partsWork } from '../linearizable.ts';
+import { linearizability } from '../linearizable.ts';
 import type { CrewTask } from './crew.ts';
 import { budgetIn, leave, writeOutcomes } from './shared-memory.ts';
 
@@ -17,7 +18,9 @@ try {
   const all = keysOf(model, new ColumnOperations(columns), grouped);
   const parts = Array.from(listed, index => all[index]!);
   const clock = threadClock(zeroMs);
-  const decided = decide(partsWork(model, { parts, budget, clock, bail, shared: budgetIn(memory) }));
+  const decided = decide(
+    workOf(model, linearizability(model), { parts, budget, clock, bail, shared: budgetIn(memory) }),
+  );
   writeOutcomes(memory, { parts, decided, thread });
 } finally {
   leave(memory);

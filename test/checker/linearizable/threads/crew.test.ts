@@ -8,7 +8,8 @@ import { compiledFile } from '../../../../src/base/package-files.ts';
 import { systemClock, threadTimeMs } from '../../../../src/base/time.ts';
 import { check, type SimpleEvent } from '../../../../src/checker/check.ts';
 import { defaultBudget } from '../../../../src/checker/checker.ts';
-import { linearizable, partsWork } from '../../../../src/checker/linearizable/linearizable.ts';
+import { workOf } from '../../../../src/checker/consistency/consistency.ts';
+import { linearizable, linearizability } from '../../../../src/checker/linearizable/linearizable.ts';
 import { type CrewTask, crew } from '../../../../src/checker/linearizable/threads/crew.ts';
 import {
   allocateMemory,
@@ -66,7 +67,7 @@ describe('keys that several threads judge', () => {
   test('have their outcomes in shared memory', { timeout: 120_000 }, async () => {
     const { operations } = historyOf(mixed);
     const parts = partsOf(queue, operations);
-    const here = decide(partsWork(queue, { parts, budget, clock: systemClock() }));
+    const here = decide(workOf(queue, linearizability(queue), { parts, budget, clock: systemClock() }));
     const memory = allocateMemory(
       parts.map(({ size }) => size),
       { threads: 1, deadline: 60e9 },

@@ -20,6 +20,7 @@ function evidence(partials: readonly PartialLinearization[]): Evidence {
   return {
     operations: [],
     starts: [],
+    precedence: 'real-time',
     anyStart: false,
     blocked: [],
     partials,
