@@ -16,6 +16,7 @@ import { assert, present } from '../base/assert.ts';
 import type { NodeName } from '../base/names.ts';
 import { showValue } from '../base/text.ts';
 import type { Completion, Invocation } from '../history/event.ts';
+import { answerOfOtherType, malformedAnswer } from '../history/malformed-answer.ts';
 import { errorOfCode } from '../runtime/stdio/errors.ts';
 import type { Body } from '../runtime/stdio/message.ts';
 import { type Endpoint, NotDeliveredError } from '../runtime/stdio/network/endpoint.ts';
@@ -54,14 +55,13 @@ async function ask({ endpoint, node, body }: { endpoint: Endpoint; node: NodeNam
 }
 
 function success({ reply, exchange, node }: { reply: Body; exchange: Exchange; node: NodeName }): Completion {
-  if (reply.type !== exchange.reply) {
-    return { type: 'info', error: `${node} answered with ${showValue(reply.type)} instead of "${exchange.reply}"` };
-  }
+  const expected = { node, type: exchange.reply };
+  if (reply.type !== expected.type) return { type: 'info', error: answerOfOtherType(expected, reply.type) };
   try {
     return exchange.result ? { type: 'ok', value: exchange.result(reply) } : { type: 'ok' };
   } catch (error) {
     if (!(error instanceof Malformed)) throw error;
-    return { type: 'info', error: `malformed ${exchange.reply} of ${node}: ${error.message}` };
+    return { type: 'info', error: malformedAnswer(expected, error.message) };
   }
 }
 

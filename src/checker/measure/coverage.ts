@@ -13,6 +13,7 @@
  */
 import { countOf, cut, enumerate, showCount } from '../../base/text.ts';
 import { describeFault, isForeign } from '../../history/event.ts';
+import { isMalformedAnswer } from '../../history/malformed-answer.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { commandKind } from '../../history/own-tests/test-command.ts';
 import type { FaultWindow, History } from '../../history/history.ts';
@@ -105,17 +106,13 @@ function unreadAnswers(history: History): string | null {
   if (Object.values(availabilityOf(history).byFunction).every(({ info }) => info === 0)) return null;
   const found: string[] = [];
   for (const { id, f, outcome, error } of history.operations) {
-    const why = outcome === 'info' && error !== null ? (whyUnrecorded(error) ?? whyMalformed(error)) : null;
+    if (outcome !== 'info' || error === null) continue;
+    const why = isMalformedAnswer(error) ? error : whyUnrecorded(error);
     // The path into a value may have hundreds of steps.
     if (why !== null) found.push(`${f} #${id}: ${why.replace(/^\S+/, path => cut(path, 40))}`);
   }
   if (found.length === 0) return null;
   return `${countOf(found.length, 'answer')} could not be judged, and may have been wrong; the first, of ${found[0]}. Mend the store, or its client if the store did not say that`;
-}
-
-/** What the client of Maelstrom's protocol says of an answer that breaks it. */
-function whyMalformed(error: string): string | null {
-  return /^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/.test(error) ? error : null;
 }
 
 export function coverageOf(history: History, expected: Expectation = {}): Coverage {
