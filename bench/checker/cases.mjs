@@ -81,7 +81,7 @@ export function corpusCases(directory) {
  * no open write, crashed ones included, may have written its value; so an invalid history needs more values if many
  * writes are open.
  */
-export function valuesFor({ kind, operations, clients, info, validity }) {
+function valuesFor({ kind, operations, clients, info, validity }) {
   if (validity === 'valid') return 5;
   // Near the end of a short history there are few reads to choose from.
   const isTight = clients > 10 || (clients === 10 && operations < 1e4);

@@ -1,11 +1,11 @@
 /**
  * Runs our checker on histories and reports verdicts, times and memory, in the same form as `porcupine/main.go`.
  *
- *     node --expose-gc bench/checker/ours.mjs --model NAME [--timeout 60] [--once] [--read-only] HISTORY...
+ *     node --expose-gc bench/checker/ours.mjs --model NAME [--timeout 60] [--read-only] HISTORY...
  *
  * Prints JSON objects, one on each line. For each history there is `loaded`; `first`, with the verdict and the
  * measurements of the first check, which is cold for the first history; and `warm`, with the medians of further checks,
- * unless `--once` is given or the first check took more than 5 s. The time to read the file is only in `loaded`; memory
+ * unless the first check took more than 5 s. The time to read the file is only in `loaded`; memory
  * includes the operations. Like Porcupine, a check ends with the first invalid key. Unlike Porcupine, it also replays
  * the order of a valid history. The time to minimise and explain a counterexample is reported separately, as
  * `explained`.
@@ -30,7 +30,6 @@ const { values, positionals } = parseArgs({
   options: {
     model: { type: 'string' },
     timeout: { type: 'string', default: '60' },
-    once: { type: 'boolean', default: false },
     'read-only': { type: 'boolean', default: false },
   },
 });
@@ -53,7 +52,7 @@ for (const path of positionals) {
 function run(history) {
   const { verdict, algorithm, ms, cpuMs, reason } = check(history);
   report({ phase: 'first', verdict, algorithm, ms, cpuMs, peakMb: memory('VmHWM'), reason });
-  if (values.once || verdict === 'unknown' || ms > warmTooLongMs) return;
+  if (verdict === 'unknown' || ms > warmTooLongMs) return;
   const runs = [];
   const begin = performance.now();
   while (runs.length < warmAtMost && (runs.length < warmAtLeast || performance.now() - begin < warmTotalMs)) {
