@@ -19,6 +19,7 @@ const program = await load(
   'src/checker/parts/cut.ts',
   'src/checker/parts/window.ts',
   'src/model/catalogue.ts',
+  'test/checker/linearizable/replay.ts',
 );
 const { models, knownOf, subhistoryOf } = program;
 

@@ -6,7 +6,7 @@
  * A process does nothing after a crash; its client goes on as a new process.
  */
 import { randomFrom } from '../../checker/random.mjs';
-import { blocked, objects, refused } from './objects.mjs';
+import { blocked, objectFor, refused } from './objects.mjs';
 
 const nanosPerIndex = 1e6;
 
@@ -18,7 +18,7 @@ export function historyOf(model, { seed, number, most }) {
   const random = randomFrom(`${seed} ${model} ${number}`);
   const [crashes, spoils, clear] = [1, 2, 4].map(bit => (number & bit) !== 0);
   const keys = random.below(8) === 0 ? ['x', 'y'] : [null];
-  const objectOf = new Map(keys.map(key => [key, objects[model](random, clear)]));
+  const objectOf = new Map(keys.map(key => [key, objectFor(model, random, clear)]));
   const history = { random, keys, objectOf, operations: [], events: [] };
   simulate(history, { crashes, clients: 2 + random.below(3), count: 2 + random.below(most - 1) });
   const isSpoilt = spoils && spoil(history);

@@ -3,7 +3,6 @@
  * alone, and the event up to which it says that the history is impossible.
  */
 import { happenedBy } from './oracle.mjs';
-import { orderFault } from './replay.mjs';
 
 export function monitorJudge({ program, model, oracle }) {
   const { monitor } = program.knownOf(model);
@@ -14,13 +13,15 @@ export function monitorJudge({ program, model, oracle }) {
       if (verdict.validity === 'inapplicable') return undefined;
       const expected = first === null ? 'valid' : 'invalid';
       if (verdict.validity !== expected) return `says ${verdict.validity}, but it is ${expected}`;
-      const operationsAt = positions => Array.from(positions, position => subhistory.operation(position));
-      if (verdict.validity === 'valid') return orderFault(model, operations, operationsAt(verdict.order));
+      if (verdict.validity === 'valid') {
+        const ids = Array.from(verdict.order, position => subhistory.id[position]);
+        return program.witnessFault(model, operations, ids);
+      }
       const until = subhistory.time(verdict.until);
       if (oracle.explains(happenedBy(operations, until)))
         return `says that it is impossible at event ${until}, but it is not yet`;
       if (verdict.culprits === null) return null;
-      const culprits = operationsAt(verdict.culprits);
+      const culprits = verdict.culprits.map(position => subhistory.operation(position));
       const named = culprits.map(({ id }) => `#${id}`).join(', ');
       if (new Set(culprits).size < culprits.length) return `names a culprit twice: ${named}`;
       return oracle.explains(culprits) ? `the culprits ${named} alone are possible` : null;

@@ -1,6 +1,5 @@
 /**
- * A simulated object for each model. They do not use the models, on purpose: an object applies one operation at a time,
- * so its answers are right by construction.
+ * What is asked of the simulated object of each model, and how its answers are changed. The objects are those of the tests.
  *
  * For `clear` objects, the values tell which operations belong together, as the monitors need it: every value is
  * written once, a counter changes by one amount, and so on. Other objects get few values, which collide.
@@ -9,45 +8,44 @@
  * process)` returns the result, `blocked` or `refused`. `change(operation, operations)` changes an answer, and returns
  * whether it could.
  */
+import { load } from '../../load.mjs';
+
+const { kindOf } = await load('test/checker/linearizable/histories.ts');
 
 /** The operation cannot take effect now. */
 export const blocked = Symbol('blocked');
 /** The operation did not take effect, and its failure is an observation. */
 export const refused = Symbol('refused');
 
-/** The objects by the name of their model. */
-export const objects = {
-  register: registerObject,
-  'cas-register': casObject,
-  set: setObject,
-  queue: (random, clear) =>
-    itemsObject(random, { insert: 'enqueue', remove: 'dequeue', value: valuesFor(random, clear), take: takeFirst }),
-  stack: (random, clear) =>
-    itemsObject(random, { insert: 'push', remove: 'pop', value: valuesFor(random, clear), take: items => items.pop() }),
-  'priority-queue': (random, clear) =>
-    itemsObject(random, {
-      insert: 'insert',
-      remove: 'remove-min',
-      value: prioritiesFor(random, clear),
-      take: items => takeLeast(random, items),
-    }),
-  bag: (random, clear) =>
-    itemsObject(random, {
-      insert: 'put',
-      remove: 'take',
-      value: valuesFor(random, clear),
-      take: items => (items.length === 0 ? undefined : items.splice(random.below(items.length), 1)[0]),
-    }),
-  log: logObject,
-  counter: counterObject,
-  mutex: mutexObject,
-  'unowned-mutex': unownedMutexObject,
-  'fenced-mutex': fencedMutexObject,
-  semaphore: semaphoreObject,
-  kv: kvObject,
-  'list-append': random => transactionsObject(random, 'append'),
-  'rw-register': random => transactionsObject(random, 'w'),
+/** Each takes the random numbers, whether the object is clear, and its `apply`. It may return another `apply`. */
+const clients = {
+  register: registerClient,
+  'cas-register': casClient,
+  set: setClient,
+  queue: itemsClient('enqueue', 'dequeue', valuesFor),
+  stack: itemsClient('push', 'pop', valuesFor),
+  'priority-queue': itemsClient('insert', 'remove-min', prioritiesFor),
+  bag: itemsClient('put', 'take', valuesFor),
+  log: logClient,
+  counter: counterClient,
+  mutex: mutexClient,
+  'unowned-mutex': unownedMutexClient,
+  'fenced-mutex': fencedMutexClient,
+  semaphore: semaphoreClient,
+  kv: kvClient,
+  'list-append': (random, _, apply) => transactionsClient(random, apply, 'append'),
+  'rw-register': (random, _, apply) => transactionsClient(random, apply, 'w'),
 };
+
+export function objectFor(model, random, clear) {
+  const object = kindOf(model).create(random.below);
+  const apply = (f, input, process) => {
+    const answer = object({ f, input }, process);
+    if (answer === null) return blocked;
+    return answer.outcome === 'fail' ? refused : answer.output;
+  };
+  return { apply, change: () => false, ...clients[model](random, clear, apply) };
+}
 
 const few = [null, 0, 1, 2];
 const pick = (random, list) => list[random.below(list.length)];
@@ -77,30 +75,23 @@ function giveOutput(operation, output) {
   return true;
 }
 
-function registerObject(random, clear) {
+function registerClient(random, clear) {
   const value = registerValuesFor(random, clear);
-  let current = null;
   return {
     ask: (_, serial) => (random.below(2) === 0 ? ['read', null] : ['write', value(serial)]),
-    apply(f, input) {
-      if (f === 'read') return current;
-      current = input;
-      return undefined;
-    },
     change: (operation, operations) => operation.f === 'read' && giveOutput(operation, otherValue(random, operations)),
   };
 }
 
-function casObject(random, clear) {
+function casClient(random, clear, apply) {
   const value = registerValuesFor(random, clear);
   const made = [null];
-  let current = null;
   const ask = serial => {
     const roll = random.below(8);
     if (roll < 3) return ['read', null];
     const to = value(serial);
     if (roll < 5) return ['write', to];
-    const from = random.below(4) > 0 ? current : pick(random, clear ? made : few);
+    const from = random.below(4) > 0 ? apply('read') : pick(random, clear ? made : few);
     return ['cas', [from, to]];
   };
   return {
@@ -108,12 +99,6 @@ function casObject(random, clear) {
       const [f, input] = ask(serial);
       if (f !== 'read') made.push(f === 'write' ? input : input[1]);
       return [f, input];
-    },
-    apply(f, input) {
-      if (f === 'read') return current;
-      if (f === 'cas' && input[0] !== current) return refused;
-      current = f === 'write' ? input : input[1];
-      return undefined;
     },
     change(operation, operations) {
       if (operation.f === 'read') return giveOutput(operation, otherValue(random, operations));
@@ -127,24 +112,21 @@ function casObject(random, clear) {
 }
 
 /** A clear set is never read as a whole, or nothing is removed from it. */
-function setObject(random, clear) {
+function setClient(random, clear, apply) {
   const functions = !clear
     ? ['add', 'add', 'remove', 'contains', 'read', 'read']
     : random.below(2) === 0
       ? ['add', 'add', 'contains', 'read', 'read']
       : ['add', 'add', 'remove', 'contains', 'contains'];
-  const elements = new Set();
   return {
     ask() {
       const f = pick(random, functions);
       return [f, f === 'read' ? null : random.below(3)];
     },
     apply(f, input) {
-      if (f === 'read') return [...elements];
-      if (f === 'contains') return elements.has(input);
-      if (f === 'add') elements.add(input);
-      else elements.delete(input);
-      return undefined;
+      const result = apply(f, input);
+      // Changes do not say whether they changed the set.
+      return f === 'add' || f === 'remove' ? undefined : result;
     },
     change(operation) {
       if (operation.f === 'contains') return giveOutput(operation, !operation.output);
@@ -156,32 +138,18 @@ function setObject(random, clear) {
   };
 }
 
-function itemsObject(random, { insert, remove, value, take }) {
-  const items = [];
-  return {
-    ask: (_, serial) => (random.below(2) === 0 ? [remove, null] : [insert, value(serial)]),
-    apply(f, input) {
-      if (f === remove) return take(items) ?? null;
-      items.push(input);
-      return undefined;
-    },
-    change(operation, operations) {
-      if (operation.f !== remove) return false;
-      const { input } = pick(random, operations);
-      return giveOutput(operation, input === null && random.below(4) === 0 ? 7 : input);
-    },
+function itemsClient(insert, remove, values) {
+  return (random, clear) => {
+    const value = values(random, clear);
+    return {
+      ask: (_, serial) => (random.below(2) === 0 ? [remove, null] : [insert, value(serial)]),
+      change(operation, operations) {
+        if (operation.f !== remove) return false;
+        const { input } = pick(random, operations);
+        return giveOutput(operation, input === null && random.below(4) === 0 ? 7 : input);
+      },
+    };
   };
-}
-
-const takeFirst = items => items.shift();
-
-const priorityOf = value => (Array.isArray(value) ? value[0] : value);
-
-/** Removes any of the values with the best priority. */
-function takeLeast(random, items) {
-  const least = Math.min(...items.map(priorityOf));
-  const places = [...items.keys()].filter(place => priorityOf(items[place]) === least);
-  return places.length === 0 ? undefined : items.splice(pick(random, places), 1)[0];
 }
 
 /** Values are numbers, or pairs of which some have the same priority. */
@@ -193,16 +161,14 @@ function prioritiesFor(random, clear) {
   };
 }
 
-function logObject(random, clear) {
+function logClient(random, clear, apply) {
   const value = valuesFor(random, clear);
   const tells = random.below(4) > 0;
-  const entries = [];
   return {
     ask: (_, serial) => (random.below(5) < 2 ? ['read', null] : ['append', value(serial)]),
     apply(f, input) {
-      if (f === 'read') return [...entries];
-      const offset = entries.push(input) - 1;
-      return tells ? offset : undefined;
+      const result = apply(f, input);
+      return f === 'read' || tells ? result : undefined;
     },
     change(operation, operations) {
       const { f, output } = operation;
@@ -216,7 +182,7 @@ function logObject(random, clear) {
   };
 }
 
-function counterObject(random, clear) {
+function counterClient(random, clear) {
   const amount = random.below(4) - 1;
   const changes =
     amount === 1
@@ -230,7 +196,6 @@ function counterObject(random, clear) {
             ['add', -1],
           ]
         : [['add', 2 * amount]];
-  let count = 0;
   const anyChange = () =>
     pick(random, [
       ['increment', null],
@@ -242,86 +207,67 @@ function counterObject(random, clear) {
       if (random.below(5) < 2) return ['read', null];
       return clear ? pick(random, changes) : anyChange();
     },
-    apply(f, input) {
-      if (f === 'read') return count;
-      count += f === 'add' ? input : f === 'increment' ? 1 : -1;
-      return undefined;
-    },
     change: operation =>
       operation.f === 'read' && giveOutput(operation, operation.output + pick(random, [-2, -1, 1, 2, 0.5])),
   };
 }
 
-function mutexObject(random) {
-  let holder = null;
+/** Keeps the processes that hold a lock, so that clients mostly ask for what is possible. */
+function watched(apply) {
+  const holders = [];
   return {
-    ask: process => [random.below(8) > 0 === (holder === process) ? 'release' : 'acquire', null],
-    apply(f, _, process) {
-      if (holder !== (f === 'acquire' ? null : process)) return blocked;
-      holder = f === 'acquire' ? process : null;
-      return undefined;
-    },
-    change: () => false,
-  };
-}
-
-function unownedMutexObject(random) {
-  let isHeld = false;
-  return {
-    ask: () => [random.below(8) > 0 === isHeld ? 'release' : 'acquire', null],
-    apply(f) {
-      if (isHeld !== (f === 'release')) return blocked;
-      isHeld = !isHeld;
-      return undefined;
-    },
-    change: () => false,
-  };
-}
-
-function fencedMutexObject(random) {
-  const lock = mutexObject(random);
-  let token = 0;
-  return {
-    ask: lock.ask,
+    holders,
     apply(f, input, process) {
-      if (lock.apply(f, input, process) === blocked) return blocked;
-      return f === 'acquire' ? (token += 1 + random.below(2)) : undefined;
+      const result = apply(f, input, process);
+      if (result === blocked) return blocked;
+      // Where anybody may release the lock, the process is not found, and the last holder goes.
+      if (f === 'release') holders.splice(holders.indexOf(process), 1);
+      else holders.push(process);
+      return result;
     },
+  };
+}
+
+function mutexClient(random, _, apply) {
+  const lock = watched(apply);
+  return {
+    ...lock,
+    ask: process => [random.below(8) > 0 === lock.holders.includes(process) ? 'release' : 'acquire', null],
+  };
+}
+
+function unownedMutexClient(random, _, apply) {
+  const lock = watched(apply);
+  return { ...lock, ask: () => [random.below(8) > 0 === lock.holders.length > 0 ? 'release' : 'acquire', null] };
+}
+
+function fencedMutexClient(random, clear, apply) {
+  return {
+    ...mutexClient(random, clear, apply),
     change: operation =>
       operation.f === 'acquire' && giveOutput(operation, pick(random, [null, '1', 0, 1, 2, 3, 4, 5, 6, 1.5])),
   };
 }
 
 /** If it is not clear, some clients name another number of permits. */
-function semaphoreObject(random, clear) {
+function semaphoreClient(random, clear, apply) {
   const permits = 1 + random.below(3);
-  const holders = [];
+  const lock = watched(apply);
   return {
+    ...lock,
     ask(process) {
-      if (random.below(8) < (holders.includes(process) ? 5 : 1)) return ['release', null];
+      if (random.below(8) < (lock.holders.includes(process) ? 5 : 1)) return ['release', null];
       return ['acquire', clear || random.below(4) > 0 ? permits : 1 + random.below(3)];
     },
-    apply(f, input, process) {
-      if (f === 'acquire') return holders.length < input && holders.push(process) > 0 ? undefined : blocked;
-      const place = holders.indexOf(process);
-      return place !== -1 && holders.splice(place, 1).length === 1 ? undefined : blocked;
-    },
-    change: () => false,
   };
 }
 
-function kvObject(random) {
+function kvClient(random) {
   const texts = ['', 'a', 'b', 'ab'];
-  let text = '';
   return {
     ask() {
       const f = pick(random, ['get', 'get', 'put', 'append', 'append']);
       return [f, f === 'get' ? null : pick(random, texts)];
-    },
-    apply(f, input) {
-      if (f === 'get') return text;
-      text = f === 'put' ? input : text + input;
-      return undefined;
     },
     change(operation) {
       if (operation.f !== 'get') return false;
@@ -333,7 +279,8 @@ function kvObject(random) {
 }
 
 /** Transactions of one or two accesses on two keys. */
-function transactionsObject(random, write) {
+function transactionsClient(random, apply, write) {
+  /** All that was written, for stale answers. */
   const held = { x: [], y: [] };
   const resultOf = list => (write === 'append' ? list : (list.at(-1) ?? null));
   return {
@@ -344,12 +291,10 @@ function transactionsObject(random, write) {
       };
       return ['txn', random.below(2) === 0 ? [access(0)] : [access(0), access(1)]];
     },
-    apply: (_, input) =>
-      input.map(([f, key, value]) => {
-        if (f === 'r') return [f, key, resultOf([...held[key]])];
-        held[key].push(value);
-        return [f, key, value];
-      }),
+    apply(txn, input) {
+      for (const [f, key, value] of input) if (f === write) held[key].push(value);
+      return apply(txn, input);
+    },
     change(operation) {
       const read = operation.output.findIndex(([f]) => f === 'r');
       if (read < 0) return false;

@@ -83,7 +83,7 @@ function knownAt(operations, moment) {
 }
 
 /** Whether the operation took effect, its failure is an observation, or it may have changed the state. */
-export function isJudged(model, operation) {
+function isJudged(model, operation) {
   if (operation.outcome === 'ok') return true;
   if (operation.outcome === 'info') return model.hints?.isRead?.(operation) !== true;
   return model.observes?.(operation) === true;

@@ -2,11 +2,10 @@
  * Compares the general search with the definition: its verdict, the order that it finds, and for an invalid history the
  * event after which no call mattered.
  */
-import { orderFault } from './replay.mjs';
 
 /** `patience`: see `SearchOptions`. */
 export function searchJudge({ program, model, oracle, patience }) {
-  const { Search } = program;
+  const { Search, witnessFault } = program;
   const options = patience === undefined ? {} : { patience };
   return {
     /** Returns the disagreement in words, or null. */
@@ -16,8 +15,8 @@ export function searchJudge({ program, model, oracle, patience }) {
       const expected = first === null ? 'valid' : 'invalid';
       if (verdict !== expected) return `says ${verdict}, but it is ${expected}`;
       if (verdict === 'valid') {
-        const order = Array.from(search.witness(), position => subhistory.operation(position));
-        return orderFault(model, operations, order);
+        const order = Array.from(search.witness(), position => subhistory.id[position]);
+        return witnessFault(model, operations, order);
       }
       const until = subhistory.time(search.deepest);
       const begun = operations.filter(({ call }) => call <= until);

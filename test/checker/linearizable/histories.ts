@@ -2,7 +2,8 @@
  * Small histories for fuzzing: a simulated object, clients that overlap, crash and are refused, and (in half of the
  * histories) an answer that was changed afterwards.
  *
- * The objects are written apart from the models, on purpose: what they do is right by construction.
+ * The objects are written apart from the models, on purpose: what they do is right by construction. The tests of the monitors and
+ * `bench/endurance` ask other things of the same objects.
  */
 import fc from 'fast-check';
 import type { Operation } from '../../../src/history/operation.ts';
@@ -15,35 +16,26 @@ export interface Tape {
 
 type Ask = { readonly f: string; readonly input: unknown };
 type Answer = { readonly outcome: 'ok' | 'fail'; readonly output?: unknown };
+/** A whole number below `limit`. */
+type Choose = (limit: number, process: number) => number;
 
 /** A kind of object: what may be asked of it, and a fresh one that answers. */
 export interface Kind {
   readonly model: string;
   ask(tape: Tape, unique: number): Ask;
-  /** Asked with the process, one operation at a time. Null: it cannot be done now, and stays open. */
-  create(): (ask: Ask, process: number) => Answer | null;
+  /**
+   * Asked with the process, one operation at a time. Null: it cannot be done now, and stays open. Where several answers are right, `choose`
+   * takes one of them.
+   */
+  create(choose?: Choose): (ask: Ask, process: number) => Answer | null;
   /** An answer that may be wrong. */
   wrong(tape: Tape, operation: Operation): unknown;
 }
 
+const byProcess: Choose = (limit, process) => process % limit;
 const ok = (output?: unknown): Answer => ({ outcome: 'ok', output });
 /** Small values that collide, or one that nobody else uses. */
 const value = (tape: Tape, unique: number) => (tape.below(4) === 0 ? 10 + unique : tape.below(3));
-
-const registerKind: Kind = {
-  model: 'register',
-  ask: (tape, unique) =>
-    tape.below(2) === 0 ? { f: 'read', input: null } : { f: 'write', input: value(tape, unique) },
-  create() {
-    let current: unknown = null;
-    return ({ f, input }) => {
-      if (f === 'read') return ok(current);
-      current = input;
-      return ok();
-    };
-  },
-  wrong: (tape, { f }) => (f === 'read' ? [null, 0, 1, 2, 11, 12][tape.below(6)] : undefined),
-};
 
 const casKind: Kind = {
   model: 'cas-register',
@@ -72,6 +64,13 @@ const casKind: Kind = {
   wrong: (tape, { f }) => (f === 'read' ? [null, 0, 1, 2, 11, 12][tape.below(6)] : undefined),
 };
 
+const registerKind: Kind = {
+  ...casKind,
+  model: 'register',
+  ask: (tape, unique) =>
+    tape.below(2) === 0 ? { f: 'read', input: null } : { f: 'write', input: value(tape, unique) },
+};
+
 const setKind: Kind = {
   model: 'set',
   ask(tape) {
@@ -98,45 +97,37 @@ const setKind: Kind = {
 interface Container {
   readonly insert: string;
   readonly remove: string;
-  /** Which item comes out; undefined when there is none. */
-  readonly take: (items: unknown[], process: number) => unknown;
+  /** The place of the item that comes out. There is at least one item. `any` chooses a number below its limit. */
+  readonly next: (items: readonly unknown[], any: (limit: number) => number) => number;
 }
 
-function itemsKind(model: string, { insert, remove, take }: Container): Kind {
+function itemsKind(model: string, { insert, remove, next }: Container): Kind {
   return {
     model,
     ask: (tape, unique) =>
       tape.below(2) === 0 ? { f: remove, input: null } : { f: insert, input: value(tape, unique) },
-    create() {
+    create(choose = byProcess) {
       const items: unknown[] = [];
       return ({ f, input }, process) => {
         if (f === insert) {
           items.push(input);
           return ok();
         }
-        return ok(take(items, process) ?? null);
+        if (items.length === 0) return ok(null);
+        const place = next(items, limit => choose(limit, process));
+        return ok(items.splice(place, 1)[0]);
       };
     },
     wrong: (tape, { f }) => (f === remove ? [null, 0, 1, 2, 11, 12][tape.below(6)] : undefined),
   };
 }
 
-const priorityQueueKind: Kind = {
-  model: 'priority-queue',
-  ask: (tape, unique) =>
-    tape.below(2) === 0 ? { f: 'remove-min', input: null } : { f: 'insert', input: value(tape, unique) },
-  create() {
-    const items: number[] = [];
-    return ({ f, input }) => {
-      if (f === 'insert') {
-        items.push(input as number);
-        return ok();
-      }
-      items.sort((one, other) => one - other);
-      return ok(items.shift() ?? null);
-    };
-  },
-  wrong: (tape, { f }) => (f === 'remove-min' ? [null, 0, 1, 2, 11, 12][tape.below(6)] : undefined),
+/** Any of the items with the lowest priority. An item is its priority, or `[priority, item]`. */
+const anyLeast: Container['next'] = (items, any) => {
+  const priorities = items.map(item => Number(Array.isArray(item) ? item[0] : item));
+  const least = Math.min(...priorities);
+  const places = [...items.keys()].filter(place => priorities[place] === least);
+  return places[any(places.length)]!;
 };
 
 const logKind: Kind = {
@@ -202,14 +193,10 @@ const unownedMutexKind: Kind = {
 const fencedMutexKind: Kind = {
   model: 'fenced-mutex',
   ask: (tape, unique) => mutexKind.ask(tape, unique),
-  create() {
-    let holder: number | null = null;
+  create(choose = byProcess) {
+    const lock = mutexKind.create();
     let token = 0;
-    return ({ f }, process) => {
-      if (holder !== (f === 'acquire' ? null : process)) return null;
-      holder = f === 'acquire' ? process : null;
-      return f === 'acquire' ? ok((token += 1 + (process % 2))) : ok();
-    };
+    return (ask, process) => lock(ask, process) && (ask.f === 'acquire' ? ok((token += 1 + choose(2, process))) : ok());
   },
   wrong: (tape, { f }) => (f === 'acquire' ? [null, '1', 0, 1, 2, 3, 4, 5][tape.below(8)] : undefined),
 };
@@ -284,15 +271,10 @@ export const historyKinds: readonly Kind[] = [
   registerKind,
   casKind,
   setKind,
-  itemsKind('queue', { insert: 'enqueue', remove: 'dequeue', take: items => items.shift() }),
-  itemsKind('stack', { insert: 'push', remove: 'pop', take: items => items.pop() }),
-  priorityQueueKind,
-  // Any item will do, so each process takes another one.
-  itemsKind('bag', {
-    insert: 'put',
-    remove: 'take',
-    take: (items, process) => items.splice(process % Math.max(items.length, 1), 1)[0],
-  }),
+  itemsKind('queue', { insert: 'enqueue', remove: 'dequeue', next: () => 0 }),
+  itemsKind('stack', { insert: 'push', remove: 'pop', next: items => items.length - 1 }),
+  itemsKind('priority-queue', { insert: 'insert', remove: 'remove-min', next: anyLeast }),
+  itemsKind('bag', { insert: 'put', remove: 'take', next: (items, any) => any(items.length) }),
   logKind,
   counterKind,
   mutexKind,
@@ -303,6 +285,10 @@ export const historyKinds: readonly Kind[] = [
   transactionsKind('list-append', 'append'),
   transactionsKind('rw-register', 'w'),
 ];
+
+export function kindOf(model: string): Kind {
+  return historyKinds.find(kind => kind.model === model)!;
+}
 
 export interface Sample {
   readonly operations: readonly Operation[];

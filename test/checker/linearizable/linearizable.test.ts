@@ -12,7 +12,7 @@ import { casRegister } from '../../../src/model/cas-register.ts';
 import { modelByName } from '../../../src/model/catalogue.ts';
 import type { Model } from '../../../src/model/model.ts';
 import { register } from '../../../src/model/register.ts';
-import { historyKinds } from './histories.ts';
+import { kindOf } from './histories.ts';
 import { randomHistory } from './monitor/random-histories.ts';
 import { cas, judged, read, refused, type Written, write, written } from './operations.ts';
 import { witnessFault } from './replay.ts';
@@ -160,7 +160,7 @@ describe('a spent budget', () => {
 
 describe('size', () => {
   test('one wrong answer among twenty thousand operations is shown by a few of them', () => {
-    const kind = historyKinds.find(({ model }) => model === 'register')!;
+    const kind = kindOf('register');
     const operations = randomHistory(
       {
         ...kind,

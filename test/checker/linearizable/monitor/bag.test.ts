@@ -9,7 +9,7 @@ import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { bag } from '../../../../src/model/bag.ts';
 import type { Model } from '../../../../src/model/model.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
-import { historyKinds, type Kind } from '../histories.ts';
+import { type Kind, kindOf } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
 import { explainable } from '../oracle.ts';
 import { agrees, agreesWithSearch, emptyTally, type Judge, type Tally } from './against-oracle.ts';
@@ -22,7 +22,7 @@ const hours = 3_600_000;
 /** `puts`: of 10 operations. `repeats`: now and then a value that was put before. */
 function bagKind({ puts, repeats }: { readonly puts: number; readonly repeats: boolean }): Kind {
   return {
-    ...historyKinds.find(({ model }) => model === 'bag')!,
+    ...kindOf('bag'),
     ask(tape, unique) {
       if (tape.below(10) >= puts) return { f: 'take', input: null };
       return { f: 'put', input: repeats && tape.below(12) === 0 ? tape.below(2) : unique };

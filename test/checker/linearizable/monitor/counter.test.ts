@@ -9,7 +9,7 @@ import { counterMonitor } from '../../../../src/checker/linearizable/monitor/cou
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { counter } from '../../../../src/model/counter.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
-import type { Kind, Tape } from '../histories.ts';
+import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { read, type Written, written } from '../operations.ts';
 import { agrees, agreesWithSearch, emptyTally, type Judge, type Tally } from './against-oracle.ts';
 import { namesTheFirst } from './first-impossible.ts';
@@ -22,17 +22,8 @@ type Ask = ReturnType<Kind['ask']>;
 /** `asks`: the operations to choose from. An operation is as frequent as it is listed. */
 function counterKind(asks: readonly Ask[], wrong: (tape: Tape) => unknown): Kind {
   return {
-    model: 'counter',
+    ...kindOf('counter'),
     ask: tape => asks[tape.below(asks.length)]!,
-    create() {
-      let count = 0;
-      return ({ f, input }) => {
-        if (f === 'add') count += input as number;
-        if (f === 'increment') count++;
-        if (f === 'decrement') count--;
-        return { outcome: 'ok', output: f === 'read' ? count : undefined };
-      };
-    },
     wrong: (tape, { f }) => (f === 'read' ? wrong(tape) : undefined),
   };
 }

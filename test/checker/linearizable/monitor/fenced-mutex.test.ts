@@ -7,7 +7,7 @@ import { fencedMutexMonitor } from '../../../../src/checker/linearizable/monitor
 import { Search } from '../../../../src/checker/linearizable/search/search.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { fencedMutex } from '../../../../src/model/fenced-mutex.ts';
-import { historyKinds, samples } from '../histories.ts';
+import { kindOf, samples } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
 import { explainable } from '../oracle.ts';
 import { lockTests } from './locks.ts';
@@ -46,7 +46,7 @@ describe('the monitor judges', () => {
 test('a search from the representative states finds the same as a search from every state', {
   timeout: 60_000,
 }, () => {
-  const kind = historyKinds.find(({ model }) => model === 'fenced-mutex')!;
+  const kind = kindOf('fenced-mutex');
   const holders = [null, ...Array.from({ length: 12 }, (_, process) => process), 99];
   const states = holders.flatMap(holder => [null, 0, 1, 2, 3, 4, 5].map(token => ({ holder, token })));
   const numRuns = 1_000;

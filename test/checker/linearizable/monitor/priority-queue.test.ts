@@ -11,7 +11,7 @@ import { priorityQueueMonitor } from '../../../../src/checker/linearizable/monit
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { priorityQueue } from '../../../../src/model/priority-queue.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
-import type { Kind, Tape } from '../histories.ts';
+import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { judged, type Written, written } from '../operations.ts';
 import { explainable } from '../oracle.ts';
 import { emptyTally } from './against-oracle.ts';
@@ -27,33 +27,13 @@ interface Mix {
   readonly value: (tape: Tape, unique: number) => unknown;
 }
 
-/** Among several values of the best priority, the one that was inserted last comes out. */
 function priorityQueueKind({ inserts, value }: Mix): Kind {
   return {
-    model: 'priority-queue',
+    ...kindOf('priority-queue'),
     ask: (tape, unique) =>
       tape.below(10) < inserts ? { f: 'insert', input: value(tape, unique) } : { f: 'remove-min', input: null },
-    create() {
-      let values: readonly unknown[] = [];
-      return ({ f, input }) => {
-        if (f === 'insert') {
-          values = [input, ...values];
-          return { outcome: 'ok' };
-        }
-        const least = Math.min(...values.map(priorityOf));
-        const found = values.findIndex(one => priorityOf(one) === least);
-        if (found === -1) return { outcome: 'ok', output: null };
-        const output = values[found];
-        values = values.toSpliced(found, 1);
-        return { outcome: 'ok', output };
-      };
-    },
     wrong: (tape, { f }) => (f === 'remove-min' ? (tape.below(2) === 0 ? null : tape.below(5)) : undefined),
   };
-}
-
-function priorityOf(value: unknown): number {
-  return Array.isArray(value) ? Number(value[0]) : Number(value);
 }
 
 const different = (tape: Tape, unique: number) => tape.below(50) + unique / 1e6;

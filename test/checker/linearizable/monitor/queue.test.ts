@@ -9,7 +9,7 @@ import { queueMonitor } from '../../../../src/checker/linearizable/monitor/queue
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { queue } from '../../../../src/model/queue.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
-import type { Kind, Tape } from '../histories.ts';
+import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
 import { agrees, agreesWithSearch, emptyTally, type Judge, type Tally } from './against-oracle.ts';
 import { randomHistory, shapes } from './random-histories.ts';
@@ -21,19 +21,11 @@ const hours = 3_600_000;
 function queueKind({ enqueues, repeats }: { readonly enqueues: number; readonly repeats: boolean }): Kind {
   const repeated = (tape: Tape): boolean => repeats && tape.below(12) === 0;
   return {
-    model: 'queue',
+    ...kindOf('queue'),
     ask: (tape, unique) =>
       tape.below(10) < enqueues
         ? { f: 'enqueue', input: repeated(tape) ? tape.below(2) : unique }
         : { f: 'dequeue', input: null },
-    create() {
-      const items: unknown[] = [];
-      return ({ f, input }) => {
-        if (f === 'dequeue') return { outcome: 'ok', output: items.shift() ?? null };
-        items.push(input);
-        return { outcome: 'ok' };
-      };
-    },
     wrong: (tape, { f }) => (f === 'dequeue' ? (tape.below(2) === 0 ? null : tape.below(9)) : undefined),
   };
 }

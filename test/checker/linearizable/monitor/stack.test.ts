@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { stackMonitor } from '../../../../src/checker/linearizable/monitor/items/stack.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { stack } from '../../../../src/model/stack.ts';
-import type { Kind, Tape } from '../histories.ts';
+import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
 import { replayed, testItemMonitor } from './item-monitors.ts';
 import { randomHistory } from './random-histories.ts';
@@ -17,19 +17,11 @@ const hours = 3_600_000;
 function stackKind({ pushes, repeats }: { readonly pushes: number; readonly repeats: boolean }): Kind {
   const repeated = (tape: Tape): boolean => repeats && tape.below(12) === 0;
   return {
-    model: 'stack',
+    ...kindOf('stack'),
     ask: (tape, unique) =>
       tape.below(10) < pushes
         ? { f: 'push', input: repeated(tape) ? tape.below(2) : unique }
         : { f: 'pop', input: null },
-    create() {
-      const items: unknown[] = [];
-      return ({ f, input }) => {
-        if (f === 'pop') return { outcome: 'ok', output: items.pop() ?? null };
-        items.push(input);
-        return { outcome: 'ok' };
-      };
-    },
     wrong: (tape, { f }) => (f === 'pop' ? (tape.below(2) === 0 ? null : tape.below(9)) : undefined),
   };
 }
