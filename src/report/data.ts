@@ -66,7 +66,7 @@ export interface ReportData {
   /** Null for a history that was judged without its run. */
   readonly run: {
     readonly plan: Plan;
-    readonly facts: RunFacts | null;
+    readonly facts: RunFacts;
     readonly host: Readonly<Record<string, string | number>>;
     readonly environment: RuntimeEnvironment | null;
   } | null;

@@ -4,20 +4,17 @@
  */
 import { z } from 'zod';
 import { type ExitCode, exitCode } from '../base/errors.ts';
-import { exitOf } from '../gate/run-verdict.ts';
 import { gravest } from '../gate/verdict.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
 import { readJsonFile } from './many-runs/read-files.ts';
-import { verdictSchema } from './run-report/stored.ts';
-
-const exit = z.literal(Object.values(exitCode));
+import { exitSchema, verdictSchema } from './run-report/stored.ts';
 
 const casesSchema = z.array(
   z.object({
     name: z.string(),
     /** `fail (lost-write)` */
     expected: z.string(),
-    exit,
+    exit: exitSchema,
   }),
 );
 type CaseResult = z.infer<typeof casesSchema>[number];
@@ -30,6 +27,5 @@ export function caseResults(directory: RunDirectory): readonly CaseResult[] {
 export function exitOfRun(directory: RunDirectory): ExitCode {
   const cases = caseResults(directory);
   if (cases.length > 0) return gravest(cases.map(each => each.exit));
-  const stored = readJsonFile(directory.verdict, verdictSchema).value;
-  return stored === null ? exitCode.software : (exit.safeParse(stored.exit).data ?? exitOf[stored.verdict]);
+  return readJsonFile(directory.verdict, verdictSchema).value?.exit ?? exitCode.software;
 }

@@ -58,7 +58,6 @@ export function useBrowser(): {
     openReport: (report, options) =>
       openHtml(
         pageHtml({
-          ...viewerAssets(),
           viewer: 'run',
           title: report.data.title,
           payload: encodeReport(report),
@@ -67,12 +66,6 @@ export function useBrowser(): {
         options,
       ),
   };
-}
-
-/** `ORDEAL_VIEWER` is a directory with another build of the viewer. */
-export function viewerAssets(): { readonly assets?: string } {
-  const assets = process.env['ORDEAL_VIEWER'];
-  return assets === undefined ? {} : { assets };
 }
 
 async function open(browser: Browser, url: string, options: OpenOptions): Promise<OpenPage> {

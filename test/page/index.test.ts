@@ -6,12 +6,12 @@ import { expect, test } from 'vitest';
 import type { IndexData } from '../../src/report/many-runs/data.ts';
 import { indexHtml } from '../../src/report/many-runs/many-runs.ts';
 import { indexOf, lostWrite, staleRead, type Told, told, unfinished } from '../report/many-runs/runs.ts';
-import { type OpenOptions, settled, useBrowser, viewerAssets } from './browser.ts';
+import { type OpenOptions, settled, useBrowser } from './browser.ts';
 
 const { openHtml } = useBrowser();
 
 function openIndex(data: IndexData, options?: OpenOptions) {
-  return openHtml(indexHtml(data, viewerAssets()), options);
+  return openHtml(indexHtml(data), options);
 }
 
 const redis = 'redis-sentinel, lin-kv, pause-one';

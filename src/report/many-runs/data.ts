@@ -27,8 +27,6 @@ export interface IndexData {
   readonly tested: readonly Tested[];
   /** Sentences about shards of last night that did not come back, or did not get to their end. */
   readonly missingShards: readonly string[];
-  /** How many runs have the duration of their plan, because their verdict does not say how long they took. */
-  readonly plannedDurations: number;
   /** The content of the index as Markdown. */
   readonly markdown: string;
 }
@@ -140,7 +138,7 @@ export interface Finding {
   /** `Stale reads` */
   readonly title: string;
   readonly signature: string;
-  /** What happened in the first run that had it. Missing for old runs. */
+  /** What happened in the first run that had it. Missing where a node died. */
   readonly example?: string;
   /** Indexes of the combinations in which it was seen. */
   readonly combinations: readonly number[];

@@ -107,7 +107,6 @@ const newsFirst: readonly FindingStatus[] = [
 
 const names = [...violations, nodeDied].map(({ name }): string => name);
 
-/** Findings that have no name among the violations come first: they are those of old runs. */
 function gravity({ signature }: Finding): number {
   return names.indexOf(signature.split(':')[0] ?? '');
 }

@@ -6,7 +6,7 @@ import { ordealVersion } from '../../base/package-files.ts';
 import { wallTime } from '../../base/time.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { encodeIndex } from '../page/encode.ts';
-import { type Page, pageHtml, writeWhole } from '../page/page.ts';
+import { pageHtml, writeWhole } from '../page/page.ts';
 import { lastNightVerdict } from './cells.ts';
 import { type Combination, type IndexData, type IndexRun, undated } from './data.ts';
 import { findingsOf } from './findings.ts';
@@ -34,9 +34,9 @@ export function writeIndex(source: IndexSource): IndexData {
   return data;
 }
 
-export function indexHtml(data: IndexData, assets: Pick<Page, 'assets'> = {}): string {
+export function indexHtml(data: IndexData): string {
   const title = `${lastNightVerdict(data)}: ${headline(data)}`;
-  return pageHtml({ ...assets, viewer: 'index', title, payload: encodeIndex(data), text: data.markdown });
+  return pageHtml({ viewer: 'index', title, payload: encodeIndex(data), text: data.markdown });
 }
 
 export function makeIndex({ runs, ...source }: IndexSource): IndexData {
@@ -75,15 +75,7 @@ export function indexOfRuns({
     nights,
     combinations: [...combinations.values()],
     runs: placed.map(({ run, ...place }, at): IndexRun => {
-      const {
-        about: _,
-        hasReport,
-        isPlannedDuration: __,
-        findings: ___,
-        decidedCheckers: ____,
-        reach: _____,
-        ...rest
-      } = run;
+      const { about: _, findings: __, decidedCheckers: ___, reach: ____, hasReport, ...rest } = run;
       const report = hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
       const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
       return { ...rest, ...place, report, findings: found };
@@ -94,7 +86,6 @@ export function indexOfRuns({
       night,
       seeds: ordered.flatMap(run => (nightName(run) === night ? [run.seed] : [])),
     }),
-    plannedDurations: ordered.filter(({ isPlannedDuration }) => isPlannedDuration).length,
   };
   return { ...data, markdown: indexMarkdown(data) };
 }

@@ -17,12 +17,10 @@ import { readJsonFile, startInHistory, startInName } from './read-files.ts';
 export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findings' | 'report'> {
   readonly about: Combination;
   readonly hasReport: boolean;
-  /** Whether `durationMs` is taken from the plan. */
-  readonly isPlannedDuration: boolean;
   readonly findings: readonly ReadFinding[];
   /** Names of the checkers that came to a result. */
   readonly decidedCheckers: readonly string[];
-  /** Missing if the run did not get to its end, or is of an older version of ordeal. */
+  /** Missing if the run did not get to its end. */
   readonly reach?: ReadReach;
 }
 
@@ -63,7 +61,7 @@ export function readRun(directory: RunDirectory): ReadRun {
     seed: plan.value?.seed ?? '',
     setup: plan.value === null ? '' : setupOf(plan.value),
     reproduce: plan.value === null ? null : runAgain(directory.plan),
-    startedAt: verdict.value?.history?.startedAt ?? startInHistory(directory.history) ?? startInName(directory.path),
+    startedAt: verdict.value?.history.startedAt ?? startInHistory(directory.history) ?? startInName(directory.path),
   };
   if (plan.value === null || verdict.value === null) {
     return { ...common, ...noResult, reasons: [cut(plan.problem ?? verdict.problem ?? '', longestReason)] };
@@ -139,7 +137,6 @@ const noResult = {
   verdict: 'unfinished',
   reasonsLeftOut: 0,
   durationMs: null,
-  isPlannedDuration: false,
   measures: { operations: null, okPerSecond: null, p99Ms: null, recoveryMs: null, convergedMs: null },
   faults: null,
   findings: [],
@@ -152,7 +149,7 @@ function resultOf(
 ): Omit<ReadRun, 'path' | 'hasReport' | 'about' | 'seed' | 'setup' | 'reproduce' | 'startedAt'> {
   const reasons = [...given, ...(facts.interrupted ? [wasInterrupted] : [])];
   const found: readonly ReadFinding[] = [
-    ...(diagnosis?.findings.map(withExample) ?? results.flatMap(anomaliesOf)),
+    ...diagnosis.findings.map(withExample),
     ...(facts.crashed
       ? [{ checker: theRun, title: nodeDied.title, signature: `${nodeDied.name}:${plan.workload}` }]
       : []),
@@ -162,9 +159,8 @@ function resultOf(
     verdict,
     reasons: reasons.slice(0, mostReasons).map(reason => cut(reason, longestReason)),
     reasonsLeftOut: Math.max(0, reasons.length - mostReasons),
-    durationMs: history?.durationMs ?? plan.timeLimitMs,
-    isPlannedDuration: history === undefined,
-    measures: measuresOf(results, history?.operations ?? null),
+    durationMs: history.durationMs,
+    measures: measuresOf(results, history.operations),
     faults: faultsOf(results),
     findings: [...new Map(found.map(finding => [finding.signature, finding])).values()],
     decidedCheckers: [...decided, theRun],
@@ -173,17 +169,12 @@ function resultOf(
 
 type Results = ReadVerdict['results'];
 
-function withExample({ cases, ...finding }: NonNullable<ReadVerdict['diagnosis']>['findings'][number]): ReadFinding {
+function withExample({ cases, ...finding }: ReadVerdict['diagnosis']['findings'][number]): ReadFinding {
   const sentences = cases[0]?.sentences;
   return sentences ? { ...finding, example: cut(sentences.join(' '), longestReason) } : finding;
 }
 
-/** What stands for the findings of an old run, which has no diagnosis. */
-function anomaliesOf({ checker, validity, anomalies = [] }: Results[number]): readonly ReadFinding[] {
-  return validity === 'invalid' ? anomalies.map(({ kind, signature }) => ({ checker, title: kind, signature })) : [];
-}
-
-function measuresOf(results: Results, operations: number | null): ReadRun['measures'] {
+function measuresOf(results: Results, operations: number): ReadRun['measures'] {
   const hasConverged = results.some(({ checker, validity }) => checker === 'convergence' && validity === 'valid');
   return {
     operations: stat(results, 'availability', 'operations') ?? operations,

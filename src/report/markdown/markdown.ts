@@ -25,7 +25,7 @@ export function markdownSummary(summary: Summary): string {
     ...(verdict.verdict === 'fail' ? describe(summary) : []),
     ...problems(summary).flatMap(describeProblem),
     ...results.map(result => `- ${markOf(result).emoji} **${result.checker}**: ${markdownLine(result.summary)}`),
-    ...(run?.facts?.notes ?? []).map(note => `- Note: ${markdownLine(note)}`),
+    ...(run?.facts.notes ?? []).map(note => `- Note: ${markdownLine(note)}`),
     '',
     'Run it again:',
     '',

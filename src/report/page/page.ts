@@ -22,11 +22,10 @@ export interface Page {
   readonly payload: string;
   /** The content as text, for browsers without JavaScript. */
   readonly text: string;
-  /** Folder with the compiled viewers. @default those of this package */
-  readonly assets?: string;
 }
 
-export function pageHtml({ viewer, title, payload, text, assets = compiledFile('report/viewer') }: Page): string {
+export function pageHtml({ viewer, title, payload, text }: Page): string {
+  const assets = compiledFile('report/viewer');
   const script = readFileSync(join(assets, `${viewer}.js`), 'utf8').replaceAll('</script', '<\\/script');
   const style = readFileSync(join(assets, 'style.css'), 'utf8');
   const policy = [

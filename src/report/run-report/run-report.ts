@@ -6,9 +6,7 @@ import type { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
 import { shellWord } from '../../base/text.ts';
 import type { CheckResult } from '../../checker/checker.ts';
-import { coverageOf } from '../../checker/measure/coverage.ts';
-import { citedInDiagnosis, type Diagnosis, diagnose } from '../../diagnosis/diagnosis.ts';
-import { headlineOf } from '../../gate/headline.ts';
+import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
 import type { Verdict } from '../../gate/verdict.ts';
 import { allWorkloads } from '../../generator/workloads/catalogue.ts';
 import type { HistoryHeader } from '../../history/event.ts';
@@ -30,17 +28,14 @@ import { readNodeLogs } from './node-logs.ts';
 import { planSchema, verdictSchema } from './stored.ts';
 
 /** The content of `verdict.json`. */
-export interface StoredVerdict extends Omit<Verdict, 'title'> {
-  /** Old runs do not have it. */
-  readonly title?: string;
+export interface StoredVerdict extends Verdict {
   readonly facts: RunFacts;
   readonly results: readonly CheckResult[];
-  /** Old runs do not have it. */
-  readonly diagnosis?: Diagnosis;
+  readonly diagnosis: Diagnosis;
   /** Why the run could not start. */
   readonly error?: { readonly code: string | null; readonly message: string; readonly hint: string | null };
-  /** Saves a page of many runs from reading all histories. Old runs do not have it. */
-  readonly history?: {
+  /** Saves a page of many runs from reading all histories. */
+  readonly history: {
     readonly operations: number;
     /** Time of the last event. */
     readonly durationMs: number;
@@ -67,15 +62,11 @@ export interface RecordedRun {
 export function readRun(directory: RunDirectory): RecordedRun {
   const plan = readStored(directory.plan, planSchema) as Plan;
   const stored = readStored(directory.verdict, verdictSchema) as StoredVerdict;
-  const { facts, results, verdict, exit, reasons } = stored;
+  const { facts, results, diagnosis, verdict, exit, title, reasons } = stored;
   const history = readHistory(directory.history, { header: 'optional' });
   const unknown = citedIds(stored).find(id => !(Number.isInteger(id) && id >= 0 && id < history.operations.length));
   if (unknown !== undefined) throw notARun(directory.verdict, `it cites operation #${unknown}, which does not exist`);
-  // Old runs have neither a diagnosis nor a title.
-  const { diagnosis = diagnose(history, results) } = stored;
-  const { title = headlineOf(verdict, { coverage: coverageOf(history), diagnosis, results }) } = stored;
-  const known = { ...facts, skipped: facts.skipped ?? [] };
-  return { directory, plan, facts: known, verdict: { verdict, exit, title, reasons }, results, diagnosis, history };
+  return { directory, plan, facts, verdict: { verdict, exit, title, reasons }, results, diagnosis, history };
 }
 
 /** `toy with stale-read, lin-kv, seed 1f` */
@@ -113,7 +104,7 @@ export function runReport(run: RecordedRun, planPath: string): Report {
       plan,
       facts,
       host: readJson(directory.host) as Readonly<Record<string, string | number>>,
-      // Old runs do not have it.
+      // Not every system describes its environment.
       environment: existsSync(directory.environment) ? (readJson(directory.environment) as RuntimeEnvironment) : null,
     },
     logs: readNodeLogs({ path: directory.logs, zeroMs: wallClockOfZero(history) }),
@@ -129,7 +120,7 @@ export function citedOperations(run: RecordedRun): readonly Operation[] {
 
 function citedIds({ results, diagnosis }: Pick<StoredVerdict, 'results' | 'diagnosis'>): readonly number[] {
   const inAnomalies = foundAnomalies(results).flatMap(({ operations }) => operations);
-  const ids = new Set([...inAnomalies, ...(diagnosis ? citedInDiagnosis(diagnosis) : [])]);
+  const ids = new Set([...inAnomalies, ...citedInDiagnosis(diagnosis)]);
   return [...ids].toSorted((one, other) => one - other);
 }
 

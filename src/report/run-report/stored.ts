@@ -1,8 +1,8 @@
 /**
- * The fields that a report needs of the files of a run. Runs of other versions may have fields that this version does
- * not know.
+ * The fields that a report needs of the files of a run. The files have more.
  */
 import { z } from 'zod';
+import { exitCode } from '../../base/errors.ts';
 import { runVerdicts } from '../../gate/run-verdict.ts';
 import { hitRoles } from '../../history/event.ts';
 
@@ -35,16 +35,17 @@ export type ReadPlan = z.infer<typeof planSchema>;
 
 const time = z.iso.datetime();
 
+export const exitSchema = z.literal(Object.values(exitCode));
+
 export const verdictSchema = z.object({
   verdict: z.enum(runVerdicts),
-  exit: z.number().optional(),
-  /** Old runs do not have it. */
-  title: z.string().optional(),
+  exit: exitSchema,
+  title: z.string(),
   reasons: z.array(z.string()),
   facts: z.object({
     crashed: z.string().nullable(),
     interrupted: z.boolean(),
-    /** Old runs do not have it. */
+    /** Missing if the run did not get to its end. */
     reach: z
       .object({
         workloads: z.array(z.string()),
@@ -59,30 +60,20 @@ export const verdictSchema = z.object({
       checker: z.string(),
       validity: z.enum(['valid', 'invalid', 'unknown']),
       stats: z.record(z.string(), z.union([z.number(), z.string()])),
-      anomalies: z
-        .array(z.object({ kind: z.string(), signature: z.string(), operations: z.array(z.number()) }))
-        .optional(),
+      anomalies: z.array(z.object({ operations: z.array(z.number()) })).optional(),
     }),
   ),
-  /** Old runs do not have it. */
-  diagnosis: z
-    .object({
-      findings: z.array(
-        z.object({
-          signature: z.string(),
-          title: z.string(),
-          checker: z.string(),
-          cases: z.array(
-            z.object({ sentences: z.array(z.string()).optional(), operations: z.array(z.object({ id: z.number() })) }),
-          ),
-        }),
-      ),
-    })
-    .optional(),
-  /** Old runs do not have it. */
-  history: z
-    .object({ operations: z.number(), durationMs: z.number(), startedAt: time.nullable().catch(null) })
-    .optional(),
+  diagnosis: z.object({
+    findings: z.array(
+      z.object({
+        signature: z.string(),
+        title: z.string(),
+        checker: z.string(),
+        cases: z.array(z.object({ sentences: z.array(z.string()), operations: z.array(z.object({ id: z.number() })) })),
+      }),
+    ),
+  }),
+  history: z.object({ operations: z.number(), durationMs: z.number(), startedAt: time.nullable().catch(null) }),
 });
 export type ReadVerdict = z.infer<typeof verdictSchema>;
 

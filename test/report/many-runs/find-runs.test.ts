@@ -33,15 +33,20 @@ const plan = {
 const verdict = {
   verdict: 'fail',
   exit: 1,
+  title: 'Stale reads',
   reasons: ['one', 'two', 'three', 'x'.repeat(1000)],
   facts: { errors: [], crashed: 'n1 died', interrupted: false, skipped: [] },
+  history: { operations: 499, durationMs: 95_000, startedAt: '2026-11-21T23:00:00Z' },
   diagnosis: {
     findings: [
       {
         signature: 'stale-read:lin-kv',
         title: 'Stale reads',
         checker: 'linearizable',
-        cases: [{ operations: [{ id: 1 }] }, { operations: [{ id: 3 }] }],
+        cases: [
+          { sentences: ['Old.'], operations: [{ id: 1 }] },
+          { sentences: ['Older.'], operations: [{ id: 3 }] },
+        ],
       },
     ],
   },
@@ -96,7 +101,7 @@ test('a directory without runs and a missing directory are errors with a hint', 
 test('the index keeps what it shows of a run, and each anomaly once', () => {
   const path = directory("it's a run", {
     'plan.json': plan,
-    'verdict.json': { ...verdict, history: { operations: 499, durationMs: 95_000, startedAt: '2026-11-21T23:00:00Z' } },
+    'verdict.json': verdict,
     'report.html': '',
   });
   const command = `npx ordeal run --plan '${path.replace("'", "'\\''")}/plan.json'`;
@@ -118,11 +123,10 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     reasons: ['one', 'two', 'three'],
     reasonsLeftOut: 1,
     durationMs: 95_000,
-    isPlannedDuration: false,
     measures: { operations: 499, okPerSecond: 83.7, p99Ms: 351.1, recoveryMs: 303, convergedMs: null },
     faults: { begun: 3, effective: 2 },
     findings: [
-      { checker: 'linearizable', title: 'Stale reads', signature: 'stale-read:lin-kv', plan: small },
+      { checker: 'linearizable', title: 'Stale reads', signature: 'stale-read:lin-kv', example: 'Old.', plan: small },
       { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv', plan: small },
     ],
     decidedCheckers: ['availability', 'coverage', 'linearizable', 'convergence', 'run'],
@@ -143,27 +147,12 @@ test('a finding comes with what happened, and the command for gaps keeps the pac
   ]);
 });
 
-test('an older run has no diagnosis, and is known by what its checkers found', () => {
-  const { diagnosis: _, ...older } = verdict;
-  const path = directory('without a diagnosis', { 'plan.json': plan, 'verdict.json': older });
-  expect(readRun(runDirectory(path)).findings[0]).toMatchObject({
-    checker: 'linearizable',
-    title: 'not-linearizable',
-    signature: 'linearizable:cas-register:stale-read',
-  });
-});
-
-test('takes start and duration of an older run from its history and its plan', () => {
-  const path = directory('older', {
+test('takes the start of a killed run from its history', () => {
+  const path = directory('killed', {
     'plan.json': plan,
-    'verdict.json': verdict,
     'history.jsonl': '{"ordeal":1,"startedAt":"2026-11-20T01:00:00.000Z"}\n{"index":0}\n',
   });
-  expect(readRun(runDirectory(path))).toMatchObject({
-    startedAt: '2026-11-20T01:00:00.000Z',
-    durationMs: 90_000,
-    isPlannedDuration: true,
-  });
+  expect(readRun(runDirectory(path))).toMatchObject({ verdict: 'unfinished', startedAt: '2026-11-20T01:00:00.000Z' });
 });
 
 test.each([
@@ -179,7 +168,9 @@ test.each([
 ] as const)('a damaged run (%s) is unfinished, with the reason', (name, files, reason) => {
   const path = directory(`broken/20261121-210358858-${name}`, files);
   const run = readRun(runDirectory(path));
-  expect(run).toMatchObject({ verdict: 'unfinished', startedAt: '2026-11-21T21:03:58.858Z', durationMs: null });
+  const startedAt =
+    name === 'without a plan' || name === 'foreign' ? verdict.history.startedAt : '2026-11-21T21:03:58.858Z';
+  expect(run).toMatchObject({ verdict: 'unfinished', startedAt, durationMs: null });
   expect(run.reasons).toEqual([expect.stringMatching(reason) as string]);
 });
 

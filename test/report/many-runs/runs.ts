@@ -36,7 +36,6 @@ export function told({ at, about = 'toy, lin-kv, kill-one', planted = false, fou
     reasons: found.length > 0 ? ['linearizable: no order explains the answers on key 7'] : ['no anomaly'],
     reasonsLeftOut: 0,
     durationMs: hours * 3_600_000,
-    isPlannedDuration: false,
     measures: { operations: 1000, okPerSecond: 84.5, p99Ms, recoveryMs: 300, convergedMs: 0 },
     faults: { begun: 3, effective: 2 },
     findings: found.map(signature => ({

@@ -88,7 +88,7 @@ function newsItem({ text, weight, finding, combination }: NewsLine, { data, stat
   );
 }
 
-function facts({ combinations, nights, madeAt, ordeal, plannedDurations }: IndexData): string {
+function facts({ combinations, nights, madeAt, ordeal }: IndexData): string {
   const last = nights.at(-1) ?? undated;
   return [
     `${countOf(combinations.length, 'combination')} of system, workload and nemesis`,
@@ -99,6 +99,5 @@ function facts({ combinations, nights, madeAt, ordeal, plannedDurations }: Index
           'planted: the system has a bug on purpose, so a failure is expected; it decides the verdict above only if no run ended otherwise',
         ]
       : []),
-    ...(plannedDurations > 0 ? [`${countOf(plannedDurations, 'run')} counted with the planned duration`] : []),
   ].join(' · ');
 }

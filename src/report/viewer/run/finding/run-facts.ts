@@ -12,7 +12,7 @@ export function runFacts(data: ReportData): readonly string[] {
   return [
     [title, ...faultsOf(data), ...images(data), `ordeal ${ordeal}`].join(' · '),
     size(data),
-    ...[...notes, ...(run?.facts?.notes ?? [])].map(note => `Note: ${note}`),
+    ...[...notes, ...(run?.facts.notes ?? [])].map(note => `Note: ${note}`),
     ...(leftOut.values > 0 ? [`${countOf(leftOut.values, 'long value')} cut; the history has them in full.`] : []),
     ...(leftOut.anomalies > 0 ? [`Further anomalies that are not on this page: ${showCount(leftOut.anomalies)}.`] : []),
   ];

@@ -42,7 +42,7 @@ function systemPairs({ system }: Plan): readonly Pair[] {
 /** Every scheduled fault and what became of it. */
 export function scheduleBlock(plan: Plan, { faults, run }: ReportData): HTMLElement | null {
   if (plan.schedule.length === 0) return null;
-  const skipped = run?.facts?.skipped ?? [];
+  const skipped = run?.facts.skipped ?? [];
   const rows = plan.schedule.map(({ id, beginMs, endMs, kind, target, parameters, when }) => {
     const fault = faults.find(one => one.id === id);
     const reason = skipped.find(one => one.id === id)?.reason;
