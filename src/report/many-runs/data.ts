@@ -22,7 +22,7 @@ export interface IndexData {
   /** In order of their beginning. */
   readonly runs: readonly IndexRun[];
   /** The most newsworthy first. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly IndexFinding[];
   /** For each system, what was tested and what never was. */
   readonly tested: readonly Tested[];
   /** Sentences about shards of last night that did not come back, or did not get to their end. */
@@ -130,8 +130,8 @@ export interface Measures {
  */
 export type FindingStatus = 'single' | 'new' | 'back' | 'first-look' | 'still' | 'untested' | 'quiet' | 'fixed';
 
-/** A defect: findings with the same signature on the same system. */
-export interface Finding {
+/** The findings of all runs that have the same signature and the same system. */
+export interface IndexFinding {
   readonly system: string;
   /** Whether the system has a planted bug. */
   readonly planted: boolean;

@@ -2,7 +2,7 @@
  * A finding in words: whether it is news, how often it was seen, and when.
  */
 import { countOf, showCount } from '../../base/text.ts';
-import type { Finding, RunSum, SmallPlan } from './data.ts';
+import type { IndexFinding, RunSum, SmallPlan } from './data.ts';
 import { hourMs, showHours, showMinute } from './show.ts';
 import type { IndexFacts } from './words.ts';
 
@@ -15,15 +15,15 @@ export const statusWords = {
   untested: 'not tested',
   quiet: 'not seen again',
   fixed: 'fixed',
-} as const satisfies Record<Finding['status'], string>;
+} as const satisfies Record<IndexFinding['status'], string>;
 
 /** Whether it belongs at the top of the page. Findings of planted bugs do not. */
-export function isNews({ status, planted }: Finding): boolean {
+export function isNews({ status, planted }: IndexFinding): boolean {
   return !planted && (status === 'new' || status === 'back' || status === 'first-look');
 }
 
 /** Explains the status; "" when there is only one night. */
-export function statusInWords({ status, before, since, tested, runs }: Finding): string {
+export function statusInWords({ status, before, since, tested, runs }: IndexFinding): string {
   switch (status) {
     case 'single':
       return '';
@@ -56,7 +56,7 @@ function expectation(seen: number, earlierMs: number, sinceMs: number): string {
 }
 
 /** `2 of 14 runs in 3.5 h, 0.6 per hour`. Less than an hour has no rate. */
-export function frequencyInWords({ runs, tested }: Finding): string {
+export function frequencyInWords({ runs, tested }: IndexFinding): string {
   const share = `${showCount(runs.length)} of ${countOf(tested.runs, 'run')} in ${showHours(tested.ms)}`;
   const hours = tested.ms / hourMs;
   if (hours < 1) return share;
@@ -67,7 +67,7 @@ export function frequencyInWords({ runs, tested }: Finding): string {
 /**
  * `probably in 4 to 40 % of such runs; first found after 12 min (7 runs)`. The range is Wilson's interval for a confidence of 95 %.
  */
-export function chanceInWords({ runs, tested, before, since, status }: Finding): string {
+export function chanceInWords({ runs, tested, before, since, status }: IndexFinding): string {
   const count = Math.max(runs.length, tested.runs - (status === 'fixed' ? since.runs : 0));
   if (count === 1) return 'one run does not tell how often it happens';
   const [rate, squared] = [runs.length / count, 1.96 ** 2 / count];
@@ -86,12 +86,12 @@ export function planInWords({ size, rate }: SmallPlan): string {
 }
 
 /** `2026-11-19 23:00 to 2026-11-22 01:00`; for a single run only its time. */
-export function seenInWords({ runs }: Finding, { runs: all }: IndexFacts): string {
+export function seenInWords({ runs }: IndexFinding, { runs: all }: IndexFacts): string {
   const [first, last] = [runs[0], runs.at(-1)].map(at => showMinute(all[at ?? -1]?.startedAt ?? null));
   return first === last ? `${first}` : `${first} to ${last}`;
 }
 
 /** `Stale reads on toy with stale-read (planted)` */
-export function findingTitle({ title, system, planted }: Finding): string {
+export function findingTitle({ title, system, planted }: IndexFinding): string {
   return `${title} on ${system}${planted ? ' (planted)' : ''}`;
 }

@@ -7,7 +7,7 @@
  */
 import { nodeDied, violations } from '../../checker/violations.ts';
 import { isFixed } from '../../gate/fixed.ts';
-import type { Combination, Finding, FindingStatus, RunSum } from './data.ts';
+import type { Combination, FindingStatus, IndexFinding, RunSum } from './data.ts';
 import type { ReadFinding, ReadRun } from './read-run.ts';
 
 export interface PlacedRun {
@@ -26,7 +26,7 @@ interface Runs {
 }
 
 /** The most newsworthy first, then the gravest, then those that were seen last. */
-export function findingsOf(all: Runs): readonly Finding[] {
+export function findingsOf(all: Runs): readonly IndexFinding[] {
   const sightings = new Map<string, { readonly found: ReadFinding; readonly seen: number[] }>();
   for (const [at, { run, combination }] of all.runs.entries()) {
     const { system } = all.combinations[combination] as Combination;
@@ -45,7 +45,7 @@ function findingOf(
   { checker, title, signature, example }: ReadFinding,
   seen: readonly number[],
   { runs, combinations, nightCount }: Runs,
-): Finding {
+): IndexFinding {
   const combinationOf = (at: number): number => (runs[at] as PlacedRun).combination;
   const nightOf = (at: number): number => (runs[at] as PlacedRun).night;
   const where = new Set(seen.map(combinationOf));
@@ -83,7 +83,7 @@ function findingOf(
   };
 }
 
-function statusOf(nights: Finding['nights']): FindingStatus {
+function statusOf(nights: IndexFinding['nights']): FindingStatus {
   const last = nights.at(-1);
   const earlier = nights.slice(0, -1);
   if (last === undefined || earlier.length === 0) return 'single';
@@ -107,11 +107,11 @@ const newsFirst: readonly FindingStatus[] = [
 
 const names = [...violations, nodeDied].map(({ name }): string => name);
 
-function gravity({ signature }: Finding): number {
+function gravity({ signature }: IndexFinding): number {
   return names.indexOf(signature.split(':')[0] ?? '');
 }
 
-function byNews(left: Finding, right: Finding): number {
+function byNews(left: IndexFinding, right: IndexFinding): number {
   return (
     newsFirst.indexOf(left.status) - newsFirst.indexOf(right.status) ||
     Number(left.planted) - Number(right.planted) ||

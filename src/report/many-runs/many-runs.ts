@@ -13,7 +13,7 @@ import { findingsOf } from './findings.ts';
 import { type FaultOffers, testedBySystem } from './gaps.ts';
 import { indexMarkdown } from './markdown.ts';
 import { nightOf } from './night.ts';
-import { type ReadRun, readRun } from './read-run.ts';
+import { type ReadRun, readRunForIndex } from './read-run.ts';
 import { missingShards } from './shards.ts';
 import { headline } from './words.ts';
 
@@ -40,7 +40,7 @@ export function indexHtml(data: IndexData): string {
 }
 
 export function makeIndex({ runs, ...source }: IndexSource): IndexData {
-  return indexOfRuns({ ...source, read: runs.map(readRun), madeAt: wallTime() });
+  return indexOfRuns({ ...source, read: runs.map(readRunForIndex), madeAt: wallTime() });
 }
 
 /** Exported for tests. `madeAt` is ISO 8601. */

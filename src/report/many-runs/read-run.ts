@@ -50,7 +50,7 @@ const wasInterrupted = 'the run was interrupted';
 const mostReasons = 3;
 const longestReason = 300;
 
-export function readRun(directory: RunDirectory): ReadRun {
+export function readRunForIndex(directory: RunDirectory): ReadRun {
   const plan = readJsonFile(directory.plan, planSchema);
   const verdict = readJsonFile(directory.verdict, verdictSchema);
   const common = {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import { findRuns } from '../../../src/report/many-runs/find-runs.ts';
-import { readRun } from '../../../src/report/many-runs/read-run.ts';
+import { readRunForIndex } from '../../../src/report/many-runs/read-run.ts';
 import { runDirectory } from '../../../src/run/run-directory.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-many-'));
@@ -106,7 +106,7 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
   });
   const command = `npx ordeal run --plan '${path.replace("'", "'\\''")}/plan.json'`;
   const small = { size: '0 faults, 3 nodes, 6 clients, unlimited rate, 90s', timeLimitMs: 90_000, rate: null, command };
-  expect(readRun(runDirectory(path))).toEqual({
+  expect(readRunForIndex(runDirectory(path))).toEqual({
     path,
     hasReport: true,
     about: {
@@ -140,7 +140,7 @@ test('a finding comes with what happened, and the command for gaps keeps the pac
     'plan.json': { ...plan, slower: makePlan({ slower: 3 }).slower, operationTimeoutMs: 4000 },
     'verdict.json': { ...verdict, facts: { ...verdict.facts, reach }, diagnosis: { findings } },
   });
-  const run = readRun(runDirectory(path));
+  const run = readRunForIndex(runDirectory(path));
   expect([run.findings[0]?.example, run.reach?.command]).toEqual([
     'One. Two.',
     'npx ordeal run etcd --nodes 3 --set reads=serializable --slower 3 --timeout 4s',
@@ -152,7 +152,10 @@ test('takes the start of a killed run from its history', () => {
     'plan.json': plan,
     'history.jsonl': '{"ordeal":1,"startedAt":"2026-11-20T01:00:00.000Z"}\n{"index":0}\n',
   });
-  expect(readRun(runDirectory(path))).toMatchObject({ verdict: 'unfinished', startedAt: '2026-11-20T01:00:00.000Z' });
+  expect(readRunForIndex(runDirectory(path))).toMatchObject({
+    verdict: 'unfinished',
+    startedAt: '2026-11-20T01:00:00.000Z',
+  });
 });
 
 test.each([
@@ -167,7 +170,7 @@ test.each([
   ['foreign', { 'plan.json': '[1]', 'verdict.json': verdict }, /^plan.json is not a file of a run: Invalid input/],
 ] as const)('a damaged run (%s) is unfinished, with the reason', (name, files, reason) => {
   const path = directory(`broken/20261121-210358858-${name}`, files);
-  const run = readRun(runDirectory(path));
+  const run = readRunForIndex(runDirectory(path));
   const startedAt =
     name === 'without a plan' || name === 'foreign' ? verdict.history.startedAt : '2026-11-21T21:03:58.858Z';
   expect(run).toMatchObject({ verdict: 'unfinished', startedAt, durationMs: null });
@@ -181,7 +184,10 @@ test.each([
 ])('an interrupted run whose verdict is %s is listed as %s', (stored, listed, reasons) => {
   const facts = { ...verdict.facts, crashed: null, interrupted: true };
   const files = { 'plan.json': plan, 'verdict.json': { ...verdict, verdict: stored, reasons: ['one'], facts } };
-  expect(readRun(runDirectory(directory(`interrupted/${stored}`, files)))).toMatchObject({ verdict: listed, reasons });
+  expect(readRunForIndex(runDirectory(directory(`interrupted/${stored}`, files)))).toMatchObject({
+    verdict: listed,
+    reasons,
+  });
 });
 
 test('a run that was killed before it wrote anything is found by its name', () => {

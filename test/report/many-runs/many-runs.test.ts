@@ -2,7 +2,7 @@
  * What an index says about many runs: findings, news, nights, and their texts.
  */
 import { expect, test } from 'vitest';
-import type { Finding } from '../../../src/report/many-runs/data.ts';
+import type { IndexFinding } from '../../../src/report/many-runs/data.ts';
 import { chanceInWords, frequencyInWords, statusInWords } from '../../../src/report/many-runs/finding-words.ts';
 import { nightLabel, nightOf } from '../../../src/report/many-runs/night.ts';
 import { indexText } from '../../../src/report/many-runs/terminal.ts';
@@ -22,10 +22,10 @@ test('a night goes from noon to noon and is named by the day on which it begins'
 });
 
 /** The only finding of these runs. */
-function finding(runs: readonly Told[]): Finding {
+function finding(runs: readonly Told[]): IndexFinding {
   const [found, ...others] = indexOf(runs.map(told)).findings;
   expect(others).toEqual([]);
-  return found as Finding;
+  return found as IndexFinding;
 }
 
 test('a first night that still goes on is not last night, one run gives no rate, and a node that died comes last', () => {
@@ -104,7 +104,7 @@ test('the same anomaly on two systems is two findings, and less than an hour has
     told({ at: '2026-11-21T21:00', about: 'redis, lin-kv, none', found: [staleRead], hours: 0.1 }),
   ]);
   expect(findings.map(({ system }) => system).toSorted()).toEqual(['etcd', 'redis']);
-  expect(frequencyInWords(findings[0] as Finding)).toBe('1 of 1 run in 6 min');
+  expect(frequencyInWords(findings[0] as IndexFinding)).toBe('1 of 1 run in 6 min');
 });
 
 test('a median is unusual if it is 1.5 times as bad as in each of at least three nights before', () => {

@@ -1,12 +1,12 @@
 /**
  * Which runs pass the filters. All panels below the filters ask here, so they always show the same runs.
  */
-import type { Finding, IndexData, IndexRun } from '../../many-runs/data.ts';
+import type { IndexData, IndexFinding, IndexRun } from '../../many-runs/data.ts';
 import { combinationName } from '../../many-runs/words.ts';
 import { filters, type State, type View } from './state.ts';
 
 /** The name of a finding in links. */
-export function findingName({ signature, system }: Finding): string {
+export function findingName({ signature, system }: IndexFinding): string {
   return `${signature} on ${system}`;
 }
 

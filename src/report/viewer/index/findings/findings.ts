@@ -3,7 +3,7 @@
  */
 import { countOf } from '../../../../base/text.ts';
 import { showForeign } from '../../../format.ts';
-import type { Combination, Finding, IndexData, IndexRun } from '../../../many-runs/data.ts';
+import type { Combination, IndexData, IndexFinding, IndexRun } from '../../../many-runs/data.ts';
 import {
   chanceInWords,
   frequencyInWords,
@@ -48,7 +48,7 @@ export function findings({ data, state }: Context): HTMLElement | null {
   );
 }
 
-function findingRow(finding: Finding, { data, state }: Pick<Context, 'data' | 'state'>): HTMLElement {
+function findingRow(finding: IndexFinding, { data, state }: Pick<Context, 'data' | 'state'>): HTMLElement {
   const { status, title, signature, planted, runs, smallest, example } = finding;
   const [first, last] = [data.runs[runs[0] ?? -1], data.runs[runs.at(-1) ?? -1]];
   const showThem = button(
@@ -100,7 +100,7 @@ function momentLine(which: string, run: IndexRun | undefined): HTMLElement | nul
 const mostCombinations = 3;
 
 /** `lin-kv, partition-halves` */
-function combinationLines({ combinations }: Finding, data: IndexData): readonly string[] {
+function combinationLines({ combinations }: IndexFinding, data: IndexData): readonly string[] {
   const lines = combinations.slice(0, mostCombinations).map(at => {
     const { workload, nemesis } = data.combinations[at] as Combination;
     return showForeign(`${workload}, ${nemesis}`, 120);
@@ -116,7 +116,7 @@ const step = 11;
  * The last nights: a filled square if it was seen, a hollow one if it was tested and not seen, a dot if it was not
  * tested.
  */
-function nightStrip({ nights }: Finding, data: IndexData): SVGElement {
+function nightStrip({ nights }: IndexFinding, data: IndexData): SVGElement {
   const from = Math.max(0, nights.length - mostNights);
   const marks = nights.slice(from).map(({ seen, tested }, at) => {
     const result = tested === 0 ? 'not tested' : `seen in ${seen} of ${countOf(tested, 'run')}`;
