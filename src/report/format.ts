@@ -1,11 +1,11 @@
 /**
  * How numbers, times and foreign text are written in reports: on the pages, on the terminal and in Markdown.
  */
-import { showCount } from '../base/text.ts';
+import { countOf, showCount } from '../base/text.ts';
 import { nanosPerMs, nanosPerSecond } from '../base/time.ts';
 import { eventSpan } from './data.ts';
 
-const nanosPerMicro = 1e3;
+export const nanosPerMicro = 1e3;
 
 /** A length of time: `812 µs`, `4.20 ms`, `1.53 s`, `2 min 5 s`. */
 export function showDuration(nanos: number): string {
@@ -15,6 +15,15 @@ export function showDuration(nanos: number): string {
   const seconds = nanos / nanosPerSecond;
   if (seconds < 120) return `${threeDigits(seconds)} s`;
   return `${Math.floor(seconds / 60)} min ${Math.round(seconds % 60)} s`;
+}
+
+export function showMs(ms: number): string {
+  return showDuration(ms * nanosPerMs);
+}
+
+/** A length of time in a run. Where a history has no times, `12 events`. */
+export function showElapsed(nanos: number, hasTimes: boolean): string {
+  return hasTimes ? showDuration(nanos) : countOf(Math.round(nanos / eventSpan), 'event');
 }
 
 /** A length of time that is a round number, for axes and steps: `20 ms`, `1,000 s`. */
@@ -35,9 +44,16 @@ export function showTime(nanos: number, hasTimes: boolean): string {
   return `${(nanos / nanosPerSecond).toFixed(3)} s`;
 }
 
+export const monthNames = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+
 /** `2026-11-21 03:12:07 UTC`; null when the history does not say when it was recorded. */
 export function showStart({ startedAt }: { readonly startedAt: string }): string | null {
   return startedAt.startsWith('1970') ? null : `${startedAt.replace('T', ' ').slice(0, 19)} UTC`;
+}
+
+/** `process 3 on n1`; `node` is "" for a process that is not bound to one. */
+export function showProcess(process: number, node: string): string {
+  return node === '' ? `process ${process}` : `process ${process} on ${node}`;
 }
 
 function threeDigits(value: number): string {

@@ -3,6 +3,7 @@
  *
  * A report of a hundred thousand reads of long lists must not be as long as all these lists, so long values are cut.
  */
+import { showCount } from '../base/text.ts';
 import { showKey } from '../checker/findings/words.ts';
 import { columnsOf } from '../history/columns/columns.ts';
 import { type History, hasTimes } from '../history/history.ts';
@@ -26,7 +27,7 @@ export function reportOperations(history: History): CutOperations {
   const shorten = (text: string, limit: number): string => {
     if (text.length <= limit) return text;
     cut++;
-    return `${text.slice(0, limit)}… (${text.length.toLocaleString('en-US')} characters)`;
+    return `${text.slice(0, limit)}… (${showCount(text.length)} characters)`;
   };
   const limitFor = (table: readonly unknown[]): number =>
     Math.min(longestValue, Math.max(leastLimit, Math.floor(mostCharacters / (table.length + 1))));

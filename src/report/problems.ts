@@ -4,12 +4,7 @@
 import { quarantineInWords } from '../gate/quarantine.ts';
 import type { ReportData } from './data.ts';
 
-export function problems({
-  truncated,
-  run,
-  verdict,
-  diagnosis,
-}: Pick<ReportData, 'truncated' | 'run' | 'verdict' | 'diagnosis'>): readonly string[] {
+export function problems({ truncated, run, verdict, diagnosis }: Omit<ReportData, 'markdown'>): readonly string[] {
   const { crashed, errors = [], notReady = [], endedEarly, interrupted } = run?.facts ?? {};
   const all = [
     ...(truncated === null ? [] : [`The history is incomplete: ${truncated}`]),

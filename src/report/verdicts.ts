@@ -7,6 +7,14 @@ import type { RunVerdict } from '../gate/run-verdict.ts';
 /** `unfinished`: the run was killed or interrupted before it found anything, still goes on, or has files that cannot be read. */
 export type AnyVerdict = RunVerdict | 'unfinished';
 
+interface Look {
+  /** Its colour, everywhere. */
+  readonly tone: 'good' | 'bad' | 'doubt';
+  readonly mark: string;
+  readonly emoji: string;
+  readonly meaning: string;
+}
+
 export const verdicts = {
   fail: { tone: 'bad', mark: '✗', emoji: '❌', meaning: 'At least one checker found a violation.' },
   error: {
@@ -35,21 +43,13 @@ export const verdicts = {
     meaning: 'No violation was found, but what was measured crossed a threshold.',
   },
   pass: { tone: 'good', mark: '✓', emoji: '✅', meaning: 'No violation was found, and something was tested.' },
-} as const satisfies Readonly<
-  Record<
-    AnyVerdict,
-    {
-      /** Its colour, everywhere. */
-      readonly tone: 'good' | 'bad' | 'doubt';
-      readonly mark: string;
-      readonly emoji: string;
-      readonly meaning: string;
-    }
-  >
->;
+} as const satisfies Readonly<Record<AnyVerdict, Look>>;
+
+/** Whose marks stand for news that is good, bad or doubtful. */
+export const verdictOfTone = { good: verdicts.pass, bad: verdicts.fail, doubt: verdicts.unknown };
 
 /** How the result of a checker is marked. What only measures is neither good nor bad. */
-export function markOf({ validity, isMeasure }: CheckResult): { readonly mark: string; readonly emoji: string } {
+export function markOf({ validity, isMeasure }: CheckResult): Pick<Look, 'mark' | 'emoji'> {
   if (isMeasure) return { mark: '·', emoji: 'ℹ️' };
   return verdicts[({ valid: 'pass', invalid: 'fail', unknown: 'unknown' } as const)[validity]];
 }

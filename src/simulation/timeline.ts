@@ -25,7 +25,7 @@ export class Timeline {
   }
 
   /** Goes on to `endMs`, or until `isOver`. */
-  async advance(endMs: number, isOver: () => boolean = () => false): Promise<void> {
+  async advance(endMs: number, isOver: () => boolean): Promise<void> {
     for (;;) {
       await Promise.resolve();
       for (let link = 1; link < longestChain && this.hasPromises(); link++) await Promise.resolve();

@@ -6,7 +6,7 @@
  */
 import type { Table } from './catalog.ts';
 import type { Condition } from './conditions.ts';
-import { columnPath, inside, type Node, nodesIn, type ResTarget } from './tree.ts';
+import { columnPathsIn, inside, type Node, nodesIn, type ResTarget } from './tree.ts';
 import { type ValueSource, valueSource } from './value.ts';
 
 export type Values = Readonly<Record<string, ValueSource | null>>;
@@ -85,8 +85,5 @@ function isGiven(value: Node | undefined): boolean {
 
 /** `excluded` is the row that was to be inserted. */
 function ownColumns(tree: unknown): readonly string[] {
-  const references = nodesIn(tree).filter(([name]) => name === 'ColumnRef');
-  return references
-    .map(([, reference]) => columnPath(reference))
-    .flatMap(path => (path.at(-2) === 'excluded' ? [] : [path.at(-1)!]));
+  return columnPathsIn(tree).flatMap(path => (path.at(-2) === 'excluded' ? [] : [path.at(-1)!]));
 }

@@ -7,7 +7,7 @@
 import type { Test } from '../../history/recorded-transaction.ts';
 import type { Catalog } from './catalog.ts';
 import { testsIn } from './tests.ts';
-import { columnPath, inside, nodesIn, type RangeVar, shownName } from './tree.ts';
+import { aliasOf, columnPathsIn, inside, type RangeVar, shownName } from './tree.ts';
 import type { ValueSource } from './value.ts';
 
 export interface Condition {
@@ -27,7 +27,7 @@ export function conditionsOn(
 ): readonly Condition[] {
   const parts = conditions.flatMap(conjuncts);
   return tables.map(table => {
-    const named = table.alias?.aliasname ?? table.relname;
+    const named = aliasOf(table);
     const isOwn = (path: readonly string[]): boolean => (path.at(-2) ?? (tables.length === 1 ? named : '')) === named;
     const all = parts.filter(part => mayConcern(part, named)).flatMap(part => testsIn(part, isOwn));
     const equals = Object.fromEntries(all.map(equalityIn).filter(equality => equality !== null));
@@ -58,10 +58,5 @@ function equalityIn(test: Test<ValueSource>): readonly [column: string, value: V
 
 /** Whether it names a column of this table, or one that may be of any. */
 function mayConcern(condition: unknown, table: string): boolean {
-  if (condition === null) return true;
-  return nodesIn(condition).some(([name, node]) => {
-    if (name !== 'ColumnRef') return false;
-    const of = columnPath(node).at(-2);
-    return of === undefined || of === table;
-  });
+  return condition === null || columnPathsIn(condition).some(path => (path.at(-2) ?? table) === table);
 }

@@ -13,7 +13,8 @@ import { type Condition, conditionsOn } from './conditions.ts';
 import { type Insertion, insertInto, type Rewritten } from './rewrite.ts';
 import { conditionsIn, sourcesOf, tablesIn } from './tables.ts';
 import {
-  columnPath,
+  aliasOf,
+  columnPathsIn,
   inside,
   type Node,
   nodesIn,
@@ -178,10 +179,10 @@ function formOf(select: Node, catalog: Catalog): 'rows' | 'groups' | 'other' {
 
 /** `SELECT (SELECT count(r.id)) FROM rooms r` counts all rooms, although the call is in a subquery. */
 function hasAggregateInSubquery({ fromClause, targetList, sortClause }: Node, catalog: Catalog): boolean {
-  const names = sourcesOf(fromClause).sources.map(table => table.alias?.aliasname ?? table.relname);
+  const names = sourcesOf(fromClause).sources.map(aliasOf);
   const subqueries = nodesIn([targetList, sortClause]).flatMap(([name, node]) => (name === 'SubLink' ? [node] : []));
   return callsIn(subqueries).some(call => {
-    const columns = nodesIn(call).flatMap(([name, node]) => (name === 'ColumnRef' ? [columnPath(node)] : []));
+    const columns = columnPathsIn(call);
     const areOuter = columns.length > 0 && columns.every(path => path.length > 1 && names.includes(path[0]!));
     return areOuter && catalog.isAggregate(calledBy(call)) !== false;
   });
@@ -203,7 +204,7 @@ function calledBy({ funcname }: Node): string {
 
 /** Those whose primary key is known. A name that is used twice cannot be told apart. */
 function withKeys(tables: readonly RangeVar[], catalog: Catalog): Insertion['marked'] {
-  const names = tables.map(table => table.alias?.aliasname ?? table.relname);
+  const names = tables.map(aliasOf);
   return tables.flatMap((named, at) => {
     const table: Table | undefined = catalog.table(named);
     const name = names[at]!;
@@ -230,7 +231,6 @@ function ordinalsIn({ groupClause = [], sortClause = [] }: Node): readonly numbe
 
 /** Null for all columns. */
 function columnsIn(node: Node): readonly string[] | null {
-  const references = nodesIn(node).filter(([name]) => name === 'ColumnRef');
-  const names = new Set(references.map(([, reference]) => columnPath(reference).at(-1)!));
+  const names = new Set(columnPathsIn(node).map(path => path.at(-1)!));
   return names.has('*') ? null : [...names];
 }

@@ -62,3 +62,13 @@ export function columnPath(columnRef: Node): readonly string[] {
 export function shownName({ schemaname, relname }: RangeVar): string {
   return schemaname === undefined ? relname : `${schemaname}.${relname}`;
 }
+
+/** The name by which the statement refers to it. */
+export function aliasOf({ alias, relname }: RangeVar): string {
+  return alias?.aliasname ?? relname;
+}
+
+/** The paths of all columns that are named in a tree. */
+export function columnPathsIn(tree: unknown): readonly (readonly string[])[] {
+  return nodesIn(tree).flatMap(([name, node]) => (name === 'ColumnRef' ? [columnPath(node)] : []));
+}

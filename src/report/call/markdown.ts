@@ -3,8 +3,8 @@
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
-import { markdownLine } from '../markdown/escape.ts';
 import type { CallResult, CallRun } from './call.ts';
 
 const mostRows = 100;
@@ -34,8 +34,7 @@ export function callMarkdown({ runs }: CallResult, summaryOf: (run: CallRun) => 
 
 function row({ asExpected, name, expected, verdict, title }: CallRun): string {
   const mark = asExpected ? verdicts.pass.emoji : verdicts.fail.emoji;
-  const cells = [mark, name, expected ?? 'pass', verdict, title].map(cell => markdownLine(cell, 200));
-  return `| ${cells.join(' | ')} |`;
+  return markdownRow([mark, name, expected ?? 'pass', verdict, title], 200);
 }
 
 function withoutSummary({ name, verdict, title, reasons }: CallRun): string {

@@ -7,11 +7,11 @@
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { inNumericOrder } from '../../base/text.ts';
-import { markdownLine } from '../markdown/escape.ts';
+import { markdownRow } from '../markdown/escape.ts';
 import type { CallResult, CallRun } from './call.ts';
 
 const columns = ['case', 'system', 'workload', 'faults', 'expected', 'as expected', 'a run takes', 'last tried'];
-const head = [rowOf(columns), rowOf(columns.map(() => '---'))];
+const head = [columns, columns.map(() => '---')].map(cells => markdownRow(cells, 200));
 const silent: ReadonlySet<CallRun['verdict']> = new Set(['not run', 'interrupted', 'error']);
 
 /** Returns the new text of a file with this text; it is empty if there is no such file. */
@@ -47,7 +47,7 @@ function recordOf(runs: readonly CallRun[], day: string): string {
     `${Math.round(seconds[Math.floor(seconds.length / 2)] ?? 0)} s`,
     day,
   ];
-  return rowOf(cells.map(cell => markdownLine(cell, 200)));
+  return markdownRow(cells, 200);
 }
 
 /** A formatter may have padded them. */
@@ -56,8 +56,4 @@ function cellsOf(row: string): readonly string[] {
     .split(/(?<!\\)\|/)
     .slice(1, -1)
     .map(cell => cell.trim());
-}
-
-function rowOf(cells: readonly string[]): string {
-  return `| ${cells.join(' | ')} |`;
 }

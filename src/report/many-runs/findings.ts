@@ -5,6 +5,8 @@
  * How it can mislead: a defect that shows only now and then comes and goes by chance. Some hours without it mean little
  * unless it was seen more often before.
  */
+import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { nodeDied, violations } from '../../checker/violations.ts';
 import { isFixed } from '../../gate/fixed.ts';
 import type { Combination, FindingStatus, IndexFinding, RunSum } from './data.ts';
@@ -27,25 +29,20 @@ interface Runs {
 
 /** The most newsworthy first, then the gravest, then those that were seen last. */
 export function findingsOf(all: Runs): readonly IndexFinding[] {
-  const sightings = new Map<string, { readonly found: ReadFinding; readonly seen: number[] }>();
-  for (const [at, { run, combination }] of all.runs.entries()) {
-    const { system } = all.combinations[combination] as Combination;
-    for (const found of run.findings) {
-      const name = `${found.signature}\n${system}`;
-      const known = sightings.get(name);
-      if (known) known.seen.push(at);
-      else sightings.set(name, { found, seen: [at] });
-    }
-  }
-  return [...sightings.values()].map(({ found, seen }) => findingOf(found, seen, all)).toSorted(byNews);
+  const sightings = all.runs.flatMap(({ run }, at) =>
+    run.findings.map(found => ({ found, at, system: run.about.system })),
+  );
+  const alike = groupBy(sightings, ({ found, system }) => `${found.signature}\n${system}`);
+  return Array.from(alike.values(), same => findingOf(same, all)).toSorted(byNews);
 }
 
-/** `seen` are the indexes of the runs with the finding. */
+/** `at` is the index of the run that has the finding. */
 function findingOf(
-  { checker, title, signature, example }: ReadFinding,
-  seen: readonly number[],
+  sightings: readonly { readonly found: ReadFinding; readonly at: number }[],
   { runs, combinations, nightCount }: Runs,
 ): IndexFinding {
+  const { checker, title, signature, example } = present(sightings[0]).found;
+  const seen = sightings.map(({ at }) => at);
   const combinationOf = (at: number): number => (runs[at] as PlacedRun).combination;
   const nightOf = (at: number): number => (runs[at] as PlacedRun).night;
   const where = new Set(seen.map(combinationOf));
@@ -65,7 +62,7 @@ function findingOf(
   const since = tested.filter(at => at > last);
   const status = statusOf(nights);
   const counts = { failed: seen.length, runs: tested.length - since.length, clean: since.length };
-  const plans = seen.flatMap(at => runs[at]?.run.findings.find(found => found.signature === signature)?.plan ?? []);
+  const plans = sightings.flatMap(({ found }) => found.plan ?? []);
   return {
     system,
     planted,

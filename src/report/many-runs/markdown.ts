@@ -1,8 +1,8 @@
 /**
  * The index as Markdown, for the summary of a CI job or a message.
  */
-import { markdownLine } from '../markdown/escape.ts';
-import { verdicts } from '../verdicts.ts';
+import { markdownLine, markdownRow } from '../markdown/escape.ts';
+import { verdictOfTone, verdicts } from '../verdicts.ts';
 import { failedLastNight, lastNightVerdict } from './cells.ts';
 import {
   chanceInWords,
@@ -20,12 +20,11 @@ import { versionHeads, versionTables } from './versions.ts';
 import { combinationName, countMarks, headline, type IndexFacts, lastNightInWords, verdictsInWords } from './words.ts';
 
 const mostRows = 20;
-const newsMarks = { bad: verdicts.fail.emoji, doubt: verdicts.unknown.emoji, good: verdicts.pass.emoji } as const;
 
 export function indexMarkdown(index: IndexFacts): string {
   const worst = lastNightVerdict(index);
   const news = newsLines(index, outliers(index)).map(
-    ({ text, weight }) => `- ${newsMarks[weight]} ${markdownLine(text)}`,
+    ({ text, weight }) => `- ${verdictOfTone[weight].emoji} ${markdownLine(text)}`,
   );
   const findings = index.findings.map(finding => [
     statusWords[finding.status],
@@ -68,15 +67,14 @@ export function indexMarkdown(index: IndexFacts): string {
 /** Nothing at all if there are no rows. */
 function table(title: string, heads: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
   if (rows.length === 0) return [];
-  const line = (cells: readonly string[]): string => `| ${cells.map(cell => markdownLine(cell, 400)).join(' | ')} |`;
   const more = rows.length - mostRows;
   return [
     '',
     `### ${title}`,
     '',
-    line(heads),
+    markdownRow(heads, 400),
     `|${' --- |'.repeat(heads.length)}`,
-    ...rows.slice(0, mostRows).map(line),
+    ...rows.slice(0, mostRows).map(cells => markdownRow(cells, 400)),
     ...(more > 0 ? ['', `... and ${more} more.`] : []),
   ];
 }

@@ -2,6 +2,7 @@
  * Nights last from noon to noon UTC, so a nightly job that crosses midnight belongs to one night. The name of a night
  * is the date on which it begins.
  */
+import { monthNames } from '../format.ts';
 
 const halfDayMs = 43_200_000;
 export const dayMs = 2 * halfDayMs;
@@ -28,10 +29,8 @@ function dateOf(time: number): string {
   return `${parts['year']}-${parts['month']}-${parts['day']}`;
 }
 
-const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-
 /** `21 Nov` for 2026-11-21. Any other text stays as it is. */
 export function nightLabel(night: string): string {
   const [, month, day] = /^\d+-(\d\d)-(\d\d)$/.exec(night) ?? [];
-  return month === undefined ? night : `${Number(day)} ${months[Number(month) - 1]}`;
+  return month === undefined ? night : `${Number(day)} ${monthNames[Number(month) - 1]}`;
 }

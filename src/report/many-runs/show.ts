@@ -2,17 +2,12 @@
  * How measurements and times of whole runs are written.
  */
 import { showCount } from '../../base/text.ts';
-import { nanosPerMs } from '../../base/time.ts';
-import { showDuration } from '../format.ts';
+import { showMs } from '../format.ts';
 import type { Measure } from './trends.ts';
 
 /** `417 ms`, `84.5/s` */
 export function showMeasure(name: Measure['name'], value: number): string {
   return name === 'okPerSecond' ? `${value.toFixed(value >= 100 ? 0 : 1)}/s` : showMs(value);
-}
-
-export function showMs(ms: number): string {
-  return showDuration(ms * nanosPerMs);
 }
 
 export const hourMs = 3_600_000;

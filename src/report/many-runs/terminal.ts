@@ -4,7 +4,7 @@
  */
 import { showForeign } from '../format.ts';
 import { verdictLabel } from '../terminal/verdict-label.ts';
-import { verdicts } from '../verdicts.ts';
+import { verdictOfTone } from '../verdicts.ts';
 import { failedLastNight, lastNightVerdict } from './cells.ts';
 import type { IndexData } from './data.ts';
 import {
@@ -22,10 +22,11 @@ import { combinationName, countMarks, headline, lastNightInWords, verdictsInWord
 
 const mostFindings = 10;
 const mostFailed = 10;
-const newsMarks = { bad: verdicts.fail.mark, doubt: verdicts.unknown.mark, good: verdicts.pass.mark } as const;
 
 export function indexText(data: IndexData, { colour }: { readonly colour: boolean }): string {
-  const news = newsLines(data, outliers(data)).map(({ text, weight }) => `  ${newsMarks[weight]} ${safe(text)}`);
+  const news = newsLines(data, outliers(data)).map(
+    ({ text, weight }) => `  ${verdictOfTone[weight].mark} ${safe(text)}`,
+  );
   const findings = data.findings.map(finding =>
     row(statusWords[finding.status], [
       findingTitle(finding),

@@ -9,6 +9,10 @@ export function markdownLine(text: string, longest = 2_000): string {
   return oneLine.replaceAll(/[\\`*_{}[\]<#|~]|^>/g, mark => `\\${mark}`);
 }
 
+export function markdownRow(cells: readonly string[], longest: number): string {
+  return `| ${cells.map(cell => markdownLine(cell, longest)).join(' | ')} |`;
+}
+
 /** For a code block. Its fence is longer than any in the text. */
 export function markdownBlock(text: string): string {
   const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([run]) => run.length));

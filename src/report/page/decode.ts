@@ -1,9 +1,10 @@
 /**
  * The reverse of `encode.ts`, which runs in the browser and in tests. A text that is not a payload rejects.
  */
-import type { Report, ReportData, ReportMessages, ReportOperations } from '../data.ts';
+import type { Report, ReportMessages, ReportOperations } from '../data.ts';
+import { nanosPerMicro } from '../format.ts';
 import type { IndexData } from '../many-runs/data.ts';
-import { messageColumns, nanosPerMicro, operationColumns, type PayloadHead, type Way } from './layout.ts';
+import { messageColumns, operationColumns, type PayloadHead, type Way } from './layout.ts';
 import { ByteReader } from './varint.ts';
 
 export async function decodeReport(text: string): Promise<Report> {
@@ -28,7 +29,7 @@ function unpackReport(bytes: Uint8Array): Report {
   const reader = new ByteReader(bytes, 4 + size);
   const operations = readOperations(reader, head.operations);
   const messages = readMessages(reader, head.messages);
-  return { data: head.data as ReportData, operations, messages };
+  return { data: head.data, operations, messages };
 }
 
 function readOperations(reader: ByteReader, tables: PayloadHead['operations']): ReportOperations {

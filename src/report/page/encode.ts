@@ -6,8 +6,9 @@
  */
 import { deflateRawSync } from 'node:zlib';
 import type { Report, ReportMessages, ReportOperations } from '../data.ts';
+import { nanosPerMicro } from '../format.ts';
 import type { IndexData } from '../many-runs/data.ts';
-import { messageColumns, nanosPerMicro, operationColumns, type PayloadHead, type Way } from './layout.ts';
+import { messageColumns, operationColumns, type PayloadHead, type Way } from './layout.ts';
 import { ByteWriter } from './varint.ts';
 
 export function encodeReport(report: Report): string {

@@ -3,9 +3,7 @@
  *
  * Times are whole microseconds. An end is written as the time since the beginning plus one, and 0 for "never".
  */
-import type { ReportMessages, ReportOperations } from '../data.ts';
-
-export const nanosPerMicro = 1000;
+import type { ReportData, ReportMessages, ReportOperations } from '../data.ts';
 
 /**
  * `delta` writes the difference to the entry before. `plain` writes the number plus one, because -1 stands for nothing.
@@ -31,7 +29,7 @@ export const messageColumns = [
 
 /** The JSON before the columns. */
 export interface PayloadHead {
-  readonly data: unknown;
+  readonly data: ReportData;
   readonly operations: Pick<ReportOperations, 'length' | 'nodes' | 'functions' | 'keys' | 'values' | 'errors'>;
   readonly messages: Pick<ReportMessages, 'length' | 'names' | 'bodies'>;
 }

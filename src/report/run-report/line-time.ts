@@ -12,6 +12,7 @@
  */
 import type { Nanos } from '../../base/names.ts';
 import { nanosPerMs } from '../../base/time.ts';
+import { monthNames } from '../format.ts';
 
 interface Timestamp {
   /** Milliseconds since 1970, with a fraction. */
@@ -37,7 +38,6 @@ const farthestZoneMs = 14 * 60 * 60_000;
 const iso = /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))?(?: ?(Z|[+-]\d\d):?(\d\d)?)?/;
 const isoInJson = /"(?:ts|time|timestamp|@timestamp)"\s*:\s*"(?=\d{4}-)/;
 const redis = /^\d+:[A-Z] (\d\d) ([A-Z][a-z]{2}) (\d{4}) (\d\d:\d\d:\d\d)\.(\d{3})\b/;
-const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 /**
  * Returns a function that must be called with the lines of one log in order. It returns when the line was
@@ -86,7 +86,7 @@ function inIso(line: string, from: number): Timestamp | null {
 
 function inRedis(line: string): Timestamp | null {
   const [, day, name, year, time, fraction] = redis.exec(line) ?? [];
-  const month = months.indexOf(name ?? '') + 1;
+  const month = monthNames.indexOf(name ?? '') + 1;
   if (month === 0) return null;
   const seconds = `${year}-${String(month).padStart(2, '0')}-${day}T${time}Z`;
   return toTimestamp({ seconds, fraction, hasZone: false });

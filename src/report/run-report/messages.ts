@@ -10,8 +10,10 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { countBelow } from '../../base/bisect.ts';
+import { type JsonObject, parseJsonObject } from '../../base/json-object.ts';
 import type { Nanos } from '../../base/names.ts';
 import { cut } from '../../base/text.ts';
+import { Interner } from '../../history/json/intern.ts';
 import type { ReportMessages } from '../data.ts';
 import { fairLimit } from './fair-limit.ts';
 
@@ -51,7 +53,8 @@ function readLog(path: string): { readonly logged: readonly LoggedMessage[]; rea
   const logged: LoggedMessage[] = [];
   let leftOut = 0;
   for (const line of existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []) {
-    const value = parse(line);
+    // The last line is cut off if the run was killed, or its disk was full.
+    const value = parseJsonObject(line);
     if (value === null) continue;
     if (isMessage(value)) logged.push(value);
     else if (typeof value['leftOut'] === 'number') leftOut += value['leftOut'];
@@ -59,18 +62,7 @@ function readLog(path: string): { readonly logged: readonly LoggedMessage[]; rea
   return { logged, leftOut };
 }
 
-function parse(line: string): Readonly<Record<string, unknown>> | null {
-  try {
-    return JSON.parse(line) as Readonly<Record<string, unknown>> | null;
-  } catch {
-    // The last line of a run that was killed, or whose disk was full.
-    return null;
-  }
-}
-
-function isMessage(
-  value: Readonly<Record<string, unknown>>,
-): value is Readonly<Record<string, unknown>> & LoggedMessage {
+function isMessage(value: JsonObject): value is JsonObject & LoggedMessage {
   return typeof value['sent'] === 'number' && typeof value['from'] === 'string' && typeof value['to'] === 'string';
 }
 
@@ -89,23 +81,23 @@ function distanceOf({ sent, arrived, lost }: LoggedMessage, moments: readonly nu
 }
 
 function columnsOf(messages: readonly LoggedMessage[], near: ReadonlySet<LoggedMessage>): ReportMessages {
-  const names = new Table();
-  const whole = new Table();
-  const wholeIds = Int32Array.from(messages, message => whole.id(bodyText(message)));
+  const names = new Interner<string>();
+  const whole = new Interner<string>();
+  const wholeIds = Int32Array.from(messages, message => whole.id(bodyText(message), true));
   const kept = new Set(wholeIds.filter((_, at) => near.has(messages[at] as LoggedMessage)));
-  const bodies = new Table();
+  const bodies = new Interner<string>();
   // Bodies that were different may be equal after they were cut.
-  const ids = cutAllBut(kept, whole.texts).map(text => bodies.id(text));
+  const ids = cutAllBut(kept, whole.values).map(text => bodies.id(text, true));
   return {
     length: messages.length,
-    from: Int32Array.from(messages, ({ from }) => names.id(from)),
-    to: Int32Array.from(messages, ({ to }) => names.id(to)),
+    from: Int32Array.from(messages, ({ from }) => names.id(from, true)),
+    to: Int32Array.from(messages, ({ to }) => names.id(to, true)),
     sent: Float64Array.from(messages, ({ sent }) => sent),
     arrived: Float64Array.from(messages, ({ arrived }) => arrived ?? Infinity),
     fate: Uint8Array.from(messages, ({ arrived, lost }) => (arrived !== undefined ? 0 : lost !== undefined ? 1 : 2)),
     body: wholeIds.map(id => ids[id] as number),
-    names: names.texts,
-    bodies: bodies.texts,
+    names: names.values,
+    bodies: bodies.values,
   };
 }
 
@@ -119,19 +111,4 @@ function cutAllBut(kept: ReadonlySet<number>, texts: readonly string[]): readonl
 
 function bodyText({ body, cut: beginning }: LoggedMessage): string {
   return cut(beginning === undefined ? JSON.stringify(body ?? null) : `${beginning}…`, longestBody);
-}
-
-/** Numbers for texts, each text once. */
-class Table {
-  readonly texts: string[] = [];
-  private readonly ids = new Map<string, number>();
-
-  id(text: string): number {
-    let id = this.ids.get(text);
-    if (id === undefined) {
-      id = this.texts.push(text) - 1;
-      this.ids.set(text, id);
-    }
-    return id;
-  }
 }

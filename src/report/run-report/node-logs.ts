@@ -8,6 +8,7 @@
  */
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { inNumericOrder } from '../../base/text.ts';
 import type { NodeLogText } from '../data.ts';
 import { fairLimit } from './fair-limit.ts';
 import { logClock } from './line-time.ts';
@@ -36,7 +37,7 @@ export function readNodeLogs({
   const files = readdirSync(path, { withFileTypes: true })
     .filter(entry => entry.isFile() && entry.name.endsWith('.log'))
     .map(({ name }) => ({ node: name.slice(0, -'.log'.length), file: join(path, name) }))
-    .toSorted((left, right) => left.node.localeCompare(right.node, 'en', { numeric: true }));
+    .toSorted((left, right) => inNumericOrder(left.node, right.node));
   const limit = fairLimit(
     files.map(({ file }) => statSync(file).size),
     mostBytes,

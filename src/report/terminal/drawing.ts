@@ -8,9 +8,11 @@
  * Only the order of events is to scale. An operation whose end is not known runs to the right border. If there is not
  * enough room, the text is cut, and then the bars have only their numbers and are listed below.
  */
+import { groupBy } from '../../base/group-by.ts';
 import { cut, showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { showTransaction } from '../../model/transactional.ts';
+import { showProcess } from '../format.ts';
 
 const widest = 100;
 /** What a bar may say, the most first. Sentences name operations by their numbers, so these are the last to go. */
@@ -21,9 +23,8 @@ const onlyNumber = ({ id }: Operation): string => `#${id}`;
 export function drawOverlap(operations: readonly Operation[], given = widest): string {
   const width = Math.min(given, widest);
   if (operations.length === 0) return '';
-  const processes = [...new Set(operations.map(({ process }) => process))];
-  const lanes = processes.map(process => operations.filter(operation => operation.process === process));
-  const names = lanes.map(([first]) => nameOf(first as Operation));
+  const lanes = [...groupBy(operations, ({ process }) => process).values()];
+  const names = lanes.map(([first]) => showProcess(first!.process, first!.node ?? ''));
   const margin = Math.max(...names.map(name => name.length)) + 2;
   const drawing = arrange(operations, width - margin);
   const listed = drawing.words === onlyNumber ? ['', ...operations.map(one => cut(numbered(one), width))] : [];
@@ -37,10 +38,6 @@ export function drawOverlap(operations: readonly Operation[], given = widest): s
     })
     .concat(listed)
     .join('\n');
-}
-
-function nameOf({ process, node }: Operation): string {
-  return node === null ? `process ${process}` : `process ${process} on ${node}`;
 }
 
 /** Columns of text. */

@@ -2,7 +2,7 @@
  * The statistics of a checker: `longestGapMs: 312` is shown as `longest gap: 312 ms`.
  */
 import type { Stats } from '../../../checker/checker.ts';
-import { showDuration } from '../../format.ts';
+import { showMs } from '../../format.ts';
 import { type Pair, pairs } from '../parts/pairs.ts';
 
 export function statPairs(stats: Stats): HTMLElement | null {
@@ -10,7 +10,7 @@ export function statPairs(stats: Stats): HTMLElement | null {
     Object.entries(stats).map(([name, value]): Pair => {
       const isTime = name.endsWith('Ms') && typeof value === 'number';
       const words = (isTime ? name.slice(0, -2) : name).replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`);
-      return [words, isTime ? showDuration(value * 1e6) : value];
+      return [words, isTime ? showMs(value) : value];
     }),
   );
 }

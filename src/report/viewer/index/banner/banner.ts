@@ -9,7 +9,7 @@ import { type NewsLine, newsLines } from '../../../many-runs/news.ts';
 import { nextDay } from '../../../many-runs/night.ts';
 import { outliers } from '../../../many-runs/trends.ts';
 import { combinationName, headline, lastNightTitle, nightsWithout, plantedWords } from '../../../many-runs/words.ts';
-import { verdicts } from '../../../verdicts.ts';
+import { verdictOfTone, verdicts } from '../../../verdicts.ts';
 import { button, element } from '../../parts/dom.ts';
 import { pageButtons } from '../../parts/page-buttons.ts';
 import { viewLink } from '../../parts/state.ts';
@@ -70,8 +70,6 @@ function verdictChips({ data, state, runs, title, night = '' }: Chips): HTMLElem
   );
 }
 
-const newsMarks = { bad: '✗', doubt: '?', good: '✓' } as const;
-
 /** Links to the finding or the trend that the line is about, and to the last run with the finding. */
 function newsItem({ text, weight, finding, combination }: NewsLine, { data, state }: Pick<Context, 'data' | 'state'>) {
   const words = showForeign(text, 500);
@@ -82,7 +80,7 @@ function newsItem({ text, weight, finding, combination }: NewsLine, { data, stat
   return element(
     'li',
     { class: weight },
-    element('span', { class: 'mark' }, newsMarks[weight]),
+    element('span', { class: 'mark' }, verdictOfTone[weight].mark),
     target === undefined ? words : viewLink(state, { at: target }, words),
     report ? element('a', { class: 'more', href: report }, 'open the run') : null,
   );

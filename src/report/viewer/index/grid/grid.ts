@@ -1,6 +1,7 @@
 /**
  * The verdicts of each combination of system, workload and nemesis, night by night. A cell opens the list of its runs.
  */
+import { groupBy } from '../../../../base/group-by.ts';
 import { countOf } from '../../../../base/text.ts';
 import { showForeign } from '../../../format.ts';
 import { type Cells, cellsOf, countVerdicts } from '../../../many-runs/cells.ts';
@@ -69,7 +70,7 @@ function gridTable(context: Context): HTMLElement {
     'table',
     { class: 'grid' },
     tableHead(element('th', { scope: 'col', class: 'about' }, 'workload, nemesis'), ...nights),
-    ...groupsOf(rows, data).map(group =>
+    ...Array.from(groupBy(rows, at => data.combinations[at]?.system).values(), group =>
       element('tbody', {}, systemRow(group, data), ...group.flatMap(at => gridRow(at, context, cells))),
     ),
   );
@@ -88,12 +89,6 @@ function systemRow([first]: readonly number[], data: IndexData): HTMLElement {
     element('th', { class: 'about' }, showForeign(system, 60), tag),
     ...data.nights.map((_, night) => element('td', { class: nightClass(data, night) })),
   );
-}
-
-/** The combinations of each system. */
-function groupsOf(rows: readonly number[], { combinations }: IndexData): readonly (readonly number[])[] {
-  const systems = new Set(rows.map(at => combinations[at]?.system));
-  return [...systems].map(system => rows.filter(at => combinations[at]?.system === system));
 }
 
 /** The row of a combination, and below it the runs of its open cell. */

@@ -2,9 +2,9 @@
  * The columns of the table of all runs: their content, and what they are sorted by.
  */
 import { showCount } from '../../../../base/text.ts';
-import { showForeign } from '../../../format.ts';
+import { showForeign, showMs } from '../../../format.ts';
 import type { IndexData, IndexRun, Measures } from '../../../many-runs/data.ts';
-import { showHours, showMinute, showMs } from '../../../many-runs/show.ts';
+import { showHours, showMinute } from '../../../many-runs/show.ts';
 import { gravestFirst } from '../../../verdicts.ts';
 import { element } from '../../parts/dom.ts';
 import { reportLink } from '../run-card.ts';

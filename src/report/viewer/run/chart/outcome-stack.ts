@@ -2,6 +2,7 @@
  * How many operations ended `ok`, `fail` and `info` in each part of the time range, stacked. The three can be told
  * apart without colour: solid, pale with an edge, and hatched.
  */
+import { nanosPerSecond } from '../../../../base/time.ts';
 import type { Paint } from '../../parts/canvas.ts';
 import { type OutcomeName, outcomes } from '../operations/words.ts';
 import type { Span } from '../state.ts';
@@ -19,8 +20,6 @@ export interface OutcomeStack {
   readonly highest: number;
 }
 
-const second = 1e9;
-
 export function outcomeStack(ends: EndTimes, bins: Bins, whole: Span): OutcomeStack {
   const counts = {
     ok: countInBins(ends.ok, bins),
@@ -30,7 +29,7 @@ export function outcomeStack(ends: EndTimes, bins: Bins, whole: Span): OutcomeSt
   const perSecond = (bin: number): number => {
     const covered = Math.min(bins.start(bin + 1), whole.to) - Math.max(bins.start(bin), whole.from);
     // In a sliver of a bin at the end of the run, a single operation would look like a peak.
-    return second / Math.max(covered, bins.step / 4);
+    return nanosPerSecond / Math.max(covered, bins.step / 4);
   };
   let highest = 0;
   for (let bin = 0; bin < bins.count; bin++) {

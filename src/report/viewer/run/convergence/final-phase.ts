@@ -3,8 +3,8 @@
  */
 import { countOf } from '../../../../base/text.ts';
 import type { Divergence } from '../../../../checker/convergence/divergence/divergence.ts';
-import { eventSpan, type ReportData } from '../../../data.ts';
-import { showDuration } from '../../../format.ts';
+import type { ReportData } from '../../../data.ts';
+import { showElapsed } from '../../../format.ts';
 import type { Span } from '../state.ts';
 
 export interface FinalPhase extends Span {
@@ -33,7 +33,7 @@ export function finalPhaseOf(
 
 /** How long after the beginning of the phase: `1.20 s`. Without times, `12 events`. */
 export function showSince({ from, hasTimes }: FinalPhase, time: number): string {
-  return hasTimes ? showDuration(time - from) : countOf(Math.round((time - from) / eventSpan), 'event');
+  return showElapsed(time - from, hasTimes);
 }
 
 export function convergenceSentence({ subjects, points, agreedAt, leftOut }: Divergence, phase: FinalPhase): string {

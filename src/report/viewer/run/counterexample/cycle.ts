@@ -3,9 +3,10 @@
  * The last one comes before the first, which the line at the side shows.
  */
 import type { Dependency } from '../../../../checker/checker.ts';
+import { showProcess } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
-import type { Context } from '../panel.ts';
 import { nodeText, operationWords } from '../operations/words.ts';
+import type { Context } from '../panel.ts';
 import { sentence } from './sentence.ts';
 
 const longestTransaction = 200;
@@ -18,7 +19,7 @@ export function cyclePicture({ report }: Context, cycle: readonly Dependency[]):
       { type: 'button', class: 'transaction', 'data-operation': String(from) },
       element('span', { class: 'id' }, `#${from}`),
       operationWords(operations, from, longestTransaction),
-      element('span', { class: 'by' }, whereText(operations.process[from]!, nodeText(operations, from))),
+      element('span', { class: 'by' }, showProcess(operations.process[from]!, nodeText(operations, from))),
     ),
     element('div', { class: 'because' }, sentence(words, operations.length)),
   ]);
@@ -27,8 +28,4 @@ export function cyclePicture({ report }: Context, cycle: readonly Dependency[]):
     { class: 'cycle', role: 'group', 'aria-label': 'transactions that depend on each other in a circle' },
     ...steps,
   );
-}
-
-function whereText(process: number, node: string): string {
-  return node === '' ? `process ${process}` : `process ${process} on ${node}`;
 }

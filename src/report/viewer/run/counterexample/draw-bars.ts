@@ -1,6 +1,7 @@
 /**
  * Draws the bars of the picture. Every bar is a button that selects its operation.
  */
+import { showProcess } from '../../../format.ts';
 import { svg } from '../../parts/dom.ts';
 import { barHeight, type Scene, type SceneBar } from './scene.ts';
 
@@ -34,7 +35,7 @@ export function barButton({ bar, x, y, width, words }: SceneBar, isBlocked: bool
       role: 'button',
       'aria-label': `#${bar.id} ${bar.words}${caption === '' ? '' : `, ${caption}`}`,
     },
-    svg('title', {}, `#${bar.id} process ${bar.process}${bar.node === '' ? '' : ` on ${bar.node}`}: ${bar.whole}`),
+    svg('title', {}, `#${bar.id} ${showProcess(bar.process, bar.node)}: ${bar.whole}`),
     svg('rect', { class: 'base', ...shape }),
     svg('rect', { class: 'tint', ...shape }),
     bar.end === null ? openEdge(x, y, width) : svg('rect', { class: 'edge', ...shape }),

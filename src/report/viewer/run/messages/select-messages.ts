@@ -3,6 +3,7 @@
  * those around the focus. A run may have a hundred thousand messages, so they are found by binary search.
  */
 import { countBelow, countWhile } from '../../../../base/bisect.ts';
+import { groupBy } from '../../../../base/group-by.ts';
 import type { ReportMessages } from '../../../data.ts';
 import { aroundFocus } from '../operations/focus.ts';
 import type { Span } from '../state.ts';
@@ -77,12 +78,9 @@ export function messagesBetween(
 
 /** How many of these messages there are of each type, the most frequent type first. */
 export function typeCounts(found: readonly number[], index: MessageIndex): readonly (readonly [string, number])[] {
-  const counts = new Map<string, number>();
-  for (const message of found) {
-    const type = index.typeOf(message);
-    counts.set(type, (counts.get(type) ?? 0) + 1);
-  }
-  return [...counts].toSorted((one, other) => other[1] - one[1] || (one[0] < other[0] ? -1 : 1));
+  const byType = groupBy(found, message => index.typeOf(message));
+  const counts = Array.from(byType, ([type, { length }]) => [type, length] as const);
+  return counts.toSorted((one, other) => other[1] - one[1] || (one[0] < other[0] ? -1 : 1));
 }
 
 export function chooseMessages(

@@ -1,15 +1,13 @@
 /**
  * When an operation ran and how long it took, as text.
  */
-import { countOf } from '../../../../base/text.ts';
-import { eventSpan, type Report } from '../../../data.ts';
-import { showDuration, showTime } from '../../../format.ts';
+import type { Report } from '../../../data.ts';
+import { showElapsed, showTime } from '../../../format.ts';
 
 /** Null when the operation was never completed. */
 export function latencyText({ data, operations }: Report, id: number): string | null {
   const latency = (operations.returnTime[id] as number) - (operations.callTime[id] as number);
-  if (!Number.isFinite(latency)) return null;
-  return data.hasTimes ? showDuration(latency) : countOf(Math.round(latency / eventSpan), 'event');
+  return Number.isFinite(latency) ? showElapsed(latency, data.hasTimes) : null;
 }
 
 export function callText({ data, operations }: Report, id: number): string {

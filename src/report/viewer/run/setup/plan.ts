@@ -3,7 +3,7 @@
  */
 import type { Plan } from '../../../../run/plan.ts';
 import type { ReportData, ReportFault } from '../../../data.ts';
-import { showDuration, showForeign } from '../../../format.ts';
+import { showForeign, showMs } from '../../../format.ts';
 import { copyButton } from '../../parts/copy.ts';
 import { element, tableHead } from '../../parts/dom.ts';
 import { type Pair, pairs } from '../../parts/pairs.ts';
@@ -85,8 +85,4 @@ export function planAsJson(plan: Plan): HTMLElement {
     element('p', { class: 'controls' }, copyButton('copy the plan', text)),
     element('pre', { class: 'scroll-box' }, showForeign(text, 200_000)),
   );
-}
-
-function showMs(ms: number): string {
-  return showDuration(ms * 1e6);
 }

@@ -3,6 +3,7 @@
  */
 import { countBelow } from '../../../../base/bisect.ts';
 import type { ReportOperations } from '../../../data.ts';
+import { nanosPerMicro } from '../../../format.ts';
 import type { Span } from '../state.ts';
 
 export interface Order {
@@ -17,8 +18,6 @@ export function ordered(operations: ReportOperations, ids: Int32Array, { column,
   if (column === 'time') return direction === 'ascending' ? ids : ids.toReversed();
   return byLatency(operations, ids, direction === 'ascending' ? 1 : -1);
 }
-
-const nanosPerMicro = 1000;
 
 /**
  * Puts the latency and the place of an operation into one number. Sorting numbers needs no function call for each pair,

@@ -6,6 +6,7 @@
  */
 import { countBelow } from '../../../../base/bisect.ts';
 import { countOf, showCount } from '../../../../base/text.ts';
+import { nanosPerSecond } from '../../../../base/time.ts';
 import { showRoundDuration } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
@@ -20,8 +21,6 @@ import { momentWords, withTimeTip } from '../chart/time-tip.ts';
 import { outcomeMeanings, outcomes } from '../operations/words.ts';
 import type { Context } from '../panel.ts';
 import type { Span } from '../state.ts';
-
-const second = 1e9;
 
 /** Null for a history without times, in which there are no rates. */
 export function throughput(context: Context): HTMLElement | null {
@@ -89,7 +88,7 @@ function ratesAt(ends: EndTimes, time: number, step: number): readonly HTMLEleme
   const bins = binsOver({ from: time, to: time, step });
   const counts = outcomes.map(name => countInBins(ends[name], bins)[0] as number);
   const total = counts.reduce((sum, count) => sum + count, 0);
-  const rates = counts.map((count, at) => `${showRate((count / step) * second)} ${outcomes[at]}/s`);
+  const rates = counts.map((count, at) => `${showRate((count / step) * nanosPerSecond)} ${outcomes[at]}/s`);
   return [rates.join(', '), `${countOf(total, 'operation')} in ${showRoundDuration(step)}`].map(words =>
     element('p', {}, words),
   );
