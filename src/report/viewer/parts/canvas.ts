@@ -67,6 +67,29 @@ export function createCanvas({ height: firstHeight, label, draw }: CanvasOptions
   return { element: canvas, redraw, setHeight };
 }
 
+export interface Box {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+/** From now on, only what is inside the box is drawn. */
+export function clip(context: CanvasRenderingContext2D, { x, y, width, height }: Box): void {
+  context.beginPath();
+  context.rect(x, y, width, height);
+  context.clip();
+}
+
+type Point = readonly [x: number, y: number];
+
+export function strokeLine(context: CanvasRenderingContext2D, from: Point, to: Point): void {
+  context.beginPath();
+  context.moveTo(...from);
+  context.lineTo(...to);
+  context.stroke();
+}
+
 const colours = new Map<string, string>();
 
 /** The value of a custom property of the style sheet. */

@@ -8,7 +8,7 @@ type Child = Node | string | null | undefined | false;
 type Attributes = {
   readonly class?: string;
   readonly id?: string;
-  readonly title?: string;
+  readonly title?: string | undefined;
   readonly href?: string;
   readonly type?: string;
   readonly value?: string;
@@ -40,8 +40,12 @@ export function svg<N extends keyof SVGElementTagNameMap>(
   return complete(document.createElementNS('http://www.w3.org/2000/svg', name), attributes, children);
 }
 
-export function button(label: string, onClick: () => void, attributes: Attributes = {}): HTMLButtonElement {
-  const node = element('button', { type: 'button', ...attributes }, label);
+export function button(
+  label: string | readonly Child[],
+  onClick: () => void,
+  attributes: Attributes = {},
+): HTMLButtonElement {
+  const node = element('button', { type: 'button', ...attributes }, ...[label].flat());
   node.addEventListener('click', onClick);
   return node;
 }
@@ -51,18 +55,8 @@ export function select(
   id: string,
   choices: readonly { readonly value: string; readonly label: string; readonly title?: string }[],
 ): HTMLSelectElement {
-  const options = choices.map(({ value, label, title }) =>
-    element('option', { value, ...(title === undefined ? {} : { title }) }, label),
-  );
+  const options = choices.map(({ value, label, title }) => element('option', { value, title }, label));
   return element('select', { id }, ...options);
-}
-
-/** A row of column headings. A heading that is a cell already is used as it is. */
-export function tableHead(...headings: readonly (Node | string)[]): HTMLElement {
-  const cells = headings.map(heading =>
-    heading instanceof HTMLTableCellElement ? heading : element('th', { scope: 'col' }, heading),
-  );
-  return element('thead', {}, element('tr', {}, ...cells));
 }
 
 /** Replaces the content of `node`. */

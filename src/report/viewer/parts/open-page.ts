@@ -38,9 +38,8 @@ function keepInView<V extends { readonly at: string }>(main: HTMLElement, state:
   for (const act of ['wheel', 'touchstart', 'pointerdown', 'keydown', 'popstate'])
     window.addEventListener(act, release, true);
   new ResizeObserver(show).observe(main);
-  state.subscribe((view, changed) => {
-    if (!changed.has('at')) return;
-    kept = view.at;
+  state.watch(['at'], () => {
+    kept = state.view.at;
     show();
   });
 }

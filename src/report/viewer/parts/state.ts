@@ -17,6 +17,8 @@ export interface SharedState<V> {
   set(patch: Partial<V>): void;
   /** The listener is called in the next frame after a change. */
   subscribe(listener: Listener<V>): void;
+  /** The same, but only after a change of one of these fields. */
+  watch(names: readonly (keyof V)[], listener: () => void): void;
   /** The address of the current view with these changes. */
   link(patch: Partial<V>): string;
 }
@@ -71,7 +73,7 @@ export function sharedState<V extends { readonly at: string }>({
   };
   window.addEventListener('hashchange', () => {
     const next = fromHash(location.hash);
-    if (!isWritten(history.state)) set(next);
+    if (history.state !== written) set(next);
     // After Back, the browser scrolls to where the reader was, and not to the panel of the link.
     else
       change(
@@ -85,6 +87,8 @@ export function sharedState<V extends { readonly at: string }>({
     },
     set,
     subscribe: listener => void listeners.add(listener),
+    watch: (watched, listener) =>
+      void listeners.add((_, different) => watched.some(name => different.has(name)) && listener()),
     link: patch => toHash(fit({ ...view, ...patch })),
   };
 }
@@ -115,10 +119,6 @@ function hashOf(patch: object): string {
 const framesBetweenWrites = 20;
 /** Marks the entries in the history of the browser that are views of this page. */
 const written = 'view';
-
-function isWritten(entry: unknown): boolean {
-  return entry === written;
-}
 
 /**
  * Writes the address at once if it has not been written lately, otherwise as soon as the pause is over. Each act of the reader

@@ -4,15 +4,15 @@
 import { countBelow } from '../../../base/bisect.ts';
 import type { Shortcut } from '../parts/shortcuts.ts';
 import { toggleTheme } from '../parts/theme.ts';
-import { resetSpan, showSpan, zoomAround } from './chart/show-span.ts';
+import { pan, resetSpan, zoom } from './chart/show-span.ts';
 import { anomaliesOf, showAnomaly } from './operations/anomalies.ts';
 import { selectOperation } from './operations/selection.ts';
 import type { Context } from './panel.ts';
-import type { State } from './state.ts';
+import type { Span } from './state.ts';
 
 export const shortcuts: readonly Shortcut<Context>[] = [
-  { keys: ['ArrowLeft', 'h'], does: 'earlier', act: ({ state }) => pan(state, -0.25) },
-  { keys: ['ArrowRight', 'l'], does: 'later', act: ({ state }) => pan(state, 0.25) },
+  { keys: ['ArrowLeft', 'h'], does: 'earlier', act: ({ state }) => pan(state, -quarter(state.view)) },
+  { keys: ['ArrowRight', 'l'], does: 'later', act: ({ state }) => pan(state, quarter(state.view)) },
   { keys: ['+', '='], does: 'zoom in', act: ({ state }) => zoom(state, 0.5) },
   { keys: ['-'], does: 'zoom out', act: ({ state }) => zoom(state, 2) },
   { keys: ['0'], does: 'reset the zoom; again for the whole run', act: ({ state }) => resetSpan(state) },
@@ -29,15 +29,8 @@ export const shortcuts: readonly Shortcut<Context>[] = [
   { keys: ['Escape'], does: 'clear the selection', act: ({ state }) => state.set({ operation: null }) },
 ];
 
-/** Moves the visible time by a fraction of its length. */
-function pan(state: State, fraction: number): void {
-  const { from, to } = state.view;
-  const distance = (to - from) * fraction;
-  showSpan(state, { from: from + distance, to: to + distance });
-}
-
-export function zoom(state: State, factor: number): void {
-  zoomAround(state, (state.view.from + state.view.to) / 2, factor);
+function quarter({ from, to }: Span): number {
+  return (to - from) / 4;
 }
 
 /** Goes through the operations in order of invocation. When none is selected, it begins with the first visible one. */

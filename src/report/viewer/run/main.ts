@@ -34,7 +34,7 @@ const panels: readonly CreatePanel[] = [
   counterexample,
   properties,
   timeline,
-  context => errors(context, context.report.data.diagnosis.errors),
+  errors,
   throughput,
   latency,
   faults,

@@ -3,8 +3,9 @@
  */
 import type { Property } from '../../../checker/checker.ts';
 import { showForeign } from '../../format.ts';
-import { element, tableHead } from '../parts/dom.ts';
+import { element } from '../parts/dom.ts';
 import { frame } from '../parts/frame.ts';
+import { dataTable } from '../parts/table.ts';
 import type { Context } from './panel.ts';
 
 const order: readonly Property['state'][] = ['fails', 'missing', 'holds'];
@@ -20,7 +21,7 @@ export function properties({ report, state }: Context): HTMLElement | null {
       hint: 'The assertions of the tests, and the test commands, over all runs of one call so far.',
       state,
     },
-    element('table', {}, tableHead('property', 'result'), element('tbody', {}, ...rows)),
+    dataTable('', ['property', 'result'], rows),
   );
 }
 

@@ -54,12 +54,9 @@ interface Chips {
 /** A button for each verdict with the number of runs. A click shows these runs. */
 function verdictChips({ data, state, runs, title, night = '' }: Chips): HTMLElement {
   const chips = countVerdicts(runs).map(({ verdict, count }) => {
-    const chip = button('', () => showRuns(state, { verdict, night }), {
-      class: `chip ${verdicts[verdict].tone}`,
-      title: verdicts[verdict].meaning,
-    });
-    chip.append(verdictMark(verdict), `${showCount(count)} ${verdict}${plantedWords(data, runs, verdict)}`);
-    return chip;
+    const { tone, meaning } = verdicts[verdict];
+    const label = [verdictMark(verdict), `${showCount(count)} ${verdict}${plantedWords(data, runs, verdict)}`];
+    return button(label, () => showRuns(state, { verdict, night }), { class: `chip ${tone}`, title: meaning });
   });
   return element(
     'p',

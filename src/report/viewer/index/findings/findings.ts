@@ -15,8 +15,9 @@ import {
 import { nightLabel } from '../../../many-runs/night.ts';
 import { showMinute } from '../../../many-runs/show.ts';
 import { command } from '../../parts/copy.ts';
-import { button, element, svg, tableHead } from '../../parts/dom.ts';
+import { button, element, svg } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
+import { dataTable, showMoreButton } from '../../parts/table.ts';
 import { type Context, placeName, showRuns } from '../panel.ts';
 import { reportLink } from '../run-card.ts';
 import { findingName } from '../shown.ts';
@@ -33,19 +34,10 @@ export function findings({ data, state }: Context): HTMLElement | null {
   const rows = data.findings.map(finding => findingRow(finding, { data, state }));
   const linked = rows.findIndex(({ id }) => id === state.view.at);
   const shown = Math.max(rowsAtFirst, linked + 1);
-  const body = element('tbody', {}, ...rows.slice(0, shown));
-  const hidden = rows.length - shown;
-  const showAll = button(`show ${countOf(hidden, 'more finding')}`, () => {
-    body.append(...rows.slice(shown));
-    showAll.remove();
-  });
-  showAll.className = 'show-more';
-  const table = element('table', { class: 'findings' }, tableHead('', 'what and where', 'how often', 'by night'), body);
-  return frame(
-    { id: 'findings', title: 'Findings', hint, state },
-    element('div', { class: 'scroll-x' }, table),
-    hidden > 0 ? showAll : null,
-  );
+  const table = dataTable('findings', ['', 'what and where', 'how often', 'by night'], rows.slice(0, shown));
+  const more = showMoreButton(table, rows.slice(shown), { noun: 'finding', rowOf: row => row });
+  more?.classList.add('show-more');
+  return frame({ id: 'findings', title: 'Findings', hint, state }, element('div', { class: 'scroll-x' }, table), more);
 }
 
 function findingRow(finding: IndexFinding, { data, state }: Pick<Context, 'data' | 'state'>): HTMLElement {
@@ -58,7 +50,7 @@ function findingRow(finding: IndexFinding, { data, state }: Pick<Context, 'data'
   );
   return element(
     'tr',
-    { id: placeName('finding', findingName(finding)), class: isNews(finding) ? 'news-row' : '' },
+    { id: placeName('finding', findingName(finding)) },
     element(
       'td',
       {},

@@ -6,8 +6,9 @@ import { showForeign } from '../../../format.ts';
 import type { Tested } from '../../../many-runs/data.ts';
 import { faultInWords, type Gap, gapCommand, gapsOf, testedInWords } from '../../../many-runs/gap-words.ts';
 import { command } from '../../parts/copy.ts';
-import { button, element, fill, tableHead } from '../../parts/dom.ts';
+import { button, element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
+import { dataTable } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 
 const hint =
@@ -47,11 +48,7 @@ function systemPart(tested: Tested): HTMLElement {
       element('strong', {}, showForeign(tested.system, 120)),
       `: ${showForeign(testedInWords(tested), 300)}`,
     ),
-    element(
-      'div',
-      { class: 'scroll-x' },
-      element('table', {}, tableHead('', ...tested.workloads), element('tbody', {}, ...rows)),
-    ),
+    element('div', { class: 'scroll-x' }, dataTable('', ['', ...tested.workloads], rows)),
     filling,
   );
 }

@@ -9,8 +9,9 @@ import type { Combination, IndexData, IndexRun } from '../../../many-runs/data.t
 import { nightLabel } from '../../../many-runs/night.ts';
 import { combinationName } from '../../../many-runs/words.ts';
 import { verdicts } from '../../../verdicts.ts';
-import { button, element, fill, tableHead } from '../../parts/dom.ts';
+import { button, element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
+import { tableHead } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 import { runCard } from '../run-card.ts';
 import { verdictMarksOf } from '../verdict-mark.ts';
@@ -120,7 +121,7 @@ function gridCell(
   const isOpen = state.view.cell === name;
   const words = counts.map(({ verdict, count }) => `${count} ${verdict}`).join(', ');
   const label = showForeign(`${nightLabel(data.nights[night] ?? '')}, ${combinationName(about)}: ${words}`, 300);
-  const cell = button('', () => state.set({ cell: isOpen ? '' : name }), {
+  const cell = button(verdictMarksOf(counts), () => state.set({ cell: isOpen ? '' : name }), {
     class: `cell ${verdicts[counts[0]?.verdict ?? 'pass'].tone}`,
     title: label,
     'aria-label': label,
@@ -128,7 +129,6 @@ function gridCell(
     'data-cell': name,
     tabindex: -1,
   });
-  fill(cell, ...verdictMarksOf(counts));
   return element('td', { class: kind }, cell);
 }
 

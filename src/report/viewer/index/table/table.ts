@@ -3,8 +3,9 @@
  */
 import { countOf } from '../../../../base/text.ts';
 import type { IndexData, IndexRun } from '../../../many-runs/data.ts';
-import { button, element, fill, tableHead } from '../../parts/dom.ts';
+import { button, element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
+import { tableHead } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 import { runCard } from '../run-card.ts';
 import { type Column, columns } from './columns.ts';

@@ -7,19 +7,14 @@
  */
 import { countBelow } from '../../../../base/bisect.ts';
 import type { ReportOperations } from '../../../data.ts';
+import { remembered } from '../../parts/remembered.ts';
 import type { OutcomeName } from '../operations/words.ts';
 import type { Span } from '../state.ts';
 
 /** When operations ended, ascending. An `info` without a completion counts at its invocation. */
 export type EndTimes = Readonly<Record<OutcomeName, Float64Array>>;
 
-const known = new WeakMap<ReportOperations, EndTimes>();
-
-export function endTimes(operations: ReportOperations): EndTimes {
-  const ends = known.get(operations) ?? sortEnds(operations);
-  known.set(operations, ends);
-  return ends;
-}
+export const endTimes = remembered(sortEnds);
 
 function sortEnds({ length, outcome, callTime, returnTime }: ReportOperations): EndTimes {
   const sizes: [number, number, number] = [0, 0, 0];

@@ -4,12 +4,14 @@
  * The pointer moves often and drawing is expensive, so the line is the CSS background of the canvas: nothing is
  * redrawn.
  */
-import { gutter, margin } from './time-scale.ts';
+import { hoverTime } from './hover.ts';
+import { isOnAxis, type TimeScale } from './time-scale.ts';
 
-/** `x` is in CSS pixels; null removes the line. */
-export function moveCrosshair(canvas: HTMLCanvasElement, x: number | null): void {
-  const isOnAxis = x !== null && x >= gutter && x <= canvas.clientWidth - margin;
-  canvas.style.background = isOnAxis
-    ? `linear-gradient(var(--faint), var(--faint)) ${Math.round(x)}px 0 / 1px 100% no-repeat`
-    : '';
+export function moveCrosshair(canvas: HTMLCanvasElement, scale: TimeScale): void {
+  const time = hoverTime();
+  const x = time === null ? null : scale.x(time);
+  canvas.style.background =
+    x !== null && isOnAxis(scale, x)
+      ? `linear-gradient(var(--faint), var(--faint)) ${Math.round(x)}px 0 / 1px 100% no-repeat`
+      : '';
 }

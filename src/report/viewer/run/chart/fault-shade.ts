@@ -6,8 +6,8 @@
  * may begin later and last longer.
  */
 import type { ReportFault } from '../../../data.ts';
-import { colour } from '../../parts/canvas.ts';
-import { type Box, hatch } from './hatch.ts';
+import { type Box, colour } from '../../parts/canvas.ts';
+import { hatch } from './hatch.ts';
 import { plotRange } from './plot.ts';
 import type { TimeScale } from './time-scale.ts';
 

@@ -4,8 +4,8 @@
  */
 import type { State } from '../state.ts';
 import { setHoverTime } from './hover.ts';
-import { resetSpan, showSpan, zoomAround } from './show-span.ts';
-import { gutter, margin, type TimeScale } from './time-scale.ts';
+import { pan, resetSpan, showSpan, zoom } from './show-span.ts';
+import { gutter, isOnAxis, margin, type TimeScale } from './time-scale.ts';
 
 export interface TimePoint {
   /** In CSS pixels, from the corner of the canvas. */
@@ -90,10 +90,6 @@ function bindDrag({ canvas, state, scale, onPoint, onClick, onSelection }: Gestu
   });
 }
 
-function isOnAxis({ width }: TimeScale, x: number): boolean {
-  return x >= gutter && x <= width - margin;
-}
-
 function selectionOf({ width }: TimeScale, one: number, other: number): Selection {
   const limit = (x: number): number => Math.min(Math.max(x, gutter), width - margin);
   return { left: limit(Math.min(one, other)), right: limit(Math.max(one, other)) };
@@ -148,11 +144,10 @@ export function bindWheel({ canvas, state, scale }: Pick<Gestures, 'canvas' | 's
     const unit = [1, 16, 400][event.deltaMode] ?? 1;
     if (isZoom) {
       const steps = Math.min(Math.max(event.deltaY * unit, -200), 200);
-      zoomAround(state, pointOf(canvas, scale(), event).time, 2 ** (steps / 200));
+      zoom(state, 2 ** (steps / 200), pointOf(canvas, scale(), event).time);
     } else {
       const pixels = (event.deltaX === 0 ? event.deltaY : event.deltaX) * unit;
-      const distance = scale().time(pixels) - scale().time(0);
-      showSpan(state, { from: state.view.from + distance, to: state.view.to + distance });
+      pan(state, scale().time(pixels) - scale().time(0));
     }
     hoverAt(canvas, scale(), event);
   };

@@ -2,14 +2,8 @@
  * Diagonal lines in place of a filled area, so that areas can be told apart without colour. The lines are aligned to
  * the canvas, not to the area, so they continue in neighbouring areas.
  */
+import type { Box } from '../../parts/canvas.ts';
 import { svg } from '../../parts/dom.ts';
-
-export interface Box {
-  readonly x: number;
-  readonly y: number;
-  readonly width: number;
-  readonly height: number;
-}
 
 interface Hatch {
   readonly area: Path2D;

@@ -17,9 +17,7 @@ export function legend(entries: readonly LegendEntry[]): HTMLElement {
   return element(
     'ul',
     { class: 'chart-legend' },
-    ...entries.map(({ swatch, label, title }) =>
-      element('li', title === undefined ? {} : { title }, swatchOf(swatch), label),
-    ),
+    ...entries.map(({ swatch, label, title }) => element('li', { title }, swatchOf(swatch), label)),
   );
 }
 

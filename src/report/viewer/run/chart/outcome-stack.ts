@@ -3,12 +3,12 @@
  * apart without colour: solid, pale with an edge, and hatched.
  */
 import { nanosPerSecond } from '../../../../base/time.ts';
-import type { Paint } from '../../parts/canvas.ts';
+import type { Box, Paint } from '../../parts/canvas.ts';
 import { type OutcomeName, outcomes } from '../operations/words.ts';
 import type { Span } from '../state.ts';
 import type { VerticalScale } from './axes.ts';
 import { type Bins, countInBins, type EndTimes } from './bins.ts';
-import { type Box, hatch } from './hatch.ts';
+import { hatch } from './hatch.ts';
 import type { TimeScale } from './time-scale.ts';
 
 export interface OutcomeStack {

@@ -1,7 +1,7 @@
 /**
  * The plot: the part of a canvas in which time is drawn, between the labels on the left and the margin on the right.
  */
-import type { Paint } from '../../parts/canvas.ts';
+import { clip, type Paint } from '../../parts/canvas.ts';
 import { gutter, margin, type TimeScale } from './time-scale.ts';
 
 export interface TimePaint extends Paint {
@@ -17,9 +17,7 @@ export function plotRange(width: number): { readonly left: number; readonly righ
 export function insidePlot({ context, width, height }: Paint, draw: () => void, spare = 0): void {
   const { left, right } = plotRange(width);
   context.save();
-  context.beginPath();
-  context.rect(left - spare, 0, right - left + 2 * spare, height);
-  context.clip();
+  clip(context, { x: left - spare, y: 0, width: right - left + 2 * spare, height });
   draw();
   context.restore();
 }

@@ -13,8 +13,13 @@ export function showSpan(state: State, { from, to }: Span): void {
   state.set({ from: start, to: start + Math.round(span) });
 }
 
+/** Moves the range by this time. */
+export function pan(state: State, distance: number): void {
+  showSpan(state, { from: state.view.from + distance, to: state.view.to + distance });
+}
+
 /** Changes the length of the range by a factor. `time` stays where it is on the screen. */
-export function zoomAround(state: State, time: number, factor: number): void {
+export function zoom(state: State, factor: number, time = (state.view.from + state.view.to) / 2): void {
   const { from, to } = state.view;
   showSpan(state, { from: time - (time - from) * factor, to: time + (to - time) * factor });
 }
@@ -39,10 +44,17 @@ export function isWhole({ view, whole }: State): boolean {
 
 /** The time of a fault, with half as much before and after it. */
 export function spanOfFault({ beginTime, endTime }: ReportFault, whole: Span): Span {
-  const end = endTime ?? whole.to;
-  const around = Math.max((end - beginTime) / 2, (whole.to - whole.from) / 200);
-  return {
-    from: Math.max(whole.from, Math.round(beginTime - around)),
-    to: Math.min(whole.to, Math.round(end + around)),
-  };
+  return withSpace({ from: beginTime, to: endTime ?? whole.to }, whole, 1 / 2);
+}
+
+/** The range with this part of its length before and after it, as far as the run goes. */
+export function withSpace({ from, to }: Span, whole: Span, part: number): Span {
+  const space = Math.max((to - from) * part, (whole.to - whole.from) / 200);
+  return { from: Math.max(whole.from, Math.round(from - space)), to: Math.min(whole.to, Math.round(to + space)) };
+}
+
+/** A range of the same length around this time. */
+export function centredOn(time: number, { from, to }: Span): Span {
+  const half = (to - from) / 2;
+  return { from: time - half, to: time + half };
 }

@@ -9,7 +9,7 @@ import type { Context } from '../panel.ts';
 import { moveCrosshair } from './crosshair.ts';
 import { drawFaults } from './fault-shade.ts';
 import { bindGestures, type Selection, type TimePoint } from './gestures.ts';
-import { hoverTime, onHoverTime } from './hover.ts';
+import { onHoverTime } from './hover.ts';
 import { plotRange, type TimePaint } from './plot.ts';
 import { isNarrow, type TimeScale, tickLabel, timeScale, timeTicks } from './time-scale.ts';
 
@@ -45,7 +45,7 @@ export function timeCanvas({ context, height, label, draw, onPoint, onClick }: T
       draw({ ...paint, scale });
       paint.context.restore();
       if (selection) drawSelection(paint, selection);
-      moveCrosshair(canvas, hoverPlace(scale));
+      moveCrosshair(canvas, scale);
     },
   });
   const canvas = inner.element;
@@ -57,11 +57,9 @@ export function timeCanvas({ context, height, label, draw, onPoint, onClick }: T
     },
     { rootMargin: '300px' },
   ).observe(canvas);
-  state.subscribe((_, changed) => {
-    if (changed.has('from') || changed.has('to')) inner.redraw();
-  });
+  state.watch(['from', 'to'], inner.redraw);
   onHoverTime(() => {
-    if (isNear && !isStale) moveCrosshair(canvas, hoverPlace(scaleOf(canvas.clientWidth)));
+    if (isNear && !isStale) moveCrosshair(canvas, scaleOf(canvas.clientWidth));
   });
   bindGestures({
     canvas,
@@ -100,11 +98,6 @@ export function drawTimeAxis(
   context.fillStyle = colour('line');
   context.fillRect(left, Math.round(y), right - left, 1);
   context.restore();
-}
-
-function hoverPlace(scale: TimeScale): number | null {
-  const time = hoverTime();
-  return time === null ? null : scale.x(time);
 }
 
 function drawSelection(

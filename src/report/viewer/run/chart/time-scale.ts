@@ -32,6 +32,10 @@ export function timeScale({ from, to }: Span, width: number): TimeScale {
   };
 }
 
+export function isOnAxis({ width }: TimeScale, x: number): boolean {
+  return x >= gutter && x <= width - margin;
+}
+
 /** Round numbers from `from` to `to`: `wanted` of them, or a few less. */
 export function ticks(from: number, to: number, wanted: number): readonly number[] {
   const span = to - from;

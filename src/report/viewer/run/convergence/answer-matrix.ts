@@ -8,7 +8,8 @@
 import { countOf, enumerate, showCount } from '../../../../base/text.ts';
 import type { Divergence, Lack } from '../../../../checker/convergence/divergence/divergence.ts';
 import { showForeign } from '../../../format.ts';
-import { button, element, fill, tableHead } from '../../parts/dom.ts';
+import { button, element, fill } from '../../parts/dom.ts';
+import { tableHead } from '../../parts/table.ts';
 import { nodeName } from '../chart/node-look.ts';
 import { type ElementRow, elementRows, isElement } from './element-rows.ts';
 import { type FinalPhase, showSince } from './final-phase.ts';

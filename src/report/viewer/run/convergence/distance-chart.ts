@@ -7,7 +7,7 @@
 import type { Divergence } from '../../../../checker/convergence/divergence/divergence.ts';
 import type { ReportData } from '../../../data.ts';
 import { showForeign, showTime } from '../../../format.ts';
-import { createCanvas, type Paint } from '../../parts/canvas.ts';
+import { createCanvas, type Paint, strokeLine } from '../../parts/canvas.ts';
 import { element } from '../../parts/dom.ts';
 import { nodeColour, nodeDash } from '../chart/node-look.ts';
 import { ticks, timeTicks } from '../chart/time-scale.ts';
@@ -199,13 +199,4 @@ function drawLabels({ context, colour }: Paint, plot: Plot, { nodes, points }: D
     context.fillStyle = colour(nodeColour(node));
     context.fillText(`${showForeign(name, 13)} ${distance}`, plot.right + 12, y);
   }
-}
-
-type Point = readonly [x: number, y: number];
-
-function strokeLine(context: CanvasRenderingContext2D, [x1, y1]: Point, [x2, y2]: Point): void {
-  context.beginPath();
-  context.moveTo(x1, y1);
-  context.lineTo(x2, y2);
-  context.stroke();
 }

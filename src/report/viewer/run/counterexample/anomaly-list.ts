@@ -18,13 +18,12 @@ export function anomalyList({ report, state }: Context, found: readonly FoundAno
   const show = (anomaly: number): void => state.set({ anomaly, order: 0, step: null });
   const turn = (by: number): void => show((current() + by + found.length) % found.length);
   const items = found.map((anomaly, index) => {
-    const item = button('', () => show(index));
-    item.append(
+    const label = [
       element('strong', {}, anomalyName(anomaly)),
       element('span', { class: 'by' }, ` ${anomaly.checker}, ${countOf(anomaly.operations.length, 'operation')}`),
       element('span', { class: 'beginning' }, showForeign(anomaly.explanation.split('\n')[0] ?? '', 120)),
-    );
-    return item;
+    ];
+    return button(label, () => show(index));
   });
   const which = element('span', { class: 'which', 'aria-live': 'polite' });
   const list = element('ol', { class: 'list' }, ...items.map(item => element('li', {}, item)));

@@ -9,7 +9,7 @@ import type { View } from '../state.ts';
 import { anomalyName } from './anomaly-list.ts';
 import { anomalyPicture, mostShades } from './anomaly-picture.ts';
 import { axisToggle } from './axis-toggle.ts';
-import { type Bar, barsOf } from './bars.ts';
+import { barsOf, isWeakened } from './bars.ts';
 import { cyclePicture } from './cycle.ts';
 import { howToRead } from './how-to-read.ts';
 import { orderWalk } from './order-walk.ts';
@@ -32,7 +32,7 @@ export function anomalyView(context: Context, anomaly: FoundAnomaly): AnomalyVie
   const walk = evidence && orders.length > 0 ? orderWalk(evidence, state) : null;
   const precedence = evidence?.precedence ?? 'real-time';
   const picture = anomalyPicture(context, { bars, orders, anyStart: evidence?.anyStart ?? false, precedence });
-  const toggle = axisToggle(context);
+  const toggle = report.data.hasTimes ? axisToggle(state) : null;
   const facts = `${anomalyName(anomaly)} · checker ${anomaly.checker} · ${countOf(anomaly.operations.length, 'operation')}`;
   const hints = [
     ...(notShown > 0 ? [`${countOf(notShown, 'more operation')} not drawn.`] : []),
@@ -49,7 +49,7 @@ export function anomalyView(context: Context, anomaly: FoundAnomaly): AnomalyVie
       'div',
       { class: 'above-picture' },
       element('p', { class: 'facts' }, facts),
-      bars.length === 0 ? null : toggle.element,
+      bars.length === 0 ? null : toggle?.element,
     ),
     ...(bars.length === 0
       ? []
@@ -62,7 +62,7 @@ export function anomalyView(context: Context, anomaly: FoundAnomaly): AnomalyVie
       walk?.scroll();
     },
     update(changed) {
-      toggle.update();
+      toggle?.update();
       if (changed.has('order') || changed.has('step')) walk?.update();
       if (changed.has('order') || changed.has('step') || changed.has('axis')) picture.draw();
     },
@@ -75,10 +75,6 @@ const weakenedHint =
 
 const processOrderHint =
   'Only the order of each process counts here, not the time: an operation may take effect outside its bar.';
-
-function isWeakened({ mayBeEarlier, mayBeLater, end }: Bar): boolean {
-  return mayBeEarlier || (mayBeLater && end !== null);
-}
 
 function faultHints(count: number): readonly string[] {
   return count > mostShades ? [`${countOf(count - mostShades, 'earlier fault')} not shaded.`] : [];

@@ -1,17 +1,15 @@
 /**
- * Switches the picture between showing only the order of events and the scale of time. A history without times has no
- * choice.
+ * Switches the picture between showing only the order of events and the scale of time.
  */
 import { button, element } from '../../parts/dom.ts';
-import type { Context } from '../panel.ts';
+import type { State } from '../state.ts';
 
 interface AxisToggle {
-  readonly element: HTMLElement | null;
+  readonly element: HTMLElement;
   update(): void;
 }
 
-export function axisToggle({ report, state }: Context): AxisToggle {
-  if (!report.data.hasTimes) return { element: null, update: () => {} };
+export function axisToggle(state: State): AxisToggle {
   const choices = [
     { axis: 'order', label: 'order only' },
     { axis: 'time', label: 'to scale' },

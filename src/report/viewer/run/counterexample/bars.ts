@@ -12,8 +12,7 @@ import { assertionsFunction } from '../../../../history/own-tests/assertions.ts'
 import { clearestFirst } from '../../../anomalies.ts';
 import type { ReportOperations } from '../../../data.ts';
 import { showForeign } from '../../../format.ts';
-import { keyText, nodeText, type OutcomeName, operationWords, outcomeOf } from '../operations/words.ts';
-import { showArrows } from './arrows.ts';
+import { keyText, nodeText, type OutcomeName, operationWords, outcomeOf, showArrows } from '../operations/words.ts';
 
 /** The index of an event and its time. */
 export interface Moment {
@@ -75,6 +74,11 @@ export function barsOf(
   ].toSorted((one, other) => one.begin.index - other.begin.index || (one.position ?? 0) - (other.position ?? 0));
   const bars = mostRelevant(all, cited, evidence);
   return { bars, notShown: all.length - bars.length + (evidence?.leftOut.operations ?? 0) };
+}
+
+/** Whether the operation is allowed more than was recorded. */
+export function isWeakened({ mayBeEarlier, mayBeLater, end }: Bar): boolean {
+  return mayBeEarlier || (mayBeLater && end !== null);
 }
 
 /** The bar of an operation that the evidence uses. */

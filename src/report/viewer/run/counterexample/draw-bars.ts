@@ -3,6 +3,7 @@
  */
 import { showProcess } from '../../../format.ts';
 import { svg } from '../../parts/dom.ts';
+import { isWeakened } from './bars.ts';
 import { barHeight, type Scene, type SceneBar } from './scene.ts';
 
 /** Length of a dashed line when there are so many that the whole lines would hide each other. */
@@ -22,8 +23,7 @@ export function openEnds({ bar, from, to, y }: SceneBar, { width, hasLines }: Sc
 }
 
 export function barButton({ bar, x, y, width, words }: SceneBar, isBlocked: boolean): SVGElement {
-  const isWeakened = bar.mayBeEarlier || (bar.mayBeLater && bar.end !== null);
-  const kinds = ['bar', bar.outcome, isBlocked ? 'blocked' : '', isWeakened ? 'weakened' : ''];
+  const kinds = ['bar', bar.outcome, isBlocked ? 'blocked' : '', isWeakened(bar) ? 'weakened' : ''];
   const caption = [isBlocked ? 'no valid position' : '', bar.caption].filter(text => text !== '').join('; ');
   const shape = { x, y, width, height: barHeight, rx: Math.min(5, width / 2) };
   return svg(

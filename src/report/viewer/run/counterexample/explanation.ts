@@ -6,7 +6,7 @@
  * an operation that exists, which does no harm.
  */
 import { showForeign } from '../../../format.ts';
-import { showArrows } from './arrows.ts';
+import { showArrows } from '../operations/words.ts';
 
 export type Piece = { readonly text: string } | { readonly operation: number; readonly text: string };
 

@@ -6,8 +6,9 @@ import { present } from '../../../../base/assert.ts';
 import { countOf } from '../../../../base/text.ts';
 import type { Evidence, PartialLinearization } from '../../../../checker/evidence.ts';
 import { showForeign } from '../../../format.ts';
-import { element, tableHead } from '../../parts/dom.ts';
-import { showArrows } from './arrows.ts';
+import { element } from '../../parts/dom.ts';
+import { dataTable } from '../../parts/table.ts';
+import { showArrows } from '../operations/words.ts';
 import { startOf } from './orders.ts';
 import { operationLink } from './sentence.ts';
 
@@ -28,19 +29,16 @@ export function orderTable(evidence: Evidence, order: PartialLinearization, step
   const refusedRows = refused.map(({ operation, refused: why }) =>
     operationRow(`refused${later}`, '✗', { evidence, operation, words: showWords(why ?? '') }),
   );
-  return element(
-    'table',
-    {},
-    tableHead('', 'operation', 'state after it'),
-    element(
-      'tbody',
-      {},
+  return dataTable(
+    '',
+    ['', 'operation', 'state after it'],
+    [
       row(step === 0 ? 'current' : '', '·', 'start', showWords(startOf(evidence, order))),
       earlierSteps > 0 ? row('', '', `… ${countOf(earlierSteps, 'earlier step')} not shown`, '…') : null,
       ...stepRows,
       ...refusedRows,
       ...idleRows(evidence, idle).map(cells => row(`idle${later}`, '–', ...cells)),
-    ),
+    ],
   );
 }
 

@@ -46,10 +46,8 @@ export function detail(context: Context): null {
     facts.scrollTop = 0;
   };
   const updateLink = (): void => link.setAttribute('href', state.link({ at: 'lanes' }));
-  state.subscribe((_, changed) => {
-    updateLink();
-    if (changed.has('operation')) update();
-  });
+  state.subscribe(updateLink);
+  state.watch(['operation'], update);
   // Elements that get the focus, or are scrolled to, must not be behind the card.
   new ResizeObserver(() => {
     document.documentElement.style.scrollPaddingBottom = `${dock.offsetHeight}px`;

@@ -7,8 +7,9 @@
 import { countOf, enumerate } from '../../../../base/text.ts';
 import type { ReportData, ReportFault } from '../../../data.ts';
 import { showDuration, showTime } from '../../../format.ts';
-import { button, element, fill, tableHead } from '../../parts/dom.ts';
+import { element } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
+import { dataTable, showMoreButton } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 import { columnsOf } from './columns.ts';
 
@@ -26,13 +27,8 @@ export function faults({ report, state }: Context): HTMLElement | null {
       { class: fault.tookEffect === false ? 'no-effect' : '' },
       ...columns.map(({ content }) => cell(content(fault))),
     );
-  const body = element('tbody', {}, ...data.faults.slice(0, rowsAtFirst).map(rowOf));
-  const rest = data.faults.length - rowsAtFirst;
-  const showAll = button(`show ${countOf(rest, 'more fault')}`, () => {
-    fill(body, ...data.faults.map(rowOf));
-    showAll.remove();
-  });
-  const head = tableHead(...columns.map(({ title }) => title));
+  const headings = columns.map(({ title }) => title);
+  const table = dataTable('faults', headings, data.faults.slice(0, rowsAtFirst).map(rowOf));
   return frame(
     {
       id: 'faults',
@@ -41,8 +37,8 @@ export function faults({ report, state }: Context): HTMLElement | null {
       state,
     },
     element('p', { class: 'faults-sum' }, summary(data)),
-    element('div', { class: 'wide' }, element('table', { class: 'faults' }, head, body)),
-    rest > 0 ? showAll : null,
+    element('div', { class: 'wide' }, table),
+    showMoreButton(table, data.faults.slice(rowsAtFirst), { noun: 'fault', rowOf }),
   );
 }
 

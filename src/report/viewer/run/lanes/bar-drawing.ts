@@ -3,6 +3,7 @@
  * the outcomes in them are the same, and nothing but the text in a bar is allocated.
  */
 import type { ReportOperations } from '../../../data.ts';
+import { strokeLine } from '../../parts/canvas.ts';
 import { cutToWidth } from '../chart/cut-text.ts';
 import type { TimePaint } from '../chart/plot.ts';
 import { gutter, margin } from '../chart/time-scale.ts';
@@ -100,10 +101,7 @@ function drawOpenEnd(
   context.strokeStyle = colour('info');
   context.globalAlpha = 0.5;
   context.setLineDash([2, 4]);
-  context.beginPath();
-  context.moveTo(Math.max(since, gutter), middle);
-  context.lineTo(right, middle);
-  context.stroke();
+  strokeLine(context, [Math.max(since, gutter), middle], [right, middle]);
   context.restore();
 }
 

@@ -5,9 +5,8 @@
  * dashed line because it may still take effect.
  */
 import type { Report } from '../../../data.ts';
-import { font } from '../../parts/canvas.ts';
+import { clip, font } from '../../parts/canvas.ts';
 import { cutToWidth } from '../chart/cut-text.ts';
-import type { Box } from '../chart/hatch.ts';
 import type { TimePaint } from '../chart/plot.ts';
 import { gutter, margin } from '../chart/time-scale.ts';
 import { barDrawing } from './bar-drawing.ts';
@@ -63,12 +62,6 @@ export function drawLanes(paint: TimePaint, picture: LanesPicture): Drawn {
   context.restore();
   drawRings(paint, picture);
   return { firstRow, lastRow, isWhole: layout.height <= height, merged: drawing.hasMerged() };
-}
-
-function clip(context: CanvasRenderingContext2D, { x, y, width, height }: Box): void {
-  context.beginPath();
-  context.rect(x, y, width, height);
-  context.clip();
 }
 
 /** Separators and labels. A row with an operation that an anomaly cites has a mark. */

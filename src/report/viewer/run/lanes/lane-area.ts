@@ -11,7 +11,6 @@ import { anomaliesOf, citations, operationsOf } from '../operations/anomalies.ts
 import { filterFields } from '../operations/filter.ts';
 import { selectedOperation } from '../operations/selection.ts';
 import type { Context } from '../panel.ts';
-import type { View } from '../state.ts';
 import { drawLanes } from './draw.ts';
 import { bindLaneKeys } from './lane-keys.ts';
 import { lanePointer } from './lane-pointer.ts';
@@ -22,8 +21,6 @@ import { barHeight, laneTop, layoutOf, rowPadding } from './layout.ts';
 /** Height of the window in pixels, until the reader drags its corner. */
 const firstHeight = 440;
 const leastHeight = 90;
-
-const revealing: readonly (keyof View)[] = [...filterFields, 'group', 'operation', 'anomaly'];
 
 export function laneArea(context: Context): readonly HTMLElement[] {
   const { report, state } = context;
@@ -72,8 +69,7 @@ export function laneArea(context: Context): readonly HTMLElement[] {
     const words = laneStatus(report, { view: state.view, layout, drawn });
     if (status.textContent !== words) status.textContent = words;
   };
-  state.subscribe((_, changed) => {
-    if (!revealing.some(name => changed.has(name))) return;
+  state.watch([...filterFields, 'group', 'operation', 'anomaly'], () => {
     mustReveal = true;
     pointer.forget();
     canvas.redraw();

@@ -42,18 +42,15 @@ export function lanes(context: Context): HTMLElement | null {
 }
 
 function groupField({ state }: Context): HTMLElement {
-  const field = select('lanes-group', [
-    { value: 'key', label: 'key' },
-    { value: 'process', label: 'process' },
-    { value: 'node', label: 'node' },
-  ]);
+  const field = select(
+    'lanes-group',
+    ['key', 'process', 'node'].map(value => ({ value, label: value })),
+  );
   const show = (): void => {
     field.value = state.view.group;
   };
   field.addEventListener('input', () => state.set({ group: field.value as View['group'] }));
-  state.subscribe((_, changed) => {
-    if (changed.has('group')) show();
-  });
+  state.watch(['group'], show);
   show();
   return element('label', {}, 'a row for each', field);
 }

@@ -4,6 +4,7 @@
  */
 import { countWhile } from '../../../../base/bisect.ts';
 import type { Report } from '../../../data.ts';
+import { remembered } from '../../parts/remembered.ts';
 import { type Filter, matching } from '../operations/filter.ts';
 import type { View } from '../state.ts';
 import { type Packing, pack } from './packing.ts';
@@ -26,20 +27,14 @@ export interface Layout {
 
 /** The last layout of a report is kept, because it is needed for every frame. */
 export function layoutOf(report: Report, view: Filter & Pick<View, 'group'>): Layout {
-  const ids = matching(report, view);
-  const last = lastLayouts.get(report);
-  if (last?.ids === ids && last.group === view.group) return last.layout;
-  const rows = rowsOf(report, view.group, ids);
-  const packing = pack(report.operations, { ids, rows: rows.count, rowOf: rows.rowOf });
-  const layout = { rows, packing, height: rowTop(packing, rows.count), shown: ids.length };
-  lastLayouts.set(report, { ids, group: view.group, layout });
-  return layout;
+  return lastLayout(report, view.group, matching(report, view));
 }
 
-const lastLayouts = new WeakMap<
-  Report,
-  { readonly ids: Int32Array; readonly group: View['group']; readonly layout: Layout }
->();
+const lastLayout = remembered((report: Report, group: View['group'], ids: Int32Array): Layout => {
+  const rows = rowsOf(report, group, ids);
+  const packing = pack(report.operations, { ids, rows: rows.count, rowOf: rows.rowOf });
+  return { rows, packing, height: rowTop(packing, rows.count), shown: ids.length };
+});
 
 /** Upper edge of a row. The row after the last one begins at the end. */
 export function rowTop({ rowLanes }: Packing, row: number): number {

@@ -14,7 +14,6 @@ export interface Rows {
 
 /** Only rows that contain at least one of these operations. */
 export function rowsOf(report: Report, group: View['group'], ids: Int32Array): Rows {
-  const { operations } = report;
   const { members, label, ranks } = groups(report, group);
   const isUsed = new Uint8Array(ranks.length);
   for (const id of ids) isUsed[members[id] as number] = 1;
@@ -26,7 +25,7 @@ export function rowsOf(report: Report, group: View['group'], ids: Int32Array): R
   return {
     count: memberOfRow.length,
     rowOf: id => rowOfMember[members[id] as number] as number,
-    label: row => label(operations, memberOfRow[row] as number),
+    label: row => label(memberOfRow[row] as number),
   };
 }
 
@@ -35,7 +34,7 @@ interface Groups {
   readonly members: Int32Array;
   /** These numbers in the order of the rows. */
   readonly ranks: readonly number[];
-  readonly label: (operations: ReportOperations, member: number) => string;
+  readonly label: (member: number) => string;
 }
 
 const known = new WeakMap<Report, Partial<Record<View['group'], Groups>>>();
@@ -43,16 +42,18 @@ const known = new WeakMap<Report, Partial<Record<View['group'], Groups>>>();
 function groups(report: Report, group: View['group']): Groups {
   const found = known.get(report) ?? {};
   known.set(report, found);
-  found[group] ??= { key: byKey, process: byProcess, node: byNode }[group](report.operations);
+  found[group] ??= groupsBy[group](report.operations);
   return found[group];
 }
 
-function byKey({ key, keys }: ReportOperations): Groups {
-  return { members: key, ranks: inOrder(keys), label: ({ keys: names }, at) => nameOr(names[at], 'no key') };
-}
+const groupsBy: Readonly<Record<View['group'], (operations: ReportOperations) => Groups>> = {
+  key: ({ key, keys }) => byName(key, keys, 'no key'),
+  node: ({ node, nodes }) => byName(node, nodes, 'no node'),
+  process: byProcess,
+};
 
-function byNode({ node, nodes }: ReportOperations): Groups {
-  return { members: node, ranks: inOrder(nodes), label: ({ nodes: names }, at) => nameOr(names[at], 'no node') };
+function byName(members: Int32Array, names: readonly string[], none: string): Groups {
+  return { members, ranks: inOrder(names), label: member => showForeign(names[member] || none, 300) };
 }
 
 /** After an `info` a client continues as a new process, so there may be very many processes. */
@@ -73,15 +74,11 @@ function byProcess({ process, node, nodes, length }: ReportOperations): Groups {
   return {
     members,
     ranks: [...firsts.keys()].toSorted((a, b) => numberOf(a) - numberOf(b)),
-    label: (_, member) => {
+    label: member => {
       const name = showForeign(nodes[node[firsts[member] as number] as number] ?? '', 100);
       return name === '' ? `process ${numberOf(member)}` : `process ${numberOf(member)} · ${name}`;
     },
   };
-}
-
-function nameOr(name: string | undefined, none: string): string {
-  return name === undefined || name === '' ? none : showForeign(name, 300);
 }
 
 /**

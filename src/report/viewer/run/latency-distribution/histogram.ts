@@ -3,7 +3,7 @@
  * the same for every row, so rows can be compared from left to right. The height of each row has a scale of its own.
  */
 import { showRoundDuration } from '../../../format.ts';
-import type { Paint } from '../../parts/canvas.ts';
+import { type Paint, strokeLine } from '../../parts/canvas.ts';
 import { bucketCount, bucketOf, exactBucketOf, type LatencyGroup, lowerBound, quantile } from './groups.ts';
 
 /** The range of buckets between the left and the right edge. */
@@ -47,10 +47,7 @@ export function drawHistogram(
   const base = height - 2;
   const drawLine = (bucket: number): void => {
     const x = Math.round(xOf(bucket, range, width)) + 0.5;
-    context.beginPath();
-    context.moveTo(x, 0);
-    context.lineTo(x, base);
-    context.stroke();
+    strokeLine(context, [x, 0], [x, base]);
   };
   context.strokeStyle = colour('grid');
   for (const latency of marks(range)) drawLine(exactBucketOf(latency));

@@ -7,8 +7,9 @@
 import { countOf, showCount } from '../../../../base/text.ts';
 import { showDuration, showForeign, showTime } from '../../../format.ts';
 import { createCanvas } from '../../parts/canvas.ts';
-import { element, fill, select, tableHead } from '../../parts/dom.ts';
+import { element, fill, select } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
+import { numberCell, numberHeading, tableHead } from '../../parts/table.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
 import type { Context } from '../panel.ts';
 import type { Span } from '../state.ts';
@@ -54,8 +55,8 @@ export function latencyDistribution({ report, state }: Context): HTMLElement | n
   const refresh = whenVisible(panel, update);
   by.addEventListener('change', refresh);
   onlyVisible.addEventListener('change', refresh);
-  state.subscribe((_, changed) => {
-    if (onlyVisible.checked && (changed.has('from') || changed.has('to'))) refresh();
+  state.watch(['from', 'to'], () => {
+    if (onlyVisible.checked) refresh();
   });
   return panel;
 }
@@ -80,7 +81,7 @@ function createTable(): {
   const numbers = ['ok', ...Object.keys(quantiles), 'maximum'];
   const head = tableHead(
     noun,
-    ...numbers.map(name => element('th', { scope: 'col', class: 'number' }, name)),
+    ...numbers.map(numberHeading),
     element('th', { scope: 'col', class: 'plot' }, axis.element),
   );
   const body = element('tbody');
@@ -114,12 +115,7 @@ function createRow(): { readonly show: (group: LatencyGroup, range: BucketRange)
         ...Object.values(quantiles).map(fraction => showDuration(quantile(group, fraction))),
         showDuration(group.most),
       ];
-      fill(
-        row,
-        element('th', { scope: 'row' }, name === '' ? 'no node' : name),
-        ...numbers.map(text => element('td', { class: 'number' }, text)),
-        plot,
-      );
+      fill(row, element('th', { scope: 'row' }, name === '' ? 'no node' : name), ...numbers.map(numberCell), plot);
       return row;
     },
   };

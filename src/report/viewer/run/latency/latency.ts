@@ -11,6 +11,7 @@ import { showDuration, showRoundDuration } from '../../../format.ts';
 import type { Canvas } from '../../parts/canvas.ts';
 import { element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
+import { remembered } from '../../parts/remembered.ts';
 import { decadesAround, decadeTicks, drawVerticalAxis, logScale } from '../chart/axes.ts';
 import { binsOver, latencyBuckets, roundStep } from '../chart/bins.ts';
 import { type LegendEntry, legend } from '../chart/legend.ts';
@@ -65,9 +66,7 @@ export function latency(context: Context): HTMLElement | null {
       if (nearest !== null) state.set({ operation: nearest });
     },
   });
-  state.subscribe((_, changed) => {
-    if (changed.has('operation')) canvas.redraw();
-  });
+  state.watch(['operation'], canvas.redraw);
   const chart = withTimeTip({
     canvas: canvas.element,
     scale: () => timeScale(state.view, canvas.element.clientWidth),
@@ -100,20 +99,10 @@ const bandEntries: readonly LegendEntry[] = [
   { swatch: 'thin', label: 'maximum' },
 ];
 
-interface Measured {
-  readonly buckets: Uint8Array;
-  readonly low: number;
-  readonly high: number;
-}
-
 function createPlot({ report, state }: Context) {
   const { operations } = report;
-  let known: Measured | null = null;
   // Not before the first drawing, because it takes a while for a million operations.
-  const measured = (): Measured => {
-    known ??= { buckets: latencyBuckets(operations), ...latencyRange(operations) };
-    return known;
-  };
+  const measured = remembered(() => ({ buckets: latencyBuckets(operations), ...latencyRange(operations) }));
   const visible = () => ({
     first: countBelow(operations.callTime, state.view.from),
     end: countBelow(operations.callTime, state.view.to + 1),

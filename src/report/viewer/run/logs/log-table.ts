@@ -3,7 +3,8 @@
  * selected operation ran have a mark at their side.
  */
 import { showForeign, showTime } from '../../../format.ts';
-import { element, tableHead } from '../../parts/dom.ts';
+import { element } from '../../parts/dom.ts';
+import { dataTable } from '../../parts/table.ts';
 import { nodeName } from '../chart/node-look.ts';
 import type { LogEntry } from './merge-logs.ts';
 
@@ -44,12 +45,7 @@ export function logTable({ shown, logs, columns, hasTimes, during }: LogTable): 
     const cell = element('td', { colspan: 1 + heads.length }, `▸ ${during.words}`);
     rows.splice(invoked, 0, element('tr', { class: 'operation' }, cell));
   }
-  return element(
-    'table',
-    { class: columns ? 'log-lines by-column' : 'log-lines' },
-    tableHead('time', ...heads),
-    element('tbody', {}, ...rows),
-  );
+  return dataTable(columns ? 'log-lines by-column' : 'log-lines', ['time', ...heads], rows);
 }
 
 /** `12.345 s`, or `≈ 12 s` where the log says only the second. */

@@ -7,6 +7,7 @@ import { showForeign, showTime } from '../../../format.ts';
 import { button, element, fill, select } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
+import { centredOn } from '../chart/show-span.ts';
 import { type Focus, focusOf } from '../operations/focus.ts';
 import { selectedOperation } from '../operations/selection.ts';
 import { operationWords } from '../operations/words.ts';
@@ -59,9 +60,7 @@ export function logs(context: Context): HTMLElement | null {
   });
   parts.text.addEventListener('input', refresh);
   parts.layout.addEventListener('change', refresh);
-  state.subscribe((_, changed) => {
-    if ((['from', 'to', 'operation', 'anomaly'] as const).some(name => changed.has(name))) refresh();
-  });
+  state.watch(['from', 'to', 'operation', 'anomaly'], refresh);
   return panel;
 }
 
@@ -107,10 +106,9 @@ function summaryWords({ report, state }: Context, { chosen, text, focus }: Summa
   const containing = text === '' ? '' : ` containing “${showForeign(text, 60)}”`;
   if (matching === 0) {
     if (nearest === null) return [text === '' ? 'No line in the visible time.' : `No line${containing} in any log.`];
-    const half = (state.view.to - state.view.from) / 2;
     return [
       `No line${containing} in the visible time. The nearest is at ${showTime(nearest.time, hasTimes)}: `,
-      button('go there', () => state.set({ from: nearest.time - half, to: nearest.time + half })),
+      button('go there', () => state.set(centredOn(nearest.time, state.view))),
     ];
   }
   const count = text === '' ? countOf(matching, 'line') : `${showCount(matching)} of ${countOf(inTime, 'line')}`;

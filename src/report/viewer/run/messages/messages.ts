@@ -10,6 +10,7 @@ import { showForeign, showTime } from '../../../format.ts';
 import { button, element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
+import { centredOn } from '../chart/show-span.ts';
 import { type Focus, focusOf } from '../operations/focus.ts';
 import { selectedOperation } from '../operations/selection.ts';
 import { operationWords } from '../operations/words.ts';
@@ -80,9 +81,7 @@ export function messages(context: Context): HTMLElement | null {
   bindPointing(parts.picture, at => {
     fill(detail, ...messageDetail(messageFacts(report.messages, index, at), report.data.hasTimes));
   });
-  state.subscribe((_, changed) => {
-    if ((['from', 'to', 'operation', 'anomaly'] as const).some(name => changed.has(name))) refresh();
-  });
+  state.watch(['from', 'to', 'operation', 'anomaly'], refresh);
   return panel;
 }
 
@@ -106,21 +105,15 @@ function update(context: Context, { index, filter, clients, summary, picture }: 
   fill(picture, drawn.shown.length === 0 ? null : diagram(context, { index, drawn, width, cited }));
 }
 
-function diagram(
-  context: Context,
-  {
-    index,
-    drawn,
-    width,
-    cited,
-  }: {
-    readonly index: MessageIndex;
-    readonly drawn: Drawn;
-    readonly width: number;
-    /** See `citedMessages`. */
-    readonly cited: ReadonlyMap<number, number>;
-  },
-): SVGElement {
+interface Content {
+  readonly index: MessageIndex;
+  readonly drawn: Drawn;
+  readonly width: number;
+  /** See `citedMessages`. */
+  readonly cited: ReadonlyMap<number, number>;
+}
+
+function diagram(context: Context, { index, drawn, width, cited }: Content): SVGElement {
   const { data, messages: all } = context.report;
   const lifelines = lifelinesOf({ messages: all, index, nodes: data.header.nodes }, drawn.shown);
   const flights = drawn.shown.map((at): Flight => {
@@ -178,10 +171,9 @@ function summaryWords({ report, state }: Context, { drawn, found, focus }: Summa
   if (drawn.total === 0) {
     if (hidden > 0) return [`Nothing to draw.${filtered}${missing}`];
     const nearest = nearestTo(report.messages.sent, (from + to) / 2);
-    const half = (to - from) / 2;
     return [
       `No message in the visible time.${missing} The nearest was sent at ${showTime(nearest, hasTimes)}: `,
-      button('go there', () => state.set({ from: nearest - half, to: nearest + half })),
+      button('go there', () => state.set(centredOn(nearest, state.view))),
     ];
   }
   const total = `${countOf(drawn.total, 'message')} in the visible time`;

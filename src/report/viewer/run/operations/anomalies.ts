@@ -3,6 +3,7 @@
  */
 import { type FoundAnomaly, foundAnomalies } from '../../../anomalies.ts';
 import type { Report } from '../../../data.ts';
+import { remembered } from '../../parts/remembered.ts';
 import type { State } from '../state.ts';
 
 export function anomaliesOf({ data }: Report): readonly FoundAnomaly[] {
@@ -19,13 +20,7 @@ export function operationsOf({
 }
 
 /** By id of an operation: the anomalies that cite it. */
-export function citations(report: Report): ReadonlyMap<number, readonly number[]> {
-  const found = known.get(report) ?? collectCitations(report);
-  known.set(report, found);
-  return found;
-}
-
-const known = new WeakMap<Report, ReadonlyMap<number, readonly number[]>>();
+export const citations = remembered(collectCitations);
 
 function collectCitations(report: Report): ReadonlyMap<number, readonly number[]> {
   const found = new Map<number, number[]>();

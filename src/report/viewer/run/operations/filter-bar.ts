@@ -29,9 +29,7 @@ export function filterBar(context: Context, { name, fields }: FilterBarOptions):
     clear.disabled = !isFiltered(state.view);
   };
   for (const { field, input } of inputs) input.addEventListener('input', () => state.set({ [field]: input.value }));
-  state.subscribe((_, changed) => {
-    if (filterFields.some(field => changed.has(field))) show();
-  });
+  state.watch(filterFields, show);
   show();
   return element(
     'div',

@@ -4,7 +4,6 @@
 import { showTransaction } from '../../../../model/transactional.ts';
 import type { ReportOperations } from '../../../data.ts';
 import { showForeign } from '../../../format.ts';
-import { showArrows } from '../counterexample/arrows.ts';
 
 export const outcomes = ['ok', 'fail', 'info'] as const;
 export type OutcomeName = (typeof outcomes)[number];
@@ -45,6 +44,14 @@ function transactionWords(operations: ReportOperations, id: number, longest: num
   if (!text.endsWith(']')) return null;
   const words = showArrows(showForeign(showTransaction(JSON.parse(text), outcome === 'ok'), longest));
   return outcome === 'fail' ? `${words} → failed` : words;
+}
+
+/** Checkers write `read -> 5`, as a terminal can show it; the page writes `read → 5`. Quoted text is a value, and stays as it is. */
+export function showArrows(text: string): string {
+  return text
+    .split(/("(?:[^"\\]|\\.)*")/)
+    .map((part, at) => (at % 2 === 0 ? part.replaceAll(' -> ', ' → ') : part))
+    .join('');
 }
 
 /** `3 to 4` for `[3,4]`: the values of a compare-and-set. */

@@ -5,7 +5,8 @@ import { countOf, showCount } from '../../../../base/text.ts';
 import type { CheckResult } from '../../../../checker/checker.ts';
 import type { Coverage } from '../../../../checker/measure/coverage.ts';
 import { showForeign } from '../../../format.ts';
-import { element, tableHead } from '../../parts/dom.ts';
+import { element } from '../../parts/dom.ts';
+import { dataTable, numberCell, numberHeading } from '../../parts/table.ts';
 import { statPairs } from '../stat-pairs.ts';
 import { block } from './block.ts';
 
@@ -15,18 +16,18 @@ export function coverageBlock({ functions, finalReads, notes, vacuousReasons }: 
       'tr',
       {},
       element('th', { scope: 'row' }, showForeign(name, 60)),
-      element('td', { class: 'number' }, showCount(asked)),
+      numberCell(showCount(asked)),
       element('td', { class: ok === 0 ? 'number doubtful' : 'number' }, showCount(ok)),
     ),
   );
-  const heads = ['calls', 'ok'].map(name => element('th', { scope: 'col', class: 'number' }, name));
+  const headings = ['function', numberHeading('calls'), numberHeading('ok')];
   const finals =
     finalReads.asked === 0
       ? 'No final reads.'
       : `${showCount(finalReads.answered)} of ${countOf(finalReads.asked, 'final read')} answered.`;
   return block(
     'Calls',
-    rows.length === 0 ? null : element('table', {}, tableHead('function', ...heads), element('tbody', {}, ...rows)),
+    rows.length === 0 ? null : dataTable('', headings, rows),
     element('p', {}, finals),
     ...[...vacuousReasons, ...notes].map(sentence => element('p', { class: 'aside' }, showForeign(sentence, 400))),
   );

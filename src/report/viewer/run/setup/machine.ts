@@ -3,8 +3,9 @@
  */
 import type { ReportData } from '../../../data.ts';
 import { showForeign, showStart } from '../../../format.ts';
-import { element, tableHead } from '../../parts/dom.ts';
+import { element } from '../../parts/dom.ts';
 import { type Pair, pairs } from '../../parts/pairs.ts';
+import { dataTable } from '../../parts/table.ts';
 import { block } from './block.ts';
 
 export function machineBlock({ run, ordeal, header }: ReportData): HTMLElement | null {
@@ -37,6 +38,6 @@ export function imagesBlock({ run }: ReportData): HTMLElement | null {
       element('td', {}, element('code', { class: 'digest', title: text }, text)),
     );
   });
-  const table = element('table', {}, tableHead('nodes', 'image', 'digest'), element('tbody', {}, ...rows));
+  const table = dataTable('', ['nodes', 'image', 'digest'], rows);
   return block('Images', element('div', { class: 'wide images' }, table));
 }

@@ -5,8 +5,9 @@ import type { Plan } from '../../../../run/plan.ts';
 import type { ReportData, ReportFault } from '../../../data.ts';
 import { showForeign, showMs } from '../../../format.ts';
 import { copyButton } from '../../parts/copy.ts';
-import { element, tableHead } from '../../parts/dom.ts';
+import { element } from '../../parts/dom.ts';
 import { type Pair, pairs } from '../../parts/pairs.ts';
+import { dataTable, numberCell } from '../../parts/table.ts';
 import { effectWords } from '../chart/fault-words.ts';
 import { block } from './block.ts';
 
@@ -50,19 +51,19 @@ export function scheduleBlock(plan: Plan, { faults, run }: ReportData): HTMLElem
     return element(
       'tr',
       {},
-      element('td', { class: 'number' }, `#${id}`),
-      element('td', { class: 'number' }, `${showMs(beginMs)}${when ? `, when ${when.state}` : ''}`),
-      element('td', { class: 'number' }, showMs(when?.forMs ?? endMs - beginMs)),
+      numberCell(`#${id}`),
+      numberCell(`${showMs(beginMs)}${when ? `, when ${when.state}` : ''}`),
+      numberCell(showMs(when?.forMs ?? endMs - beginMs)),
       element('td', {}, element('strong', {}, showForeign(kind, 60))),
       element('td', {}, showForeign(target, 100)),
       element('td', {}, showForeign(settings.join(', '))),
       element('td', { class: fault?.tookEffect ? '' : 'doubtful' }, resultWords(fault, reason)),
     );
   });
-  const head = tableHead('', 'begins after', 'lasts', 'fault', 'target', 'parameters', 'result');
+  const headings = ['', 'begins after', 'lasts', 'fault', 'target', 'parameters', 'result'];
   return block(
     'Scheduled faults',
-    element('div', { class: 'wide' }, element('table', { class: 'schedule' }, head, element('tbody', {}, ...rows))),
+    element('div', { class: 'wide' }, dataTable('schedule', headings, rows)),
     element('p', { class: 'aside' }, 'Times count from the beginning of the main phase.'),
   );
 }

@@ -5,6 +5,7 @@ import { showCount } from '../../../../base/text.ts';
 import type { Staleness } from '../../../../checker/measure/staleness/staleness.ts';
 import { showRoundDuration } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
+import { numberCell } from '../../parts/table.ts';
 
 export function ageHistogram(bins: Staleness['histogram']): HTMLElement {
   const highest = Math.max(...bins.map(({ count }) => count));
@@ -14,7 +15,7 @@ export function ageHistogram(bins: Staleness['histogram']): HTMLElement {
       {},
       element('th', { scope: 'row', class: 'number' }, `up to ${showRoundDuration(upTo)}`),
       element('td', { class: 'bars' }, horizontalBar(count / highest)),
-      element('td', { class: 'number' }, count === 0 ? '' : showCount(count)),
+      numberCell(count === 0 ? '' : showCount(count)),
     ),
   );
   return element('table', { class: 'ages' }, element('tbody', {}, ...rows));

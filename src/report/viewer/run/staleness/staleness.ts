@@ -8,9 +8,10 @@
 import { countOf, showCount, showPercent } from '../../../../base/text.ts';
 import type { Staleness } from '../../../../checker/measure/staleness/staleness.ts';
 import { showDuration, showForeign, showTime } from '../../../format.ts';
-import { element, tableHead } from '../../parts/dom.ts';
+import { element } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { viewLink } from '../../parts/state.ts';
+import { dataTable, numberCell, numberHeading } from '../../parts/table.ts';
 import { keyText, nodeText, operationWords } from '../operations/words.ts';
 import type { Context } from '../panel.ts';
 import { ageHistogram, horizontalBar } from './age-histogram.ts';
@@ -64,23 +65,16 @@ function nodeTable({ byNode }: Staleness): HTMLElement {
     .map(([name, { reads, stale }]) => ({ name, reads, stale, part: stale / Math.max(reads, 1) }))
     .toSorted((one, other) => (one.name < other.name ? -1 : 1));
   const worst = Math.max(...nodes.map(({ part }) => part), 1e-9);
-  const number = (text: string): HTMLElement => element('td', { class: 'number' }, text);
   const rows = nodes.map(({ name, reads, stale, part }) =>
     element(
       'tr',
       {},
       element('th', { scope: 'row' }, name === '' ? 'no node' : showForeign(name, 40)),
-      ...[showCount(reads), showCount(stale), showPercent(part)].map(number),
+      ...[showCount(reads), showCount(stale), showPercent(part)].map(numberCell),
       element('td', { class: 'bars' }, horizontalBar(part / worst)),
     ),
   );
-  const heads = ['reads', 'stale', 'share'].map(name => element('th', { scope: 'col', class: 'number' }, name));
-  return element(
-    'table',
-    { class: 'by-node' },
-    tableHead('node', ...heads, element('th')),
-    element('tbody', {}, ...rows),
-  );
+  return dataTable('by-node', ['node', ...['reads', 'stale', 'share'].map(numberHeading), element('th')], rows);
 }
 
 function oldest(context: Context, { oldest: list, stale }: Staleness): HTMLElement {

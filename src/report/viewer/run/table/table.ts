@@ -8,6 +8,7 @@ import { countOf, showCount } from '../../../../base/text.ts';
 import { copyButton } from '../../parts/copy.ts';
 import { element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
+import { remembered } from '../../parts/remembered.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
 import { citations } from '../operations/anomalies.ts';
 import { filterFields, matching } from '../operations/filter.ts';
@@ -90,15 +91,6 @@ function rowsInOrder({ report, state }: Context): (order: Order, onlyVisible: bo
     const { from, to } = state.view;
     const all = matching(report, state.view);
     return inOrder(onlyVisible ? inTime(all, from, to) : all, order);
-  };
-}
-
-/** Repeats the last result as long as the arguments are the same. */
-function remembered<A extends readonly unknown[], R>(compute: (...args: A) => R): (...args: A) => R {
-  let last: { readonly args: A; readonly result: R } | null = null;
-  return (...args) => {
-    if (!last?.args.every((arg, at) => arg === args[at])) last = { args, result: compute(...args) };
-    return last.result;
   };
 }
 

@@ -4,7 +4,7 @@
  */
 import { bindWheel, hoverAt, leastDrag, pointOf, type TimePoint } from '../chart/gestures.ts';
 import { setHoverTime } from '../chart/hover.ts';
-import { isZoomed, resetSpan, showSpan } from '../chart/show-span.ts';
+import { centredOn, isZoomed, resetSpan, showSpan } from '../chart/show-span.ts';
 import type { TimeScale } from '../chart/time-scale.ts';
 import type { Span, State } from '../state.ts';
 
@@ -71,7 +71,7 @@ function bindDrag(brush: Brush): void {
     end();
     if (!was || dragging) return;
     const at = pointOf(canvas, scale(), event);
-    if (!onClick(at) && was.grip === 'outside' && isZoomed(state)) showSpan(state, centred(was.frame, at.time));
+    if (!onClick(at) && was.grip === 'outside' && isZoomed(state)) showSpan(state, centredOn(at.time, was.frame));
   });
   canvas.addEventListener('pointercancel', end);
   canvas.addEventListener('pointerleave', () => setHoverTime(null));
@@ -106,11 +106,6 @@ function dragged({ grip, at, frame }: Held, { time }: TimePoint, whole: Span): S
   } as const;
   const [fixed, moved] = ends[grip];
   return { from: Math.max(whole.from, Math.min(fixed, moved)), to: Math.min(whole.to, Math.max(fixed, moved)) };
-}
-
-function centred({ from, to }: Span, time: number): Span {
-  const half = (to - from) / 2;
-  return { from: time - half, to: time + half };
 }
 
 /** Null for keys that have no meaning here. */

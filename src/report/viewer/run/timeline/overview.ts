@@ -4,11 +4,10 @@
  */
 import type { Report, ReportFault } from '../../../data.ts';
 import { showForeign } from '../../../format.ts';
-import type { Paint } from '../../parts/canvas.ts';
+import { type Box, clip, type Paint } from '../../parts/canvas.ts';
 import { linearScale } from '../chart/axes.ts';
 import { binsOver, endTimes } from '../chart/bins.ts';
 import { drawFault, drawFaults, faultBox } from '../chart/fault-shade.ts';
-import type { Box } from '../chart/hatch.ts';
 import { drawOutcomeStack, outcomeStack } from '../chart/outcome-stack.ts';
 import { plotRange } from '../chart/plot.ts';
 import { type TimeScale, timeScale, timeTicks } from '../chart/time-scale.ts';
@@ -54,9 +53,7 @@ export function createOverview({ data, operations }: Report, { whole, main }: Pi
     // The final reads come all at once. To their scale, nothing could be seen of the rest.
     const y = linearScale(stackIn(main).highest, { top: labelRow + 2, bottom: stripBottom });
     context.save();
-    context.beginPath();
-    context.rect(box.x, box.y, box.width, box.height);
-    context.clip();
+    clip(context, box);
     drawOutcomeStack(paint, stackIn(whole), { scale: time, y, box });
     context.restore();
     context.font = small;

@@ -8,10 +8,9 @@ import { button, element } from '../../parts/dom.ts';
 import { viewLink } from '../../parts/state.ts';
 import { moveCrosshair } from '../chart/crosshair.ts';
 import { effectWords } from '../chart/fault-words.ts';
-import { hoverTime, onHoverTime } from '../chart/hover.ts';
+import { onHoverTime } from '../chart/hover.ts';
 import { effectSwatch, legend } from '../chart/legend.ts';
-import { isMain, isWhole, resetSpan, showSpan, spanOfFault } from '../chart/show-span.ts';
-import { zoom } from '../keys.ts';
+import { isMain, isWhole, resetSpan, showSpan, spanOfFault, zoom } from '../chart/show-span.ts';
 import { momentWords, withTimeTip } from '../chart/time-tip.ts';
 import { showMicros } from '../operations/facts.ts';
 import type { Context } from '../panel.ts';
@@ -48,8 +47,7 @@ function strip({ report, state }: Context): { readonly chart: HTMLElement; reado
     label: 'the visible part of the run',
     draw: paint => {
       overview.draw(paint, state.view);
-      const time = hoverTime();
-      moveCrosshair(canvas, time === null ? null : overview.scale(paint.width).x(time));
+      moveCrosshair(canvas, overview.scale(paint.width));
     },
   });
   const scale = () => overview.scale(canvas.clientWidth);
@@ -65,12 +63,11 @@ function strip({ report, state }: Context): { readonly chart: HTMLElement; reado
     canvas.setAttribute('aria-valuenow', percent.toFixed(1));
   };
   update();
-  state.subscribe((_, changed) => {
-    if (!changed.has('from') && !changed.has('to')) return;
+  state.watch(['from', 'to'], () => {
     update();
     redraw();
   });
-  onHoverTime(time => moveCrosshair(canvas, time === null ? null : scale().x(time)));
+  onHoverTime(() => moveCrosshair(canvas, scale()));
   bindBrush({
     canvas,
     state,
