@@ -32,8 +32,8 @@ export interface OrdealErrorOptions {
   /** In upper snake case, and the same in every release: `UNKNOWN_WORKLOAD`. */
   readonly code: string;
   /** One line: what to do about it. */
-  readonly hint?: string | null;
-  readonly place?: Place | null;
+  readonly hint?: string | null | undefined;
+  readonly place?: Place | null | undefined;
   /** @default 64 (usage or configuration) */
   readonly exit?: ExitCode;
   readonly cause?: unknown;
@@ -53,6 +53,11 @@ export class OrdealError extends Error {
     this.place = options.place ?? null;
     this.exit = options.exit ?? exitCode.usage;
   }
+}
+
+/** The error for choices that do not go together. */
+export function conflict(message: string, hint: string, place?: Place): OrdealError {
+  return new OrdealError(message, { code: 'CONFLICTING_FLAGS', hint, place });
 }
 
 /** The error with its hint in the message: test runners show nothing else. Anything but an `OrdealError` is returned as it is. */

@@ -83,7 +83,7 @@ function systemOf(field: Field): string {
   const [name = '', ...chosen] = text.split(/\s+/);
   withPlace(placeOf(field), () => {
     const description = descriptionOf({ name, bugs: [] });
-    if (description) completeSettings(description, { settings: parseSettings(chosen), placeOf: () => undefined });
+    if (description) completeSettings(description, { settings: parseSettings(chosen) });
     if (name === 'toy') systemFor({ name, bugs: chosen.filter(word => word !== 'with') });
   });
   return text;

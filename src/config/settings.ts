@@ -24,21 +24,25 @@ export function parseSettings(texts: readonly string[]): Settings {
 }
 
 export interface GivenSettings {
-  readonly settings: Settings;
-  /** Where a setting was written; undefined when it was not in a file. */
-  readonly placeOf: (key: string) => Place | undefined;
+  readonly settings?: Settings;
+  /** Where they were written, by `settings.<key>`; flags have no place. */
+  readonly places?: Readonly<Record<string, Place>>;
 }
 
 /** Returns all settings, as text and as parsed by the schema. Throws `UNKNOWN_SETTING`, `BAD_SETTING`. */
 export function completeSettings(
   { name, settings: schema }: DockerDescription,
-  { settings, placeOf }: GivenSettings,
+  { settings = {}, places = {} }: GivenSettings,
 ): { readonly texts: Settings; readonly chosen: readonly string[]; readonly parsed: z.output<z.ZodObject> } {
   const known = Object.keys(schema.shape);
   for (const key of Object.keys(settings)) {
     if (known.includes(key)) continue;
     const hint = known.length === 0 ? `${name} has no settings` : suggestion(key, known);
-    throw problem(`${name} has no setting "${key}"`, { code: 'UNKNOWN_SETTING', hint, place: placeOf(key) });
+    throw new OrdealError(`${name} has no setting "${key}"`, {
+      code: 'UNKNOWN_SETTING',
+      hint,
+      place: places[`settings.${key}`],
+    });
   }
   const result = schema.safeParse(settings);
   if (!result.success) {
@@ -47,7 +51,7 @@ export function completeSettings(
     const words = issue?.code === 'invalid_value' ? issue.values.map(String) : null;
     const what = words ? `"${settings[key]}" is not known` : (issue?.message ?? 'is not possible');
     const hint = words ? suggestion(settings[key] ?? '', words) : (schema.shape[key]?.description ?? '');
-    throw problem(`${key}: ${what}`, { code: 'BAD_SETTING', hint, place: placeOf(key) });
+    throw new OrdealError(`${key}: ${what}`, { code: 'BAD_SETTING', hint, place: places[`settings.${key}`] });
   }
   const parsed: Readonly<Record<string, unknown>> = result.data;
   const texts = known.flatMap(key => {
@@ -57,14 +61,4 @@ export function completeSettings(
   const usual: Readonly<Record<string, unknown>> = schema.safeParse({}).data ?? {};
   const chosen = texts.flatMap(([key, text]) => (text === usual[key] ? [] : [key]));
   return { texts: Object.fromEntries(texts), chosen, parsed: result.data };
-}
-
-interface Problem {
-  readonly code: string;
-  readonly hint: string;
-  readonly place: Place | undefined;
-}
-
-function problem(message: string, { code, hint, place }: Problem): OrdealError {
-  return new OrdealError(message, { code, ...(hint === '' ? {} : { hint }), ...(place ? { place } : {}) });
 }

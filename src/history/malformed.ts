@@ -29,7 +29,7 @@ export class Malformed extends Error {
 export function malformedHistory({ message, details: { key, hint } }: Malformed, place?: Place): OrdealError {
   return new OrdealError(message, {
     code: 'MALFORMED_HISTORY',
-    ...(place === undefined ? {} : { place: key === undefined ? place : { ...place, key } }),
-    ...(hint === undefined ? {} : { hint }),
+    hint,
+    place: place && key !== undefined ? { ...place, key } : place,
   });
 }

@@ -3,7 +3,7 @@
  */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
 import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
@@ -53,12 +53,9 @@ export async function minimiseSession(target: string, flags: MinimiseFlags): Pro
     isRun ? (['model', 'consistency', 'checker'] as const) : (['regressions', 'jobs', 'runs'] as const)
   ).find(flag => flag in flags);
   if (unfit) {
-    throw new OrdealError(
+    throw conflict(
       `--${unfit} is for ${isRun ? 'a history alone, and a run has its plan' : 'a run, and this is a history'}`,
-      {
-        code: 'CONFLICTING_FLAGS',
-        hint: `leave it out, or name ${isRun ? 'history.jsonl of the run' : 'the run directory'}`,
-      },
+      `leave it out, or name ${isRun ? 'history.jsonl of the run' : 'the run directory'}`,
     );
   }
   using interrupt = onInterrupt(() => process.stderr.write('interrupted: keeping what has been reached\n'));

@@ -1,7 +1,7 @@
 /**
  * `ordeal run --episodes 200` and `--for 2h`: many short runs side by side. Only what is new is printed while they run.
  */
-import { OrdealError } from '../../base/errors.ts';
+import { conflict } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
@@ -73,10 +73,6 @@ async function plansOfCases({ request, cases }: RunFile, seed: string): Promise<
   );
   if (!plans.some(({ planned }) => planned.plan.workload === ownTestsWorkload)) return plans;
   throw conflict('tests that a system brings along cannot be cut into episodes', 'repeat them instead: --runs 10');
-}
-
-function conflict(message: string, hint: string): OrdealError {
-  return new OrdealError(message, { code: 'CONFLICTING_FLAGS', hint });
 }
 
 async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkContext): Promise<readonly CallRun[]> {

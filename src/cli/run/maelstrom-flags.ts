@@ -5,7 +5,7 @@
  *     -w broadcast --bin ./node --node-count 5 --time-limit 20 --nemesis partition --latency 100 -- --verbose
  *     -w broadcast --bin './node --verbose' --nodes 5 --time-limit 20s --nemesis partition-random-halves --latency constant:100ms
  */
-import { OrdealError } from '../../base/errors.ts';
+import { conflict } from '../../base/errors.ts';
 import { shellWord } from '../../base/text.ts';
 
 /** `txn-list-append` and `txn-rw-register` */
@@ -72,7 +72,7 @@ export function asTest(words: Words): Words {
 }
 
 function refuse(what: string, hint: string): never {
-  throw new OrdealError(`${what} of Maelstrom has no counterpart here`, { code: 'CONFLICTING_FLAGS', hint });
+  throw conflict(`${what} of Maelstrom has no counterpart here`, hint);
 }
 
 function splitOnce(word: string): Words {

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { unknownName } from '../../base/by-name.ts';
-import { OrdealError } from '../../base/errors.ts';
+import { conflict } from '../../base/errors.ts';
 import { reasonOf } from '../../base/host-error.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import type { CallResult, CallRun } from '../../report/call/call.ts';
@@ -89,20 +89,20 @@ export function chosenReporters(texts: readonly string[]): readonly ChosenReport
     const kind = Object.hasOwn(reporters, name) ? reporters[name] : undefined;
     if (!kind) throw unknownName({ kind: 'reporter', name }, Object.keys(reporters));
     if (kind.hasOwnPlace && rest.length > 0) {
-      throw new OrdealError(`the reporter ${name} writes no file of its own`, {
-        code: 'CONFLICTING_FLAGS',
-        hint: `--reporter ${name}, and for a file --reporter markdown=FILE`,
-      });
+      throw conflict(
+        `the reporter ${name} writes no file of its own`,
+        `--reporter ${name}, and for a file --reporter markdown=FILE`,
+      );
     }
     return { name, file: rest.join('=') || kind.usualFile };
   });
   const onOutput = chosen.filter(reporter => ownsOutput(reporter));
   for (const { file } of chosen) if (file !== null) requireWritable(file);
   if (onOutput.length <= 1) return chosen;
-  throw new OrdealError(`${onOutput.map(({ name }) => name).join(' and ')} cannot both write to standard output`, {
-    code: 'CONFLICTING_FLAGS',
-    hint: `name a file: --reporter ${onOutput[0]?.name}=FILE`,
-  });
+  throw conflict(
+    `${onOutput.map(({ name }) => name).join(' and ')} cannot both write to standard output`,
+    `name a file: --reporter ${onOutput[0]?.name}=FILE`,
+  );
 }
 
 /** Whether standard output is its own, so that all other text goes to standard error. */

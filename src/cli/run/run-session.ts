@@ -3,7 +3,7 @@
  * Every case is planned before the first run begins, so a misspelt name in the last one costs nobody an hour.
  */
 import { present } from '../../base/assert.ts';
-import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { explained } from '../../base/host-error.ts';
 import { nanosPerMs, signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { originsOf } from '../../config/plan/origins.ts';
@@ -130,10 +130,7 @@ async function planWork(target: string | undefined, flags: WorkFlags): Promise<P
   const hasEpisodes = episodes !== undefined || forMs !== undefined;
   const [needless] = [shard && 'shard', learn && 'learn', regressions === undefined && jobs && 'jobs'].filter(Boolean);
   if (!hasEpisodes && needless) {
-    throw new OrdealError(`--${needless} is for episodes, and there are none`, {
-      code: 'CONFLICTING_FLAGS',
-      hint: 'add --episodes 200, or --for 1h',
-    });
+    throw conflict(`--${needless} is for episodes, and there are none`, 'add --episodes 200, or --for 1h');
   }
   const file = await readRequest(target, { over: requestIn(choices), profile, names });
   const main = hasEpisodes ? await episodesOf(file, flags) : await roundsOf(file, runs);

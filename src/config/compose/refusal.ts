@@ -4,7 +4,7 @@
  */
 import type { OrdealError } from '../../base/errors.ts';
 import { dangerOf } from '../../runtime/docker/container/copies.ts';
-import { elementsOf, type Field, invalidAt, invalidKey, invalidValue, placeOf, textOf } from '../yaml/field.ts';
+import { elementsOf, type Field, invalidAt, invalidKey, invalidValue, textOf } from '../yaml/field.ts';
 import { type DeclaredNetworks, networksOf } from './networks.ts';
 import { type Mount, mountText } from './volumes.ts';
 
@@ -33,7 +33,7 @@ export function refusalOf(
   if (from) return invalidKey(from, 'volumes_from is not supported', 'name the volume in both services');
   const danger = mounts.map(mount => dangerOf(mountText(mount))).find(found => found !== null);
   const volumes = members.get('volumes');
-  return danger && volumes ? invalidAt(volumes, danger.message, placeOf(volumes), danger.hint ?? '') : null;
+  return danger && volumes ? invalidAt(volumes, danger.message, danger.hint ?? '') : null;
 }
 
 /** The error about `cap_add: [ALL]`. */

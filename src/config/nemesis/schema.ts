@@ -7,7 +7,6 @@
 
 import { z } from 'zod';
 import { nearest, suggestion } from '../../base/by-name.ts';
-import type { OrdealError } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { awaitedStates } from '../../fault/awaited-state.ts';
 import type { FaultKind, Parameters } from '../../fault/fault.ts';
@@ -88,13 +87,13 @@ function checkSteps(
 ): readonly (WaitStep | FaultStep)[] {
   const checked = steps.map((_, index) => {
     const step = memberOf(field, index);
-    if (!isJsonObject(step.value)) throw invalidPart(step, 'a step must be a wait or a fault', stepHint);
+    if (!isJsonObject(step.value)) throw invalidAt(step, 'a step must be a wait or a fault', stepHint);
     if (!('wait' in step.value)) return checkFault(step, own);
     if (!('fault' in step.value)) return { waitMs: readMap(waitSchema, step).wait };
-    throw invalidPart(step, 'a step is a wait or a fault, not both', 'write two steps');
+    throw invalidAt(step, 'a step is a wait or a fault, not both', 'write two steps');
   });
   if (checked.length > 0 && !checked.some(step => 'kind' in step)) {
-    throw invalidPart(field, 'no step is a fault', stepHint);
+    throw invalidAt(field, 'no step is a fault', stepHint);
   }
   return checked;
 }
@@ -122,7 +121,7 @@ function checkFault(field: Field, own: readonly FaultKind[]): FaultStep {
   ) as Parameters;
   const target = read.target ?? kind.defaultTarget(sample);
   const contradiction = kind.contradiction({ target, parameters: sample });
-  if (contradiction !== null) throw invalidPart(field, contradiction);
+  if (contradiction !== null) throw invalidAt(field, contradiction);
   // The target can still be wrong, which shows only when the nodes are known.
   const place = placeOf(read.target === undefined ? field : memberOf(field, 'target'));
   return { kind: kind.name, target, forMs: read.for, parameters, place, ...(read.when && { when: read.when }) };
@@ -130,18 +129,18 @@ function checkFault(field: Field, own: readonly FaultKind[]): FaultStep {
 
 function checkKind(field: Field, own: readonly FaultKind[]): CompleteFaultKind {
   const { value } = field;
-  if (!isJsonObject(value)) throw invalidPart(field, 'a fault must be a map', stepHint);
+  if (!isJsonObject(value)) throw invalidAt(field, 'a fault must be a map', stepHint);
   const [first] = Object.keys(value);
   if (!('fault' in value)) {
     const keys = ['wait', 'fault'];
     if (first !== undefined && nearest(first, keys) !== null) throw unknownKey(memberOf(field, first), first, keys);
-    throw invalidPart(field, 'fault is missing', stepHint);
+    throw invalidAt(field, 'fault is missing', stepHint);
   }
   const names = [...own, ...faultKinds].map(({ name }) => name);
   const name = value['fault'];
   if (typeof name === 'string' && names.includes(name)) return faultKind(name, own);
   const hint = suggestion(written(name), names);
-  throw invalidPart(memberOf(field, 'fault'), `there is no fault ${JSON.stringify(name)}`, hint);
+  throw invalidAt(memberOf(field, 'fault'), `there is no fault ${JSON.stringify(name)}`, hint);
 }
 
 /** A parameter: a word, or a range whose bounds must both match the schema of the kind. */
@@ -208,7 +207,7 @@ function refuse(context: z.RefinementCtx, { message, hint }: Refusal): never {
 /** Reads a map with a flat schema; nested maps need their own call. */
 function readMap<S extends z.ZodObject>(schema: S, field: Field): z.output<S> {
   const { value } = field;
-  if (!isJsonObject(value)) throw invalidPart(field, `${field.path.at(-1) ?? 'a nemesis'} must be a map`);
+  if (!isJsonObject(value)) throw invalidAt(field, `${field.path.at(-1) ?? 'a nemesis'} must be a map`);
   const result = schema.safeParse(value);
   if (result.success) return result.data;
   const unknown = result.error.issues.find(issue => issue.code === 'unrecognized_keys')?.keys[0];
@@ -217,7 +216,7 @@ function readMap<S extends z.ZodObject>(schema: S, field: Field): z.output<S> {
   const member = memberOf(field, String(issue?.path[0]));
   const hint = issue?.code === 'custom' ? String(issue.params?.hint ?? '') : '';
   if (member.value === undefined || member.value === null) {
-    throw invalidPart(member, `${String(issue?.path[0])} is missing`, hint);
+    throw invalidAt(member, `${String(issue?.path[0])} is missing`, hint);
   }
   throw invalidValue(member, issue?.message ?? 'is invalid', hint);
 }
@@ -225,9 +224,4 @@ function readMap<S extends z.ZodObject>(schema: S, field: Field): z.output<S> {
 /** The value as it looks in the file. */
 function written(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
-}
-
-/** An error whose message says itself what it is about. */
-function invalidPart(field: Field, message: string, hint = ''): OrdealError {
-  return invalidAt(field, message, placeOf(field), hint);
 }

@@ -21,8 +21,12 @@ import { atPlace, type RunRequest } from '../request.ts';
 export async function attachedRequest(request: RunRequest): Promise<RunRequest> {
   const { attach: project, described } = request;
   if (project === undefined) {
-    if (described?.isRunning) atPlace(request, 'described', refuseIncomplete);
-    return request;
+    if (!described?.isRunning) return request;
+    throw new OrdealError('the configuration does not say how the nodes of the system are started', {
+      code: 'INVALID_CONFIGURATION',
+      hint: 'add image, build or compose; or test a compose project that already runs: --attach PROJECT',
+      place: request.places?.['described'],
+    });
   }
   const choice = described?.choice ?? builtIn(request);
   const description = descriptionOf(choice);
@@ -57,13 +61,6 @@ export async function attachedRequest(request: RunRequest): Promise<RunRequest> 
   };
 }
 
-function refuseIncomplete(): never {
-  throw new OrdealError('the configuration does not say how the nodes of the system are started', {
-    code: 'INVALID_CONFIGURATION',
-    hint: 'add image, build or compose; or test a compose project that already runs: --attach PROJECT',
-  });
-}
-
 /** `ordeal run redis --attach PROJECT`: what runs there is spoken to by the client of the built-in store. */
 function builtIn({ attach = '', system, bin }: RunRequest): DescribedChoice {
   if (typeof system !== 'string' || bin !== undefined || !descriptionOf({ name: system, bugs: [] }))
@@ -81,21 +78,19 @@ function noClient(project: string): OrdealError {
 
 function chooseWorkload({ workload }: RunRequest, description: DockerDescription): string | Workload {
   const keyed = workloads.filter(({ isKeyed }) => isKeyed).map(({ name }) => name);
-  const hint = `only ${keyed.join(' and ')} keep to keys of their own`;
+  const refusal = (message: string): OrdealError =>
+    new OrdealError(message, {
+      code: 'NEEDS_EMPTY_STORE',
+      hint: `only ${keyed.join(' and ')} keep to keys of their own`,
+    });
   if (workload === undefined) {
     const possible = description.workloads(description.settings.parse({})).find(name => keyed.includes(name));
     if (possible !== undefined) return possible;
-    throw new OrdealError('this client can run no workload on a cluster that may hold data', {
-      code: 'NEEDS_EMPTY_STORE',
-      hint,
-    });
+    throw refusal('this client can run no workload on a cluster that may hold data');
   }
   const { name, isKeyed } = typeof workload === 'string' ? workloadByName(workload) : workload;
   if (isKeyed) return workload;
-  throw new OrdealError(`${name} needs an empty store, and a cluster that already runs may hold data`, {
-    code: 'NEEDS_EMPTY_STORE',
-    hint,
-  });
+  throw refusal(`${name} needs an empty store, and a cluster that already runs may hold data`);
 }
 
 interface Wanted {

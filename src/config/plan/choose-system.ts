@@ -1,7 +1,7 @@
 /**
  * Which system a request means, and what is run on it when nothing else was asked for.
  */
-import { OrdealError } from '../../base/errors.ts';
+import { conflict, OrdealError } from '../../base/errors.ts';
 import type { Plan } from '../../run/plan.ts';
 import { descriptionOf, systemDefaults, systemFor } from '../../system/catalogue.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
@@ -30,11 +30,10 @@ export function chooseSystem(request: RunRequest, stores?: readonly DockerDescri
   if (setting !== undefined) {
     // An unknown system is the more important mistake.
     atPlace(request, 'system', () => systemFor(system));
-    return atPlace(request, `settings.${setting}`, () => {
-      throw new OrdealError(`${system.name} has no setting "${setting}"`, {
-        code: 'UNKNOWN_SETTING',
-        hint: 'only systems in Docker have settings (ordeal list systems)',
-      });
+    throw new OrdealError(`${system.name} has no setting "${setting}"`, {
+      code: 'UNKNOWN_SETTING',
+      hint: 'only systems in Docker have settings (ordeal list systems)',
+      place: request.places?.[`settings.${setting}`],
     });
   }
   return { system, defaults: systemDefaults(system, request.nodes), inDocker: false, promises: unknownPromises };
@@ -42,18 +41,11 @@ export function chooseSystem(request: RunRequest, stores?: readonly DockerDescri
 
 function inDocker(description: DockerDescription, system: Plan['system'], request: RunRequest): ChosenSystem {
   if (request.bug?.length) {
-    atPlace(request, 'bug', () => {
-      throw new OrdealError(`${description.name} has no bugs to plant`, {
-        code: 'CONFLICTING_FLAGS',
-        hint: 'only the toy store has them (ordeal list bugs)',
-      });
-    });
+    const hint = 'only the toy store has them (ordeal list bugs)';
+    throw conflict(`${description.name} has no bugs to plant`, hint, request.places?.['bug']);
   }
   const { workload } = request;
-  const { texts, chosen, parsed } = completeSettings(description, {
-    settings: request.settings ?? {},
-    placeOf: key => request.places?.[`settings.${key}`],
-  });
+  const { texts, chosen, parsed } = completeSettings(description, request);
   const operations = typeof workload === 'object' ? (workload.operationsOf ?? workload.name) : workload;
   const defaults = description.defaults(parsed, operations);
   const operationTimeoutMs = description.operationTimeoutMs?.(operations ?? defaults.workload) ?? null;
@@ -72,10 +64,10 @@ function inDocker(description: DockerDescription, system: Plan['system'], reques
 /** Ordeal does not know which faults are possible, so there are none unless a nemesis is named. */
 function ownSystem({ name, workloads: [workload = 'lin-kv'] }: System, { bug, settings }: RunRequest): ChosenSystem {
   if (bug?.length || settings) {
-    throw new OrdealError(`${name} is a system of your own, which has neither bugs nor settings to choose`, {
-      code: 'CONFLICTING_FLAGS',
-      hint: 'choose them in the module that exports the system',
-    });
+    throw conflict(
+      `${name} is a system of your own, which has neither bugs nor settings to choose`,
+      'choose them in the module that exports the system',
+    );
   }
   const defaults = { workload, nemesis: ['none'] };
   return { system: { name, bugs: [] }, defaults, inDocker: false, promises: unknownPromises };
@@ -86,10 +78,10 @@ function namedSystem(request: RunRequest, name: string | undefined): Plan['syste
   if (described) return described.choice;
   if (bin === undefined) return { name: name ?? 'toy', bugs };
   if (name !== undefined || bugs.length > 0) {
-    throw new OrdealError('--bin names the system: another system or a --bug cannot be chosen as well', {
-      code: 'CONFLICTING_FLAGS',
-      hint: 'leave out either --bin or the other',
-    });
+    throw conflict(
+      '--bin names the system: another system or a --bug cannot be chosen as well',
+      'leave out either --bin or the other',
+    );
   }
   return { name: 'bin', command: atPlace(request, 'bin', () => splitCommand(bin)) };
 }

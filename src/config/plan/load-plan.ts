@@ -3,7 +3,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { sep } from 'node:path';
-import { OrdealError } from '../../base/errors.ts';
+import { conflict, OrdealError } from '../../base/errors.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunRequest } from '../request.ts';
 import { planSchema } from './schema.ts';
@@ -16,10 +16,10 @@ export function loadPlan(request: RunRequest): Plan {
   );
   if (also.length > 0) {
     const given = [...new Set(also)].join(', ');
-    throw new OrdealError(`a plan holds every choice: ${given} cannot be given together with --plan`, {
-      code: 'CONFLICTING_FLAGS',
-      hint: 'change a copy of the plan instead',
-    });
+    throw conflict(
+      `a plan holds every choice: ${given} cannot be given together with --plan`,
+      'change a copy of the plan instead',
+    );
   }
   const parsed = planSchema.safeParse(readJson(file));
   if (parsed.success) return parsed.data;

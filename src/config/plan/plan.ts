@@ -5,7 +5,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { parseDurationMs } from '../../base/duration.ts';
-import { OrdealError } from '../../base/errors.ts';
+import { conflict, OrdealError } from '../../base/errors.ts';
 import { type Import, type Importable, importOf } from '../../base/imports.ts';
 import type { NodeName } from '../../base/names.ts';
 import { Random } from '../../base/random.ts';
@@ -114,10 +114,10 @@ function isObject<T extends object>(choice: string | T | undefined): choice is T
 function chooseNodes({ described, nodes }: RunRequest, usual: SystemDefaults): readonly NodeName[] {
   const hasNames = described !== undefined && describedNodes(described.choice.described) !== null;
   if (hasNames && nodes !== undefined) {
-    throw new OrdealError('the configuration names the services that are the nodes, so their number is fixed', {
-      code: 'CONFLICTING_FLAGS',
-      hint: 'leave out --nodes, or change nodes: in the description of the system',
-    });
+    throw conflict(
+      'the configuration names the services that are the nodes, so their number is fixed',
+      'leave out --nodes, or change nodes: in the description of the system',
+    );
   }
   if (described && nodes === undefined) return described.nodes;
   const { nodes: length = 5, firstNode = 1 } = usual;
@@ -127,25 +127,19 @@ function chooseNodes({ described, nodes }: RunRequest, usual: SystemDefaults): r
 function network({ network: chosen, attach }: RunRequest, inDocker: boolean): Pick<Plan, 'network'> {
   if (chosen === undefined) return {};
   if (attach !== undefined && chosen !== 'direct') {
-    throw new OrdealError(`the nodes of ${attach} have their own network already`, {
-      code: 'CONFLICTING_FLAGS',
-      hint: 'leave out --network',
-    });
+    throw conflict(`the nodes of ${attach} have their own network already`, 'leave out --network');
   }
   if (inDocker) return { network: chosen };
-  throw new OrdealError('a network can only be chosen for a system in Docker', {
-    code: 'CONFLICTING_FLAGS',
-    hint: 'leave out network: between processes on this machine, ordeal itself is the network',
-  });
+  throw conflict(
+    'a network can only be chosen for a system in Docker',
+    'leave out network: between processes on this machine, ordeal itself is the network',
+  );
 }
 
 function topology({ topology: chosen }: RunRequest, { name }: Workload): Pick<Plan, 'topology'> {
   if (chosen === undefined) return {};
   if (name === 'broadcast') return { topology: chosen };
-  throw new OrdealError(`nodes are told no topology when they run ${name}`, {
-    code: 'CONFLICTING_FLAGS',
-    hint: 'leave out topology, or run broadcast',
-  });
+  throw conflict(`nodes are told no topology when they run ${name}`, 'leave out topology, or run broadcast');
 }
 
 /** What the store promises with its settings, unless the user asks for something else. */
@@ -157,10 +151,7 @@ function consistency(
   if (!checkers.includes('linearizable')) {
     if (request.consistency === undefined) return {};
     if (modelOnRequest) return { consistency: levelsFor(modelOnRequest, request.consistency) };
-    throw new OrdealError(`${name} is not judged by a consistency model`, {
-      code: 'CONFLICTING_FLAGS',
-      hint: 'leave out consistency, or run lin-kv',
-    });
+    throw conflict(`${name} is not judged by a consistency model`, 'leave out consistency, or run lin-kv');
   }
   const isTransactional = model !== null && holdingOf(model) !== null;
   if (request.consistency !== undefined) return { consistency: levelsFor(model, request.consistency) };
@@ -209,31 +200,23 @@ function schedule(options: ScheduleOptions): readonly ScheduledFault[] {
 function requireChecker({ name, judgedBy }: FaultKind, workload: Workload): void {
   if (judgedBy === undefined || workload.checkers.includes(judgedBy)) return;
   const suitable = workloads.find(({ checkers }) => checkers.includes(judgedBy));
-  throw new OrdealError(
+  throw conflict(
     `the fault ${name} discards data on purpose, and the workload ${workload.name} would blame the store`,
-    {
-      code: 'CONFLICTING_FLAGS',
-      hint: suitable ? `run it with --workload ${suitable.name}` : `run a workload with the checker ${judgedBy}`,
-    },
+    suitable ? `run it with --workload ${suitable.name}` : `run a workload with the checker ${judgedBy}`,
   );
 }
 
-const durationFlags = {
-  timeLimit: 'time-limit',
-  timeout: 'timeout',
-  convergeWithin: 'converge-within',
-} as const;
+const durationFlags = { timeLimit: 'time-limit', timeout: 'timeout', convergeWithin: 'converge-within' } as const;
 
 function duration(request: RunRequest, choice: keyof typeof durationFlags, usualMs: number): number {
   const text = request[choice];
   if (text === undefined) return usualMs;
   const value = parseDurationMs(text);
   if (value !== null && value > 0) return value;
-  return atPlace(request, choice, () => {
-    throw new OrdealError(`${durationFlags[choice]}: "${text}" is not a duration`, {
-      code: 'BAD_DURATION',
-      hint: 'write a number and a unit: 500ms, 15s, 2m',
-    });
+  throw new OrdealError(`${durationFlags[choice]}: "${text}" is not a duration`, {
+    code: 'BAD_DURATION',
+    hint: 'write a number and a unit: 500ms, 15s, 2m',
+    place: request.places?.[choice],
   });
 }
 

@@ -25,23 +25,18 @@ export function fieldOf(document: YamlDocument, code: string): Field {
 
 /** The error `<name>: <message>`, at the place of the value. */
 export function invalidValue(field: Field, message: string, hint = ''): OrdealError {
-  const name = nameOf(field);
-  return invalidAt(field, `${name === '' ? '' : `${name}: `}${message}`, field.document.placeOfValue(field.path), hint);
+  const name = field.path.findLast(part => typeof part === 'string');
+  return invalidAt(field, name ? `${name}: ${message}` : message, hint);
+}
+
+/** An error at the place of the value, whose message says itself what it is about. */
+export function invalidAt(field: Field, message: string, hint = ''): OrdealError {
+  return new OrdealError(message, { code: field.code, hint, place: placeOf(field) });
 }
 
 /** An error at the place of the key. */
-export function invalidKey(field: Field, message: string, hint = ''): OrdealError {
-  return invalidAt(field, message, field.document.placeOfKey(field.path), hint);
-}
-
-/** An error at any place, with the code of the field. */
-export function invalidAt({ code }: Field, message: string, place: Place, hint: string): OrdealError {
-  return new OrdealError(message, { code, place, ...(hint === '' ? {} : { hint }) });
-}
-
-/** The last key of the field's path. */
-function nameOf({ path }: Field): string {
-  return path.findLast(part => typeof part === 'string') ?? '';
+export function invalidKey({ document, path, code }: Field, message: string, hint = ''): OrdealError {
+  return new OrdealError(message, { code, hint, place: document.placeOfKey(path) });
 }
 
 export function placeOf(field: Field): Place {
@@ -76,7 +71,7 @@ export function unknownKey(member: Field, key: string, known: readonly string[])
 export function required(members: ReadonlyMap<string, Field>, owner: Field, key: string, hint = ''): Field {
   const member = members.get(key);
   if (member) return member;
-  throw invalidAt(owner, `${key} is missing`, owner.document.placeOfValue(owner.path), hint);
+  throw invalidAt(owner, `${key} is missing`, hint);
 }
 
 export function elementsOf(field: Field): readonly Field[] {
@@ -136,6 +131,6 @@ export function withPlace<T>(place: Place | undefined, task: () => T): T {
   } catch (error) {
     if (!(error instanceof OrdealError) || error.place !== null || place === undefined) throw error;
     const { message, code, hint, exit } = error;
-    throw new OrdealError(message, { code, place, exit, ...(hint === null ? {} : { hint }), cause: error });
+    throw new OrdealError(message, { code, place, exit, hint, cause: error });
   }
 }

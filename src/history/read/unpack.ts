@@ -8,34 +8,26 @@ import { constants as bufferLimits } from 'node:buffer';
 import { gunzipSync } from 'node:zlib';
 import { OrdealError } from '../../base/errors.ts';
 
+const throughPipe = 'gunzip --stdout FILE | ordeal check -';
+
 /** Errors: `MALFORMED_HISTORY` when it is damaged, `HISTORY_TOO_LARGE`. */
 export function unpack(path: string, packed: Buffer, maxOutputLength = bufferLimits.MAX_STRING_LENGTH): Buffer {
   try {
     return gunzipSync(packed, { maxOutputLength });
-  } catch (error) {
-    throw refused(path, error);
-  }
-}
-
-function refused(path: string, cause: unknown): OrdealError {
-  const place = { file: path };
-  const { code, message } = cause as NodeJS.ErrnoException;
-  if (code !== 'ERR_BUFFER_TOO_LARGE') {
-    const hint =
-      code === 'Z_BUF_ERROR'
-        ? 'copy it again, or judge what is left of it: gunzip --stdout FILE | ordeal check -'
-        : null;
-    return new OrdealError(`the compressed file is damaged: ${message}`, {
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException;
+    const details = { place: { file: path }, cause };
+    if (code === 'ERR_BUFFER_TOO_LARGE') {
+      throw new OrdealError('the compressed file is too large when it is unpacked', {
+        ...details,
+        code: 'HISTORY_TOO_LARGE',
+        hint: `a plain history may have any size: ${throughPipe}`,
+      });
+    }
+    throw new OrdealError(`the compressed file is damaged: ${message}`, {
+      ...details,
       code: 'MALFORMED_HISTORY',
-      hint,
-      place,
-      cause,
+      hint: code === 'Z_BUF_ERROR' ? `copy it again, or judge what is left of it: ${throughPipe}` : null,
     });
   }
-  return new OrdealError('the compressed file is too large when it is unpacked', {
-    code: 'HISTORY_TOO_LARGE',
-    hint: 'a plain history may have any size: gunzip --stdout FILE | ordeal check -',
-    place,
-    cause,
-  });
 }
