@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { type Import, type Importable, isImportable } from '../base/imports.ts';
 import type { JsonObject } from '../base/json-object.ts';
 import { shownPath } from '../base/shown-path.ts';
-import type { DescribedContext } from './described/described.ts';
+import type { UserEnvironment } from './environment/user-environment.ts';
 import {
   booleanOf,
   type Field,
@@ -17,9 +17,16 @@ import {
   wordOf,
 } from './yaml/field.ts';
 
+/** What is needed to read a configuration, besides its text. */
+export interface FileContext {
+  /** The folder of the configuration, to which its paths are relative. */
+  readonly directory: string;
+  readonly environment: UserEnvironment;
+}
+
 /** `Input` is what a program may write, `Output` what is made of it. */
 export interface Form<Input, Output> {
-  readonly read: (field: Field, context: DescribedContext) => Output;
+  readonly read: (field: Field, context: FileContext) => Output;
   /** In the words of JSON Schema. */
   readonly schema: JsonObject;
   /** Never there: it only carries the type. */

@@ -5,11 +5,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
-import type { DescribedChoice } from '../system/described/described.ts';
+import type { DescribedSystem } from '../system/described/described.ts';
 import { type Compose, loadCompose } from './compose/compose.ts';
 import { composeFileIn } from './compose/compose-file.ts';
 import { startedWith } from './compose/started.ts';
-import { podOf, supportOf } from './described/described.ts';
+import { composeContainers, podOf } from './described/nodes.ts';
 import { UserEnvironment } from './environment/user-environment.ts';
 import type { RunFile } from './run-file.ts';
 import { configurationsIn } from './run-folder.ts';
@@ -34,32 +34,18 @@ export function loadOwnTests(folder: string): RunFile {
       Object.entries(dependsOn).map(([name, condition]) => `${condition} ${name}`),
     ),
   );
-  const nodes = [...services].filter(
-    ([name, { labels }]) => !awaited.has(`completed ${name}`) && labels[sparedLabel] === undefined,
+  const nodes = [...services].flatMap(([name, { labels }]) =>
+    awaited.has(`completed ${name}`) || labels[sparedLabel] !== undefined ? [] : [name],
   );
   if (nodes.length === 0) throw noNode(file);
-  const names = nodes.map(([name]) => name);
-  const pods = nodes.map(([name, service]) => {
+  const containers = composeContainers({ ...compose, services }, nodes, (name, service) => {
     // Nobody else needs the health check, and it may never pass.
     const { healthy, ...pod } = podOf(service, null);
-    return [name, { ...pod, ports: [], mayEnd: true, ...(healthy && awaited.has(`healthy ${name}`) && { healthy }) }];
+    return { ...pod, ports: [], mayEnd: true, ...(healthy && awaited.has(`healthy ${name}`) && { healthy }) };
   });
-  const support = [...services].filter(([name]) => !names.includes(name));
-  const choice: DescribedChoice = {
-    name: nameOf(compose),
-    bugs: [],
-    described: {
-      pods: { form: 'each', pods: Object.fromEntries(pods) },
-      ...(support.length > 0
-        ? { support: Object.fromEntries(support.map(([name, service]) => [name, supportOf(service)])) }
-        : {}),
-      ...(compose.fixedAddresses ? { fixedAddresses: compose.fixedAddresses } : {}),
-      ...(compose.ipv6 && { ipv6: true }),
-      client: { type: 'own-tests' },
-      workloads: [],
-    },
-  };
-  return { request: { described: { choice: environment.storedByName(choice), nodes: names, notices } }, cases: null };
+  const described: DescribedSystem = { ...containers, client: { type: 'own-tests' }, workloads: [] };
+  const choice = environment.storedByName({ name: nameOf(compose), bugs: [], described });
+  return { request: { described: { choice, nodes, notices } }, cases: null };
 }
 
 /** Here labels have an effect, so nobody is told otherwise. */

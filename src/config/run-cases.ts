@@ -7,9 +7,8 @@ import { isJsonObject, type JsonObject } from '../base/json-object.ts';
 import { checkers } from '../checker/catalogue.ts';
 import { nodeDied, violations } from '../checker/violations.ts';
 import { type RunVerdict, runVerdicts } from '../gate/run-verdict.ts';
-import type { DescribedContext } from './described/described.ts';
 import { override, type RunRequest } from './request.ts';
-import { objectSchema, some, text, textOrNumber, word } from './forms.ts';
+import { type FileContext, objectSchema, some, text, textOrNumber, word } from './forms.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
 import {
   elementsOf,
@@ -64,7 +63,7 @@ export interface CaseExpectation {
   readonly anomaly: readonly string[];
 }
 
-export function casesOf(field: Field, common: RunRequest, context: DescribedContext): readonly RunCase[] {
+export function casesOf(field: Field, common: RunRequest, context: FileContext): readonly RunCase[] {
   const cases: RunCase[] = [];
   for (const element of elementsOf(field)) cases.push(caseOf(element, { common, context, earlier: cases }));
   if (cases.length === 0) throw invalidValue(field, 'has no case', '- {name: bad, expect: fail}');
@@ -82,7 +81,7 @@ export function inCase(name: string): (error: unknown) => never {
 
 interface CaseContext {
   readonly common: RunRequest;
-  readonly context: DescribedContext;
+  readonly context: FileContext;
   readonly earlier: readonly RunCase[];
 }
 

@@ -19,14 +19,13 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { unknownName } from '../base/by-name.ts';
 import { OrdealError } from '../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../base/json-object.ts';
-import { type DescribedContext, folderOf } from './described/described.ts';
 import { UserEnvironment } from './environment/user-environment.ts';
 import { override, type RunRequest } from './request.ts';
-import { objectSchema, some, text } from './forms.ts';
+import { type FileContext, objectSchema, some, text } from './forms.ts';
 import { type CaseChoices, caseSchema, casesOf, type RunCase } from './run-cases.ts';
 import { choicesOf, type RunChoices, runKeyDefinitions, runKeySchemas } from './run-keys.ts';
 import { type MatrixChoices, matrixOf, matrixSchema } from './run-matrix.ts';
@@ -142,7 +141,7 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   for (const [name, value] of Object.entries(options.environment)) {
     if (value && computed.includes(JSON.stringify(value).slice(1, -1))) environment.lookup(name);
   }
-  const context: DescribedContext = { directory: folderOf(file), environment };
+  const context: FileContext = { directory: dirname(resolve(file)), environment };
   const profile = profileOf(members.get('profiles'), { wanted: options.profile, file, context });
   const request = override(choicesOf(members, context), profile);
   const [listed, matrix] = [members.get('cases'), members.get('matrix')];
@@ -171,7 +170,7 @@ function howToUseIt(composeFile: string): string {
 interface ProfileContext {
   readonly wanted: string | undefined;
   readonly file: string;
-  readonly context: DescribedContext;
+  readonly context: FileContext;
 }
 
 /** All profiles are read, so that a mistake in the nightly one shows at the gate. */

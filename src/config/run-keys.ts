@@ -13,8 +13,9 @@ import type { Workload } from '../generator/workload.ts';
 import { networkKinds } from '../runtime/docker/spec.ts';
 import { topologyNames } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
-import { type DescribedContext, type DescribedInput, describedKeys, describedOf } from './described/described.ts';
+import { type DescribedInput, describedKeys, describedOf } from './described/described.ts';
 import {
+  type FileContext,
   type Form,
   nameOrPath,
   type ObjectSchema,
@@ -130,7 +131,7 @@ function schemasOf(schemaOf: (entry: readonly [string, Key<unknown>]) => JsonObj
 }
 
 /** Reads the members that are choices about the run, and remembers where each of them was made. */
-export function choicesOf(members: ReadonlyMap<string, Field>, context: DescribedContext): RunRequest {
+export function choicesOf(members: ReadonlyMap<string, Field>, context: FileContext): RunRequest {
   const places: Record<string, Place> = {};
   let request: RunRequest = {};
   for (const [key, field] of members) {

@@ -6,8 +6,7 @@
  *       nemesis: [kill-one, [partition-primary, pause-one]]
  */
 import { isJsonObject } from '../base/json-object.ts';
-import type { DescribedContext } from './described/described.ts';
-import { objectSchema } from './forms.ts';
+import { type FileContext, objectSchema } from './forms.ts';
 import { override, type RunRequest } from './request.ts';
 import type { RunCase } from './run-cases.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
@@ -23,7 +22,7 @@ export const matrixSchema = objectSchema(
 const mostCases = 1_000;
 
 /** The cases are named by their values: `etcd/kill-one`. */
-export function matrixOf(field: Field, common: RunRequest, context: DescribedContext): readonly RunCase[] {
+export function matrixOf(field: Field, common: RunRequest, context: FileContext): readonly RunCase[] {
   const members = membersOf(field, Object.keys(runKeySchemas));
   if (members.size === 0) throw invalidValue(field, 'is empty', 'nemesis: [kill-one, pause-one]');
   let combinations: readonly ReadonlyMap<string, Field>[] = [new Map()];

@@ -5,7 +5,7 @@
 import { isJsonObject } from '../../base/json-object.ts';
 import { elementsOf, type Field, invalidValue, membersOf, textOf, wholeNumberOf } from '../yaml/field.ts';
 
-const portRange = { low: 1, high: 65_535 };
+export const portRange = { low: 1, high: 65_535 };
 const maxPorts = 100;
 
 /** The TCP ports of the container, without duplicates. */

@@ -5,6 +5,7 @@ import { parseDurationMs } from '../../base/duration.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { workloadByName, workloads } from '../../generator/workloads/catalogue.ts';
 import type { DescribedClient, DescribedReady } from '../../system/described/described.ts';
+import { portRange } from '../compose/ports.ts';
 import { wordsOf } from '../compose/service.ts';
 import {
   elementsOf,
@@ -21,7 +22,7 @@ import {
   wholeNumberOf,
   withPlace,
 } from '../yaml/field.ts';
-import { httpClientOf, portRange, portsOf, workloadsFor } from './http-client.ts';
+import { httpClientOf, workloadsFor } from './http-client.ts';
 
 export const clientHint = 'client: etcd (a built-in system), {port, functions} (HTTP), or {command: [...]}';
 
@@ -46,7 +47,7 @@ export function clientOf(field: Field, { ports, directory }: ClientContext): Des
     return {
       type: 'built-in',
       system: someTextOf(required(members, field, 'system')),
-      ports: own ? portsOf(own) : ports,
+      ports: own ? elementsOf(own).map(element => wholeNumberOf(element, portRange)) : ports,
       directory,
     };
   }

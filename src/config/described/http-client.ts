@@ -27,9 +27,9 @@ import { type DeclaredRequest, placeholders } from '../../client/http-request.ts
 import { parseJsonPath } from '../../client/json-path.ts';
 import type { TlsSpec } from '../../client/tls.ts';
 import { workloads } from '../../generator/workloads/catalogue.ts';
+import { portRange } from '../compose/ports.ts';
 import {
   booleanOf,
-  elementsOf,
   entriesOf,
   type Field,
   invalidKey,
@@ -44,8 +44,6 @@ import {
   wholeNumberOf,
 } from '../yaml/field.ts';
 import { type FindMisspelt, refuseMisspelt } from './placeholders.ts';
-
-export const portRange = { low: 1, high: 65_535 };
 
 /** The directory is that of the configuration. */
 export function httpClientOf(field: Field, directory: string): HttpClientSpec {
@@ -201,10 +199,8 @@ function headersOf(field: Field): Readonly<Record<string, string>> {
   );
 }
 
-type Rule = HttpOutcome;
-
 /** Reads `404`, `[404, 409]`, a map, or a list of maps. `not-found: null` means 404. */
-function rulesOf(field: Field, outcome: Rule['outcome']): readonly Rule[] {
+function rulesOf(field: Field, outcome: HttpOutcome['outcome']): readonly HttpOutcome[] {
   if (field.value === null) {
     if (outcome === 'not-found') return [{ outcome, status: [404] }];
     throw invalidValue(field, 'does not say which answers it means', `${outcome}: 200, or ${outcome}: {status: 200}`);
@@ -216,7 +212,7 @@ function rulesOf(field: Field, outcome: Rule['outcome']): readonly Rule[] {
   return [{ outcome, status: statusOf(field) }];
 }
 
-function ruleOf(field: Field, outcome: Rule['outcome']): Rule {
+function ruleOf(field: Field, outcome: HttpOutcome['outcome']): HttpOutcome {
   const members = membersOf(field, outcome === 'ok' ? ['status', 'json', 'body', 'value'] : ['status', 'json', 'body']);
   const value = members.get('value');
   return { outcome, ...answerOf(members, field), ...(value ? { value: sourceOf(value) } : {}) };
@@ -242,13 +238,14 @@ function statusOf(field: Field): readonly number[] {
   return all;
 }
 
-function conditionsOf(field: Field): NonNullable<Rule['json']> {
-  const pairs = [...entriesOf(field)].map(([path, { value, ...member }]) => {
-    if (parseJsonPath(path) === null) throw notPath({ value, ...member }, path);
+function conditionsOf(field: Field): NonNullable<HttpOutcome['json']> {
+  const pairs = [...entriesOf(field)].map(([path, member]) => {
+    const { value } = member;
+    if (parseJsonPath(path) === null) throw notPath(member, path);
     if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) return [path, value];
-    throw invalidValue({ value, ...member }, 'must be text, a number, true, false or null');
+    throw invalidValue(member, 'must be text, a number, true, false or null');
   });
-  return Object.fromEntries(pairs) as NonNullable<Rule['json']>;
+  return Object.fromEntries(pairs) as NonNullable<HttpOutcome['json']>;
 }
 
 function notPath(field: Field, path: string): Error {
@@ -288,8 +285,4 @@ function expressionOf(field: Field): string {
   } catch (error) {
     throw invalidValue(field, (error as Error).message);
   }
-}
-
-export function portsOf(field: Field): readonly number[] {
-  return elementsOf(field).map(element => wholeNumberOf(element, portRange));
 }

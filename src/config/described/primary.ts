@@ -4,8 +4,9 @@
  */
 import type { HttpClientSpec } from '../../client/http.ts';
 import type { DescribedClient } from '../../system/described/described.ts';
+import { portRange } from '../compose/ports.ts';
 import { type Field, invalidValue, membersOf, required, wholeNumberOf } from '../yaml/field.ts';
-import { answerOf, portRange, requestOf } from './http-client.ts';
+import { answerOf, requestOf } from './http-client.ts';
 
 const hint = "primary: {request: 'GET /status', json: {$.role: leader}}";
 

@@ -1,0 +1,197 @@
+/**
+ * Reads the nodes of a described system: all alike from one image, services of a compose file, or containers that run already.
+ *
+ * Some services of the compose file are the nodes. The others support them and are not affected by faults.
+ */
+import { basename, resolve } from 'node:path';
+import { suggestion } from '../../base/by-name.ts';
+import { isJsonObject } from '../../base/json-object.ts';
+import type { NodeName } from '../../base/names.ts';
+import type { PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
+import type { DescribedSystem } from '../../system/described/described.ts';
+import { misspeltPlaceholder } from '../../system/described/placeholders.ts';
+import { type Compose, imageName, loadCompose } from '../compose/compose.ts';
+import { allCapabilities } from '../compose/refusal.ts';
+import { containerOf, type Service } from '../compose/service.ts';
+import { startedWith } from '../compose/started.ts';
+import { type Mount, mountText } from '../compose/volumes.ts';
+import type { FileContext } from '../forms.ts';
+import {
+  elementsOf,
+  entriesOf,
+  type Field,
+  invalidKey,
+  invalidValue,
+  membersOf,
+  placeOf,
+  required,
+  someTextOf,
+  textOf,
+  wholeNumberOf,
+} from '../yaml/field.ts';
+import { refuseMisspelt } from './placeholders.ts';
+
+type Containers = Pick<DescribedSystem, 'pods' | 'support' | 'fixedAddresses' | 'ipv6'>;
+
+export interface Nodes {
+  readonly name: string;
+  readonly names: readonly NodeName[];
+  readonly containers: Containers;
+  /** The ports of the first node in the file. */
+  readonly ports: readonly number[];
+  readonly notices: readonly string[];
+}
+
+export function imageNodes(members: ReadonlyMap<string, Field>, owner: Field, context: FileContext): Nodes {
+  const { directory, environment } = context;
+  const dangerous = allCapabilities(members.get('cap_add'));
+  if (dangerous) throw dangerous;
+  const name = shownName(members, directory);
+  const { container, mounts, ports } = containerOf(members, owner, {
+    directory,
+    environment,
+    lookup: environment.lookup,
+    imageName: imageName(name) || 'system',
+    named: new Set(),
+    unnamedHint: 'all nodes would share it; use data: /path for a volume of each node, or ./ for a folder of the host',
+  });
+  for (const key of ['command', 'entrypoint', 'environment', 'files', 'backup'])
+    refuseMisspelt(members.get(key), misspeltPlaceholder);
+  const [count, data, files] = [members.get('nodes'), members.get('data'), members.get('files')];
+  const size = count ? wholeNumberOf(count, { low: 1, high: 99 }) : 3;
+  const pod: PodSpec = {
+    ...container,
+    ...(files ? { files: filesOf(files) } : {}),
+    ...volumesOf(mounts, data ? absoluteOf(data) : null),
+    ...upgradeOf(members),
+    ...backupOf(members),
+    ports,
+  };
+  const names = Array.from({ length: size }, (_, index) => `n${index + 1}`);
+  return { name, names, containers: { pods: { form: 'alike', pod, count: size } }, ports, notices: [] };
+}
+
+/** As the user wrote it, or the folder from which the image is built. */
+function shownName(members: ReadonlyMap<string, Field>, directory: string): string {
+  const given = members.get('name') ?? members.get('image');
+  if (given) return someTextOf(given);
+  const build = members.get('build');
+  return build && !isJsonObject(build.value) ? basename(resolve(directory, someTextOf(build))) : 'system';
+}
+
+/** What else is known of them is asked when the project that runs is known. */
+export function runningNodes(members: ReadonlyMap<string, Field>): Nodes {
+  const [name, nodes] = [members.get('name'), members.get('nodes')];
+  const names = nodes ? elementsOf(nodes).map(someTextOf) : [];
+  const containers: Containers = { pods: { form: 'each', pods: {} } };
+  return { name: name ? someTextOf(name) : '', names, containers, ports: [], notices: [] };
+}
+
+export function composeNodes(members: ReadonlyMap<string, Field>, owner: Field, context: FileContext): Nodes {
+  const field = required(members, owner, 'compose');
+  const compose = loadCompose({
+    file: relativeTo(context.directory, someTextOf(field)),
+    environment: context.environment,
+    namedAt: placeOf(field),
+  });
+  const names = nodeNames(required(members, owner, 'nodes', 'list the services that are nodes: [a, b, c]'), compose);
+  const dataField = members.get('data');
+  const data = dataField ? dataOf(dataField, names) : new Map<string, string>();
+  const { services, notices } = startedWith(names, compose);
+  const containers = composeContainers({ ...compose, services }, names, (name, service) => ({
+    ...podOf(service, data.get(name) ?? null),
+    ...upgradeOf(members),
+    ...backupOf(members),
+  }));
+  const given = members.get('name');
+  const ports = compose.services.get(names[0] ?? '')?.ports ?? [];
+  return { name: given ? someTextOf(given) : compose.name, names, containers, ports, notices };
+}
+
+/** A pod for each service that is a node; all others support them. */
+export function composeContainers(
+  { services, fixedAddresses, ipv6 }: Compose,
+  nodes: readonly NodeName[],
+  podFor: (name: NodeName, service: Service) => PodSpec,
+): Containers {
+  const pods: Record<NodeName, PodSpec> = {};
+  const support: Record<string, SupportSpec[string]> = {};
+  for (const [name, service] of services) {
+    const { container, mounts, healthy } = service;
+    if (nodes.includes(name)) pods[name] = podFor(name, service);
+    else support[name] = { ...container, ...volumesOf(mounts, null), ...(healthy && { healthy }) };
+  }
+  return {
+    pods: { form: 'each', pods },
+    ...(Object.keys(support).length > 0 && { support }),
+    ...(fixedAddresses && { fixedAddresses }),
+    ...(ipv6 && { ipv6 }),
+  };
+}
+
+function upgradeOf(members: ReadonlyMap<string, Field>): Pick<PodSpec, 'upgradeTo'> {
+  const image = members.get('upgrade-to');
+  return image ? { upgradeTo: { name: someTextOf(image) } } : {};
+}
+
+function backupOf(members: ReadonlyMap<string, Field>): Pick<PodSpec, 'backup'> {
+  const field = members.get('backup');
+  if (!field) return {};
+  if (!members.has('data'))
+    throw invalidValue(field, 'needs the folder that a restore replaces', 'name it with data, beside backup');
+  const commands = membersOf(field, ['take', 'restore']);
+  const command = (key: 'take' | 'restore'): string => someTextOf(required(commands, field, key));
+  return { backup: { take: command('take'), restore: command('restore') } };
+}
+
+/** In the current folder the path stays as the user wrote it, so that errors name the file in the same way. */
+function relativeTo(directory: string, path: string): string {
+  return directory === resolve('.') ? path : resolve(directory, path);
+}
+
+/** A service with replicas stands for all of them. */
+function nodeNames(field: Field, { services, replicas }: Compose): readonly NodeName[] {
+  const names = elementsOf(field).flatMap(element => {
+    const name = someTextOf(element);
+    const all = replicas.get(name) ?? (services.has(name) ? [name] : undefined);
+    if (all) return all;
+    throw invalidValue(element, `there is no service "${name}"`, suggestion(name, [...replicas.keys()]));
+  });
+  if (names.length === 0) throw invalidValue(field, 'must contain a service');
+  const twice = names.find((name, index) => names.indexOf(name) !== index);
+  if (twice !== undefined) throw invalidValue(field, `contains ${twice} twice`);
+  return names;
+}
+
+function dataOf(field: Field, nodes: readonly NodeName[]): ReadonlyMap<string, string> {
+  const entries = [...membersOf(field, nodes)];
+  return new Map(entries.map(([name, path]) => [name, absoluteOf(path)]));
+}
+
+function absoluteOf(field: Field): string {
+  const path = someTextOf(field);
+  if (path.startsWith('/') && path !== '/') return path;
+  throw invalidValue(field, `${JSON.stringify(path)} is not an absolute path in the container`);
+}
+
+export function podOf({ container, mounts, ports, healthy }: Service, data: string | null): PodSpec {
+  return { ...container, ...volumesOf(mounts, data), ports, ...(healthy ? { healthy } : {}) };
+}
+
+/** The data gets its own volume, which replaces a mount of the file at the same path. */
+function volumesOf(mounts: readonly Mount[], data: string | null): Pick<PodSpec, 'volumes' | 'data'> {
+  const others = mounts.filter(({ target }) => target !== data).map(mountText);
+  return {
+    ...(others.length > 0 ? { volumes: others } : {}),
+    ...(data === null ? {} : { data: { path: data } }),
+  };
+}
+
+function filesOf(field: Field): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    [...entriesOf(field)].map(([path, text]) => {
+      if (path.startsWith('/')) return [path, textOf(text)];
+      throw invalidKey(text, `${JSON.stringify(path)} is not an absolute path in the container`);
+    }),
+  );
+}
