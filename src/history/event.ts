@@ -71,16 +71,16 @@ export interface FaultRecord {
    * Who could talk to whom while the links between nodes were cut: two nodes without a common group could not. A node may be in
    * several groups. Where no two nodes reached the same others, there is a group for each node, in their order: itself and those
    * that it reached, which may have been cut off from each other. Missing for faults that cut no links between nodes, and in
-   * histories of older versions and of other tools.
+   * histories of other tools.
    */
   readonly groups?: readonly (readonly NodeName[])[];
   /**
    * From when to when all these links were certainly cut, since it takes a moment to cut and to restore them. Missing in the
-   * `begin` event, where there are no `groups`, and in histories of older versions.
+   * `begin` event, and where there are no `groups`.
    */
   readonly cutFrom?: Nanos;
   readonly cutUntil?: Nanos;
-  /** Missing in histories of older versions and of other tools. Then the targets may have forgotten anything. */
+  /** Missing in histories of other tools. Then the targets may have forgotten anything. */
   readonly forgets?: Forgettable;
   /** Whether the fault was seen to take effect. Missing in the `begin` event. */
   readonly tookEffect?: boolean;
@@ -180,7 +180,7 @@ export interface HistoryHeader {
   readonly workload: string;
   /** Name of the model for linearizability; null when the workload has none. */
   readonly model: string | null;
-  /** Missing in histories of older versions and of other tools. */
+  /** Missing in histories of other tools. */
   readonly answers?: AnswerKind;
   /** The levels of which the history had to keep to one: `snapshot-isolation`. @default the strongest */
   readonly consistency?: string;

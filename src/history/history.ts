@@ -43,7 +43,7 @@ export interface History {
   readonly faults: readonly FaultWindow[];
   readonly phases: readonly PhaseEvent[];
   readonly replicas: readonly ReplicaEvent[];
-  /** In order. Empty when the system cannot tell who leads, and in histories of older versions and of other tools. */
+  /** In order. Empty when the system cannot tell who leads, and in histories of other tools. */
   readonly roles: readonly RoleEvent[];
   /** The lines of the events in the file. Missing when the history was not read from a file. */
   readonly lines?: LineNumbers;

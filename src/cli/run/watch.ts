@@ -59,7 +59,7 @@ function partsOf(system: CaseOutcome['plan']['system']): readonly string[] {
   const folders = (pods.form === 'alike' ? [pods.pod] : Object.values(pods.pods)).flatMap(
     ({ image }) => image.build?.directory ?? [],
   );
-  const program = client.type === 'command' ? client.command.map(word => resolve(client.directory ?? '', word)) : [];
+  const program = client.type === 'command' ? client.command.map(word => resolve(client.directory, word)) : [];
   return [...program, ...folders.flatMap(folder => readdirSync(folder).map(name => join(folder, name)))];
 }
 

@@ -115,7 +115,7 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
   client: z.union([
     z.strictObject({ type: z.literal('built-in'), system: z.string(), ports, directory: z.string().exactOptional() }),
     z.strictObject({ type: z.literal('http'), http }),
-    z.strictObject({ type: z.literal('command'), command: words, directory: z.string().exactOptional() }),
+    z.strictObject({ type: z.literal('command'), command: words, directory: z.string() }),
     z.strictObject({ type: z.literal('own-tests') }),
   ]),
   ready: z

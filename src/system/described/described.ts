@@ -93,8 +93,8 @@ export type DescribedClient =
   | {
       readonly type: 'command';
       readonly command: readonly string[];
-      /** The folder of the configuration, in which the program runs. @default the current one */
-      readonly directory?: string;
+      /** The folder of the configuration, in which the program runs. */
+      readonly directory: string;
     }
   /** There is none: the system brings its tests along. */
   | { readonly type: 'own-tests' };

@@ -15,7 +15,7 @@ test('of a described system, the note says where to write who leads', () => {
   const plan = makePlan({ nemesis: ['partition-primary'] });
   const described = {
     pods: { form: 'each' as const, pods: {} },
-    client: { type: 'command' as const, command: ['a'] },
+    client: { type: 'command' as const, command: ['a'], directory: '/' },
     workloads: [],
   };
   expect(leaderNote({ ...plan, system: { name: 'mine', bugs: [], described } }, {})).toEqual([

@@ -267,7 +267,7 @@ test('the nodes of a compose file are used unchanged', () => {
   const pod = { image: { name: 'a' }, command: ['{node}'], ports: [80] };
   const description = describedWith({
     pods: { form: 'each', pods: { n1: pod } },
-    client: { type: 'command', command: ['x'] },
+    client: { type: 'command', command: ['x'], directory: '/' },
     workloads: ['lin-kv'],
   });
   const random = Random.fromSeed('1');
@@ -309,7 +309,7 @@ describe('placeholders', () => {
           ports: [],
         },
       },
-      client: { type: 'command', command: ['x'] },
+      client: { type: 'command', command: ['x'], directory: '/' },
     });
     const random = Random.fromSeed('1');
     expect(description.pod({ node, nodes, settings: {}, workload: '', random })).toEqual({
