@@ -79,20 +79,13 @@ export function override(base: RunRequest, over: RunRequest): RunRequest {
   const another = systemChoices.some(choice => names.has(choice));
   const drops = (key: string) => names.has(key) || (another && ofTheSystem.includes(key));
   const kept = Object.entries(base).filter(([key]) => key !== 'places' && !drops(key));
-  const keptPlaces = Object.entries(base.places ?? {}).filter(([key]) => !drops(key.split('.')[0] as string));
-  const settings = another ? over.settings : merged(base.settings, over.settings);
-  const settingPlaces = another
-    ? []
-    : Object.entries(base.places ?? {}).filter(
-        ([key]) => key.startsWith('settings.') && !Object.hasOwn(over.settings ?? {}, key.slice('settings.'.length)),
-      );
+  const keptPlaces = Object.entries(base.places ?? {}).filter(([key]) => {
+    const setting = /^settings\.(.*)/s.exec(key)?.[1];
+    return setting === undefined ? !drops(key) : !another && !Object.hasOwn(over.settings ?? {}, setting);
+  });
   return {
     ...Object.fromEntries([...kept, ...given]),
-    ...(settings ? { settings } : {}),
-    places: { ...Object.fromEntries([...keptPlaces, ...settingPlaces]), ...over.places },
+    ...(!another && over.settings && { settings: { ...base.settings, ...over.settings } }),
+    places: { ...Object.fromEntries(keptPlaces), ...over.places },
   };
-}
-
-function merged(base: Settings | undefined, over: Settings | undefined): Settings | undefined {
-  return base || over ? { ...base, ...over } : undefined;
 }

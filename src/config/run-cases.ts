@@ -93,23 +93,15 @@ function caseOf(field: Field, { common, context, earlier }: CaseContext): RunCas
   const expect = members.get('expect');
   const same = members.get('same-history-as');
   const own = choicesOf(members, context);
-  if (!same) {
-    const request = override(common, own);
-    return { name, request, expect: expect ? expectationOf(expect, request) : mustPass, sameHistoryAs: null };
-  }
-  const recorded = recordedCase(same, earlier);
-  for (const [key, member] of members) {
+  const recorded = same ? recordedCase(same, earlier) : null;
+  for (const [key, member] of recorded ? members : []) {
     if (Object.hasOwn(runKeySchemas, key) && key !== 'consistency') {
       throw invalidKey(member, `${key} cannot be changed when the history of another case is judged again`);
     }
   }
-  const request = override(recorded.request, own);
-  return {
-    name,
-    request,
-    expect: expect ? expectationOf(expect, request) : mustPass,
-    sameHistoryAs: recorded.name,
-  };
+  const request = override(recorded?.request ?? common, own);
+  const sameHistoryAs = recorded?.name ?? null;
+  return { name, request, expect: expect ? expectationOf(expect, request) : mustPass, sameHistoryAs };
 }
 
 const mustPass: CaseExpectation = { verdict: 'pass', anomaly: [] };

@@ -6,7 +6,7 @@
  */
 import type { Place } from '../base/errors.ts';
 import { isImportable } from '../base/imports.ts';
-import { isJsonObject, type JsonObject } from '../base/json-object.ts';
+import { isJsonObject } from '../base/json-object.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
@@ -18,7 +18,6 @@ import {
   type FileContext,
   type Form,
   nameOrPath,
-  type ObjectSchema,
   objectSchema,
   own,
   path,
@@ -123,12 +122,10 @@ export type RunChoices = {
 export const runKeys: ReadonlyMap<string, Key<unknown>> = new Map(Object.entries(keys));
 
 /** In a JSON Schema: the definition of each key, and a reference to it. */
-export const runKeyDefinitions = schemasOf(([, { schema }]) => schema);
-export const runKeySchemas = schemasOf(([key]) => ({ $ref: `#/definitions/${key}` }));
-
-function schemasOf(schemaOf: (entry: readonly [string, Key<unknown>]) => JsonObject): ObjectSchema['properties'] {
-  return Object.fromEntries(Array.from(runKeys, entry => [entry[0], schemaOf(entry)]));
-}
+export const runKeyDefinitions = Object.fromEntries(Array.from(runKeys, ([key, { schema }]) => [key, schema]));
+export const runKeySchemas = Object.fromEntries(
+  Array.from(runKeys, ([key]) => [key, { $ref: `#/definitions/${key}` }]),
+);
 
 /** Reads the members that are choices about the run, and remembers where each of them was made. */
 export function choicesOf(members: ReadonlyMap<string, Field>, context: FileContext): RunRequest {

@@ -85,8 +85,8 @@ export function loadCompose(source: ComposeFile): Compose {
     lookup,
     named: volumes.names,
     networks,
-    configs: declaredFiles(members.get('configs'), { directory, lookup }),
-    secrets: declaredFiles(members.get('secrets'), { directory, lookup }),
+    configs: declaredFiles(members.get('configs'), { directory, environment, lookup }),
+    secrets: declaredFiles(members.get('secrets'), { directory, environment, lookup }),
     // The digest in the tag tells images of one name apart, so services that build the same share one.
     imageName: imageName(name),
   };

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
+import type { FileContext } from '../forms.ts';
 import {
   booleanOf,
   elementsOf,
@@ -16,14 +17,11 @@ import {
   someTextOf,
   textOf,
 } from '../yaml/field.ts';
-import type { UserEnvironment } from '../environment/user-environment.ts';
 import { type EnvironmentFile, parseEnvironmentFile } from '../environment/env-file.ts';
 import type { Lookup } from '../environment/variables.ts';
 
-export interface EnvironmentContext {
-  /** The folder of the compose file. */
-  readonly directory: string;
-  readonly environment: UserEnvironment;
+/** Its directory is the folder of the compose file. */
+export interface EnvironmentContext extends FileContext {
   /** Looks up a variable in the environment, and then in the `.env` beside the file. */
   readonly lookup: Lookup;
 }

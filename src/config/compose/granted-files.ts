@@ -4,7 +4,7 @@
 import { resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
 import { elementsOf, entriesOf, type Field, invalidValue, memberOf, someTextOf, textOf } from '../yaml/field.ts';
-import type { Lookup } from '../environment/variables.ts';
+import type { EnvironmentContext } from './environment.ts';
 import type { Mount } from './volumes.ts';
 
 type Content = { readonly source: string } | { readonly text: string };
@@ -18,13 +18,8 @@ export interface GrantedFiles {
   readonly texts: Readonly<Record<string, string>>;
 }
 
-interface FileContext {
-  readonly directory: string;
-  readonly lookup: Lookup;
-}
-
 /** Those at the top level. */
-export function declaredFiles(field: Field | undefined, { directory, lookup }: FileContext): DeclaredFiles {
+export function declaredFiles(field: Field | undefined, { directory, lookup }: EnvironmentContext): DeclaredFiles {
   const entries = field && field.value !== null ? [...entriesOf(field)] : [];
   return new Map(
     entries.map(([name, entry]): [string, Content | null] => {

@@ -50,7 +50,8 @@ export function mountsOf(field: Field, context: VolumeContext): Mounts {
       'tmpfs',
     ]);
     const type = wordOf(required(members, entry, 'type'), ['bind', 'volume', 'tmpfs']);
-    const target = targetOf(required(members, entry, 'target'));
+    const path = required(members, entry, 'target');
+    const target = absolute(path, textOf(path));
     const readOnly = members.get('read_only');
     if (type === 'tmpfs') tmpfs[target] = '';
     else {
@@ -121,10 +122,6 @@ export function mountText({ source, target, readOnly }: Mount): string {
 function resolvedPath(path: string, { directory }: VolumeContext): string {
   if (path === '~' || path.startsWith('~/')) return resolve(homedir(), path.slice(2));
   return isAbsolute(path) ? path : resolve(directory, path);
-}
-
-function targetOf(field: Field): string {
-  return absolute(field, textOf(field));
 }
 
 function absolute(field: Field, path: string): string {

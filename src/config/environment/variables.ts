@@ -21,13 +21,8 @@ export class VariableError extends Error {
 
 const forms = 'write ${NAME}, ${NAME:-default}, ${NAME-default}, ${NAME:?message}, ${NAME?message}, or $$ for a dollar';
 
-export interface InterpolateOptions {
-  /** Whether a variable without a default must be set. @default false */
-  readonly required?: boolean;
-}
-
-/** Throws `VariableError`. */
-export function interpolate(text: string, lookup: Lookup, options: InterpolateOptions = {}): string {
+/** `required`: a variable without a default must be set. Throws `VariableError`. */
+export function interpolate(text: string, lookup: Lookup, { required = false } = {}): string {
   let result = '';
   for (let index = 0; index < text.length; index++) {
     if (text[index] !== '$') {
@@ -41,13 +36,13 @@ export function interpolate(text: string, lookup: Lookup, options: InterpolateOp
     }
     const plain = /^\w+/.exec(text.slice(index + 1))?.[0];
     if (plain !== undefined && /^[A-Za-z_]/.test(plain)) {
-      result += expand(plain, lookup, options);
+      result += expand(plain, lookup, required);
       index += plain.length;
       continue;
     }
     const end = text[index + 1] === '{' ? closing(text, index + 1) : -1;
     if (end < 0) throw new VariableError(`${JSON.stringify(text)} has a $ without a variable`, forms);
-    result += expand(text.slice(index + 2, end), lookup, options);
+    result += expand(text.slice(index + 2, end), lookup, required);
     index = end;
   }
   return result;
@@ -64,15 +59,15 @@ function closing(text: string, open: number): number {
 }
 
 /** Expands the text between the braces. */
-function expand(inner: string, lookup: Lookup, options: InterpolateOptions): string {
+function expand(inner: string, lookup: Lookup, required: boolean): string {
   const match = /^([A-Za-z_]\w*)(?:(:?[-?])([\s\S]*))?$/.exec(inner);
   if (!match) throw new VariableError(`\${${inner}} is not a valid variable`, forms);
   const [, name = '', operator = '', rest = ''] = match;
   const value = lookup(name);
   const missing = value === undefined || (operator.startsWith(':') && value === '');
   if (!missing) return value;
-  if (operator.endsWith('-')) return interpolate(rest, lookup, options);
-  if (!operator.endsWith('?') && !options.required) return '';
-  const message = interpolate(rest, lookup, options);
+  if (operator.endsWith('-')) return interpolate(rest, lookup, { required });
+  if (!operator.endsWith('?') && !required) return '';
+  const message = interpolate(rest, lookup, { required });
   throw new VariableError(`the variable ${name} is not set${message === '' ? '' : `: ${message}`}`, `set ${name}`);
 }

@@ -13,12 +13,6 @@ import { checkNemesis } from './schema.ts';
 
 const folder = packageFile('nemesis');
 
-export interface NemesisSummary {
-  readonly name: string;
-  /** The first sentence of its hypothesis. */
-  readonly summary: string;
-}
-
 /**
  * The nemesis of this name, or in the file at this path (`.yaml`, `.yml`), which may name the user's own kinds of
  * faults. Throws `UNKNOWN_NEMESIS`, `INVALID_NEMESIS`.
@@ -33,8 +27,8 @@ export function nemesisByName(nameOrPath: string, ownKinds?: readonly FaultKind[
   throw unknownName({ kind: 'nemesis', name: nameOrPath, more: 'or give the path of a .yaml file' }, names);
 }
 
-/** The nemeses of the package, sorted by name. */
-export function listNemeses(): NemesisSummary[] {
+/** The nemeses of the package, sorted by name, each with the first sentence of its hypothesis. */
+export function listNemeses(): readonly { readonly name: string; readonly summary: string }[] {
   return nemesisNames().map(name => ({ name, summary: firstSentence(shipped(name).hypothesis) }));
 }
 

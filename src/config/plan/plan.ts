@@ -55,15 +55,8 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     ...importsOf(request),
     nemesis,
     schedule: atPlace(request, 'nemesis', () => {
-      const faults = schedule({
-        nemesis,
-        seed,
-        nodes: request.described?.faultsOn ?? nodes,
-        timeLimitMs,
-        ownKinds,
-        slower,
-        overlap,
-      });
+      const mayFail = request.described?.faultsOn ?? nodes;
+      const faults = schedule({ nemesis, seed, nodes: mayFail, timeLimitMs, ownKinds, slower, overlap });
       for (const { kind } of faults) requireChecker(faultKind(kind, ownKinds), workload);
       return faults;
     }),

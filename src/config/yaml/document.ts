@@ -29,13 +29,8 @@ export interface YamlDocument {
   placeOfKey(path: DocumentPath): Place;
 }
 
-export interface YamlOptions {
-  /** Supports merge keys (`<<: *defaults`). @default false */
-  readonly merge?: boolean;
-}
-
-/** Throws `INVALID_YAML`. `file` is the name for the places of errors. */
-export function parseYaml(text: string, file: string, { merge = false }: YamlOptions = {}): YamlDocument {
+/** Throws `INVALID_YAML`. `file` is the name for the places of errors. `merge` allows merge keys: `<<: *defaults`. */
+export function parseYaml(text: string, file: string, { merge = false } = {}): YamlDocument {
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: 'error', merge });
   const nodeAt = (path: DocumentPath) => findNode(document, path);
