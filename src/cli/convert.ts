@@ -20,13 +20,12 @@ Examples:
   $ ordeal convert jepsen.log --to edn
 
 In EDN, each line is an operation as Jepsen writes it; faults are operations of the process :nemesis. If operations have
-keys, their values are written as Jepsen's independent pairs [key value]; with --keys members, as a value and a :key.
+keys, their values are written as Jepsen's independent pairs [key value].
 `;
 
 export interface ConvertFlags extends ReadingFlags {
   readonly to: 'edn' | 'jsonl';
   readonly out?: string;
-  readonly keys: 'tuples' | 'members';
 }
 
 export function convertCommand(): Command {
@@ -34,12 +33,7 @@ export function convertCommand(): Command {
     .description('Reads a history in any format that check reads, and writes it as EDN or as JSON Lines.')
     .argument('<history>', 'a history file, plain or gzipped; - reads standard input')
     .addOption(new Option('-t, --to <format>', 'the format to write').choices(['edn', 'jsonl']).makeOptionMandatory())
-    .option('-o, --out <file>', 'the file to write (default: standard output)')
-    .addOption(
-      new Option('--keys <way>', 'how EDN shows the key of an operation')
-        .choices(['tuples', 'members'])
-        .default('tuples'),
-    );
+    .option('-o, --out <file>', 'the file to write (default: standard output)');
   for (const option of readingOptions()) command.addOption(option);
   return command.addHelpText('after', examples).action(convert);
 }
@@ -50,7 +44,7 @@ export async function convert(file: string, flags: ConvertFlags): Promise<void> 
   const history = readHistory(file, { ...readingOf(flags), header: 'optional' });
   if (history.truncated !== null) process.stderr.write(`the history is incomplete: ${history.truncated}\n`);
   for (const note of history.notes) process.stderr.write(`${note}\n`);
-  const lines = flags.to === 'edn' ? ednLines(history, { keys: flags.keys }) : jsonLines(history);
+  const lines = flags.to === 'edn' ? ednLines(history) : jsonLines(history);
   const source = Readable.from(inChunks(lines), { objectMode: false });
   try {
     if (flags.out === undefined) await pipeline(source, process.stdout, { end: false });

@@ -21,7 +21,7 @@ async function convert(content: string | Buffer, flags: Partial<ConvertFlags>): 
   const directory = scratchDirectory();
   const [from, out] = [join(directory, 'from'), join(directory, 'to')];
   writeFileSync(from, content);
-  const all = { to: 'jsonl', out, keys: 'tuples', format: 'guess', independent: 'guess', ...flags } as const;
+  const all = { to: 'jsonl', out, format: 'guess', independent: 'guess', ...flags } as const;
   await convertFile(from, all);
   return out;
 }
@@ -48,12 +48,10 @@ describe('ordeal convert', () => {
 
   test('converting to EDN and back gives the same history', async () => {
     const once = await convert(edn, { to: 'jsonl' });
-    for (const keys of ['tuples', 'members'] as const) {
-      const there = await convert(readFileSync(once), { to: 'edn', keys });
-      expect(readFileSync(there, 'utf8')).toContain(keys === 'tuples' ? ':value [7 1]' : ':key 7, :value 1');
-      const back = await convert(readFileSync(there), { to: 'jsonl' });
-      expect(readFileSync(back, 'utf8')).toBe(readFileSync(once, 'utf8'));
-    }
+    const there = await convert(readFileSync(once), { to: 'edn' });
+    expect(readFileSync(there, 'utf8')).toContain(':value [7 1]');
+    const back = await convert(readFileSync(there), { to: 'jsonl' });
+    expect(readFileSync(back, 'utf8')).toBe(readFileSync(once, 'utf8'));
   });
 
   test('keeps a truncated history truncated', async () => {
@@ -72,7 +70,7 @@ describe('ordeal convert', () => {
 
   test('does not write over the history that it reads', async () => {
     const out = await convert(edn, { to: 'edn' });
-    const flags = { to: 'jsonl', out, keys: 'tuples', format: 'guess', independent: 'guess' } as const;
+    const flags = { to: 'jsonl', out, format: 'guess', independent: 'guess' } as const;
     await expect(convertFile(out, flags)).rejects.toMatchObject({ code: 'OUTPUT_IS_INPUT', exit: 64 });
   });
 

@@ -33,7 +33,6 @@ export interface MinimiseFlags extends ReadingFlags {
   /** In milliseconds. */
   readonly budget: number;
   readonly out?: string;
-  readonly quiet?: boolean;
   readonly runs?: number;
   readonly jobs?: number;
   readonly regressions?: string;
@@ -96,7 +95,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const regressions = flags.regressions === undefined ? null : writable(flags.regressions);
   const planned = await planRun({ plan: directory.plan });
   const { signature, title } = found;
-  if (!flags.quiet) process.stderr.write(`${title}\n${planLine(planned.plan)}\n`);
+  process.stderr.write(`${title}\n${planLine(planned.plan)}\n`);
 
   const { runs = 10 } = flags;
   using trials = temporaryFolder('minimise');
@@ -141,15 +140,14 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
 const historyBudgetMs = 60_000;
 
 type StepsOptions = Omit<MinimiseOptions, 'pool' | 'onTry' | 'onStep'> &
-  Pick<MinimiseFlags, 'jobs' | 'quiet'> & { readonly out: string };
+  Pick<MinimiseFlags, 'jobs'> & { readonly out: string };
 
 async function shownSteps(
   planned: PlannedRun,
   options: StepsOptions,
 ): Promise<MinimalPlan & { readonly elapsedMs: number }> {
-  const { quiet = false } = options;
   let trying = '';
-  await using shown = shownPool({ ...options, quiet, status: () => [`trying ${trying}`] });
+  await using shown = shownPool({ ...options, quiet: false, status: () => [`trying ${trying}`] });
   const minimal = await minimisePlan(planned, {
     ...options,
     pool: shown.pool,
@@ -157,7 +155,7 @@ async function shownSteps(
       trying = words;
     },
     onStep(words, counts, isTaken) {
-      if (!quiet && counts.runs > 0) shown.write(`  ${isTaken ? '✓' : '·'} ${words}: fails in ${inWords(counts)}\n`);
+      if (counts.runs > 0) shown.write(`  ${isTaken ? '✓' : '·'} ${words}: fails in ${inWords(counts)}\n`);
     },
   });
   return { ...minimal, elapsedMs: shown.elapsedMs() };

@@ -29,7 +29,6 @@ export function minimiseCommand(): Command {
         .default(600_000, '10m'),
     )
     .option('--out <directory>', 'where the results go (default: the run directory; for a history, the current folder)')
-    .option('-q, --quiet', 'print only the result')
     .optionsGroup('For a run:')
     .option(
       '--runs <count>',

@@ -29,7 +29,6 @@ interface ChoiceFlags
   extends Omit<RunRequest, 'system' | 'described' | 'settings' | 'checkers' | 'faults' | 'thresholds' | 'places'> {
   readonly set?: readonly string[];
   readonly checker?: readonly string[];
-  readonly fault?: readonly string[];
   readonly threshold?: readonly string[];
 }
 
@@ -142,12 +141,11 @@ async function planWork(target: string | undefined, flags: WorkFlags): Promise<P
   };
 }
 
-function requestIn({ set, checker, fault, threshold, ...choices }: ChoiceFlags): RunRequest {
+function requestIn({ set, checker, threshold, ...choices }: ChoiceFlags): RunRequest {
   return {
     ...choices,
     ...(set ? { settings: parseSettings(set) } : {}),
     ...(checker ? { checkers: checker } : {}),
-    ...(fault ? { faults: fault } : {}),
     ...(threshold ? { thresholds: threshold } : {}),
   };
 }

@@ -105,7 +105,6 @@ export function runCommand(): Command {
       'stretch the faults and the time between them, for a system whose elections take seconds (default: as the system needs; default time limit: 15s times the factor)',
       wholeNumber(1, 1_000),
     )
-    .option('--fault <module>', 'a module that exports a fault of yours, which a nemesis may name; repeatable', collect)
     .option(
       '--latency <distribution>',
       'of messages between nodes: exponential:2ms, uniform:5ms or constant:0ms (default: exponential:2ms)',

@@ -50,7 +50,6 @@ function flagOf(choice: string): string {
     system: 'a system',
     settings: '--set',
     checkers: '--checker',
-    faults: '--fault',
     thresholds: '--threshold',
   };
   return names[choice] ?? `--${choice.replaceAll(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`;

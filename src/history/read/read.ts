@@ -61,7 +61,7 @@ export function readHistory(path: string, options: ReadOptions = {}): History {
         });
       case 'jepsen-log':
         return readForeign({ file, blocks, sourceFor: () => new JepsenLog(), independence });
-      default:
+      case 'edn':
         return readForeign({ file, blocks, sourceFor: () => new EdnOperations(), independence });
     }
   } finally {

@@ -3,7 +3,7 @@
  *
  * They expect keywords, numbers for processes, and `:nemesis` as the process of all events that are not operations.
  * They use the value of the completion, so every completion has one: an `:ok` write and an `:info` repeat the argument.
- * When operations have keys, the values are pairs `[k v]`.
+ * When operations have keys, the values are pairs `[k v]`, except in transactions, which have keys in their values.
  *
  * Other tools ignore three members that only ordeal reads: `:ordeal/header` in the first line, `:ordeal/event` in the
  * lines of the nemesis, and `:ordeal/echo`, which says whether a value only repeats the argument. With them, reading
@@ -14,20 +14,11 @@ import type { CompletionEvent, FaultEvent, HistoryEvent, InvokeEvent } from '../
 import type { History } from '../history.ts';
 import { eventsOf } from './events.ts';
 
-export interface EdnOptions {
-  /**
-   * `tuples`: values are pairs of a key and a value, as the independent checkers of Jepsen expect. `members`: the key
-   * has a member `:key`.
-   * @default 'tuples' when an operation has a key, but never for transactions, which have keys in their values
-   */
-  readonly keys?: 'tuples' | 'members';
-}
-
 /** Returns the lines with their newlines. */
-export function* ednLines(history: History, options: EdnOptions = {}): Generator<string> {
+export function* ednLines(history: History): Generator<string> {
   const { operations } = history;
   const isKeyed = operations.length > 0 && [...operations.byKey().keys()].some(key => key !== null);
-  const independent = isKeyed && options.keys !== 'members' && !operations.functions.includes('txn');
+  const independent = isKeyed && !operations.functions.includes('txn');
   const open = new Map<number, InvokeEvent>();
   let first = `, :ordeal/header ${ednText({ ...history.header, independent })}`;
   let index = 0;

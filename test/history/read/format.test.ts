@@ -32,9 +32,7 @@ describe('the format of a file', () => {
     expect(`${error.code}: ${error.message}`).toBe(
       'UNKNOWN_FORMAT: the format of the history cannot be recognised from how it begins',
     );
-    expect(error.hint).toMatch(
-      /^it is none of these: jsonl \(.*\); edn \(.*\); jepsen-log \(.*\); porcupine \(.*\). Name the format/,
-    );
+    expect(error.hint).toMatch(/^it is none of these: jsonl \(.*\); edn \(.*\); jepsen-log \(.*\). Name the format/);
   });
 
   test('can be named, and an unknown name is refused with the nearest one', () => {
@@ -52,14 +50,12 @@ describe('the format of a file', () => {
       '{:process 1, :type :ok, :f :append, :key "0", :value "x 1 0 y"}',
       '{:process 0, :type :ok, :f :get, :key "7", :value ""}',
     ].join('\n');
-    for (const format of ['porcupine', 'edn'] as const) {
-      expect(linesOf(readText(text, { header: 'optional', format }))).toEqual([
-        '{"index":0,"time":0,"process":1,"type":"invoke","f":"append","key":"0","value":"x 1 0 y"}',
-        '{"index":1,"time":1,"process":0,"type":"invoke","f":"get","key":"7"}',
-        '{"index":2,"time":2,"process":1,"type":"ok","value":"x 1 0 y"}',
-        '{"index":3,"time":3,"process":0,"type":"ok","value":""}',
-      ]);
-    }
+    expect(linesOf(readText(text, { header: 'optional' }))).toEqual([
+      '{"index":0,"time":0,"process":1,"type":"invoke","f":"append","key":"0","value":"x 1 0 y"}',
+      '{"index":1,"time":1,"process":0,"type":"invoke","f":"get","key":"7"}',
+      '{"index":2,"time":2,"process":1,"type":"ok","value":"x 1 0 y"}',
+      '{"index":3,"time":3,"process":0,"type":"ok","value":""}',
+    ]);
   });
 });
 

@@ -15,8 +15,8 @@ import { linesOf, readText, runs } from '../files.ts';
 
 const optional = { header: 'optional' } as const;
 
-function edn(given: History, keys?: 'tuples' | 'members'): string {
-  return [...ednLines(given, keys === undefined ? {} : { keys })].join('');
+function edn(given: History): string {
+  return [...ednLines(given)].join('');
 }
 
 const keyed = history(`
@@ -66,20 +66,9 @@ describe('a history in EDN', () => {
     `);
   });
 
-  test('has keys as members on request, and no keys when operations have none', () => {
-    const lines = (given: History, keys?: 'members') =>
-      edn(given, keys)
-        .replaceAll(/, :ordeal\/header.*\}/g, '')
-        .split('\n')
-        .slice(0, 2);
-    const one = history('p0 invoke write x 1\np0 ok');
-    expect(lines(one, 'members')).toMatchInlineSnapshot(`
-      [
-        "{:process 0, :type :invoke, :f :write, :key "x", :value 1, :time 0, :index 0",
-        "{:process 0, :type :ok, :f :write, :key "x", :value 1, :ordeal/echo true, :time 1000000, :index 1}",
-      ]
-    `);
-    expect(lines(history('p0 invoke write - 1\np0 ok'))).toMatchInlineSnapshot(`
+  test('has no keys when operations have none', () => {
+    const text = edn(history('p0 invoke write - 1\np0 ok')).replaceAll(/, :ordeal\/header.*\}/g, '');
+    expect(text.split('\n').slice(0, 2)).toMatchInlineSnapshot(`
       [
         "{:process 0, :type :invoke, :f :write, :value 1, :time 0, :index 0",
         "{:process 0, :type :ok, :f :write, :value 1, :ordeal/echo true, :time 1000000, :index 1}",
@@ -94,11 +83,9 @@ describe('a history in EDN', () => {
   });
 
   test('is the same history when it is read again', () => {
-    for (const keys of ['tuples', 'members'] as const) {
-      const back = readText(edn(keyed, keys), optional);
-      expect(linesOf(back)).toEqual(linesOf(keyed));
-      expect(back.header).toEqual(keyed.header);
-    }
+    const back = readText(edn(keyed), optional);
+    expect(linesOf(back)).toEqual(linesOf(keyed));
+    expect(back.header).toEqual(keyed.header);
   });
 
   test('gives the same bytes when it is converted back, for every history in histories/', () => {
@@ -114,12 +101,12 @@ describe('a history in EDN', () => {
 
   test('is the same history when it is read again, whatever was recorded', () => {
     fc.assert(
-      fc.property(anyDrafts, fc.constantFrom('tuples' as const, 'members' as const), (drafts, keys) => {
+      fc.property(anyDrafts, drafts => {
         const events = drafts.map((draft, index): HistoryEvent => ({ index, time: index * 10, ...draft }));
         // A file without operations is refused.
         if (!events.some(({ type }) => type === 'invoke')) return;
         const given = historyFromEvents(testHeader(), events);
-        const back = readText(edn(given, keys), optional);
+        const back = readText(edn(given), optional);
         expect(linesOf(back)).toEqual(linesOf(given));
         expect(back.header).toEqual(given.header);
         expect(back.faults).toEqual(given.faults);
