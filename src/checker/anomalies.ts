@@ -15,6 +15,7 @@ export function otherFailures(result: CheckResult): readonly (JudgedLevel & Requ
   );
 }
 
-function decisiveIn(result: CheckResult): readonly Anomaly[] {
+/** What makes the result invalid. */
+export function decisiveIn(result: CheckResult): readonly Anomaly[] {
   return result.validity === 'invalid' ? result.anomalies : [];
 }

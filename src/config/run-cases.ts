@@ -2,7 +2,6 @@
  * The cases of a run configuration: each changes some of the choices, and says which verdict is expected.
  */
 import { nearest, suggestion } from '../base/by-name.ts';
-import { OrdealError } from '../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../base/json-object.ts';
 import { checkers } from '../checker/catalogue.ts';
 import { nodeDied, violations } from '../checker/violations.ts';
@@ -68,15 +67,6 @@ export function casesOf(field: Field, common: RunRequest, context: FileContext):
   for (const element of elementsOf(field)) cases.push(caseOf(element, { common, context, earlier: cases }));
   if (cases.length === 0) throw invalidValue(field, 'has no case', '- {name: bad, expect: fail}');
   return cases;
-}
-
-/** Throws an error of planning again, with the name of its case, if that has one. */
-export function inCase(name: string): (error: unknown) => never {
-  return error => {
-    if (name === '' || !(error instanceof OrdealError)) throw error;
-    const { message, code, hint, place, exit } = error;
-    throw new OrdealError(`in the case ${name}: ${message}`, { code, hint, place, exit, cause: error });
-  };
 }
 
 interface CaseContext {

@@ -21,14 +21,10 @@ export function callResult(runs: readonly CallRun[], call: Call): CallResult {
 /** Much smaller than the outcome, which has everything that the checkers found. */
 export function callRun(outcome: CaseOutcome): CallRun {
   const { name, plan, got, expect, asExpected, exit, seconds, run, directory, error } = outcome;
-  const { workload, nemesis, seed } = plan;
   const warnings = run ? unlistedAnswers(run.judgement) : [];
   return {
     name,
-    system: describeSystem(plan),
-    workload,
-    nemesis: [...nemesis],
-    seed,
+    ...choicesIn(plan),
     verdict: got,
     title: run?.verdict.title ?? notStarted,
     reasons: [...(run?.verdict.reasons ?? reasonsOf(error))],
@@ -58,44 +54,35 @@ export function excusingVacuous(runs: readonly CallRun[]): readonly CallRun[] {
 
 /** What stands for runs for which no time was left, so that the call does not pass without them. */
 export function withoutTurn(name: string, plan: Plan): CallRun {
-  const { workload, nemesis, seed } = plan;
-  return {
-    ...{ name, workload, seed, system: describeSystem(plan), nemesis: [...nemesis] },
-    verdict: 'not run',
-    title: 'There was no time for it',
-    reasons: [
-      'the time of --for was up before its turn; give it more, or make regression plans smaller with ordeal minimise',
-    ],
-    expected: null,
-    asExpected: false,
-    exit: exitCode.vacuous,
-    seconds: 0,
-    findings: [],
-    directory: null,
-  };
+  const title = 'There was no time for it';
+  const reasons = [
+    'the time of --for was up before its turn; give it more, or make regression plans smaller with ordeal minimise',
+  ];
+  return { name, ...choicesIn(plan), ...notRun({ title, reasons, exit: exitCode.vacuous }) };
 }
 
 const notStarted = 'The run could not start';
 
 /** The call that ended because of what was asked for: no run was even planned. `target` is what stands after `ordeal run`. */
 export function refusedCall(error: OrdealError, target: string, startedAt: string): CallResult {
-  const run: CallRun = {
+  const { exit } = error;
+  const choices = { system: target, workload: '', nemesis: [], seed: '' };
+  const run = {
     name: 'configuration',
-    system: target,
-    workload: '',
-    nemesis: [],
-    seed: '',
-    verdict: 'not run',
-    title: notStarted,
-    reasons: [...reasonsOf(error)],
-    expected: null,
-    asExpected: false,
-    exit: error.exit,
-    seconds: 0,
-    findings: [],
-    directory: null,
+    ...choices,
+    ...notRun({ title: notStarted, reasons: [...reasonsOf(error)], exit }),
   };
-  return hideInOwnWords({ version: 1, ordeal: ordealVersion(), startedAt, seconds: 0, exit: error.exit, runs: [run] });
+  return callResult([run], { startedAt, seconds: 0, exit });
+}
+
+type Choices = Pick<CallRun, 'system' | 'workload' | 'nemesis' | 'seed'>;
+
+function choicesIn(plan: Plan): Choices {
+  return { system: describeSystem(plan), workload: plan.workload, nemesis: [...plan.nemesis], seed: plan.seed };
+}
+
+function notRun(why: Pick<CallRun, 'title' | 'reasons' | 'exit'>): Omit<CallRun, 'name' | keyof Choices> {
+  return { verdict: 'not run', ...why, expected: null, asExpected: false, seconds: 0, findings: [], directory: null };
 }
 
 function reasonsOf(error: OrdealError | null): readonly string[] {

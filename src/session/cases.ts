@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { present } from '../base/assert.ts';
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import { type Clock, nanosPerSecond } from '../base/time.ts';
+import { decisiveIn } from '../checker/anomalies.ts';
 import type { Property } from '../checker/checker.ts';
 import { nodeDied } from '../checker/violations.ts';
 import type { CaseExpectation } from '../config/run-cases.ts';
@@ -187,14 +188,13 @@ function namesOf(
   { diagnosis, results }: Judgement,
   { crashed }: RunFacts,
 ): readonly { readonly name: string; readonly names: string }[] {
-  const anomalies = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
   return [
     ...diagnosis.findings.map(({ violation, signature, title }) => ({
       name: violation,
       names: `${signature} ${title}`,
     })),
     ...(crashed === null ? [] : [{ name: nodeDied.name, names: `${nodeDied.name} ${nodeDied.title}` }]),
-    ...anomalies.map(({ kind, signature }) => ({ name: kind, names: `${kind} ${signature}` })),
+    ...results.flatMap(decisiveIn).map(({ kind, signature }) => ({ name: kind, names: `${kind} ${signature}` })),
   ];
 }
 

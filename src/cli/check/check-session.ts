@@ -4,6 +4,7 @@
  */
 import { parseDurationMs } from '../../base/duration.ts';
 import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { decisiveIn } from '../../checker/anomalies.ts';
 import { defaultBudget } from '../../checker/checker.ts';
 import { conclude, gravest } from '../../gate/verdict.ts';
 import { isForeign } from '../../history/event.ts';
@@ -62,12 +63,11 @@ export async function checkSession(files: readonly string[], flags: CheckFlags, 
       ...(flags.initial === undefined && beganOtherwise(judgement) ? [beginningHint] : []),
       ...(page ? [page.write({ judgement, verdict, reading })] : []),
     ];
-    if (flags.json) {
-      process.stdout.write(`${JSON.stringify({ file: name, ...verdictRecord({ judgement, verdict }) })}\n`);
-      return verdict.exit;
-    }
-    const title = fileName(name);
-    process.stdout.write(textReport({ title, judgement, verdict, closing, colour: usesColour(), width: textWidth() }));
+    process.stdout.write(
+      flags.json
+        ? `${JSON.stringify({ file: name, ...verdictRecord({ judgement, verdict }) })}\n`
+        : textReport({ title: fileName(name), judgement, verdict, closing, colour: usesColour(), width: textWidth() }),
+    );
     return verdict.exit;
   };
   const exits: ExitCode[] = [];
@@ -90,7 +90,7 @@ const beginningHint = 'did the data hold this before the first operation? Then s
 
 /** Whether something was found in the history of another tool that nobody had put there: it may have been there at first. */
 function beganOtherwise({ header, results }: Judgement): boolean {
-  const found = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
+  const found = results.flatMap(decisiveIn);
   return isForeign(header) && found.some(({ signature }) => /^linearizable:.*:(phantom|future)-/.test(signature));
 }
 

@@ -3,6 +3,7 @@
  */
 import { Command } from 'commander';
 import { formats } from '../../history/read/format.ts';
+import { collect } from '../flag-values.ts';
 import { readingOptions } from '../reading.ts';
 import type { CheckFlags } from './check-session.ts';
 
@@ -37,12 +38,7 @@ export function checkCommand(): Command {
       '--initial <json>',
       'what the model holds before the first operation (each key, if there are several): 0, or [1,2] for a set',
     )
-    .option(
-      '-c, --checker <name>',
-      'run this checker; may be repeated (ordeal list checkers)',
-      (value: string, earlier: string[]) => [...earlier, value],
-      [],
-    )
+    .option('-c, --checker <name>', 'run this checker; may be repeated (ordeal list checkers)', collect, [])
     .option('--budget <duration>', 'time for each search; exhausted means unknown, never pass', '60s')
     .option('--json', 'print the verdict with its findings as JSON, a line for each history')
     .option('--report <file>', 'write the page of this history: timeline, counterexample, operations')

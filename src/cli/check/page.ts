@@ -42,9 +42,11 @@ export function preparePage(path: string, [name = '', ...others]: readonly strin
   if (kept !== null) writeFileSync(file, readFileSync(0));
   return {
     file,
-    write(judged) {
+    write({ judgement: { results, diagnosis }, verdict, reading }) {
       try {
-        writePage(path, reportOf(judged, { name, file }));
+        const history = readHistory(file, { ...reading, header: 'optional' });
+        const reproduce = ['npx ordeal', ...process.argv.slice(2).map(shellWord)].join(' ');
+        writePage(path, historyReport({ title: fileName(name), history, results, diagnosis, verdict, reproduce }));
         return `report: ${path}`;
       } catch (error) {
         return `report: could not be made: ${(error as Error).message}`;
@@ -52,15 +54,4 @@ export function preparePage(path: string, [name = '', ...others]: readonly strin
     },
     [Symbol.dispose]: () => kept?.[Symbol.dispose](),
   };
-}
-
-function reportOf({ judgement, verdict, reading }: Judged, { name, file }: { name: string; file: string }) {
-  return historyReport({
-    title: fileName(name),
-    history: readHistory(file, { ...reading, header: 'optional' }),
-    results: judgement.results,
-    diagnosis: judgement.diagnosis,
-    verdict,
-    reproduce: ['npx ordeal', ...process.argv.slice(2).map(shellWord)].join(' '),
-  });
 }

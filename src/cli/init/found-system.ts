@@ -8,7 +8,7 @@ export interface FoundSystem {
   readonly system: string;
   readonly workload?: string;
   /** What is left for the user to do before the first run. */
-  readonly todo?: string;
+  readonly todo?: string | undefined;
 }
 
 /** On one line, in quotes only where it needs them. */

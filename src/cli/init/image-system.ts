@@ -21,7 +21,7 @@ export function imageSystem(folder: string): FoundSystem | null {
   # command: [--name, '{node}', --peers, '{nodes:http://{peer}:2380}']
   # data: /data  # what a node keeps on its disk
 ${client.text}`,
-    ...(client.todo === undefined ? {} : { todo: client.todo }),
+    todo: client.todo,
   };
 }
 

@@ -4,8 +4,6 @@
 import { conflict } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
-import { planRun } from '../../config/plan/plan-run.ts';
-import { inCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import type { CallRun } from '../../report/call/call.ts';
@@ -15,7 +13,7 @@ import { runEpisodes } from '../../session/episodes/episodes.ts';
 import { shownPool } from '../shown-pool.ts';
 import { closingText, openingLine, statusLines } from './episodes-text.ts';
 import { caseText } from './run-text.ts';
-import type { ShownPlan, Work, WorkContext } from './work.ts';
+import { casesOrOnlyRun, planCase, type ShownPlan, type Work, type WorkContext } from './work.ts';
 
 export interface EpisodeFlags {
   readonly episodes?: number;
@@ -55,8 +53,8 @@ export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Wo
 }
 
 /** A whole run of each case that can have episodes. */
-async function plansOfCases({ request, cases }: RunFile, seed: string): Promise<readonly Required<ShownPlan>[]> {
-  const all = cases ?? [{ name: '', request, expect: null, sameHistoryAs: null }];
+async function plansOfCases(file: RunFile, seed: string): Promise<readonly Required<ShownPlan>[]> {
+  const all = casesOrOnlyRun(file);
   const taken = all.filter(
     ({ expect, sameHistoryAs }) => (expect?.verdict ?? 'pass') === 'pass' && sameHistoryAs === null,
   );
@@ -65,9 +63,8 @@ async function plansOfCases({ request, cases }: RunFile, seed: string): Promise<
   if (taken.length === 0) throw conflict(leftOut, '--runs 10 says how often a case comes out as expected');
   const plans = await Promise.all(
     taken.map(async each => {
-      const planned = await planRun({ ...each.request, seed }).catch(inCase(each.name));
+      const { name, planned } = await planCase({ ...each, request: { ...each.request, seed } });
       const notices = [...(planned.notices ?? []), ...(taken.length < all.length ? [leftOut] : [])];
-      const name = each.name || `${planned.plan.system.name} ${planned.plan.workload}`;
       return { ...each, name, planned: { ...planned, notices } };
     }),
   );

@@ -96,7 +96,7 @@ export function chosenReporters(texts: readonly string[]): readonly ChosenReport
     }
     return { name, file: rest.join('=') || kind.usualFile };
   });
-  const onOutput = chosen.filter(reporter => ownsOutput(reporter));
+  const onOutput = chosen.filter(ownsOutput);
   for (const { file } of chosen) if (file !== null) requireWritable(file);
   if (onOutput.length <= 1) return chosen;
   throw conflict(

@@ -5,9 +5,6 @@ import { shownPath } from '../../base/shown-path.ts';
 import { wrap } from '../../base/text.ts';
 import { systemClock } from '../../base/time.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
-import { planRun } from '../../config/plan/plan-run.ts';
-import type { RunRequest } from '../../config/request.ts';
-import { inCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { callRun } from '../../session/call-result.ts';
@@ -16,7 +13,7 @@ import { runAndJudge } from '../../session/session.ts';
 import { textWidth } from '../screen.ts';
 import { progressFor } from './progress.ts';
 import { caseText, casesTable, planLine, runText, successRates } from './run-text.ts';
-import type { Work, WorkContext } from './work.ts';
+import { casesOrOnlyRun, planCase, type Work, type WorkContext } from './work.ts';
 
 type Rounds = readonly (readonly PlannedCase[])[];
 
@@ -46,29 +43,15 @@ export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
 }
 
 /** The cases of a round share a seed, so that they make the same choices; every round has another one. */
-async function planRounds({ request, cases }: RunFile, runs: number): Promise<Rounds> {
+async function planRounds(file: RunFile, runs: number): Promise<Rounds> {
   const shared = freshSeed();
-  return await Promise.all(
-    Array.from({ length: runs }, async (_, round) => {
-      const planOf = (asked: RunRequest): Promise<PlannedRun> => {
-        const seed = asked.seed ?? shared;
-        return planRun(
-          asked.plan === undefined ? { ...asked, seed: runs === 1 ? seed : `${seed}-${round + 1}` } : asked,
-        );
-      };
-      if (cases !== null) {
-        return await Promise.all(
-          cases.map(async ({ request: asked, ...rest }) => ({
-            ...rest,
-            planned: await planOf(asked).catch(inCase(rest.name)),
-          })),
-        );
-      }
-      const planned = await planOf(request);
-      const name = `${planned.plan.system.name} ${planned.plan.workload}`;
-      return [{ name, planned, expect: null, sameHistoryAs: null }];
-    }),
-  );
+  const planRound = (round: number): Promise<PlannedCase>[] =>
+    casesOrOnlyRun(file).map(async ({ request, ...each }) => {
+      const { seed = shared, plan } = request;
+      const seeded = plan === undefined ? { ...request, seed: runs === 1 ? seed : `${seed}-${round + 1}` } : request;
+      return { ...each, ...(await planCase({ name: each.name, request: seeded })) };
+    });
+  return await Promise.all(Array.from({ length: runs }, (_, round) => Promise.all(planRound(round))));
 }
 
 async function runShown(planned: PlannedRun, context: WorkContext & Parameters<CasesOptions['run']>[1]) {

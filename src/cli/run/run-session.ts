@@ -113,19 +113,8 @@ interface PlannedWork {
 }
 
 async function planWork(target: string | undefined, flags: WorkFlags): Promise<PlannedWork> {
-  const {
-    profile,
-    case: names = [],
-    runs = 1,
-    regressions,
-    jobs,
-    dryRun: _,
-    episodes,
-    for: forMs,
-    shard,
-    learn,
-    ...choices
-  } = flags;
+  const { profile, case: names = [], runs = 1, regressions, jobs, ...others } = flags;
+  const { dryRun: _, episodes, for: forMs, shard, learn, ...choices } = others;
   const hasEpisodes = episodes !== undefined || forMs !== undefined;
   const [needless] = [shard && 'shard', learn && 'learn', regressions === undefined && jobs && 'jobs'].filter(Boolean);
   if (!hasEpisodes && needless) {

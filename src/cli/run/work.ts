@@ -1,6 +1,10 @@
 /**
  * What a call of `ordeal run` has to do, planned and not begun: rounds of cases, or episodes.
  */
+import { OrdealError } from '../../base/errors.ts';
+import { planRun } from '../../config/plan/plan-run.ts';
+import type { RunCase } from '../../config/run-cases.ts';
+import type { RunFile } from '../../config/run-file.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import type { CaseOutcome, PlannedCase } from '../../session/cases.ts';
 import type { PoolOptions } from '../../session/pool/pool.ts';
@@ -29,4 +33,24 @@ export interface WorkContext extends Required<Omit<PoolOptions, 'meter' | 'onNot
   readonly onOutcome: (outcome: CaseOutcome) => string;
   /** To be called with the function that prints a notice without disturbing the display of progress. */
   readonly onShown: (notice: (sentence: string) => void) => void;
+}
+
+/** A configuration without cases is one case without a name. */
+export function casesOrOnlyRun({ request, cases }: RunFile): readonly RunCase[] {
+  return cases ?? [{ name: '', request, expect: null, sameHistoryAs: null }];
+}
+
+/** An error says in which case it is. A case without a name is called by its system and its workload. */
+export async function planCase({
+  name,
+  request,
+}: Pick<RunCase, 'name' | 'request'>): Promise<Pick<PlannedCase, 'name' | 'planned'>> {
+  try {
+    const planned = await planRun(request);
+    return { name: name || `${planned.plan.system.name} ${planned.plan.workload}`, planned };
+  } catch (error) {
+    if (name === '' || !(error instanceof OrdealError)) throw error;
+    const { message, code, hint, place, exit } = error;
+    throw new OrdealError(`in the case ${name}: ${message}`, { code, hint, place, exit, cause: error });
+  }
 }
