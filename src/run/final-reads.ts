@@ -13,7 +13,7 @@
  * systems that can show the copy of each replica are asked for it too (`replica` events).
  */
 import type { Key, NodeName, ProcessId } from '../base/names.ts';
-import { type Clock, nanosPerMs, sleep, withDeadline } from '../base/time.ts';
+import { type Clock, type Deadline, nanosPerMs, sleep, withDeadline } from '../base/time.ts';
 import {
   type Copies,
   createStandings,
@@ -161,11 +161,15 @@ function untilSilent(reads: Generator<Invocation>): Generator<Invocation> {
 async function recordCopies({ plan, open, recorder, clock, signal }: FinalReadsOptions): Promise<Copies['copies']> {
   const copies = new Map<NodeName, Readonly<Record<string, unknown>>>();
   for (const node of plan.nodes) {
-    const limit = { clock, signal, deadlineMs: deadlines.askMs, what: `the copy of ${node}` };
-    const state = await withDeadline(limit, async () => (await open.replica?.(node)) ?? null).catch(() => null);
+    const state = await replicaOf(node, { open, clock, signal, deadlineMs: deadlines.askMs });
     if (state === null) continue;
     recorder.replica(node, state);
     copies.set(node, state);
   }
   return copies;
+}
+
+/** The copy of a node; null when it does not show that in time. */
+export function replicaOf(node: NodeName, { open, ...limit }: Omit<Deadline, 'what'> & { readonly open: OpenSystem }) {
+  return withDeadline({ ...limit, what: node }, async () => (await open.replica?.(node)) ?? null).catch(() => null);
 }

@@ -5,22 +5,20 @@
  * There are two kinds of ends, and the runs of one call take them in turn: `eventually` kills what still runs, and `finally` waits
  * until every command has ended by itself.
  */
-import type { NodeName, ProcessId } from '../base/names.ts';
+import type { ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import { type Clock, nanosPerMs } from '../base/time.ts';
 import type { OtherRuns } from '../checker/properties/properties.ts';
-import type { Generator } from '../generator/generator.ts';
 import { drawCommand, type DrawnCommand } from '../generator/test-commands/draw-command.ts';
 import { eachThread } from '../generator/threads.ts';
 import { timeLimit } from '../generator/timing.ts';
 import { once } from '../generator/values.ts';
 import type { Workload } from '../generator/workload.ts';
-import type { CompletionEvent, Invocation, InvokeEvent } from '../history/event.ts';
 import { assertionsFunction } from '../history/own-tests/assertions.ts';
 import { exitedWith, ofKind } from '../history/own-tests/test-command.ts';
 import type { Recorder } from '../history/record/recorder.ts';
 import type { OpenSystem, OwnTests } from '../system/system.ts';
-import { interpret } from './interpreter/interpreter.ts';
+import { interpret, type InterpreterOptions } from './interpreter/interpreter.ts';
 import type { Plan } from './plan.ts';
 
 export interface OwnTestsOptions {
@@ -136,20 +134,14 @@ export class OwnTestsRun {
       clock,
       operationTimeoutMs: timeoutMs ?? plan.operationTimeoutMs,
       firstProcess: this.nextProcess,
-      onEvent: event => this.take(event),
+      onEvent: event => {
+        this.wasKilled ||= event.type === 'info' || (event.type === 'fail' && event.error?.startsWith(killed) === true);
+      },
     });
     this.nextProcess = nextProcess;
   }
-
-  private take(event: InvokeEvent | CompletionEvent): void {
-    if (event.type === 'info' || (event.type === 'fail' && event.error?.startsWith(killed))) this.wasKilled = true;
-  }
 }
 
-interface Asking {
-  readonly generator: Generator<Invocation>;
-  readonly threads: number;
-  readonly nodes: readonly NodeName[];
-  readonly signal?: AbortSignal;
+interface Asking extends Pick<InterpreterOptions, 'generator' | 'threads' | 'nodes' | 'signal'> {
   readonly timeoutMs?: number;
 }

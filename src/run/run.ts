@@ -5,13 +5,12 @@
  * A run records and never judges. However it ends (in time, by an error, by Ctrl-C, because a node died), the same steps
  * follow: heal, stop the nodes, close the history. Nothing waits without a deadline.
  */
-import type { NodeName, ProcessId } from '../base/names.ts';
+import type { ProcessId } from '../base/names.ts';
 import { Random } from '../base/random.ts';
 import { hideIn } from '../base/secrets/secrets.ts';
 import { type Clock, wallTime, withDeadline } from '../base/time.ts';
 import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
-import type { Replicas } from '../fault/primary-ahead.ts';
 import type { SelfTest } from '../generator/trial.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import type { ReportedText } from '../history/own-tests/recorded-operations.ts';
@@ -19,10 +18,10 @@ import { Recorder } from '../history/record/recorder.ts';
 import type { SkippedFault } from '../history/skipped-fault.ts';
 import type { OpenSystem, Traffic } from '../system/system.ts';
 import { askedOperations, carryOutBy } from './carried-out.ts';
-import { finalReads } from './final-reads.ts';
+import { finalReads, replicaOf } from './final-reads.ts';
 import { type Hit, Hits } from './hits.ts';
 import { Ledger } from './nemesis/ledger.ts';
-import { runNemesis } from './nemesis/nemesis.ts';
+import { RunningNemesis } from './nemesis/nemesis.ts';
 import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
 import { OwnTestsRun } from './own-tests.ts';
 import { describeSystem, type PlannedRun } from './plan.ts';
@@ -86,6 +85,7 @@ export interface Reach {
 }
 
 const openDeadlineMs = 30_000;
+/** A fault that waits for a state of the replicas needs their answers at once. */
 const replicaMs = 400;
 
 /** Rejects with an `OrdealError` when the system does not start. What goes wrong later is in the facts. */
@@ -203,11 +203,11 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   await tests?.first();
   if (carryOut) carryOutBy(carryOut, open);
   recorder.phase('main');
-  using ledger = Ledger.create(acts.directory.ledger);
+  using ledger = new Ledger(acts.directory.ledger);
   let answer: () => void = () => undefined;
   using roles = open.role ? new Roles({ cluster: open.cluster, role: open.role.bind(open), recorder, clock }) : null;
   const leadsAlone = open.leadsAlone?.bind(open);
-  await using nemesis = runNemesis({
+  await using nemesis = new RunningNemesis({
     schedule: plan.schedule,
     ownKinds: acts.faults,
     cluster: open.cluster,
@@ -216,7 +216,9 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     }),
     ...(roles && { primaries: () => roles.ask(), onChange: () => void roles.ask() }),
     ...(roles && leadsAlone && { primaryAlone: () => roles.anySays(leadsAlone) }),
-    ...(open.replica && { replicas: { nodes: plan.nodes, of: node => replicaOf(node, { open, clock, signal }) } }),
+    ...(open.replica && {
+      replicas: { nodes: plan.nodes, of: node => replicaOf(node, { open, clock, signal, deadlineMs: replicaMs }) },
+    }),
     recorder,
     ledger,
     clock,
@@ -232,7 +234,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
 
   recorder.phase('heal');
   await nemesis.heal();
-  const [errors, notReady] = [nemesis.errors(), [...nemesis.notReady()]];
+  const [errors, notReady] = [[...nemesis.errors], [...nemesis.notReady]];
   const isHealed = errors.length + notReady.length === 0;
   if (!signal.aborted && isHealed) {
     recorder.phase('settle');
@@ -243,7 +245,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     await tests?.last();
   }
   await tests?.collect();
-  const skipped = nemesis.skipped();
+  const skipped = [...nemesis.skipped];
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
   notes.push(...skippedNote(skipped, plan.schedule.length), ...(tests?.notes ?? []));
   if (!isHealed) notes.push('there were no final reads, because not everything could be healed');
@@ -254,15 +256,6 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     skipped,
     ...(notes.length > 0 ? { notes } : {}),
   };
-}
-
-/** Null when the node does not tell at once. */
-function replicaOf(
-  node: NodeName,
-  { open, clock, signal }: Pick<Acts, 'open' | 'clock' | 'signal'>,
-): ReturnType<Replicas['of']> {
-  const limit = { clock, signal, deadlineMs: replicaMs, what: node };
-  return withDeadline(limit, async () => (await open.replica?.(node)) ?? null).catch(() => null);
 }
 
 /** Returns the number of the next process. Throws when the client does not understand the system. */

@@ -6,7 +6,7 @@
  *
  * How it can mislead: ordeal may have been killed between the line and the begin of the fault.
  */
-import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { assert } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
@@ -23,13 +23,9 @@ export class Ledger implements Disposable {
   private readonly file: number;
   private closed = false;
 
-  private constructor(file: number) {
-    this.file = file;
-  }
-
   /** Opens the ledger to append to it, and creates it if it is missing. */
-  static create(path: string): Ledger {
-    return new Ledger(openSync(path, 'a'));
+  constructor(path: string) {
+    this.file = openSync(path, 'a');
   }
 
   /** The operating system has the line when this returns, so it survives our own death. */
@@ -57,16 +53,6 @@ export function openFaults(path: string): LedgerLine[] {
 }
 
 function readLines(path: string): LedgerLine[] {
-  let text: string;
-  try {
-    text = readFileSync(path, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
-  const whole = text.slice(0, text.lastIndexOf('\n') + 1);
-  return whole
-    .split('\n')
-    .filter(line => line !== '')
-    .map(line => JSON.parse(line) as LedgerLine);
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+  return lines.filter(line => line !== '').map(line => JSON.parse(line) as LedgerLine);
 }

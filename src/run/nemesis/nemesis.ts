@@ -27,7 +27,7 @@ import type { LedgerLine } from './ledger.ts';
 import { changesNodes, nameOf } from './overlap.ts';
 
 export interface NemesisOptions extends Omit<AdmissionOptions, 'links' | 'time'> {
-  /** The times count from the call of `runNemesis`. */
+  /** The times count from the start of the nemesis. */
   readonly schedule: readonly ScheduledFault[];
   readonly recorder: { fault(phase: 'begin' | 'end', record: FaultRecord): unknown };
   readonly ledger: { write(line: LedgerLine): void };
@@ -37,55 +37,22 @@ export interface NemesisOptions extends Omit<AdmissionOptions, 'links' | 'time'>
   readonly onChange?: () => void;
 }
 
-/** Disposing of it heals the cluster. */
-export interface RunningNemesis extends AsyncDisposable {
-  /** Resolves when every fault of the schedule has ended or was skipped. Never rejects. */
-  readonly done: Promise<void>;
-  /**
-   * Lets no fault begin any more, ends those that are active, repairs what they failed to undo, and verifies it. After an abort
-   * it does not wait for nodes that start slowly, because they are removed next. Idempotent; never rejects or hangs.
-   */
-  heal(): Promise<void>;
-  /** Ends the active faults. Resolves when nothing is left of them, and from then on lets none begin for so long. Never rejects. */
-  quiet(durationMs: number): Promise<void>;
-  /** What could not be undone, in sentences. Any of them makes the run an error. Complete after `heal`. */
-  errors(): readonly string[];
-  /** Nodes that were started again after a fault and did not get ready, in sentences: that is not ours to undo. */
-  notReady(): readonly string[];
-  skipped(): readonly SkippedFault[];
-}
-
-/** Starts at once. Throws an `OrdealError` when the schedule is malformed, or needs what the cluster or the system lacks. */
-export function runNemesis(options: NemesisOptions): RunningNemesis {
-  const nodes = options.cluster.nodes.map(node => node.name);
-  checkSchedule(options.schedule, nodes, options.ownKinds);
-  requireCapabilities(options.schedule, options.cluster, options.ownKinds);
-  requireStates(options.schedule, state => stateQuestion(state, options) !== null);
-  const nemesis = new Nemesis(options);
-  const done = nemesis.execute();
-  let healed: Promise<void> | null = null;
-  const heal = (): Promise<void> => (healed ??= untilAborted(nemesis.heal(done), options));
-  return {
-    done,
-    heal,
-    quiet: durationMs => nemesis.quiet(durationMs),
-    [Symbol.asyncDispose]: heal,
-    errors: () => [...nemesis.errors],
-    notReady: () => [...nemesis.notReady],
-    skipped: () => [...nemesis.skipped],
-  };
-}
-
 /** A fault that has begun and may not be undone yet. */
 interface OpenFault {
   readonly record: FaultRecord;
   readonly holds: FaultKind['holds'];
 }
 
-class Nemesis {
+/** Disposing of it heals the cluster. */
+export class RunningNemesis implements AsyncDisposable {
+  /** Resolves when every fault of the schedule has ended or was skipped. Never rejects. */
+  readonly done: Promise<void>;
+  /** What could not be undone, in sentences. Any of them makes the run an error. Complete after `heal`. */
   readonly errors: string[] = [];
+  /** Nodes that were started again after a fault and did not get ready, in sentences: that is not ours to undo. */
   readonly notReady: string[] = [];
   readonly skipped: SkippedFault[] = [];
+  private healed: Promise<void> | null = null;
   private readonly options: NemesisOptions;
   private readonly links: LinkTable;
   private readonly time: ScheduleTime;
@@ -102,16 +69,41 @@ class Nemesis {
   /** When aborted, no fault begins any more, and active faults end at once. */
   private readonly signal: AbortSignal;
 
+  /** Starts at once. Throws an `OrdealError` when the schedule is malformed, or needs what the cluster or the system lacks. */
   constructor(options: NemesisOptions) {
+    const nodes = options.cluster.nodes.map(node => node.name);
+    checkSchedule(options.schedule, nodes, options.ownKinds);
+    requireCapabilities(options.schedule, options.cluster, options.ownKinds);
+    requireStates(options.schedule, state => stateQuestion(state, options) !== null);
     this.options = options;
     this.links = new LinkTable(options.cluster.network);
     this.time = new ScheduleTime(options.clock);
     this.signal = AbortSignal.any([options.signal, this.finished.signal]);
     const { links, time, signal } = this;
     this.admission = new Admission({ ...options, links, time, signal });
+    this.done = this.execute();
   }
 
-  async execute(): Promise<void> {
+  /**
+   * Lets no fault begin any more, ends those that are active, repairs what they failed to undo, and verifies it. After an abort
+   * it does not wait for nodes that start slowly, because they are removed next. Idempotent; never rejects or hangs.
+   */
+  heal(): Promise<void> {
+    return (this.healed ??= untilAborted(this.endAndRepair(), this.options));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.heal();
+  }
+
+  /** Ends the active faults. Resolves when nothing is left of them, and from then on lets none begin for so long. Never rejects. */
+  async quiet(durationMs: number): Promise<void> {
+    this.calm.abort();
+    this.calm = new AbortController();
+    await this.admission.quiet(Promise.all(this.active), durationMs);
+  }
+
+  private async execute(): Promise<void> {
     const inOrder = this.options.schedule.toSorted((left, right) => left.beginMs - right.beginMs || left.id - right.id);
     const runs: Promise<void>[] = [];
     for (const planned of inOrder) {
@@ -122,9 +114,9 @@ class Nemesis {
     await Promise.all(runs);
   }
 
-  async heal(done: Promise<void>): Promise<void> {
+  private async endAndRepair(): Promise<void> {
     this.finished.abort();
-    await done;
+    await this.done;
     const { cluster, clock } = this.options;
     const { links, touched } = this;
     const healing = await healCluster({ cluster, links, touched, clock });
@@ -134,12 +126,6 @@ class Nemesis {
     for (const { record, holds } of this.open.values()) {
       if (isHealed(healing, { holds, targets: record.targets })) this.close(record);
     }
-  }
-
-  async quiet(durationMs: number): Promise<void> {
-    this.calm.abort();
-    this.calm = new AbortController();
-    await this.admission.quiet(Promise.all(this.active), durationMs);
   }
 
   /** From the begin of one fault to its end. Never rejects. */
@@ -224,15 +210,14 @@ class Nemesis {
     this.inForceUntil.set(planned.id, clock.now());
     for (;;) {
       const since = clock.now();
-      const end = this.within(deadlineMs, 'end', () => fault.end());
-      const error = await end.then(
-        () => null,
-        (reason: Error) => reason,
-      );
-      if (error === null) return true;
-      if (!isNotReady(error) || !this.wasDisturbed(planned.id, since)) {
-        this.blame(nameOf(planned, fault.targets), error);
-        return false;
+      try {
+        await this.within(deadlineMs, 'end', () => fault.end());
+        return true;
+      } catch (error) {
+        if (!isNotReady(error) || !this.wasDisturbed(planned.id, since)) {
+          this.blame(nameOf(planned, fault.targets), error as Error);
+          return false;
+        }
       }
       await sleep(clock, betweenStartsMs);
     }

@@ -38,7 +38,7 @@ test('a fault that waits for a new primary begins when another node leads, and h
   await clock.until(6_000);
   expect(times).toEqual(['begin 1 at 3100', 'end 1 at 4100']);
   expect(records[0]?.targets).toEqual(['n3']);
-  expect(nemesis.skipped()).toEqual([]);
+  expect(nemesis.skipped).toEqual([]);
 });
 
 test('a leader that was not known when a fault began to wait is no new one', async () => {

@@ -46,7 +46,7 @@ describe('the nemesis', () => {
       },
     ]);
     await nemesis.done;
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
     expect(clock.waiting).toBe(0);
   });
 
@@ -94,7 +94,7 @@ describe('the nemesis', () => {
     const { clock, records, nemesis } = stage([isolate({})]);
     await clock.until(500);
     expect(records[1]).toMatchObject({ tookEffect: false, evidence: 'nothing was sent on 8 links' });
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
   });
 
   test('a kill and a pause never hit the same node at once: the later fault leaves busy nodes out, or waits for them', async () => {
@@ -108,11 +108,9 @@ describe('the nemesis', () => {
     await clock.until(300);
     expect(cluster.statuses()).toBe('n1 dead, n2 dead, n3 paused, n4 paused, n5 paused');
     await clock.until(1000);
-    expect(nemesis.skipped()).toEqual([
-      { id: 4, kind: 'pause', target: 'n1', reason: 'another fault is acting on n1' },
-    ]);
+    expect(nemesis.skipped).toEqual([{ id: 4, kind: 'pause', target: 'n1', reason: 'another fault is acting on n1' }]);
     expect(records.map(({ id }) => id)).toEqual([1, 2, 2, 3, 1, 3, 5, 5]);
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
   });
 
   test('a fault is skipped while other faults are acting on every node', async () => {
@@ -121,9 +119,9 @@ describe('the nemesis', () => {
       fault({ id: 2, kind: 'pause', target: 'one', beginMs: 200 }),
     ]);
     await clock.until(600);
-    expect(nemesis.skipped().map(({ reason }) => reason)).toEqual(['another fault is acting on every node']);
+    expect(nemesis.skipped.map(({ reason }) => reason)).toEqual(['another fault is acting on every node']);
     expect(records.map(({ id }) => id)).toEqual([1, 1]);
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
   });
 
   test('a partition may hit a dead node, and a kill an isolated one', async () => {
@@ -135,7 +133,7 @@ describe('the nemesis', () => {
     await clock.until(300);
     expect(cluster.statuses()).toBe('n1 running, n2 dead, n3 dead, n4 running, n5 running');
     expect(cluster.rules).toHaveLength(8);
-    expect(nemesis.skipped()).toEqual([]);
+    expect(nemesis.skipped).toEqual([]);
   });
 
   test('primaries are asked when the fault begins', async () => {
@@ -163,7 +161,7 @@ describe('the nemesis', () => {
     await clock.until(20_000);
     expect(records[0]?.targets).toHaveLength(1);
     expect(records[0]?.description).toMatch(/^n\d \(no primary is known, so the seed chose a node\)$/);
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
   });
 
   test('a follower is a node that does not lead when the fault begins', async () => {
@@ -186,13 +184,13 @@ describe('the nemesis', () => {
       targets: ['n3'],
       description: 'n3 (n2 is dead, but not because of a fault)',
     });
-    expect(scene.nemesis.skipped()).toEqual([
+    expect(scene.nemesis.skipped).toEqual([
       { id: 2, kind: 'kill', target: 'n2', reason: 'n2 is dead, but not because of a fault' },
     ]);
     expect(scene.records.map(({ id }) => id)).toEqual([1, 1, 3, 3]);
     await healed(scene);
     expect(scene.cluster.state('n2').status).toBe('dead');
-    expect(scene.nemesis.errors()).toEqual([]);
+    expect(scene.nemesis.errors).toEqual([]);
   });
 
   test('a node is free for the next fault when the first could not learn its state', async () => {
@@ -241,12 +239,12 @@ describe('when something goes wrong', () => {
       seen = openFaults(path);
       throw new Error('no such process');
     };
-    using ledger = Ledger.create(path);
+    using ledger = new Ledger(path);
     const { clock, nemesis } = stage([fault({})], { cluster, ledger });
     await clock.until(200);
     expect(seen).toEqual([{ id: 1, phase: 'begin', kind: 'kill', description: 'n2', targets: ['n2'] }]);
     expect(reasons(nemesis)).toEqual(['did not begin: n2: no such process']);
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
     expect(openFaults(path)).toEqual([]);
   });
 
@@ -267,7 +265,7 @@ describe('when something goes wrong', () => {
     expect(records[3]).toMatchObject({ tookEffect: true });
     expect(open()).toEqual([]);
     expect(reasons(nemesis)).toEqual(['did not begin: n2: operation not permitted']);
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
   });
 
   test('a begin that takes too long is given up on', async () => {
@@ -279,7 +277,7 @@ describe('when something goes wrong', () => {
     await clock.until(10_100);
     expect(reasons(nemesis)).toEqual(['did not begin: begin: no answer within 10000 ms']);
     await nemesis.done;
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
   });
 
   test('a kill that arrives after it was given up on is repaired by the healing', async () => {
@@ -307,11 +305,11 @@ describe('when something goes wrong', () => {
     };
     const scene = stage([fault({}), fault({ id: 2, beginMs: 600, endMs: 700 })], { cluster });
     await scene.clock.until(800);
-    expect(scene.nemesis.errors()).toEqual([
+    expect(scene.nemesis.errors).toEqual([
       'fault #1 (kill n2) could not be undone: n2: exited with code 1: port in use',
     ]);
     expect(scene.open()).toEqual([1]);
-    expect(scene.nemesis.skipped()).toEqual([
+    expect(scene.nemesis.skipped).toEqual([
       { id: 2, kind: 'kill', target: 'n2', reason: 'fault #1 (kill n2) was not over yet' },
     ]);
     expect(scene.records).toHaveLength(1);
@@ -320,7 +318,7 @@ describe('when something goes wrong', () => {
     expect(cluster.statuses()).toBe('n1 running, n2 running, n3 running');
     expect(scene.records[1]).toMatchObject({ id: 1, tookEffect: true, evidence: 'n2: pid 72 is gone' });
     expect(scene.open()).toEqual([]);
-    expect(scene.nemesis.errors()).toHaveLength(1);
+    expect(scene.nemesis.errors).toHaveLength(1);
   });
 
   test('a fault that cannot be undone stays open in the ledger and the history, and is reported', async () => {
@@ -334,7 +332,7 @@ describe('when something goes wrong', () => {
     await healed(scene);
     expect(scene.open().toSorted(byNumber)).toEqual([1, 2]);
     expect(scene.records.map(({ id }) => id).toSorted(byNumber)).toEqual([1, 2]);
-    expect(scene.nemesis.errors().toSorted()).toEqual([
+    expect(scene.nemesis.errors.toSorted()).toEqual([
       'fault #1 (kill n2) could not be undone: n2: disk full',
       'fault #2 (partition n3) could not be undone: no route',
       'n2 could not be started again: disk full',
@@ -355,7 +353,7 @@ describe('when something goes wrong', () => {
     await healed(scene);
     expect(cluster.rules).toEqual([]);
     expect(scene.open()).toEqual([]);
-    expect(scene.nemesis.errors().length).toBeGreaterThan(0);
+    expect(scene.nemesis.errors.length).toBeGreaterThan(0);
   });
 
   test('a fault whose effect cannot be measured had none, and is ended all the same', async () => {
@@ -370,7 +368,7 @@ describe('when something goes wrong', () => {
     });
     expect(cluster.rules).toEqual([]);
     expect(open()).toEqual([]);
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
   });
 
   test('a kind of fault that has a bug is an error, and not a fault that was merely skipped', async () => {
@@ -386,9 +384,7 @@ describe('when something goes wrong', () => {
     const scene = stage([fault({ kind: 'broken' })], { ownKinds: [broken] });
     await scene.clock.until(1000);
     await healed(scene);
-    expect(scene.nemesis.errors()).toEqual([
-      'fault #1 (broken n2) could not be prepared: context.cluster is undefined',
-    ]);
+    expect(scene.nemesis.errors).toEqual(['fault #1 (broken n2) could not be prepared: context.cluster is undefined']);
   });
 
   test('a fault that cannot be recorded does not begin', async () => {
@@ -420,10 +416,10 @@ describe('healing', () => {
     expect(scene.cluster.rules).toEqual([]);
     expect(scene.cluster.statuses()).toBe('n1 running, n2 running, n3 running, n4 running, n5 running');
     expect(scene.open()).toEqual([]);
-    expect(scene.nemesis.skipped()).toEqual([
+    expect(scene.nemesis.skipped).toEqual([
       { id: 5, kind: 'kill', target: 'n5', reason: 'the run was over before the fault began' },
     ]);
-    expect(scene.nemesis.errors()).toEqual([]);
+    expect(scene.nemesis.errors).toEqual([]);
     expect(scene.clock.waiting).toBe(0);
     expect(
       scene.records
@@ -463,14 +459,14 @@ describe('healing', () => {
     scene.abort.abort();
     await scene.clock.until(6100);
     await healing;
-    expect(scene.nemesis.errors()).toEqual([]);
+    expect(scene.nemesis.errors).toEqual([]);
   });
 
   test('a run that was aborted before it began has no faults', async () => {
     const scene = stage([fault({ beginMs: 0 })], { signal: AbortSignal.abort() });
     await scene.nemesis.done;
     expect(scene.log).toEqual([]);
-    expect(scene.nemesis.skipped()).toHaveLength(1);
+    expect(scene.nemesis.skipped).toHaveLength(1);
   });
 
   test('an abort while a fault begins waits for the begin, and then ends the fault', async () => {
@@ -528,7 +524,7 @@ describe('healing', () => {
       await scene.clock.until(200);
       await healed(scene);
       const { nemesis } = scene;
-      const said = [...nemesis.errors(), ...reasons(nemesis)];
+      const said = [...nemesis.errors, ...reasons(nemesis)];
       if (hanging !== 'counters') expect(said.length, hanging).toBeGreaterThan(0);
       expect(scene.clock.waiting).toBe(0);
     }
@@ -568,10 +564,10 @@ describe('healing', () => {
           const begun = records.filter(({ tookEffect }) => tookEffect === undefined).map(({ id }) => id);
           const ended = records.filter(({ tookEffect }) => tookEffect !== undefined).map(({ id }) => id);
           expect(ended.toSorted(byNumber)).toEqual(begun.toSorted(byNumber));
-          expect([...begun, ...nemesis.skipped().map(({ id }) => id)].toSorted(byNumber)).toEqual(
+          expect([...begun, ...nemesis.skipped.map(({ id }) => id)].toSorted(byNumber)).toEqual(
             faults.map((_, index) => index + 1),
           );
-          expect(nemesis.errors()).toEqual([]);
+          expect(nemesis.errors).toEqual([]);
           expect(scene.open()).toEqual([]);
           expect(scene.clock.waiting).toBe(0);
         },
@@ -590,7 +586,7 @@ describe('with a network that can be probed', () => {
     const { clock, nemesis, records, open } = stage([isolate({ endMs: 9000 })], { cluster });
     await clock.until(1100);
     expect(reasons(nemesis)).toEqual(['did not begin: still open after the cut: n2>n1 n2>n3 n1>n2 n3>n2']);
-    expect(nemesis.errors()).toEqual([]);
+    expect(nemesis.errors).toEqual([]);
     expect(records[1]).toMatchObject({ tookEffect: false });
     expect(cluster.rules).toEqual([]);
     expect(open()).toEqual([]);
@@ -602,11 +598,11 @@ describe('with a network that can be probed', () => {
     await scene.clock.until(200);
     cluster.finds = ({ from, to }) => (from === 'n2' && to === 'n3' ? false : null);
     await scene.clock.until(4000);
-    expect(scene.nemesis.errors()).toEqual([
+    expect(scene.nemesis.errors).toEqual([
       'fault #1 (partition n2) could not be undone: still closed after the cut was healed: n2>n3',
     ]);
     await healed(scene);
-    expect(scene.nemesis.errors().slice(1)).toEqual(['the network could not be healed: n2>n3 still closed']);
+    expect(scene.nemesis.errors.slice(1)).toEqual(['the network could not be healed: n2>n3 still closed']);
     expect(scene.open()).toEqual([1]);
   });
 
@@ -618,7 +614,7 @@ describe('with a network that can be probed', () => {
     await scene.clock.until(4000);
     cluster.finds = () => null;
     await healed(scene);
-    expect(scene.nemesis.errors()).toHaveLength(1);
+    expect(scene.nemesis.errors).toHaveLength(1);
     expect(scene.open()).toEqual([]);
   });
 
@@ -628,7 +624,7 @@ describe('with a network that can be probed', () => {
     cluster.finds = () => false;
     await scene.clock.until(600);
     await healed(scene);
-    expect(scene.nemesis.errors()).toEqual([]);
+    expect(scene.nemesis.errors).toEqual([]);
   });
 
   test('the healing ends although a probe never answers', async () => {
@@ -637,7 +633,7 @@ describe('with a network that can be probed', () => {
     await scene.clock.until(200);
     cluster.before = deed => (deed === 'probe' ? new Promise<void>(() => undefined) : undefined);
     await healed(scene);
-    expect(scene.nemesis.errors()).toEqual([
+    expect(scene.nemesis.errors).toEqual([
       'fault #1 (partition n2) could not be undone: end: no answer within 60000 ms',
       'the network could not be healed: probing the network: no answer within 10000 ms',
     ]);
@@ -664,12 +660,12 @@ describe('limits, disks, clocks and clients', () => {
     };
     await scene.clock.until(2000);
     expect(cluster.broken()).toEqual([left]);
-    expect(scene.nemesis.errors()).toEqual([`fault #1 (${kind} n2) could not be undone: n2: no`]);
+    expect(scene.nemesis.errors).toEqual([`fault #1 (${kind} n2) could not be undone: n2: no`]);
     cluster.before = () => undefined;
     await healed(scene);
     expect(cluster.broken()).toEqual([]);
     expect(scene.open()).toEqual([]);
-    expect(scene.nemesis.errors()).toHaveLength(1);
+    expect(scene.nemesis.errors).toHaveLength(1);
   });
 
   test.each(cases)('$kind that cannot be undone stays open, and is reported', async ({ kind, deed, what }) => {
@@ -678,7 +674,7 @@ describe('limits, disks, clocks and clients', () => {
     await scene.clock.until(200);
     cluster.before = each => (each === deed ? new Promise<void>(() => undefined) : undefined);
     await healed(scene);
-    expect(scene.nemesis.errors()[1]).toBe(
+    expect(scene.nemesis.errors[1]).toBe(
       `${what} of n2 could not be restored: ${what} of n2: no answer within 10000 ms`,
     );
     expect(scene.open()).toEqual([1]);
@@ -695,7 +691,7 @@ describe('limits, disks, clocks and clients', () => {
       if (deed === 'resume client' && calls++ < 2) throw new Error('no');
     };
     await healed(scene);
-    expect(scene.nemesis.errors()).toEqual(['fault #1 (pause-clients all) could not be undone: c1: no; c2: no']);
+    expect(scene.nemesis.errors).toEqual(['fault #1 (pause-clients all) could not be undone: c1: no; c2: no']);
     expect(cluster.broken()).toEqual([]);
     expect(scene.open()).toEqual([]);
   });
@@ -710,7 +706,7 @@ describe('limits, disks, clocks and clients', () => {
       throw new Error('operation not permitted');
     };
     await healed(scene);
-    expect(scene.nemesis.errors()).toEqual([
+    expect(scene.nemesis.errors).toEqual([
       'fault #1 (pause-clients all) could not be undone: c1: operation not permitted',
       'client c1 could not be resumed: operation not permitted',
     ]);
@@ -746,7 +742,7 @@ describe('limits, disks, clocks and clients', () => {
   test('two such faults never hit the same node at once', async () => {
     const scene = stage([fault({ kind: 'cpu' }), fault({ id: 2, kind: 'clock', beginMs: 200 })], { cluster: all() });
     await scene.clock.until(1000);
-    expect(scene.nemesis.skipped()).toEqual([
+    expect(scene.nemesis.skipped).toEqual([
       { id: 2, kind: 'clock', target: 'n2', reason: 'another fault is acting on n2' },
     ]);
   });
@@ -764,7 +760,7 @@ describe('the ledger', () => {
   test('gives back the faults that are still open, the oldest first', () => {
     const path = join(directory, 'open.jsonl');
     {
-      using ledger = Ledger.create(path);
+      using ledger = new Ledger(path);
       for (const each of [line(1, 'begin'), line(2, 'begin'), line(1, 'end'), line(3, 'begin')]) ledger.write(each);
     }
     expect(openFaults(path).map(({ id }) => id)).toEqual([2, 3]);
@@ -776,7 +772,7 @@ describe('the ledger', () => {
   test('is appended to, and never overwritten', () => {
     const path = join(directory, 'again.jsonl');
     for (const id of [1, 2]) {
-      using ledger = Ledger.create(path);
+      using ledger = new Ledger(path);
       ledger.write(line(id, 'begin'));
     }
     expect(openFaults(path).map(({ id }) => id)).toEqual([1, 2]);
@@ -788,7 +784,7 @@ describe('the ledger', () => {
 
   test('is read without a last line that a crash cut short', () => {
     const path = join(directory, 'cut.jsonl');
-    using ledger = Ledger.create(path);
+    using ledger = new Ledger(path);
     ledger.write(line(1, 'begin'));
     ledger.write({ ...line(2, 'begin'), description: 'x'.repeat(20) });
     const text = readFileSync(path, 'utf8');

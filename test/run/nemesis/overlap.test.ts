@@ -45,7 +45,7 @@ describe('faults of nodes', () => {
     const begun = scene.records.filter(({ tookEffect }) => tookEffect === true).length;
     expect([begun, reasons(scene.nemesis).length]).toEqual([3, schedule.length - 3]);
     expect(reasons(scene.nemesis)[0]).toMatch(/^fault #1 \(kill n\d\) was not over yet$/);
-    expect(scene.nemesis.errors()).toEqual([]);
+    expect(scene.nemesis.errors).toEqual([]);
   });
 
   test('a fault that had to wait begins late and ends as planned', async () => {
@@ -172,12 +172,12 @@ describe('a node that does not get ready after its restart', () => {
     const scene = stage([fault({})]);
     scene.cluster.before = deed => (deed === 'start' ? notReady() : undefined);
     await scene.clock.until(1_000);
-    expect(scene.nemesis.errors()).toEqual([]);
-    expect(scene.nemesis.notReady()).toEqual([
+    expect(scene.nemesis.errors).toEqual([]);
+    expect(scene.nemesis.notReady).toEqual([
       'after fault #1 (kill n2), either the system does not recover from this fault, or its nodes need more time to start (ready: {within: 2m}): n2 is not ready after 30 s: nothing listens',
     ]);
     await healed(scene);
-    expect([scene.nemesis.errors(), scene.nemesis.notReady().length]).toEqual([[], 1]);
+    expect([scene.nemesis.errors, scene.nemesis.notReady.length]).toEqual([[], 1]);
   });
 
   test('is not an error of ours either when only the healing starts it', async () => {
@@ -186,7 +186,7 @@ describe('a node that does not get ready after its restart', () => {
     scene.cluster.die('n2');
     scene.cluster.before = deed => (deed === 'start' ? notReady() : undefined);
     await healed(scene);
-    expect(scene.nemesis.notReady()).toEqual([
+    expect(scene.nemesis.notReady).toEqual([
       'n2 could not be started again: n2 is not ready after 30 s: nothing listens',
     ]);
   });
@@ -211,7 +211,7 @@ describe('a node that does not get ready after its restart', () => {
       if (cluster.rules.length > 0) notReady();
     };
     await scene.clock.until(100_000);
-    expect(scene.nemesis.notReady()).toEqual([]);
+    expect(scene.nemesis.notReady).toEqual([]);
     expect(scene.times).toEqual(['begin 1 at 100', 'begin 2 at 200', 'end 2 at 40000', 'end 1 at 61000']);
   });
 });

@@ -3,7 +3,7 @@ import { Random } from '../../../src/base/random.ts';
 import type { ScheduledFault } from '../../../src/fault/fault.ts';
 import type { FaultRecord } from '../../../src/history/event.ts';
 import type { LedgerLine } from '../../../src/run/nemesis/ledger.ts';
-import { type NemesisOptions, type RunningNemesis, runNemesis } from '../../../src/run/nemesis/nemesis.ts';
+import { type NemesisOptions, RunningNemesis } from '../../../src/run/nemesis/nemesis.ts';
 import { FakeClock } from '../../fake-clock.ts';
 import { FakeCluster } from '../../fault/fake-cluster.ts';
 
@@ -33,7 +33,7 @@ export function stage(
   const times: string[] = [];
   const abort = new AbortController();
   const lines: LedgerLine[] = [];
-  const nemesis = runNemesis({
+  const nemesis = new RunningNemesis({
     schedule,
     cluster,
     recorder: {
@@ -68,7 +68,7 @@ export function fault(change: Partial<ScheduledFault>): ScheduledFault {
 export const isolate = (change: Partial<ScheduledFault>): ScheduledFault =>
   fault({ kind: 'partition', parameters: { shape: 'isolate' }, ...change });
 
-export const reasons = (nemesis: RunningNemesis): string[] => nemesis.skipped().map(({ reason }) => reason);
+export const reasons = (nemesis: RunningNemesis): string[] => nemesis.skipped.map(({ reason }) => reason);
 
 export async function healed({ nemesis, clock }: Stage): Promise<void> {
   const healing = nemesis.heal();
