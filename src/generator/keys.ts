@@ -34,6 +34,11 @@ export function onKeys<T>(options: KeysOptions<T>): Generator<T> {
   return keyed(options, { slots: [], begun: 0, index: 0, owners: [] });
 }
 
+/** The keys 0, 1, 2 and so on, each with between half of `operationsPerKey` and all of them. Nodes for Maelstrom expect numbers. */
+export function onNumberedKeys<T>(options: Omit<KeysOptions<T>, 'keys' | 'shortest'>): Generator<T> {
+  return onKeys({ ...options, shortest: 0.5, keys: serial => serial });
+}
+
 /** An active key. A *place* holds one active key after another. */
 interface Slot<T> {
   readonly serial: number;

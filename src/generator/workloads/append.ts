@@ -8,21 +8,17 @@
 import type { Invocation } from '../../history/event.ts';
 import { elementAccounts } from '../accounts.ts';
 import type { CarryOut, Workload } from '../workload.ts';
-import { growing, readAll } from './growing.ts';
+import { addsToSet } from './growing.ts';
 
 export const append: Workload = {
+  ...addsToSet,
   name: 'append',
   summary: 'a list that is read, and written back with one more element; an element is lost when an update is',
-  functions: ['add', 'read'],
-  answers: 'set',
   through: {
     'lin-kv': byWriting((held, list) => ({ f: 'cas', key, value: [held, list] })),
     'rw-kv': byWriting((_, list) => ({ f: 'write', key, value: list })),
   },
-  model: null,
   checkers: ['set', 'convergence'],
-  main: ({ random }) => growing({ f: 'add', random }),
-  finalReads: () => [readAll],
   accounts: () => elementAccounts('add'),
 };
 

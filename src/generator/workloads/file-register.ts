@@ -13,7 +13,7 @@ import type { Random } from '../../base/random.ts';
 import type { Invocation } from '../../history/event.ts';
 import { casRegister } from '../../model/cas-register.ts';
 import type { Generator } from '../generator.ts';
-import { onKeys } from '../keys.ts';
+import { onNumberedKeys } from '../keys.ts';
 import { accepted, notFound, plain, refused, returned, type Trial, untouched, unusedNumber } from '../trial.ts';
 import { generate } from '../values.ts';
 import type { Workload } from '../workload.ts';
@@ -32,14 +32,7 @@ export const fileRegister: Workload = {
   summary: 'files that are read, written and created exclusively; of several clients that create one, exactly one wins',
   operationsOf: 'lin-kv',
   main: ({ random, activeKeys = usualKeys }) =>
-    onKeys({
-      random,
-      activeKeys,
-      operationsPerKey,
-      shortest: 0.5,
-      keys: serial => serial,
-      perKey: key => file(key, random.fork('key', key)),
-    }),
+    onNumberedKeys({ random, activeKeys, operationsPerKey, perKey: key => file(key, random.fork('key', key)) }),
   selfTest: { isRecorded: false, trials },
 };
 

@@ -9,6 +9,7 @@ import type { Invocation } from '../../history/event.ts';
 import { folded } from '../folded.ts';
 import type { Generator } from '../generator.ts';
 import { accepted, contained, type SelfTest, unusedNumber } from '../trial.ts';
+import type { Workload } from '../workload.ts';
 
 export interface GrowingOptions {
   /** The name of the operation that adds an element. */
@@ -44,6 +45,15 @@ export function growingSelfTest(f: string): SelfTest {
 }
 
 export const readAll: Invocation = { f: 'read', key: null, value: null };
+
+/** What every workload has whose operations are `add` and `read` of a set. */
+export const addsToSet = {
+  functions: ['add', 'read'],
+  answers: 'set',
+  model: null,
+  main: ({ random }) => growing({ f: 'add', random }),
+  finalReads: () => [readAll],
+} as const satisfies Partial<Workload>;
 
 /** Counts to one. */
 export const countingSelfTest: SelfTest = {

@@ -12,7 +12,7 @@ import type { Invocation } from '../../history/event.ts';
 import { casRegister } from '../../model/cas-register.ts';
 import { type Ended, folded } from '../folded.ts';
 import type { Generator } from '../generator.ts';
-import { onKeys } from '../keys.ts';
+import { onNumberedKeys } from '../keys.ts';
 import { accepted, notFound, plain, refused, returned, type Trial, untouched, unusedNumber } from '../trial.ts';
 import type { Workload, WorkloadOptions } from '../workload.ts';
 
@@ -57,15 +57,8 @@ export const rwKv: Workload = {
 };
 
 function registers({ random, activeKeys = usualKeys }: WorkloadOptions, shares: Shares): Generator<Invocation> {
-  return onKeys({
-    random,
-    activeKeys,
-    operationsPerKey,
-    shortest: 0.5,
-    // Nodes that were written for Maelstrom expect numbers.
-    keys: serial => serial,
-    perKey: key => register(key, random.fork('key', key), shares),
-  });
+  const perKey = (key: Key): Generator<Invocation> => register(key, random.fork('key', key), shares);
+  return onNumberedKeys({ random, activeKeys, operationsPerKey, perKey });
 }
 
 /** Nodes that were written for Maelstrom expect numbers, so the keys are numbers as well. */

@@ -10,7 +10,7 @@ import type { Key, ProcessId } from '../../base/names.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { folded } from '../folded.ts';
 import type { Generator } from '../generator.ts';
-import { onKeys } from '../keys.ts';
+import { onNumberedKeys } from '../keys.ts';
 import { accepted, unusedNumber } from '../trial.ts';
 import type { CarryOut, Workload } from '../workload.ts';
 
@@ -27,14 +27,7 @@ export const lock: Workload = {
   model: null,
   checkers: ['lock'],
   main: ({ random, activeKeys = usualLocks }) =>
-    onKeys({
-      random,
-      activeKeys,
-      operationsPerKey: operationsPerLock,
-      shortest: 0.5,
-      keys: serial => serial,
-      perKey: turns,
-    }),
+    onNumberedKeys({ random, activeKeys, operationsPerKey: operationsPerLock, perKey: turns }),
   selfTest: {
     isRecorded: false,
     trials(round) {

@@ -6,16 +6,12 @@
  * acknowledged elements of the next holder are gone.
  */
 import type { Workload } from '../workload.ts';
-import { growing, growingSelfTest, readAll } from './growing.ts';
+import { addsToSet, growingSelfTest } from './growing.ts';
 
 export const lockedSet: Workload = {
+  ...addsToSet,
   name: 'locked-set',
   summary: 'a list that is changed under a lock; an element is lost when two clients hold the lock at once',
-  functions: ['add', 'read'],
-  answers: 'set',
-  model: null,
   checkers: ['set', 'convergence'],
-  main: ({ random }) => growing({ f: 'add', random }),
   selfTest: growingSelfTest('add'),
-  finalReads: () => [readAll],
 };

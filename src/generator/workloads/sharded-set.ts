@@ -5,16 +5,13 @@
  * There are only final reads, because a key that moves while the nodes are asked may rightly be listed twice, or not at all.
  */
 import type { Workload } from '../workload.ts';
-import { growing, growingSelfTest, readAll } from './growing.ts';
+import { addsToSet, growing, growingSelfTest } from './growing.ts';
 
 export const shardedSet: Workload = {
+  ...addsToSet,
   name: 'sharded-set',
   summary: 'keys that are spread over shards; in the end, exactly one node must hold each of them',
-  functions: ['add', 'read'],
-  answers: 'set',
-  model: null,
   checkers: ['set'],
   main: ({ random }) => growing({ f: 'add', random, readShare: 0 }),
   selfTest: growingSelfTest('add'),
-  finalReads: () => [readAll],
 };
