@@ -11,7 +11,7 @@
  *
  * How it can mislead: the order is wrong if somebody sets the clock back or forward meanwhile.
  */
-import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
+import { parseJsonObject } from '../../base/json-object.ts';
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
 import type { CompletionEvent, InvokeEvent } from '../event.ts';
 import { memberOffset } from '../json/scan.ts';
@@ -64,7 +64,8 @@ export function recordedOperations(
       // Its process was killed while it wrote the last line.
       if (line.trim() === '' || index === lines.length - 1) continue;
       try {
-        const raw = objectIn(line);
+        const raw = parseJsonObject(line);
+        if (raw === null) throw new Malformed('the line is no JSON object');
         if ('model' in raw) {
           models.add(new Members(raw).string('model'));
           continue;
@@ -94,16 +95,6 @@ export function recordedOperations(
 /** At the same moment, operations overlap. */
 function byTime(one: InvokeEvent | CompletionEvent, other: InvokeEvent | CompletionEvent): number {
   return one.time - other.time || Number(other.type === 'invoke') - Number(one.type === 'invoke');
-}
-
-function objectIn(line: string): JsonObject {
-  try {
-    const value: unknown = JSON.parse(line);
-    if (isJsonObject(value)) return value;
-  } catch {
-    // Said below.
-  }
-  throw new Malformed('the line is no JSON object');
 }
 
 /** A number in JavaScript has too few digits for the nanoseconds since 1970. */

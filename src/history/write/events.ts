@@ -17,17 +17,8 @@ export function* eventsOf(history: History): Generator<HistoryEvent> {
   }
   const { completion } = columnsOf(history.operations);
   for (const operation of history.operations) {
-    const { id, process, node, f, key, input, output, error } = operation;
-    events.push({
-      index: operation.call,
-      time: operation.callTime,
-      process,
-      type: 'invoke',
-      f,
-      key,
-      value: input,
-      node,
-    });
+    const { id, call, callTime, process, node, f, key, input, output, error } = operation;
+    events.push({ index: call, time: callTime, process, type: 'invoke', f, key, value: input, node });
     const index = completion[id] as number;
     if (index < 0) continue;
     events.push({

@@ -55,24 +55,26 @@ const looks = new Set(['check-offsets', 'check-clock-offsets']);
 
 type Window = { -readonly [N in keyof FaultWindow]: FaultWindow[N] };
 
+interface Current {
+  readonly f: string;
+  readonly window: Window | null;
+  readonly isEnd: boolean;
+}
+
 export class NemesisWindows {
   readonly windows: FaultWindow[] = [];
   /** The action whose second line has not come yet. */
-  private current: { readonly f: string; readonly window: Window | null; readonly isEnd: boolean } | null = null;
+  private current: Current | null = null;
   private readonly open = new Map<string, Window>();
 
   take(action: NemesisAction): void {
     if (this.current?.f === action.f) {
-      this.second(action);
+      this.second(action, this.current);
       this.current = null;
     } else this.current = this.first(action);
   }
 
-  private first(action: NemesisAction): {
-    readonly f: string;
-    readonly window: Window | null;
-    readonly isEnd: boolean;
-  } {
+  private first(action: NemesisAction): Current {
     const { f, index, time } = action;
     const ended = this.endedBy(f);
     if (ended !== null) {
@@ -103,8 +105,7 @@ export class NemesisWindows {
     return f === 'start' && this.open.has('pause') ? 'pause' : null;
   }
 
-  private second({ value, error, index, time }: NemesisAction): void {
-    const { window, isEnd } = this.current as NonNullable<typeof this.current>;
+  private second({ value, error, index, time }: NemesisAction, { window, isEnd }: Current): void {
     if (window === null) return;
     if (isEnd) Object.assign(window, { end: index, endTime: time });
     if (window.fault.evidence !== unmeasured) return;

@@ -6,6 +6,8 @@ import { Malformed } from '../../malformed.ts';
 
 /** The members that we read. All others belong to the other tool. */
 const names = ['type', 'process', 'f', 'key', 'value', 'node', 'error', 'index', 'time'] as const;
+/** Shorter names resemble each other by chance. */
+const longNames = names.filter(({ length }) => length >= 3);
 /** Members that our own export adds: see `write/edn.ts`. */
 const ownNames = ['ordeal/header', 'ordeal/event', 'ordeal/echo'] as const;
 
@@ -58,14 +60,7 @@ export class MemberNames {
   }
 
   private stranger(name: string): number {
-    // Short names resemble each other by chance.
-    const near =
-      name.length < 3
-        ? null
-        : nearest(
-            name,
-            names.filter(({ length }) => length >= 3),
-          );
+    const near = name.length < 3 ? null : nearest(name, longNames);
     if (near !== null) {
       const message = `the member ${JSON.stringify(name)} is unknown`;
       throw new Malformed(message, { key: name, hint: `did you mean ${JSON.stringify(near)}?` });
