@@ -24,28 +24,7 @@ import { wallTime } from '../base/time.ts';
 import { makeFolder } from './make-folder.ts';
 import type { Plan } from './plan.ts';
 
-export interface RunDirectory {
-  readonly path: string;
-  readonly plan: string;
-  readonly history: string;
-  readonly verdict: string;
-  /** What the cases of a configuration expected of this run, and how they came out. */
-  readonly cases: string;
-  readonly host: string;
-  readonly ledger: string;
-  /** The folder with a log for each node: `n1.log`. */
-  readonly logs: string;
-  /** What the nodes were started from; see `RuntimeEnvironment`. */
-  readonly environment: string;
-  /** The messages between the nodes, where the harness is their network. */
-  readonly messages: string;
-  /** The page for people. */
-  readonly report: string;
-  /** The same facts as Markdown. */
-  readonly summary: string;
-  /** The smallest plan that `ordeal minimise` has made of this run. */
-  readonly minimalPlan: string;
-}
+export type RunDirectory = Readonly<ReturnType<typeof runDirectory>>;
 
 /** Makes `<root>/runs/<time>-<system>-<workload>-<seed>/`, writes the plan and the host, and points `<root>/latest` to it. */
 export function createRunDirectory(root: string, plan: Plan): RunDirectory {
@@ -82,20 +61,27 @@ export function makeOutput(root: string, write: () => void): void {
 }
 
 /** The paths in a run directory, whether or not the files exist. */
-export function runDirectory(path: string): RunDirectory {
+export function runDirectory(path: string) {
   return {
     path,
     plan: join(path, 'plan.json'),
     history: join(path, 'history.jsonl'),
     verdict: join(path, 'verdict.json'),
+    /** What the cases of a configuration expected of this run, and how they came out. */
     cases: join(path, 'cases.json'),
     host: join(path, 'host.json'),
     ledger: join(path, 'ledger.jsonl'),
+    /** The folder with a log for each node: `n1.log`. */
     logs: join(path, 'nodes'),
+    /** What the nodes were started from; see `RuntimeEnvironment`. */
     environment: join(path, 'environment.json'),
+    /** The messages between the nodes, where the harness is their network. */
     messages: join(path, 'messages.jsonl'),
+    /** The page for people. */
     report: join(path, 'report.html'),
+    /** The same facts as Markdown. */
     summary: join(path, 'summary.md'),
+    /** The smallest plan that `ordeal minimise` has made of this run. */
     minimalPlan: join(path, 'minimal-plan.json'),
   };
 }
