@@ -66,6 +66,8 @@ const settings: Form<Readonly<Record<string, string | number | boolean>>, Readon
   },
 };
 
+const faults = some(own<FaultKind>('fault'));
+
 /** Says what to write to somebody who has written a map. */
 function notMap<Input, Output>(form: Form<Input, Output>, example: string): Form<Input, Output> {
   return {
@@ -84,7 +86,10 @@ const keys = {
   bug: choice('bug', some(text)),
   workload: choice('workload', own<Workload>('workload')),
   checker: choice('checkers', some(own<Checker>('checker'))),
-  fault: choice('faults', some(own<FaultKind>('fault'))),
+  fault: choice('faults', {
+    ...faults,
+    schema: { description: 'modules that export a fault of yours, which a nemesis may name', ...faults.schema },
+  }),
   nemesis: choice(
     'nemesis',
     some(notMap(nameOrPath, 'partition-primary, or the path of a file with faults of your own')),

@@ -61,7 +61,7 @@ export function readHistory(path: string, options: ReadOptions = {}): History {
         });
       case 'jepsen-log':
         return readForeign({ file, blocks, sourceFor: () => new JepsenLog(), independence });
-      case 'edn':
+      default:
         return readForeign({ file, blocks, sourceFor: () => new EdnOperations(), independence });
     }
   } finally {
