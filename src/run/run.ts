@@ -207,6 +207,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   let answer: () => void = () => undefined;
   using roles = open.role ? new Roles({ cluster: open.cluster, role: open.role.bind(open), recorder, clock }) : null;
   const leadsAlone = open.leadsAlone?.bind(open);
+  const askingReplicas = { open, clock, signal, deadlineMs: replicaMs };
   await using nemesis = new RunningNemesis({
     schedule: plan.schedule,
     ownKinds: acts.faults,
@@ -216,9 +217,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     }),
     ...(roles && { primaries: () => roles.ask(), onChange: () => void roles.ask() }),
     ...(roles && leadsAlone && { primaryAlone: () => roles.anySays(leadsAlone) }),
-    ...(open.replica && {
-      replicas: { nodes: plan.nodes, of: node => replicaOf(node, { open, clock, signal, deadlineMs: replicaMs }) },
-    }),
+    ...(open.replica && { replicas: { nodes: plan.nodes, of: node => replicaOf(node, askingReplicas) } }),
     recorder,
     ledger,
     clock,
