@@ -27,7 +27,7 @@ import type { Plan } from './plan.ts';
 export type RunDirectory = Readonly<ReturnType<typeof runDirectory>>;
 
 /** Makes `<root>/runs/<time>-<system>-<workload>-<seed>/`, writes the plan and the host, and points `<root>/latest` to it. */
-export function createRunDirectory(root: string, plan: Plan): RunDirectory {
+export function createRunDirectory(root: string, plan: Plan, { isLatest = true } = {}): RunDirectory {
   const stamp = wallTime()
     .replace(/[-:]/g, '')
     .replace('T', '-')
@@ -41,7 +41,7 @@ export function createRunDirectory(root: string, plan: Plan): RunDirectory {
     mkdirSync(directory.logs, { recursive: true });
     writeJson(directory.plan, plan);
     writeJson(directory.host, hostFacts());
-    pointLatest(root, join('runs', name));
+    if (isLatest) pointLatest(root, join('runs', name));
   });
   return directory;
 }

@@ -7,8 +7,10 @@ import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import { isNew } from '../gate/quarantine.ts';
 import type { CallResult, CallRun } from '../report/call/call.ts';
 import { describeSystem, type Plan } from '../run/plan.ts';
+import { createRunDirectory } from '../run/run-directory.ts';
 import { type CaseOutcome, expectationInWords } from './cases.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
+import { writeWithoutHistory } from './write-verdict.ts';
 
 export interface Call extends Pick<CallResult, 'startedAt' | 'seconds'> {
   readonly exit: ExitCode;
@@ -52,13 +54,15 @@ export function excusingVacuous(runs: readonly CallRun[]): readonly CallRun[] {
   );
 }
 
-/** What stands for runs for which no time was left, so that the call does not pass without them. */
-export function withoutTurn(name: string, plan: Plan): CallRun {
-  const title = 'There was no time for it';
+/** What stands for runs for which no time was left. It has a directory, so that neither the call nor a report of `out` passes. */
+export function withoutTurn(name: string, plan: Plan, out: string): CallRun {
   const reasons = [
     'the time of --for was up before its turn; give it more, or make regression plans smaller with ordeal minimise',
   ];
-  return { name, ...choicesIn(plan), ...notRun({ title, reasons, exit: exitCode.vacuous }) };
+  const missed = { title: 'There was no time for it', reasons, exit: exitCode.vacuous };
+  const directory = createRunDirectory(out, plan, { isLatest: false });
+  writeWithoutHistory(directory, { verdict: 'vacuous', ...missed });
+  return { name, ...choicesIn(plan), ...notRun(missed), directory: directory.path };
 }
 
 const notStarted = 'The run could not start';

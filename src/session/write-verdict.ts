@@ -1,5 +1,5 @@
 /**
- * Writes `verdict.json`: what a run came to, or why it could not start.
+ * Writes `verdict.json`: what a run came to, or why it did not start.
  */
 import { exitCode, type OrdealError } from '../base/errors.ts';
 import { nanosPerMs, wallTime } from '../base/time.ts';
@@ -41,13 +41,19 @@ export function verdictRecord({ judgement, verdict }: Omit<JudgedRun, 'facts'>):
 /** The verdict of a run that ended before its clients began; without it, a report would take the run for a killed one. */
 export function writeFailedStart(directory: RunDirectory, error: Error): void {
   const { code = null, hint = null, exit = exitCode.software } = error as Partial<OrdealError>;
-  const stored: StoredVerdict = {
+  writeWithoutHistory(directory, {
     verdict: 'error',
     exit,
     title: 'The run could not start',
     reasons: [`could not start: ${error.message}`, ...(hint === null ? [] : [`hint: ${hint}`])],
     error: { code, message: error.message, hint },
-    facts: { errors: [], crashed: null, interrupted: exit === exitCode.interrupted, skipped: [] },
+  });
+}
+
+export function writeWithoutHistory(directory: RunDirectory, verdict: Verdict & Pick<StoredVerdict, 'error'>): void {
+  const stored: StoredVerdict = {
+    ...verdict,
+    facts: { errors: [], crashed: null, interrupted: verdict.exit === exitCode.interrupted, skipped: [] },
     history: { operations: 0, durationMs: 0, startedAt: wallTime() },
     diagnosis: { findings: [], unexplained: 0, errors: [] },
     results: [],
@@ -55,7 +61,7 @@ export function writeFailedStart(directory: RunDirectory, error: Error): void {
   try {
     writeJson(directory.verdict, stored);
   } catch {
-    // The disk may be full. The error itself says more.
+    // The disk may be full. The call itself ends with the right code.
   }
 }
 

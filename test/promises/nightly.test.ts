@@ -86,6 +86,11 @@ test.concurrent('a night that has no time for a regression plan, or for any epis
     3,
     expect.stringMatching(/not run, because the time was up: kept.toy-b.json[^]*no episode had its turn/),
   ]);
+  const report = await workplace.ordeal('report', '.', '--exit-code');
+  expect([report.exit, report.stdout]).toEqual([
+    3,
+    expect.stringContaining('the time of --for was up before its turn'),
+  ]);
 });
 
 test.concurrent('a node that is replayed gives the answers that it gave in the run', async () => {

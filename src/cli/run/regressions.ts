@@ -64,7 +64,7 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
     done++;
     if (first !== undefined) return shown.write(`${stateInWords(before, failure)}\n`, stream);
     if (context.signal.aborted) return;
-    runs.push(withoutTurn(regression.name, regression.planned.plan));
+    runs.push(withoutTurn(regression.name, regression.planned.plan, context.out));
     shown.write(`✗ not run, because the time was up: ${shownPath(regression.file)}\n`, stream);
   };
   await Promise.all(once.map(finish));

@@ -96,8 +96,11 @@ export async function runSession(
   let runs: readonly CallRun[] = [];
   for (const work of works) runs = [...runs, ...(await work.run(context))];
   if (!isSingle) stream.write(warningsText(runs));
+  const missed = plans
+    .map(({ name }) => name)
+    .filter(name => time.signal.aborted && runs.every(run => run.name !== name));
   // A run without a directory is in no report, so its shard must not look complete.
-  if (!signal.aborted && runs.every(({ directory }) => directory !== null)) endShard?.();
+  if (!signal.aborted && runs.every(({ directory }) => directory !== null)) endShard?.(missed);
   const exit = signal.aborted ? exitCode.interrupted : gravest(runs.map(each => each.exit as ExitCode));
   reportCall(callResult(runs, { startedAt, seconds: Math.round(clock.now() / nanosPerMs) / 1000, exit }), asked);
   if (errors[0]) throw errors[0];

@@ -1,5 +1,6 @@
 /**
- * Which shards did not come back. Each shard says how many there were, so one that came back is enough to miss the others.
+ * Which shards did not come back, and which cases none of them had time for. Each shard says how many there were, so one that came
+ * back is enough to miss the others.
  */
 import { z } from 'zod';
 import { groupBy } from '../../base/group-by.ts';
@@ -15,6 +16,8 @@ const recordSchema = z.object({
   startedAt: z.iso.datetime(),
   /** False while it runs, and when it was killed or interrupted. */
   hasEnded: z.boolean(),
+  /** The names of the cases that had no episode when its time was up. */
+  withoutTurn: z.array(z.string()).optional(),
 });
 export type ShardRecord = z.infer<typeof recordSchema>;
 
@@ -32,12 +35,15 @@ export interface LastNight {
 export function missingShards(files: readonly string[], { night, seeds }: LastNight): readonly string[] {
   const records = files.flatMap(file => readJsonFile(file, recordSchema).value ?? []);
   return [...groupBy(records, ({ seed, count }) => `${count} ${seed}`).values()].flatMap(call => {
-    const [{ seed, count }] = call as [ShardRecord];
+    const [{ seed, count, withoutTurn = [] }] = call as [ShardRecord];
     const beganEarlier = call.every(({ startedAt }) => (nightOf(startedAt) ?? '') < night);
     if (beganEarlier && !seeds.some(each => each.startsWith(`${seed}-`))) return [];
     const all = Array.from({ length: count }, (_, at) => at + 1);
     const recordsOf = (index: number) => call.filter(record => record.index === index);
     const unended = all.filter(index => !recordsOf(index).some(({ hasEnded }) => hasEnded));
+    const missed = withoutTurn.filter(name => call.every(record => record.withoutTurn?.includes(name)));
+    if (unended.length === 0 && missed.length > 0)
+      return [`no shard had time for ${enumerate(missed, 20)} (seed ${seed})`];
     const sentence = (which: readonly number[], what: string): readonly string[] =>
       which.length === 0
         ? []

@@ -13,7 +13,7 @@ import { indexOf, staleRead, told } from './runs.ts';
 
 const at = '2026-11-21T23:00';
 
-test('shards of last night that did not come back, or not to their end, are named, and the night does not pass', () => {
+test('shards of last night that did not come back, or not to their end, are named, as are cases that none had time for, and the night does not pass', () => {
   using workplace = new Workplace();
   const record = (index: number, over: object = {}): void => {
     const content = { seed: 'a', index, count: 5, startedAt: `${at}:00.000Z`, hasEnded: true, ...over };
@@ -25,6 +25,8 @@ test('shards of last night that did not come back, or not to their end, are name
   record(3, { hasEnded: false });
   record(5);
   record(1, { seed: 'noon', count: 2, startedAt: '2026-11-21T11:59:00.000Z' });
+  record(1, { seed: 'short', count: 2, withoutTurn: ['etcd', 'redis'] });
+  record(2, { seed: 'short', count: 2, withoutTurn: ['redis', 'consul'] });
   record(1, { seed: 'earlier', startedAt: '2026-11-20T23:00:00.000Z' });
   const shardRecords = findShardRecords([workplace.out]);
   const index = indexOfRuns({
@@ -38,6 +40,7 @@ test('shards of last night that did not come back, or not to their end, are name
     'shards 2 and 4 of 5 did not come back (seed a)',
     'shard 3 of 5 did not get to the end (seed a)',
     'shard 2 of 2 did not come back (seed noon)',
+    'no shard had time for redis (seed short)',
   ]);
 });
 
