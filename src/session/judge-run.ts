@@ -23,6 +23,7 @@ import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/run.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
+import { writeReport } from './write-report.ts';
 import { type JudgedRun, writeVerdict } from './write-verdict.ts';
 
 export interface RecordedRun extends Omit<PlannedRun, 'system'> {
@@ -118,14 +119,25 @@ export function withFalseAlarm(facts: RunFacts, { results }: Pick<Judgement, 're
   return { ...facts, errors: [...facts.errors, `${bug}: ${why}`] };
 }
 
-function factsOfKilledRun({ ledger }: RunDirectory): RunFacts {
+function factsOfBrokenRun({ ledger }: RunDirectory, cause: string): RunFacts {
   const active = openFaults(ledger).map(({ kind, description }) => `${kind} ${description} may not have been undone`);
   return {
-    errors: ['the run was killed, or ended with an error, before it was judged', ...active],
+    errors: [cause, ...active],
     crashed: null,
     interrupted: true,
     skipped: [],
   };
+}
+
+/** Leaves the verdict and the report of a run that an error has ended, with the exit code of that error. Never rejects. */
+export async function judgeEndedRun(run: Omit<RecordedRun, 'facts'>, error: unknown): Promise<void> {
+  if (!(error instanceof OrdealError) || error.exit === exitCode.interrupted) return;
+  try {
+    const judged = await judgeRun({ ...run, facts: factsOfBrokenRun(run.directory, error.message) });
+    writeReport(run.directory, { ...judged, verdict: { ...judged.verdict, exit: error.exit } });
+  } catch {
+    // This machine may have run out of something. The run can be judged later, like one that was killed.
+  }
 }
 
 /** A run writes to its history at least this often. */
@@ -144,6 +156,6 @@ export async function judgeKilledRun(directory: RunDirectory): Promise<void> {
     });
   }
   const planned = await planRun({ plan: directory.plan }, { toRun: false });
-  const facts = factsOfKilledRun(directory);
+  const facts = factsOfBrokenRun(directory, 'the run was killed, or ended with an error, before it was judged');
   writeVerdict(directory.verdict, await judgeRun({ ...planned, directory, facts }));
 }

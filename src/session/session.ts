@@ -12,7 +12,7 @@ import type { HistoryEvent } from '../history/event.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { type RunFacts, run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
-import { judgeRun } from './judge-run.ts';
+import { judgeEndedRun, judgeRun } from './judge-run.ts';
 import { watchAnswers } from './watch-answers.ts';
 import { keepVerdictOnly, writeReport } from './write-report.ts';
 import { type JudgedRun, writeFailedStart } from './write-verdict.ts';
@@ -78,8 +78,8 @@ export async function runAndJudge(planned: PlannedRun, options: SessionOptions =
     return { ...planned, ...judged, directory, seconds, reportError };
   } catch (thrown) {
     const error = signal.aborted ? interruption(thrown) : causeOfEnd(thrown, directory);
-    // What a run has recorded can still be judged; see `judgeKilledRun`.
-    if (!hasStarted) writeFailedStart(directory, error as Error);
+    if (hasStarted) await judgeEndedRun({ ...planned, directory }, error);
+    else writeFailedStart(directory, error as Error);
     throw error;
   }
 }

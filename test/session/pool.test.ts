@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
 import { OrdealError } from '../../src/base/errors.ts';
+import { exitOfRun } from '../../src/report/run-exit.ts';
+import { runDirectory } from '../../src/run/run-directory.ts';
 import type { CaseOutcome } from '../../src/session/cases.ts';
 import { runEpisodes } from '../../src/session/episodes/episodes.ts';
 import { jobLimit } from '../../src/session/pool/job-limit.ts';
@@ -164,4 +166,24 @@ test('a cluster that cannot be removed is told of, and takes no verdict with it'
   expect(notices.filter(notice => notice.includes('engine'))).toEqual(
     Array(2).fill('a cluster could not be removed: the engine is gone; start it'),
   );
+});
+
+test.each([
+  ['of its own', false],
+  ['that is kept warm', true],
+])('a run that loses a cluster %s leaves the exit code with which it ended', async (_, isReusable) => {
+  using workplace = new Workplace();
+  const refuses = { invoke: async () => ({ type: 'fail' }) as const, [Symbol.asyncDispose]: async () => undefined };
+  const store = new MemoryStore({
+    isReusable,
+    open: async options => ({
+      ...(await new MemoryStore().system.open(options)),
+      connect: async () => refuses,
+      [Symbol.asyncDispose]: () => Promise.reject(new OrdealError('it is gone', { code: 'DOCKER_LOST', exit: 69 })),
+    }),
+  });
+  await using pool = poolIn(workplace);
+  const { exit, directory } = await runOn(pool, store);
+  expect([exit, exitOfRun(runDirectory(present(directory)))]).toEqual([69, 69]);
+  expect(workplace.json('verdict.json')).toMatchObject({ verdict: 'error', reasons: ['it is gone'] });
 });

@@ -11,6 +11,7 @@ import { every, systemClock } from '../../base/time.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { type CaseOutcome, type PlannedCase, tryCase } from '../cases.ts';
+import { judgeEndedRun } from '../judge-run.ts';
 import { type FinishedRun, runAndJudge, type SessionOptions } from '../session.ts';
 import { adjustEveryMs, jobLimit } from './job-limit.ts';
 import { type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
@@ -136,7 +137,12 @@ export class Pool implements AsyncDisposable {
         // Only a pass shows that every fault was undone and that the replicas agree.
         const verdict = finished?.verdict.verdict;
         if (verdict === 'fail') await this.remove(job);
-        else if (verdict !== 'pass') await job[Symbol.asyncDispose]();
+        else if (verdict !== 'pass') {
+          await job[Symbol.asyncDispose]().catch(async (error: unknown) => {
+            if (finished) await judgeEndedRun(finished, error);
+            throw error;
+          });
+        }
       }
     };
     const outcome = await tryCase(each, new Map(), { clock, signal, retries, run });

@@ -73,7 +73,7 @@ export function lossOf(error: unknown): OrdealError | null {
   if (syscall !== 'connect' && !/^(EPIPE|ECONNRESET|HPE_.*)$/.test(code)) return null;
   return new OrdealError(`the Docker Engine does not answer any more: ${message}`, {
     code: 'DOCKER_LOST',
-    hint: 'when it does, ordeal doctor --clean cleans up after this run (until then, a fault may last), and ordeal report judges what was recorded',
+    hint: 'when it does, ordeal doctor --clean cleans up after this run (until then, a fault may last), and ordeal report shows what was recorded',
     exit: exitCode.unavailable,
     cause: error,
   });
