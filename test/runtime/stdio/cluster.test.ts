@@ -109,6 +109,27 @@ describe('a node that does not start is reported:', () => {
     expect(told).toContain('n1 exited with code 4');
   });
 
+  test.each([
+    ['group', 'early'],
+    ['group', 'late'],
+    ['session', 'early'],
+    ['session', 'late'],
+  ])('it goes into the background (%s, %s), which is always wrong usage', async (where, when) => {
+    const starting = startCluster(place, { command: () => nodeCommand(place, 'daemon.mjs', where, when) });
+    const ended = starting.then(async cluster => {
+      const { pid } = await cluster.processes.inspect('n1');
+      if (when === 'late') process.kill(pid as number, 'SIGUSR2');
+      await cluster.crashed;
+      await cluster[Symbol.asyncDispose]();
+    });
+    await expect(ended).rejects.toMatchObject({
+      code: 'NODE_IN_BACKGROUND',
+      exit: 64,
+      message: 'n1 exited with code 0 and left a process in the background: it wrote nothing to stderr',
+    });
+    await expect.poll(() => place.leftovers(), patience).toEqual([]);
+  });
+
   test('it does not answer init', async () => {
     const error = await startBroken('silent', 2_000);
     expect([error.code, error.message]).toEqual([

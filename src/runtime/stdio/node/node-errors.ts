@@ -18,6 +18,7 @@ interface Subject {
 
 const shownLines = 10;
 const shownCharacters = 200;
+const foregroundHint = 'a node must stay in the foreground: no daemon mode, and exec instead of & in a script';
 
 /** The command could not be run. */
 export function notStarted({ name, command }: Subject, cause: NodeJS.ErrnoException): OrdealError {
@@ -29,7 +30,16 @@ export function notStarted({ name, command }: Subject, cause: NodeJS.ErrnoExcept
 export function endedEarly(subject: Subject, ending: Ending): OrdealError {
   return new OrdealError(endedSentence(subject, ending, ' before it was ready'), {
     code: 'NODE_EXITED',
-    hint: `run it by hand: ${subject.command.join(' ')}`,
+    hint: `${ending.exitCode === 0 ? `${foregroundHint}; ` : ''}run it by hand: ${subject.command.join(' ')}`,
+    place: { file: subject.log.path },
+  });
+}
+
+/** Whether it had answered `init` before it exited is a matter of chance, so the message does not say. */
+export function inBackground(subject: Subject, ending: Ending): OrdealError {
+  return new OrdealError(endedSentence(subject, ending, ' and left a process in the background'), {
+    code: 'NODE_IN_BACKGROUND',
+    hint: foregroundHint,
     place: { file: subject.log.path },
   });
 }

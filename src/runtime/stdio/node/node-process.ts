@@ -5,6 +5,7 @@
  * resolves) when the other processes of its group have ended as well and everything that it printed has been read,
  * because what it printed was sent.
  */
+import type { Writable } from 'node:stream';
 import type { Nanos, NodeName } from '../../../base/names.ts';
 import { type Clock, nanosPerMs, repeatUntil, withDeadline } from '../../../base/time.ts';
 import { startChild } from '../../processes/child.ts';
@@ -34,6 +35,8 @@ export interface Ending {
   readonly cause: NodeJS.ErrnoException | null;
   /** A process of its group could not be killed in time, because it hangs in the kernel. */
   readonly survivors: boolean;
+  /** It exited with code 0, while another process of its group ran on, or one that had its standard output. */
+  readonly wentToBackground: boolean;
 }
 
 const maxLineBytes = 64 << 20;
@@ -55,6 +58,7 @@ export class NodeProcess {
   killed = false;
   private readonly options: NodeProcessOptions;
   private readonly child: ReturnType<typeof startChild>;
+  private readonly stdin: Writable;
   private readonly splitter: LineSplitter;
   private corked = false;
   private lastOutput: Nanos = 0;
@@ -63,7 +67,10 @@ export class NodeProcess {
     this.options = options;
     const { node: name, command, logDescriptor: descriptor } = options;
     this.child = startChild({ name, command, errors: { descriptor } });
+    this.stdin = this.child.stdin;
     this.pid = this.child.pid;
+    // Node.js would close it when the process exits, and a process in the background would end before it is noticed.
+    if (this.pid !== undefined) Reflect.set(this.child, 'stdin', null);
     this.alive = this.pid !== undefined;
     if (this.pid !== undefined) options.reaper.watch(this.pid);
     this.splitter = new LineSplitter({
@@ -72,7 +79,7 @@ export class NodeProcess {
       onOverlong: options.onOverlong,
     });
     // Writing to a process that has just died fails. Its exit reports the death.
-    this.child.stdin.on('error', () => undefined);
+    this.stdin.on('error', () => undefined);
     this.child.stdout.on('error', () => undefined);
     this.child.stdout.on('data', (chunk: Buffer) => {
       this.lastOutput = options.clock.now();
@@ -83,7 +90,7 @@ export class NodeProcess {
 
   /** Whether so much waits for the process that it takes no more messages. */
   get full(): boolean {
-    return this.child.stdin.writableLength >= maxInboxBytes;
+    return this.stdin.writableLength >= maxInboxBytes;
   }
 
   /** How many bytes follow the last newline. 0 while the rest of the line may still come. */
@@ -94,7 +101,7 @@ export class NodeProcess {
 
   /** Queues a message until the node reads it. Returns why not when it cannot take one. Never blocks. */
   write(line: string | Buffer): 'written' | 'dead' | 'full' {
-    const { stdin } = this.child;
+    const { stdin } = this;
     if (!this.alive || this.killed) return 'dead';
     if (this.full) return 'full';
     if (!this.corked) {
@@ -123,7 +130,7 @@ export class NodeProcess {
     const { child, pid } = this;
     if (pid === undefined) {
       const { cause = new Error('it did not start') } = await child;
-      return { exitCode: null, signal: null, cause: cause as Error, survivors: false };
+      return { exitCode: null, signal: null, cause: cause as Error, survivors: false, wentToBackground: false };
     }
     const drained = new Promise(resolve => child.stdout.once('close', resolve));
     const [exitCode, signal] = await new Promise<[number | null, string | null]>(resolve => {
@@ -132,18 +139,24 @@ export class NodeProcess {
         resolve([code, name]);
       });
     });
+    const leftOthers = exitCode === 0 && !(await isGroupGone(pid));
+    if (exitCode !== 0) this.stdin.destroy();
     signalGroup(pid, 'SIGKILL');
     const { clock, reaper, onRest } = this.options;
     const wait = { clock, withinMs: groupMs, everyMs: 5 };
     const groupIsGone = await repeatUntil(wait, () => isGroupGone(pid), Boolean);
     const limit = { clock, deadlineMs: drainMs, what: 'the rest of the output' };
-    await withDeadline(limit, () => drained).catch(() => undefined);
+    const isOutputOpen = await withDeadline(limit, () => drained).then(
+      () => false,
+      () => true,
+    );
     child.stdout.destroy();
-    child.stdin.destroy();
+    this.stdin.destroy();
     const rest = this.splitter.end();
     // A line that a kill has cut off was never sent.
     if (rest && !this.killed) onRest(rest);
     if (groupIsGone) reaper.forget(pid);
-    return { exitCode, signal, cause: null, survivors: !groupIsGone };
+    const wentToBackground = leftOthers || (exitCode === 0 && isOutputOpen);
+    return { exitCode, signal, cause: null, survivors: !groupIsGone, wentToBackground };
   }
 }

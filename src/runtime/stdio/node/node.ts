@@ -16,7 +16,7 @@ import { describeEnding } from '../../processes/child.ts';
 import { type GroupSignal, processState, signalGroup } from '../../processes/process-group.ts';
 import type { ReaperLink } from '../../processes/reaper-link.ts';
 import { type Message, parseMessage } from '../message.ts';
-import { endedEarly, endedSentence, notReady, notStarted, protocolBroken } from './node-errors.ts';
+import { endedEarly, endedSentence, inBackground, notReady, notStarted, protocolBroken } from './node-errors.ts';
 import { ProcessLog } from '../../processes/process-log.ts';
 import { type Ending, NodeProcess } from './node-process.ts';
 
@@ -49,6 +49,8 @@ export class StdioNode {
   /** Messages of other nodes that wait; null when the process has answered `init`. */
   private waiting: (string | Buffer)[] | null = null;
   private closed = false;
+  /** A mistake of the user that may show only after the start. `close` throws it, so that the run does not end as a failure. */
+  private misuse: OrdealError | null = null;
   private failStart: (error: OrdealError) => void = () => undefined;
   private last: Promise<unknown> = Promise.resolve();
 
@@ -123,6 +125,7 @@ export class StdioNode {
     try {
       await this.end();
       await this.last;
+      if (this.misuse) throw this.misuse;
     } finally {
       this.log[Symbol.dispose]();
     }
@@ -207,8 +210,9 @@ export class StdioNode {
   private gone(child: NodeProcess, ending: Ending): void {
     const wasReady = this.ready;
     this.ready = false;
+    if (ending.wentToBackground) this.misuse = inBackground(this, ending);
     if (ending.cause) this.failStart(notStarted(this, ending.cause));
-    else this.failStart(endedEarly(this, ending));
+    else this.failStart(this.misuse ?? endedEarly(this, ending));
     if (wasReady && !child.killed) this.options.onTrouble(endedSentence(this, ending));
     this.log.mark(`${this.name} ${child.killed ? 'was killed' : describeEnding(ending)}`, 'end');
     this.options.onGone(this.name, `${this.name} died before it answered`);
