@@ -4,7 +4,7 @@
  * Each call records into a file of its own, which gets its name when it has been judged. So calls in one folder do not disturb each other.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
@@ -39,22 +39,25 @@ export function recordCommand(): Command {
 
 async function record(command: readonly string[], out: string): Promise<number> {
   makeFolder(dirname(out));
-  if (out === '' || out.endsWith('/') || statSync(out, { throwIfNoEntry: false })?.isFile() === false)
-    throw notAFile(out);
-  const own = resolve(`${out}.${randomBytes(4).toString('hex')}.part`);
+  // The second finds a link that points to nothing.
+  const found = statSync(out, { throwIfNoEntry: false }) ?? lstatSync(out, { throwIfNoEntry: false });
+  if (out === '' || out.endsWith('/') || found?.isFile() === false) throw notAFile(out);
+  const file = found ? realpathSync(out) : out;
+  const own = resolve(`${file}.${randomBytes(4).toString('hex')}.part`);
   writeFileSync(sealOf(own), '');
   try {
-    const status = await runInForeground(command, {
+    const { status, isInterrupted } = await runInForeground(command, {
       ORDEAL_RECORD: own,
       NODE_OPTIONS: [process.env['NODE_OPTIONS'], '--import', recorder()].filter(Boolean).join(' '),
     });
     if (!existsSync(sealOf(own))) return exitOf(printError(incomplete(out)), status);
     if (!existsSync(own)) return exitOf(printError(nothingRecorded(status)), status);
     const flags = { format: 'guess', independent: 'guess', checker: [], budget: '60s' } as const;
-    return exitOf(await checkSession([out], flags, own), status);
+    const remarks = isInterrupted ? ['interrupted: only what was recorded until then was judged'] : [];
+    return exitOf(await checkSession([out], flags, { keptIn: own, remarks }), status);
   } finally {
     rmSync(sealOf(own), { force: true });
-    if (existsSync(own)) renameSync(own, out);
+    if (existsSync(own)) renameSync(own, file);
   }
 }
 

@@ -1,6 +1,6 @@
 /** `ordeal record` does not hide how the tests of the application ended. */
 import { once } from 'node:events';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
@@ -50,13 +50,33 @@ test('a command that cannot be started leaves the last recording as it is', asyn
   expect([readdirSync(workplace.out), readFileSync(join(workplace.out, 'last'), 'utf8')]).toEqual([['last'], 'kept']);
 });
 
-test.each(['SIGTERM', 'SIGHUP'] as const)('%s ends the command, too', async signal => {
+test('a link is never replaced: the recording is kept in its file, and without one it is refused', async () => {
   using workplace = new Workplace();
-  const running = workplace.start('record', '--', 'sh', '-c', 'echo begun; exec sleep 20 >&- 2>&-');
-  await once(running.stdout, 'data');
-  process.kill(present(running.pid), signal);
-  expect([(await running).exitCode, workplace.processes()]).toEqual([130, []]);
+  symlinkSync('file', join(workplace.out, 'link'));
+  const record = () => workplace.ordeal('record', '--out', 'link', '--', 'node', '-e', recordOne);
+  expect((await record()).stderr).toContain('cannot be kept in "link", which is not a file');
+  writeFileSync(join(workplace.out, 'file'), '');
+  await record();
+  expect(readFileSync(join(workplace.out, 'file'), 'utf8')).toBe(`${withoutStatements}\n`);
 });
+
+test.each(['SIGTERM', 'SIGHUP'] as const)(
+  '%s ends the command and its children, and the verdict says so',
+  async signal => {
+    using workplace = new Workplace();
+    const child = `${recordOne} setTimeout(() => {}, 20_000); console.log('begun');`;
+    const running = workplace.start('record', '--', 'sh', '-c', '(node -e "$0"; true); true', child);
+    await once(running.stdout, 'data');
+    process.kill(present(running.pid), signal);
+    await once(running, 'exit');
+    expect(workplace.processes()).toEqual([]);
+    const { exitCode, stdout } = await running;
+    expect([exitCode, stdout]).toEqual([
+      130,
+      expect.stringContaining('interrupted: only what was recorded until then'),
+    ]);
+  },
+);
 
 test('a command that was killed does not look interrupted', async () => {
   using workplace = new Workplace();

@@ -29,8 +29,19 @@ export interface CheckFlags extends ReadingFlags {
   readonly json?: boolean;
 }
 
-/** `keptIn`: where the only history is read from, if that is not where its name says. */
-export async function checkSession(files: readonly string[], flags: CheckFlags, keptIn?: string): Promise<ExitCode> {
+/** The only history of a call, which has just been recorded. */
+interface Recording {
+  /** Where it is read from, because it does not have its name yet. */
+  readonly keptIn: string;
+  /** Lines below the verdict. */
+  readonly remarks: readonly string[];
+}
+
+export async function checkSession(
+  files: readonly string[],
+  flags: CheckFlags,
+  recording?: Recording,
+): Promise<ExitCode> {
   const timeMs = parseDurationMs(flags.budget);
   if (timeMs === null) {
     throw new OrdealError(`--budget: "${flags.budget}" is not a duration`, {
@@ -44,7 +55,7 @@ export async function checkSession(files: readonly string[], flags: CheckFlags, 
   using page = flags.report === undefined ? null : (await import('./page.ts')).preparePage(flags.report, files);
   using interrupt = onInterrupt(() => process.stderr.write('interrupted\n'));
   const checkFile = async (name: string): Promise<ExitCode> => {
-    const file = page?.file ?? keptIn ?? name;
+    const file = page?.file ?? recording?.keptIn ?? name;
     const request = {
       file,
       reading,
@@ -60,6 +71,7 @@ export async function checkSession(files: readonly string[], flags: CheckFlags, 
     });
     const verdict = conclude(judgement, null);
     const closing = [
+      ...(recording?.remarks ?? []),
       ...(flags.initial === undefined && beganOtherwise(judgement) ? [beginningHint] : []),
       ...(page ? [page.write({ judgement, verdict, reading })] : []),
     ];

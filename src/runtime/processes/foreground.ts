@@ -2,36 +2,48 @@
  * Runs a command of the user in this terminal, as a shell does.
  *
  * Ctrl-C reaches the command too, so this process leaves it to the command how to end. SIGTERM and SIGHUP may be meant for this
- * process alone, and are passed on.
+ * process alone, and are passed on to the command and all processes below it. It has no process group of its own, which would
+ * take the terminal from it.
  *
- * How it can mislead: they are passed on to the command only, which has to end the processes that it has started.
+ * How it can mislead: a process whose parent has ended before is not found.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { exitCode, OrdealError } from '../../base/errors.ts';
+import { repeatUntil, systemClock } from '../../base/time.ts';
+import { processStatus, processTree } from './process-group.ts';
 
-/**
- * Returns the exit code, as a shell does: 128 and its number when a signal ended the command. After a signal that was passed on it is
- * 130, however the command ends. Errors: `CANNOT_START`.
- */
+interface ForegroundEnding {
+  /** As in a shell: 128 and its number when a signal ended the command. 130 after a signal that was passed on, however it ended. */
+  readonly status: number;
+  /** Also by Ctrl-C. */
+  readonly isInterrupted: boolean;
+}
+
+/** How long the processes that got a signal are waited for. The command itself may take longer. */
+const graceMs = 10_000;
+
+/** Errors: `CANNOT_START`. */
 export async function runInForeground(
   [program = '', ...args]: readonly string[],
   env: Readonly<Record<string, string>>,
-): Promise<number> {
+): Promise<ForegroundEnding> {
   let child: ChildProcess | undefined;
   let isInterrupted = false;
+  const passedOn: Promise<void>[] = [];
   const onSignal = (signal: NodeJS.Signals): void => {
-    if (signal === 'SIGINT') return;
     isInterrupted = true;
-    child?.kill(signal);
+    if (signal !== 'SIGINT' && child?.pid !== undefined) passedOn.push(endTree(child.pid, signal));
   };
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
   for (const signal of signals) process.on(signal, onSignal);
   try {
     child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...env } });
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
-    return isInterrupted ? exitCode.interrupted : (code ?? 128 + constants.signals[signal]);
+    await Promise.all(passedOn);
+    const status = passedOn.length > 0 ? exitCode.interrupted : (code ?? 128 + constants.signals[signal]);
+    return { status, isInterrupted };
   } catch (cause) {
     const hint = 'write it as in a shell, after two dashes: ordeal record -- npm test';
     throw new OrdealError(`${program} cannot be started: ${(cause as Error).message}`, {
@@ -42,4 +54,17 @@ export async function runInForeground(
   } finally {
     for (const signal of signals) process.off(signal, onSignal);
   }
+}
+
+async function endTree(root: number, signal: NodeJS.Signals): Promise<void> {
+  const pids = await processTree(root);
+  for (const pid of pids) {
+    try {
+      process.kill(pid, signal);
+    } catch {
+      // It has ended in the meantime, or belongs to another user.
+    }
+  }
+  const haveEnded = async () => (await Promise.all(pids.map(processStatus))).every(status => status === 'dead');
+  await repeatUntil({ clock: systemClock(), withinMs: graceMs, everyMs: 20 }, haveEnded, Boolean);
 }

@@ -42,14 +42,27 @@ export async function isGroupGone(leader: number): Promise<boolean> {
   if (!exists(hasGroups ? -leader : leader)) return true;
   if (!hasGroups) return false;
   if (onLinux) {
-    const pids = readdirSync('/proc').filter(name => /^\d+$/.test(name));
-    return !pids.some(pid => {
-      const stat = readStat(Number(pid));
+    return !allPids().some(pid => {
+      const stat = readStat(pid);
       return stat?.group === leader && statusOf(stat.state) !== 'dead';
     });
   }
   const members = (await ps(['-A', '-o', 'pgid=,stat='])).split('\n').map(line => line.trim().split(/\s+/));
   return !members.some(([group, state]) => group === String(leader) && statusOf(state ?? '') !== 'dead');
+}
+
+/** The process, its children, their children and so on. A process whose parent has ended is not among them. */
+export async function processTree(root: number): Promise<readonly number[]> {
+  const tree = new Set([root]);
+  const all = onLinux
+    ? allPids().map(pid => [pid, readStat(pid)?.parent])
+    : (await ps(['-A', '-o', 'pid=,ppid='])).split('\n').map(line => line.trim().split(/\s+/).map(Number));
+  for (const member of tree) for (const [pid, parent] of all) if (pid && parent === member) tree.add(pid);
+  return [...tree];
+}
+
+function allPids(): readonly number[] {
+  return readdirSync('/proc').map(Number).filter(Number.isInteger);
 }
 
 /**
@@ -74,6 +87,7 @@ function statusOf(state: string): ProcessStatus {
 
 interface Stat {
   readonly state: string;
+  readonly parent: number;
   readonly group: number;
   readonly startTime: string;
 }
@@ -83,7 +97,7 @@ function readStat(pid: number): Stat | null {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    return { state: fields[0] ?? '', group: Number(fields[2]), startTime: fields[19] ?? '' };
+    return { state: fields[0] ?? '', parent: Number(fields[1]), group: Number(fields[2]), startTime: fields[19] ?? '' };
   } catch {
     return null;
   }
