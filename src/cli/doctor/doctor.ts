@@ -9,6 +9,7 @@ import { countOf } from '../../base/text.ts';
 import { type Clock, sleep, systemClock } from '../../base/time.ts';
 import { faultKinds } from '../../fault/kinds/catalogue.ts';
 import { DockerCluster } from '../../runtime/docker/cluster.ts';
+import { canHaveOwnGroups, removeOwnGroups, runsWithLeftGroups } from '../../runtime/docker/container/cgroup.ts';
 import { connectEngine, type Engine } from '../../runtime/docker/engine/engine.ts';
 import { type DockerRun, findDockerRuns, removeDockerLeftovers } from '../../runtime/docker/leftovers.ts';
 import { endLeftovers, findLeftovers } from '../../runtime/processes/leftovers.ts';
@@ -72,9 +73,12 @@ async function findEngine(clock: Clock): Promise<Engine | OrdealError> {
 async function leftovers(engine: Engine | OrdealError, clean: boolean): Promise<Finding> {
   const processes = await findLeftovers();
   const runs = engine instanceof OrdealError ? [] : await findDockerRuns(engine.docker);
+  const hasGroups = !(engine instanceof OrdealError) && (await canHaveOwnGroups(engine));
+  const withGroups = hasGroups ? await runsWithLeftGroups(() => findDockerRuns(engine.docker)) : [];
   const found = [
     ...(processes ?? []).map(({ node, pid, command }) => `${node}, pid ${pid}: ${command}`),
     ...runs.filter(({ isLeft }) => isLeft).map(describeRun),
+    ...withGroups.map(run => `the empty control groups of run ${run}`),
   ];
   const living = runs
     .filter(({ isLeft }) => !isLeft)
@@ -87,6 +91,7 @@ async function leftovers(engine: Engine | OrdealError, clean: boolean): Promise<
     return { healthy: false, lines: [...found.map(what => `✗ ${what}`), hint, ...living] };
   }
   if (processes) endLeftovers(processes);
+  for (const run of withGroups) removeOwnGroups(run);
   if (!(engine instanceof OrdealError)) await removeDockerLeftovers(engine.docker);
   return { healthy: true, lines: [...found.map(what => `✓ removed ${what}`), ...living] };
 }

@@ -92,7 +92,7 @@ export async function removeRun(docker: Docker, run: string): Promise<void> {
     ...networks.map(({ Id }) => unless([404], docker.getNetwork(Id).remove())),
     ...volumes.map(({ Name }) => unless([404], docker.getVolume(Name).remove())),
   ]);
-  removeOwnGroups(`ordeal-${run}-`);
+  removeOwnGroups(run);
 }
 
 /** A process that waits for its disk cannot be killed. */

@@ -7,35 +7,64 @@
  * Only where the engine manages the groups itself and this process may remove them afterwards. Under systemd the groups have other
  * neighbours, and nothing is done.
  */
-import { existsSync, readdirSync, rmdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { Engine } from '../engine/engine.ts';
 
-const root = '/sys/fs/cgroup';
+const systemRoot = '/sys/fs/cgroup';
 
 export async function canHaveOwnGroups({ docker, local }: Engine): Promise<boolean> {
   const { CgroupDriver: driver } = (await docker.info()) as { readonly CgroupDriver?: string };
-  return local && driver === 'cgroupfs' && process.getuid?.() === 0 && existsSync(root);
+  return local && driver === 'cgroupfs' && process.getuid?.() === 0 && existsSync(systemRoot);
 }
 
-/** The names of the groups of a run begin like those of its containers. */
-export function removeOwnGroups(prefix: string): void {
-  // With version 1 of control groups there is a tree for each resource.
-  const trees = [root, ...foldersIn(root).map(name => join(root, name))];
-  for (const tree of trees) {
-    for (const name of foldersIn(tree).filter(each => each.startsWith(prefix))) {
-      try {
-        rmdirSync(join(tree, name));
-      } catch {
-        // It is still in use, or somebody else has removed it.
-      }
+/** `root` is for tests. */
+export function removeOwnGroups(run: string, root = systemRoot): void {
+  for (const { path } of groupsIn(root).filter(group => group.run === run)) {
+    try {
+      rmdirSync(path);
+    } catch {
+      // It is still in use, or somebody else has removed it.
     }
+  }
+}
+
+/**
+ * The runs of which nothing is left but empty groups. A run is in its engine before it has a group, so the engine is asked after the
+ * groups are listed. A run in another engine of this machine shows by its processes.
+ */
+export async function runsWithLeftGroups(
+  knownRuns: () => Promise<readonly { readonly run: string }[]>,
+  root = systemRoot,
+): Promise<readonly string[]> {
+  const groups = groupsIn(root);
+  const others = [...(await knownRuns()), ...groups.filter(({ path }) => hasProcesses(path))];
+  return [...new Set(groups.map(({ run }) => run))].filter(run => others.every(other => other.run !== run));
+}
+
+/** The groups of all runs, each after those inside it. They are named like the containers. */
+function groupsIn(root: string): readonly { readonly run: string; readonly path: string }[] {
+  const withInner = (path: string): string[] => [...foldersIn(path).flatMap(withInner), path];
+  // With version 1 of control groups there is a tree for each resource.
+  return [root, ...foldersIn(root)].flatMap(foldersIn).flatMap(group => {
+    const run = /^ordeal-([0-9a-f]{8})-/.exec(basename(group))?.[1];
+    return run === undefined ? [] : withInner(group).map(path => ({ run, path }));
+  });
+}
+
+function hasProcesses(group: string): boolean {
+  try {
+    return readFileSync(join(group, 'cgroup.procs'), 'utf8') !== '';
+  } catch {
+    return false;
   }
 }
 
 function foldersIn(folder: string): readonly string[] {
   try {
-    return readdirSync(folder, { withFileTypes: true }).flatMap(entry => (entry.isDirectory() ? [entry.name] : []));
+    return readdirSync(folder, { withFileTypes: true }).flatMap(entry =>
+      entry.isDirectory() ? [join(folder, entry.name)] : [],
+    );
   } catch {
     return [];
   }
