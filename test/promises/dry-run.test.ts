@@ -18,3 +18,15 @@ test('--dry-run shows the faults of each case with their times, and runs nothing
   expect(stdout).toMatch(/\ncalm\n[^]*nemesis +none +mine\.yaml:3:\d+ \(key cases\[1\]\.nemesis\)\n/);
   expect(existsSync(join(workplace.out, 'runs'))).toBe(false);
 });
+
+test.each([
+  [['--nemesis', 'none'], 'nemesis'],
+  [['--time-limit', '2s', '--nemesis', 'none'], 'nemesis and time-limit'],
+  [['--rate', '5'], null],
+])('flags that replace what a matrix varies are told of: %j', async (flags, choices) => {
+  using workplace = new Workplace();
+  writeFileSync(join(workplace.out, 'mine.yaml'), 'matrix: {nemesis: [kill-one, pause-one], time-limit: [3s, 4s]}\n');
+  const { exit, stderr } = await workplace.ordeal('run', 'mine.yaml', '--dry-run', ...flags);
+  const note = `note: the cases differ in ${choices}, but the flags override that for all of them`;
+  expect([exit, stderr]).toEqual([0, choices === null ? '' : note]);
+});

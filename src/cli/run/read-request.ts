@@ -1,8 +1,10 @@
 /**
  * What `ordeal run` was asked for: the configuration that it names, if any, with the flags laid over it.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { unknownName } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { enumerate } from '../../base/text.ts';
 import { hasOwnTests, loadOwnTests } from '../../config/own-tests.ts';
 import { override, type RunRequest } from '../../config/request.ts';
 import type { RunCase } from '../../config/run-cases.ts';
@@ -27,8 +29,23 @@ export async function readRequest(target: string | undefined, { over, profile, n
   }
   const { request, cases } = file;
   if (cases === null && names.length > 0) throw nothingToChoose('case', `${target} has no cases`);
-  const changed = cases?.map(each => ({ ...each, request: override(each.request, over) })) ?? null;
-  return { request: override(request, over), cases: changed && chosen(changed, names) };
+  return { request: override(request, over), cases: cases && overridden(chosen(cases, names), over) };
+}
+
+/** Tells when the flags make cases alike, because their names still say that they differ. */
+function overridden(cases: readonly RunCase[], over: RunRequest): readonly RunCase[] {
+  const changed = cases.map(each => ({ ...each, request: override(each.request, over) }));
+  const choices = new Set(cases.flatMap(({ request }) => Object.keys(request) as (keyof RunRequest)[]));
+  const lost = [...choices].filter(key => key !== 'places' && countValues(changed, key) < countValues(cases, key));
+  const words = enumerate(lost.map(key => key.replace(/[A-Z]/g, '-$&').toLowerCase()));
+  if (lost.length > 0)
+    process.stderr.write(`note: the cases differ in ${words}, but the flags override that for all of them\n`);
+  return changed;
+}
+
+function countValues(cases: readonly RunCase[], key: keyof RunRequest): number {
+  const values = cases.map(({ request }) => request[key]);
+  return values.filter((value, at) => values.findIndex(other => isDeepStrictEqual(value, other)) === at).length;
 }
 
 /** Null when the target is the name of a system, or a module that exports one. */
