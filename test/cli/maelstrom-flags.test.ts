@@ -14,6 +14,7 @@ test('the flags of maelstrom test are understood', () => {
   );
   expect(translated('-w txn-list-append')).toBe('-w list-append');
   expect(translated('--nodes n1,n2 --test-count 3 --rate 0.5 --log-net-send')).toBe('--nodes 2 --runs 3 --rate 1');
+  expect(translated('--rate 1/10 --rate 25/2 --rate 1/0')).toBe('--rate 1 --rate 13 --rate 1/0');
   expect(translated('--consistency-models strong-serializable')).toBe('--consistency strict-serializable');
   expect(translated('--consistency-models read-uncommitted')).toBe(
     '--consistency read-uncommitted --converge-within never',

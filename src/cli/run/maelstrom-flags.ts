@@ -29,7 +29,10 @@ const translations: Readonly<Record<string, (value: string, all: Words) => Words
   '--nemesis': name => ['--nemesis', name === 'partition' ? 'partition-random-halves' : name],
   '--nodes': nodes => ['--nodes', /^[a-z]\w*\d(,[a-z]\w*\d)*$/i.test(nodes) ? String(nodes.split(',').length) : nodes],
   '--test-count': count => ['--runs', count],
-  '--rate': rate => ['--rate', /^\d*\.\d+$/.test(rate) ? String(Math.ceil(Number(rate))) : rate],
+  '--rate'(rate) {
+    const [, count, seconds = 1] = /^(\d*\.?\d+)(?:\/([1-9]\d*))?$/.exec(rate) ?? [];
+    return ['--rate', count === undefined ? rate : String(Math.ceil(Number(count) / Number(seconds)))];
+  },
   '--consistency-models'(model) {
     if (model.includes(',')) refuse('--consistency-models with several models', 'name the strongest of them');
     const level = model.replace(/^strong-session-/, 'session-').replace(/^strong-/, 'strict-');
