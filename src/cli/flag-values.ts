@@ -8,6 +8,12 @@ export function collect(value: string, earlier: readonly string[] = []): readonl
   return [...earlier, value];
 }
 
+/** An empty path is mostly a variable that was not set, and would stand for the current folder. */
+export function somePath(text: string): string {
+  if (text !== '') return text;
+  throw new InvalidArgumentError('It must not be empty.');
+}
+
 export function wholeNumber(low: number, high: number): (text: string) => number {
   return text => {
     const value = Number(text);

@@ -71,6 +71,8 @@ describe('bad input', () => {
       'github writes no file of its own',
     ],
     ['a quarantine without an owner', ['run', '--quarantine', 'known.yaml'], 64, 'known.yaml:1:3'],
+    ['regressions without a folder', ['run', '--regressions', '', '--dry-run'], 64, 'It must not be empty'],
+    ['a small plan without a folder', ['minimise', 'latest', '--regressions', ''], 64, 'It must not be empty'],
     ['a malformed history', ['check', 'bad.jsonl', '--model', 'register'], 64, 'bad.jsonl:2:'],
     ['a missing history', ['check', 'gone.jsonl', '--model', 'register'], 64, 'gone.jsonl'],
     ['a history below a file', ['check', 'good.jsonl/x', '--model', 'register'], 64, 'good.jsonl/x'],

@@ -2,7 +2,7 @@
  * `ordeal minimise`: the flags, and what they mean. What the command does is in `minimise-session.ts`.
  */
 import { Command, Option } from 'commander';
-import { collect, durationMs, wholeNumber } from '../flag-values.ts';
+import { collect, durationMs, somePath, wholeNumber } from '../flag-values.ts';
 import { readingOptions } from '../reading.ts';
 import type { MinimiseFlags } from './minimise-session.ts';
 
@@ -40,7 +40,7 @@ export function minimiseCommand(): Command {
       'runs side by side (default: as many as processors and memory allow)',
       wholeNumber(1, 256),
     )
-    .option('--regressions <folder>', 'also keep the plan there, instead of the one for the same finding')
+    .option('--regressions <folder>', 'also keep the plan there, instead of the one for the same finding', somePath)
     .optionsGroup('For a history alone, as with ordeal check:')
     .option('-m, --model <name>', 'what the data is (ordeal list models)')
     .option('--consistency <names>', 'levels of which the history must keep to one (ordeal list consistencies)')

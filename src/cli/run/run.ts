@@ -6,7 +6,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
 import type { Shard } from '../../session/episodes/draw.ts';
-import { collect, durationMs, wholeNumber } from '../flag-values.ts';
+import { collect, durationMs, somePath, wholeNumber } from '../flag-values.ts';
 import { reporters } from './reporters.ts';
 import { type RunFlags, runSession } from './run-session.ts';
 import { watchSession } from './watch.ts';
@@ -176,7 +176,9 @@ function manyRuns(command: Command): Command {
       new Option(
         '--regressions <folder>',
         'keep the plan of each new finding there, and first run those that are there',
-      ).conflicts('watch'),
+      )
+        .conflicts('watch')
+        .argParser(somePath),
     );
 }
 
