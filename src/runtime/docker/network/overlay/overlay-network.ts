@@ -18,7 +18,6 @@ import type { Random } from '../../../../base/random.ts';
 import { type Clock, nanosPerMs } from '../../../../base/time.ts';
 import type { Capability, Link, LinkCounters, LinkRule, Network } from '../../../cluster.ts';
 import { holderCommand } from './holder.ts';
-import type { OverlayTally } from './hub/tally.ts';
 import type { OverlayMember } from './member.ts';
 import { HubThread } from './thread/hub-thread.ts';
 
@@ -108,11 +107,6 @@ export class OverlayNetwork implements Network {
   /** Needs no tools in the containers. Cuts and losses affect a probe; delays and limits of the bandwidth do not. */
   probe(links: readonly Link[]): Promise<readonly boolean[]> {
     return this.thread.ask('probe', links);
-  }
-
-  /** What became of all packets. */
-  tally(): Promise<OverlayTally> {
-    return this.thread.ask('tally', null);
   }
 
   /** Closes the hub. Idempotent. The devices disappear with their holders. */

@@ -4,7 +4,7 @@ import type { LinkCounters } from '../../../../../src/runtime/cluster.ts';
 import { packetOf } from './packets.ts';
 import { members, World } from './world.ts';
 
-test('whatever arrives and whatever the rules, the counters balance', async () => {
+test('whatever arrives and whatever the rules, every packet that a link counts is dropped or forwarded in the end', async () => {
   const name = fc.constantFrom('n1' as const, 'n2' as const, 'n3' as const);
   const pair = fc.tuple(name, name).filter(([from, to]) => from !== to);
   const chance = fc.option(fc.constantFrom(0, 0.3, 1), { nil: undefined });
@@ -46,14 +46,9 @@ test('whatever arrives and whatever the rules, the counters balance', async () =
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 30 }), fc.string(), async (steps, seed) => {
       const world = new World({ seed, inTransitBytes: 300 });
-      for (const act of steps) {
-        await act(world);
-        expectBalance(world);
-      }
+      for (const act of steps) await act(world);
       await world.clock.advance(60_000);
       expectBalance(world);
-      expect(world.hub.tally().inTransit).toBe(0);
-      expect(world.packets).toHaveLength(world.hub.tally().forwarded);
     }),
     { numRuns: 150 },
   );
@@ -70,11 +65,7 @@ function expectBalance(world: World): void {
   const names = members.map(member => member.name);
   const all = names.flatMap(from => names.filter(to => to !== from).map(to => world.hub.counters({ from, to })));
   const total = (counter: keyof LinkCounters): number => all.reduce((sum, each) => sum + each[counter], 0);
-  const tally = world.hub.tally();
-  const { strangers, ipv6, malformed, foreign, toMany, toNobody, probes } = tally;
-  const refused = strangers + ipv6 + malformed + foreign + toMany + toNobody;
-  expect(tally.received).toBe(refused + probes + total('sent'));
-  expect(total('sent') + total('duplicated')).toBe(total('dropped') + tally.forwarded + tally.inTransit);
+  expect(total('sent') + total('duplicated')).toBe(total('dropped') + world.packets.length);
 }
 
 /** Removes members that are undefined, because a rule must not have them. */

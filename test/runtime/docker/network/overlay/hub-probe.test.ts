@@ -16,7 +16,6 @@ describe('a probe', () => {
     world.apply();
     expect(await world.hub.probe(links)).toEqual([true, true, true]);
     expect(links.map(link => world.hub.counters(link))).toEqual(links.map(() => counters({})));
-    expect(world.hub.tally()).toMatchObject({ probes: 10, forwarded: 0 });
     expect(world.log).toEqual([]);
   });
 
@@ -48,14 +47,6 @@ describe('a probe', () => {
   test('from the hub finds the nodes whose kernels answer', async () => {
     const world = awake('n1', 'n3');
     expect(await world.clock.run(world.hub.answering())).toEqual(['n1', 'n3']);
-  });
-
-  test('fails when the hub is closed', async () => {
-    const world = awake();
-    const probe = world.hub.probe([n1n2]);
-    world.hub.close();
-    expect(await probe).toEqual([false]);
-    expect(world.clock.waiting).toBe(0);
   });
 
   test('of a link that does not exist is refused', async () => {

@@ -20,31 +20,27 @@ describe('a hub without rules', () => {
 
 describe('the hub does not forward', () => {
   const own = { from: '10.99.3.1', text: 'x' };
-  const cases: readonly (readonly [string, string, Buffer])[] = [
-    ['an IPv6 packet', 'ipv6', Buffer.concat([Buffer.from([0x60]), Buffer.alloc(47)])],
-    ['a datagram that is no IP packet', 'malformed', Buffer.from('what is this, and who are you?')],
-    ['an empty datagram', 'malformed', Buffer.alloc(0)],
-    ['half a header', 'malformed', packetOf({ ...own, to: '10.99.3.2' }).subarray(0, 19)],
-    ["a packet with another node's address", 'foreign', packetOf({ ...own, from: '10.99.3.3', to: '10.99.3.2' })],
-    [
-      'a packet from the address of the container',
-      'foreign',
-      packetOf({ ...own, from: '172.30.0.1', to: '10.99.3.2' }),
-    ],
-    ['broadcast in the overlay', 'toMany', packetOf({ ...own, to: '10.99.3.255' })],
-    ['broadcast', 'toMany', packetOf({ ...own, to: '255.255.255.255' })],
-    ['multicast', 'toMany', packetOf({ ...own, to: '224.0.0.251' })],
-    ['a packet to an unused address', 'toNobody', packetOf({ ...own, to: '10.99.3.77' })],
-    ['a packet to an address outside', 'toNobody', packetOf({ ...own, to: '10.99.4.2' })],
-    ['a packet to the sender itself', 'toNobody', packetOf({ ...own, to: '10.99.3.1' })],
-    ['a packet to the hub', 'toNobody', packetOf({ ...own, to: '10.99.3.254' })],
+  const cases: readonly (readonly [string, Buffer])[] = [
+    ['an IPv6 packet', Buffer.concat([Buffer.from([0x60]), Buffer.alloc(47)])],
+    ['a datagram that is no IP packet', Buffer.from('what is this, and who are you?')],
+    ['an empty datagram', Buffer.alloc(0)],
+    ['half a header', packetOf({ ...own, to: '10.99.3.2' }).subarray(0, 19)],
+    ["a packet with another node's address", packetOf({ ...own, from: '10.99.3.3', to: '10.99.3.2' })],
+    ['a packet from the address of the container', packetOf({ ...own, from: '172.30.0.1', to: '10.99.3.2' })],
+    ['broadcast in the overlay', packetOf({ ...own, to: '10.99.3.255' })],
+    ['broadcast', packetOf({ ...own, to: '255.255.255.255' })],
+    ['multicast', packetOf({ ...own, to: '224.0.0.251' })],
+    ['a packet to an unused address', packetOf({ ...own, to: '10.99.3.77' })],
+    ['a packet to an address outside', packetOf({ ...own, to: '10.99.4.2' })],
+    ['a packet to the sender itself', packetOf({ ...own, to: '10.99.3.1' })],
+    ['a packet to the hub', packetOf({ ...own, to: '10.99.3.254' })],
   ];
 
-  test.each(cases)('%s: dropped and counted as %s', (_name, counted, packet) => {
+  test.each(cases)('%s', (_name, packet) => {
     const world = new World();
     world.raw('n1', packet);
     expect(world.log).toEqual([]);
-    expect(world.hub.tally()).toEqual({ ...new World().hub.tally(), received: 1, [counted]: 1 });
+    expect(world.hub.counters(n1n2).sent).toBe(0);
   });
 
   test.each([
@@ -54,7 +50,6 @@ describe('the hub does not forward', () => {
     const world = new World();
     world.hub.receive(packetOf({ ...own, to: '10.99.3.2' }), source);
     expect(world.log).toEqual([]);
-    expect(world.hub.tally()).toMatchObject({ received: 1, strangers: 1, forwarded: 0 });
     expect(world.hub.counters(n1n2).sent).toBe(0);
   });
 });
@@ -84,7 +79,6 @@ describe('a cut', () => {
     await world.clock.advance(100);
     expect(world.log).toEqual(['50 n2 d', '100 n3 c']);
     expect(world.hub.counters(n1n2)).toEqual(counters({ sent: 3, dropped: 2, delayed: 2 }));
-    expect(world.hub.tally()).toMatchObject({ forwarded: 2, inTransit: 0 });
   });
 });
 
@@ -94,7 +88,6 @@ describe('delayed packets', () => {
     world.apply({ ...n1n2, delayMs: 20.25 });
     await world.stream(n1n2, 3);
     expect(world.log).toEqual([]);
-    expect(world.hub.tally().inTransit).toBe(3);
     await world.clock.advance(100);
     expect(world.log).toEqual(['21 n2 0', '22 n2 1', '23 n2 2']);
     expect(world.hub.counters(n1n2)).toEqual(counters({ sent: 3, delayed: 3 }));
@@ -139,18 +132,18 @@ describe('delayed packets', () => {
     world.say(n1n2, 'e');
     await world.clock.advance(10);
     expect(world.log).toEqual(['10 n2 a', '10 n2 b', '10 n2 c', '20 n2 e']);
-    expect(world.hub.tally()).toMatchObject({ noRoom: 1, forwarded: 4, inTransit: 0 });
     expect(world.hub.counters(n1n2)).toMatchObject({ sent: 5, dropped: 1 });
   });
 
-  test('that a cut has dropped make room for others', () => {
+  test('that a cut has dropped make room for others', async () => {
     const world = new World({ inTransitBytes: 42 });
     world.apply({ ...n1n2, delayMs: 10 });
     world.say(n1n2, 'a', 'b');
     world.apply({ ...n1n2, cut: true });
     world.apply({ ...n1n2, delayMs: 10 });
     world.say(n1n2, 'c', 'd');
-    expect(world.hub.tally()).toMatchObject({ noRoom: 0, inTransit: 2 });
+    await world.clock.advance(10);
+    expect(world.log).toEqual(['10 n2 c', '10 n2 d']);
   });
 });
 
@@ -249,16 +242,6 @@ describe('rules', () => {
   ])('are refused: %s', (message, rule) => {
     expect(() => new World().apply(rule)).toThrow(message);
   });
-});
-
-test('a closed hub drops packets in transit', async () => {
-  const world = new World();
-  world.apply({ ...n1n2, delayMs: 10 });
-  world.say(n1n2, 'x');
-  world.hub.close();
-  expect(world.clock.waiting).toBe(0);
-  await world.clock.advance(20);
-  expect(world.log).toEqual([]);
 });
 
 test.each([

@@ -66,14 +66,13 @@ describe('an overlay network', () => {
     await send(n1, '10.99.3.2', 'twice');
     await expect.poll(() => n2.heard, patience).toEqual(['twice', 'twice']);
     expect(await network.counters(n1n2)).toMatchObject({ sent: 1, duplicated: 1, delayed: 2 });
-    expect(await network.tally()).toMatchObject({ received: 1, forwarded: 2, inTransit: 0, unsendable: 0 });
   });
 
   test('drops packets that do not come from a holder', async () => {
     const stranger = await holder('stranger', '10.99.3.1');
     await send(stranger, '10.99.3.2', 'hello');
-    await expect.poll(async () => (await network.tally()).strangers, patience).toBe(1);
-    expect(n2.heard).toEqual([]);
+    await send(n1, '10.99.3.2', 'later');
+    await expect.poll(() => n2.heard, patience).toEqual(['later']);
   });
 
   test('is ready when the kernels of all nodes answer; otherwise the error names the silent ones', async () => {

@@ -5,7 +5,6 @@ import {
   addressBytes,
   destinationHost,
   destinationPrefix,
-  isForMany,
   isReadable,
   prefixOf,
   sourceHost,
@@ -33,15 +32,6 @@ describe('reading a packet', () => {
     expect(isReadable(Buffer.alloc(0))).toBe(false);
     packet[0] = 0x60;
     expect(isReadable(packet)).toBe(false);
-  });
-
-  test('distinguishes broadcast and multicast from single receivers', () => {
-    const many = ['223.255.255.255', '224.0.0.0', '239.255.255.255', '240.0.0.0', '255.255.255.255', '10.0.0.255'];
-    expect(many.filter(to => isForMany(packetOf({ from: '10.0.0.1', to, text: '' })))).toEqual([
-      '224.0.0.0',
-      '239.255.255.255',
-      '255.255.255.255',
-    ]);
   });
 
   test('an invalid address is refused', () => {

@@ -105,7 +105,6 @@ describe('a cut that rejects', () => {
     expect(world.packets.map(packet => packet[9])).toEqual([icmp, 253]);
     expect(world.log[1]).toBe('0 n1 against');
     expect(world.hub.counters(n1n2)).toMatchObject({ sent: 1, dropped: 1 });
-    expect(world.hub.tally().forwarded).toBe(1);
   });
 
   test('answers nothing without a cut, nor after it', () => {

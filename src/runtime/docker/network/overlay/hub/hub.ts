@@ -6,7 +6,7 @@
  * node that really sent it and the node that it is addressed to. A link without rules costs no more than reading the
  * header. Packets that are delayed wait in one queue; a cut takes effect at once, even on them.
  *
- *     n1 ──> socket ──┬─ from no node, or to none: dropped, counted
+ *     n1 ──> socket ──┬─ not IPv4, from no node, or not to one node: dropped
  *                     ├─ no rule: forwarded at once ────────────────> n2
  *                     └─ cut or lost; or due = line + delay + jitter + held back ──> queue ──> n2
  *                                                    a cut empties the queue ───^
@@ -25,20 +25,11 @@ import type { Link, LinkCounters, LinkRule } from '../../../../cluster.ts';
 import { Transit } from '../../../../link/transit.ts';
 import type { OverlayMember } from '../member.ts';
 import { echoReplyNumber, echoRequestPacket } from '../packet/echo.ts';
-import {
-  destinationHost,
-  destinationPrefix,
-  ipVersion,
-  isForMany,
-  isReadable,
-  sourceHost,
-  sourcePrefix,
-} from '../packet/packet.ts';
+import { destinationHost, destinationPrefix, isReadable, sourceHost, sourcePrefix } from '../packet/packet.ts';
 import { rejection } from '../packet/rejection.ts';
 import type { OverlayLink } from './overlay-link.ts';
 import { Prober, type Question } from './prober.ts';
 import { type Station, Stations } from './stations.ts';
-import type { HubTally } from './tally.ts';
 
 export interface HubOptions {
   readonly members: readonly OverlayMember[];
@@ -56,25 +47,12 @@ interface InTransit {
 }
 
 const defaultInTransitBytes = 64 * 1024 * 1024;
-const broadcastHost = 255;
 
 export class Hub {
   private readonly options: HubOptions;
   private readonly stations: Stations;
   private readonly prober: Prober;
   private readonly transit: Transit<InTransit>;
-  private readonly counts: { -readonly [name in Exclude<keyof HubTally, 'inTransit'>]: number } = {
-    received: 0,
-    strangers: 0,
-    ipv6: 0,
-    malformed: 0,
-    foreign: 0,
-    toMany: 0,
-    toNobody: 0,
-    probes: 0,
-    forwarded: 0,
-    noRoom: 0,
-  };
   private waitingBytes = 0;
 
   constructor(options: HubOptions) {
@@ -95,13 +73,11 @@ export class Hub {
   receive(packet: Buffer, source: { readonly address: string; readonly port: number }): void {
     // Packets that are due go first, so that this one does not overtake them when the timer is late.
     if (this.transit.size > 0) this.transit.deliverDue();
-    const { counts, stations } = this;
-    counts.received++;
+    const { stations } = this;
     const from = stations.from(source.address, source.port);
-    if (!from) counts.strangers++;
-    else if (!isReadable(packet)) counts[ipVersion(packet) === 6 ? 'ipv6' : 'malformed']++;
-    else if (sourceHost(packet) !== from.host || sourcePrefix(packet) !== stations.prefix) counts.foreign++;
-    else this.route(from, packet);
+    if (!from || !isReadable(packet)) return;
+    // Answers to any other address than the node's own in the overlay would bypass the hub.
+    if (sourceHost(packet) === from.host && sourcePrefix(packet) === stations.prefix) this.route(from, packet);
   }
 
   /** Replaces all rules. Each link must be between two different members. */
@@ -124,10 +100,6 @@ export class Hub {
     return { ...this.stations.link(link).state.counters };
   }
 
-  tally(): HubTally {
-    return { ...this.counts, inTransit: this.transit.size };
-  }
-
   /** Tells for each link whether a packet gets through now. */
   probe(links: readonly Link[]): Promise<readonly boolean[]> {
     for (const link of links) this.stations.link(link);
@@ -140,35 +112,20 @@ export class Hub {
     return this.stations.all.filter((_, index) => answers[index]).map(({ name }) => name);
   }
 
-  /** Drops what is in transit, and ends open probes with `false`. */
-  close(): void {
-    this.transit.close();
-    this.waitingBytes = 0;
-    this.prober.close();
-  }
-
   private route(from: Station, packet: Buffer): void {
-    const { counts, stations } = this;
+    const { stations } = this;
     const host = destinationHost(packet);
     const number = echoReplyNumber(packet);
     if (number !== null) {
-      counts.probes++;
       this.prober.answered({ from: from.host, to: host === stations.hub.host ? null : host, number });
-    } else if (destinationPrefix(packet) !== stations.prefix) {
-      counts[isForMany(packet) ? 'toMany' : 'toNobody']++;
-    } else if (host === broadcastHost) {
-      counts.toMany++;
-    } else {
-      const to = stations.at(host);
-      const link = from.links[host];
-      if (!to || !link) {
-        counts.toNobody++;
-        return;
-      }
-      link.state.counters.sent++;
-      if (link.state.effect === null) this.forward(to, packet);
-      else this.carry(from, { link, to, packet });
+      return;
     }
+    const to = stations.at(host);
+    const link = from.links[host];
+    if (!to || !link || destinationPrefix(packet) !== stations.prefix) return;
+    link.state.counters.sent++;
+    if (link.state.effect === null) this.forward(to, packet);
+    else this.carry(from, { link, to, packet });
   }
 
   private carry(from: Station, item: InTransit): void {
@@ -197,7 +154,6 @@ export class Hub {
 
   private enqueue(deadline: number, item: InTransit): void {
     if (this.waitingBytes + item.packet.length > (this.options.inTransitBytes ?? defaultInTransitBytes)) {
-      this.counts.noRoom++;
       item.link.state.counters.dropped++;
       return;
     }
@@ -207,22 +163,20 @@ export class Hub {
   }
 
   private forward(to: Station, packet: Buffer): void {
-    this.counts.forwarded++;
     this.options.send(packet, to.port, to.address);
   }
 
   /** Answers the sender in the place of a firewall. */
   private reject(sender: Station, packet: Buffer): void {
     const answer = rejection(packet, this.stations.hub.overlay);
-    if (answer) this.options.send(answer, sender.port, sender.address);
+    if (answer) this.forward(sender, answer);
   }
 
   private ask({ to, asWhom, number }: Question): void {
     const { stations } = this;
     const station = present(stations.at(to));
     const asker = asWhom === null ? stations.hub : present(stations.at(asWhom));
-    const request = echoRequestPacket({ from: asker.overlay, to: station.overlay, number });
-    this.options.send(request, station.port, station.address);
+    this.forward(station, echoRequestPacket({ from: asker.overlay, to: station.overlay, number }));
   }
 
   private host(name: NodeName): number {

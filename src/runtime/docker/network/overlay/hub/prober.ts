@@ -75,11 +75,6 @@ export class Prober {
     }
   }
 
-  /** Ends all open probes with `false`. */
-  close(): void {
-    for (const number of this.open.keys()) this.settle(number, false);
-  }
-
   /** Every attempt has a new number, so that a late answer to an earlier one is ignored. */
   private attempt(probe: Probe): void {
     const number = ++this.lastNumber;

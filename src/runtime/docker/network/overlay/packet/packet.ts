@@ -37,14 +37,9 @@ export function hostOf(address: string): number {
   return addressBytes(address)[3];
 }
 
-/** 0 for an empty packet. */
-export function ipVersion(packet: Buffer): number {
-  return (packet[0] ?? 0) >> 4;
-}
-
 /** Whether this is an IPv4 packet that is long enough to have addresses. */
 export function isReadable(packet: Buffer): boolean {
-  return packet.length >= headerBytes && ipVersion(packet) === 4;
+  return packet.length >= headerBytes && (packet[0] as number) >> 4 === 4;
 }
 
 export function protocolOf(packet: Buffer): number {
@@ -65,12 +60,6 @@ export function destinationPrefix(packet: Buffer): Prefix {
 
 export function destinationHost(packet: Buffer): number {
   return packet[destinationOffset + 3] as number;
-}
-
-/** Whether the packet is for everybody (255.255.255.255) or for a group (224.0.0.0/4). */
-export function isForMany(packet: Buffer): boolean {
-  const first = packet[destinationOffset] as number;
-  return (first >= 224 && first <= 239) || packet.readUInt32BE(destinationOffset) === 0xffff_ffff;
 }
 
 /**

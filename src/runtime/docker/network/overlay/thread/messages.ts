@@ -3,7 +3,6 @@
  */
 import type { NodeName } from '../../../../../base/names.ts';
 import type { Link, LinkCounters, LinkRule } from '../../../../cluster.ts';
-import type { OverlayTally } from '../hub/tally.ts';
 import type { OverlayMember } from '../member.ts';
 
 /** What the thread is started with. */
@@ -19,7 +18,6 @@ export interface HubService {
   counters(link: Link): LinkCounters;
   probe(links: readonly Link[]): Promise<readonly boolean[]>;
   answering(argument: null): Promise<readonly NodeName[]>;
-  tally(argument: null): OverlayTally;
 }
 
 export type HubQuestion = keyof HubService;
