@@ -53,8 +53,6 @@ export interface InterpreterResult {
   readonly nextProcess: ProcessId;
   /** How many operations were invoked; all of them have ended. */
   readonly operations: number;
-  /** Whether it was ended by the signal, not by the generator. */
-  readonly aborted: boolean;
 }
 
 /**
@@ -128,9 +126,8 @@ class Interpretation {
       this.endOverdue(now);
       this.endRests(now);
       const askAgain = this.ask(now);
-      const aborted = this.isAborted();
-      const nobodyToAsk = aborted || (this.idle.length === 0 && this.resting.length === 0);
-      if (this.inFlight === 0 && nobodyToAsk) return this.result(aborted);
+      const nobodyToAsk = this.isAborted() || (this.idle.length === 0 && this.resting.length === 0);
+      if (this.inFlight === 0 && nobodyToAsk) return this.result();
 
       let wakeAt = soonest(askAgain, this.nextDeadline);
       for (const thread of this.resting) wakeAt = soonest(wakeAt, thread.restsUntil);
@@ -274,11 +271,11 @@ class Interpretation {
     this.wakeUp.wake();
   }
 
-  private result(aborted: boolean): InterpreterResult {
+  private result(): InterpreterResult {
     const { firstProcess = 0, threads } = this.options;
     const rounds = this.threads.map(thread => Math.floor((thread.process - firstProcess) / threads));
     const nextProcess = firstProcess + (Math.max(...rounds) + 1) * threads;
-    return { nextProcess, operations: this.operations, aborted };
+    return { nextProcess, operations: this.operations };
   }
 
   async close(): Promise<void> {

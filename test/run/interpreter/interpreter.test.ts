@@ -119,7 +119,7 @@ describe('recording', () => {
     const result = await clock.run(start({ generator: reads(1) }));
     expect(recorder.lines).toEqual(['0 ms  p0 n1 read x', `0 ms  p0 ${recorded}`]);
     expect(clock.waiting).toBe(0);
-    expect(result).toMatchObject({ operations: 1, aborted: false });
+    expect(result).toMatchObject({ operations: 1 });
   });
 
   test('an answer that cannot be written as JSON means that the outcome is unknown', async () => {
@@ -491,7 +491,7 @@ describe('ending', () => {
       '60 ms  p0 ok 2',
       '100 ms  p1 info timeout: no answer within 100 ms',
     ]);
-    expect(result).toEqual({ nextProcess: 4, operations: 3, aborted: true });
+    expect(result).toEqual({ nextProcess: 4, operations: 3 });
     expect(log.toSorted()).toEqual(['close n1 p0', 'close n1 p1', 'open n1 p0', 'open n1 p1']);
     expect(clock.waiting).toBe(0);
   });
@@ -499,7 +499,7 @@ describe('ending', () => {
   test('an abort before the begin: there is no operation', async () => {
     const { clock, log, start } = bench(async () => ({ type: 'ok' }));
     const result = await clock.run(start({ generator: numbered, signal: AbortSignal.abort() }));
-    expect(result).toEqual({ nextProcess: 1, operations: 0, aborted: true });
+    expect(result).toEqual({ nextProcess: 1, operations: 0 });
     expect(log).toEqual([]);
   });
 
@@ -556,7 +556,6 @@ describe('ending', () => {
     expect(await clock.run(start({ generator: reads(0), threads: 3 }))).toEqual({
       nextProcess: 3,
       operations: 0,
-      aborted: false,
     });
   });
 });
@@ -639,7 +638,6 @@ describe('the real clock', () => {
       signal: controller.signal,
     });
     cancel();
-    expect(result.aborted).toBe(true);
     expect(recorder.events).toHaveLength(2 * result.operations);
   });
 
