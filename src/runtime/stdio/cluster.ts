@@ -24,13 +24,12 @@ import {
 } from '../cluster.ts';
 import type { Latency } from '../link/link-state.ts';
 import { ReaperLink } from '../processes/reaper-link.ts';
-import { type Body, type Message, toJson } from './message.ts';
+import { type Body, type Message, type Parcel, toJson } from './message.ts';
 import { controlName, type Endpoint, Endpoints } from './network/endpoint.ts';
 import { MessageLog } from './network/message-log.ts';
 import { MessageNetwork } from './network/network.ts';
 import { Oddities } from './network/oddities.ts';
 import { StdioNode } from './node/node.ts';
-import type { Parcel } from './parcel.ts';
 import { type Service, services } from './services/services.ts';
 
 export interface StdioClusterOptions {

@@ -1,5 +1,5 @@
 /**
- * The requests of Maelstrom's services as pure functions: from a request and a state to a reply and a change of the
+ * The requests of Maelstrom's key-value services as pure functions: from a request and a state to a reply and a change of the
  * state. `services.ts` chooses the state: the newest, an old one, or that of a replica.
  */
 import { canonicalJson } from '../../../base/canonical-json.ts';
@@ -33,17 +33,11 @@ export function stepKeyValue(body: Body, lookup: (key: Canonical) => unknown): A
   return refuse('precondition-failed', `current value ${canonicalJson(current)} is not ${canonicalJson(body['from'])}`);
 }
 
-/** A request to a timestamp oracle whose next timestamp is `next`. */
-export function stepTimestamp(body: Body, next: number): { readonly reply: Body; readonly next: number } {
-  if (body.type !== 'ts') return { reply: notSupported(body).reply, next };
-  return { reply: { type: 'ts_ok', ts: next }, next: next + 1 };
-}
-
 /** The fields without which a request means nothing. A cas that may create the key needs no "from". */
 const fieldsOf = { read: ['key'], write: ['key', 'value'], cas: ['key', 'to'] } as const;
 const noSuchKey = refuse('key-does-not-exist', 'key does not exist');
 
-function notSupported(body: Body): Answer {
+export function notSupported(body: Body): Answer {
   return refuse('not-supported', `this service has no operation ${canonicalJson(body.type ?? null)}`);
 }
 

@@ -15,7 +15,7 @@ import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { NodeName } from '../../../base/names.ts';
 import type { Random } from '../../../base/random.ts';
 import type { Body } from '../message.ts';
-import { type Answer, type Canonical, stepKeyValue, stepTimestamp } from './service-steps.ts';
+import { type Answer, type Canonical, notSupported, stepKeyValue } from './service-steps.ts';
 
 export interface Service {
   /** Carries out a request and returns the reply, without `in_reply_to`. */
@@ -44,13 +44,7 @@ function linearizable(): Service {
 
 function timestamps(): Service {
   let next = 0;
-  return {
-    handle(_client, body) {
-      const step = stepTimestamp(body, next);
-      next = step.next;
-      return step.reply;
-    },
-  };
+  return { handle: (_client, body) => (body.type === 'ts' ? { type: 'ts_ok', ts: next++ } : notSupported(body).reply) };
 }
 
 const rememberedStates = 32;
