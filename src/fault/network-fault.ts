@@ -43,7 +43,8 @@ export function networkFault(options: NetworkFaultOptions): Fault {
       await (cuts ? cuts.cut(add) : add());
     },
     async effect() {
-      const { tookEffect, evidence } = effectOf(options, { before, after: await count() });
+      const counted = (await count()).map((after, at) => ({ link: rules[at] as Link, before: before[at], after }));
+      const { tookEffect, evidence } = effectOf(options, counted);
       return { tookEffect, evidence: [evidence, ...(cuts?.words() ?? [])].join('; ') };
     },
     async end() {
@@ -107,37 +108,31 @@ function names(links: readonly Link[]): string {
   return links.map(linkName).join(' ');
 }
 
-/** The counters of each rule, in the order of the rules. */
+/** The counters of one link. `before` is missing when the fault never began. */
 interface Counted {
-  readonly before: readonly LinkCounters[];
-  readonly after: readonly LinkCounters[];
+  readonly link: Link;
+  readonly before: LinkCounters | undefined;
+  readonly after: LinkCounters;
 }
 
 /** A service loses nothing, so its links show by their delays that they are cut. */
-function effectOf({ rules, effect, context }: NetworkFaultOptions, { before, after }: Counted): Effect {
+function effectOf({ rules, effect, context }: NetworkFaultOptions, counted: readonly Counted[]): Effect {
   const { services } = context.cluster;
   // Where there are services, nodes may be right without ever talking to each other, and then no cut can carry anything.
-  if (services && rules.some(rule => rule.cut) && after.every(({ sent }) => sent === 0)) {
+  if (services && rules.some(rule => rule.cut) && counted.every(({ after }) => after.sent === 0)) {
     return { tookEffect: true, evidence: `cut ${countOf(rules.length, 'link')} that the nodes never use` };
   }
   const isOfService = ({ from, to }: Link): boolean => services?.some(name => name === from || name === to) ?? false;
-  const measured = [...groupBy(rules.keys(), at => isOfService(rules[at] as Link))].map(([ofService, positions]) =>
-    measure(
-      positions.map(at => ({ before: before[at], after: after[at] })),
-      ofService ? 'delayed' : effect,
-    ),
-  );
+  const groups = groupBy(counted, ({ link }) => isOfService(link));
+  const measured = [...groups].map(([ofService, group]) => measure(group, ofService ? 'delayed' : effect));
   const tookEffect = measured.some(each => each.tookEffect);
   const shown = measured.filter(each => each.tookEffect === tookEffect);
   return { tookEffect, evidence: shown.map(({ evidence }) => evidence).join('; ') };
 }
 
-function measure(
-  counted: readonly Record<keyof Counted, LinkCounters | undefined>[],
-  effect: NetworkFaultOptions['effect'],
-): Effect {
+function measure(counted: readonly Counted[], effect: NetworkFaultOptions['effect']): Effect {
   const growth = (counter: keyof LinkCounters): number[] =>
-    counted.map(({ before, after }) => (after?.[counter] ?? 0) - (before?.[counter] ?? 0));
+    counted.map(({ before, after }) => after[counter] - (before?.[counter] ?? 0));
   const hits = growth(effect);
   const total = sum(hits);
   if (total > 0) {

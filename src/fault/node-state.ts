@@ -6,7 +6,7 @@ import { OrdealError } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
 import { type Clock, repeatUntil } from '../base/time.ts';
 import type { ProcessControl, ProcessState } from '../runtime/cluster.ts';
-import type { Effect } from './fault.ts';
+import type { Effect, FaultContext } from './fault.ts';
 
 /** The process of a node when a fault began (null when it never did), and now. */
 export interface ObservedProcess {
@@ -77,6 +77,12 @@ export async function awaitStatus(
 
 const signalWithinMs = 1_000;
 const betweenLooksMs = 20;
+
+/** Whether the node is dead or dies within a moment: a process may still be on its way out when the cause of its death is gone. */
+export async function diesSoon({ cluster, clock }: FaultContext, node: NodeName): Promise<boolean> {
+  const isDead = async (): Promise<boolean> => (await cluster.processes.inspect(node)).status === 'dead';
+  return await repeatUntil({ clock, withinMs: 500, everyMs: 100 }, isDead, Boolean);
+}
 
 /** Whether the process that ran when the fault began is gone, although another may run in its place. */
 export function deathOf({ before, now }: ObservedProcess): Effect {

@@ -164,7 +164,7 @@ function requirePossible(step: FaultStep, options: ExpandOptions): void {
   throw new OrdealError(`${why}; this cluster has ${nodes.length}`, {
     code: 'FAULT_IMPOSSIBLE',
     hint: 'run it with more nodes, or choose another nemesis',
-    ...(step.place ? { place: step.place } : {}),
+    place: step.place,
   });
 }
 

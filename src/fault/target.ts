@@ -114,7 +114,7 @@ export function checkTarget(target: string, nodes: readonly NodeName[], place?: 
   throw new OrdealError(`"${unknown ?? target}" is neither a target word nor a node`, {
     code: 'UNKNOWN_TARGET',
     hint: suggestion(unknown ?? target, known),
-    ...(place ? { place } : {}),
+    place,
   });
 }
 

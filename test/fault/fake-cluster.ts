@@ -353,7 +353,7 @@ export class FakeCluster implements Cluster {
       space: async node => {
         await this.before('space', node);
         const freeBytes = this.filled.get(node) ?? this.freeBytes;
-        return { freeBytes, totalBytes: 256 * mebibyte, entries: this.entries.get(node) ?? 14 };
+        return { freeBytes, entries: this.entries.get(node) ?? 14 };
       },
       wipe: async node => {
         await this.before('wipe', node);

@@ -12,8 +12,7 @@ import { formatBytes } from '../../base/bytes.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
-import { deathOf } from '../node-state.ts';
-import { restartAfter } from '../restart-after.ts';
+import { deathOf, diesSoon, revive } from '../node-state.ts';
 
 const schema = z.strictObject({
   freeBytes: z
@@ -37,7 +36,7 @@ export const diskFull: FaultKind = {
 const attempts = 3;
 
 function diskFullFault(context: FaultContext, freeBytes: number): Fault {
-  const { cluster, targets, clock } = context;
+  const { cluster, targets } = context;
   const disks = present(cluster.disks, 'the cluster has the capability disk');
   const freeBefore = new Map<NodeName, number>();
   return nodeFault({
@@ -61,6 +60,10 @@ function diskFullFault(context: FaultContext, freeBytes: number): Fault {
         left < had ? `${formatBytes(left)} of ${formatBytes(had)} still free` : `not filled, ${formatBytes(left)} free`;
       return { tookEffect: left < had, evidence: death.tookEffect ? `${room}, ${death.evidence}` : room };
     },
-    undo: node => restartAfter({ cluster, clock, node, removeCause: () => disks.release(node) }),
+    async undo(node) {
+      await disks.release(node);
+      await diesSoon(context, node);
+      await revive(cluster.processes, node);
+    },
   });
 }

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { CommandResult } from '../../runtime/cluster.ts';
-import { outcomeOf } from '../../runtime/command-result.ts';
+import { outcomeOf, requireSuccess } from '../../runtime/command-result.ts';
 import type { Effect, Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { deathOf, revive } from '../node-state.ts';
@@ -53,7 +53,7 @@ function execFault(context: FaultContext, { begin, end, proof }: z.output<typeof
       if (process.now.status === 'dead') return deathOf(process);
       if (!changed.has(node)) return { tookEffect: false, evidence: 'nothing was run' };
       const earlier = before.get(node);
-      if (proof === undefined || !earlier) return { tookEffect: true, evidence: `${quoted(begin)} succeeded` };
+      if (proof === undefined || !earlier) return { tookEffect: true, evidence: `\`${begin}\` succeeded` };
       return comparison(proof, earlier, await run(node, proof));
     },
     async undo(node) {
@@ -68,19 +68,11 @@ function execFault(context: FaultContext, { begin, end, proof }: z.output<typeof
   return { ...fault, patienceMs: 2 * commandMs + 5_000 };
 }
 
-function requireSuccess(text: string, result: CommandResult): void {
-  if (result.code !== 0) throw new Error(`${quoted(text)} ${outcomeOf(result)}`);
-}
-
 /** A proof that does not end proves nothing. */
 function comparison(proof: string, before: CommandResult, now: CommandResult): Effect {
   const known = before.code !== null && now.code !== null;
   return {
     tookEffect: known && (before.code === 0) !== (now.code === 0),
-    evidence: `before, ${quoted(proof)} ${outcomeOf(before)}; now it ${outcomeOf(now)}`,
+    evidence: `before, \`${proof}\` ${outcomeOf(before)}; now it ${outcomeOf(now)}`,
   };
-}
-
-function quoted(text: string): string {
-  return `\`${text}\``;
 }

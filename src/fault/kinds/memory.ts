@@ -13,8 +13,7 @@ import { formatBytes } from '../../base/bytes.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
-import { awaitStatus, deathOf } from '../node-state.ts';
-import { restartAfter } from '../restart-after.ts';
+import { awaitStatus, deathOf, diesSoon, revive } from '../node-state.ts';
 
 const schema = z.strictObject({
   /** The limit, as a part of what the node uses when the fault begins. */
@@ -81,16 +80,9 @@ function memoryFault(context: FaultContext, fraction: number): Fault {
       return { tookEffect: outOfMemory, evidence: `${death.evidence}, ${why} (${sizes})` };
     },
     async undo(node) {
-      let isOtherDeath = false;
-      await restartAfter({
-        cluster,
-        clock,
-        node,
-        removeCause: () => resources.limit(node, {}),
-        async onDeath() {
-          isOtherDeath = !(await resources.usage(node)).outOfMemory;
-        },
-      });
+      await resources.limit(node, {});
+      const isOtherDeath = (await diesSoon(context, node)) && !(await resources.usage(node)).outOfMemory;
+      await revive(processes, node);
       if (isOtherDeath) throw new Error('died, but not for lack of memory');
     },
   });

@@ -7,10 +7,9 @@
 import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
-import { hide } from '../../../base/secrets/secrets.ts';
 import { type Clock, withDeadline } from '../../../base/time.ts';
-import type { BackupControl, CommandControl, CommandResult, DiskControl } from '../../cluster.ts';
-import { outcomeOf } from '../../command-result.ts';
+import type { BackupControl, CommandControl, DiskControl } from '../../cluster.ts';
+import { requireSuccess } from '../../command-result.ts';
 import type { ContainerFiles, PackedFolder } from '../container/container-files.ts';
 import { holderData } from './holder.ts';
 import type { Pod } from './pod.ts';
@@ -68,10 +67,6 @@ export function backupControl({
       return (await disks.space(node)).entries;
     },
   };
-}
-
-function requireSuccess(command: string, result: CommandResult): void {
-  if (result.code !== 0) throw new Error(hide(`\`${command}\` ${outcomeOf(result)}`));
 }
 
 /** It has the labels of the node, so it is removed with the run whatever happens. With a terminal, its log is plain text. */
