@@ -43,112 +43,51 @@ interface PackingOptions {
 }
 
 export function pack(operations: ReportOperations, { ids, rows, rowOf }: PackingOptions): Packing {
-  const lanes = freeLanes(rows);
+  /** For each row, the last operation of each of its lanes. */
+  const lastOfLanes = Array.from({ length: rows }, (): number[] => []);
+  /** For each of `ids`, the number of its lane in its row. */
   const placeOf = new Uint8Array(ids.length);
-  const { call, completion, callTime, returnTime } = operations;
   let crowded = 0;
   for (let at = 0; at < ids.length; at++) {
     const id = ids[at] as number;
-    const end = completion[id] as number;
-    const place = lanes.take(rowOf(id), {
-      call: call[id] as number,
-      callTime: callTime[id] as number,
-      end: end < 0 ? never : end,
-      returnTime: returnTime[id] as number,
-    });
-    placeOf[at] = place.inRow;
-    if (place.wasTaken) crowded++;
+    const lasts = lastOfLanes[rowOf(id)] as number[];
+    let place = 0;
+    while (place < lasts.length && isRunning(operations, lasts[place] as number, id)) place++;
+    if (place === mostLanes) {
+      place = lasts.indexOf(Math.min(...lasts));
+      crowded++;
+    }
+    lasts[place] = id;
+    placeOf[at] = place;
   }
-  const byLane = sorted({ operations, ids, placeOf, rowOf, rowLanes: lanes.firstOfRows() });
+  const rowLanes = new Int32Array(rows + 1);
+  lastOfLanes.forEach((lasts, row) => {
+    rowLanes[row + 1] = (rowLanes[row] as number) + lasts.length;
+  });
+  const byLane = sorted(operations, ids, { placeOf, rowOf, rowLanes });
   return { ...byLane, ...outcomesOf(operations, byLane), rows, crowded };
 }
 
-const never = 2 ** 31;
-
-interface Place {
-  /** Number of the lane in its row. */
-  inRow: number;
-  /** Whether all lanes were taken. */
-  wasTaken: boolean;
-}
-
-interface Span {
-  readonly call: number;
-  readonly callTime: number;
-  readonly end: number;
-  readonly returnTime: number;
-}
-
-interface FreeLanes {
-  /** Always returns the same object, to save allocations. */
-  readonly take: (row: number, span: Span) => Readonly<Place>;
-  readonly firstOfRows: () => Int32Array;
-}
-
-/** Keeps until when each lane is taken. The lanes of a row are a linked list, because most rows have few. */
-function freeLanes(rows: number): FreeLanes {
-  const first = new Int32Array(rows).fill(-1);
-  const counts = new Int32Array(rows);
-  const next: number[] = [];
-  const until: number[] = [];
-  const untilTime: number[] = [];
-  const since: number[] = [];
-  const place: Place = { inRow: 0, wasTaken: false };
-  const add = (row: number, last: number): number => {
-    const lane = next.push(-1) - 1;
-    if (last < 0) first[row] = lane;
-    else next[last] = lane;
-    counts[row] = (counts[row] as number) + 1;
-    return lane;
-  };
-  const oldest = (row: number): number => {
-    let found = first[row] as number;
-    let inRow = 0;
-    place.inRow = 0;
-    for (let lane = found; lane >= 0; lane = next[lane] as number, inRow++) {
-      if ((since[lane] as number) >= (since[found] as number)) continue;
-      [found, place.inRow] = [lane, inRow];
-    }
-    return found;
-  };
-  return {
-    take: (row, { call, callTime, end, returnTime }) => {
-      let lane = first[row] as number;
-      let last = -1;
-      place.inRow = 0;
-      while (lane >= 0 && (until[lane] as number) > call && (untilTime[lane] as number) > callTime) {
-        last = lane;
-        lane = next[lane] as number;
-        place.inRow++;
-      }
-      place.wasTaken = lane < 0 && place.inRow === mostLanes;
-      if (place.wasTaken) lane = oldest(row);
-      else if (lane < 0) lane = add(row, last);
-      until[lane] = end;
-      untilTime[lane] = returnTime;
-      since[lane] = call;
-      return place;
-    },
-    firstOfRows: () => {
-      const starts = new Int32Array(rows + 1);
-      for (let row = 0; row < rows; row++) starts[row + 1] = (starts[row] as number) + (counts[row] as number);
-      return starts;
-    },
-  };
+/** Whether the earlier operation has not ended when the later one is invoked. */
+function isRunning(
+  { call, completion, callTime, returnTime }: ReportOperations,
+  earlier: number,
+  later: number,
+): boolean {
+  const end = completion[earlier] as number;
+  return (end < 0 || end > (call[later] as number)) && (returnTime[earlier] as number) > (callTime[later] as number);
 }
 
 type Sorted = Pick<Packing, 'rowLanes' | 'laneIds' | 'ids' | 'laneOf'>;
 
-interface Sorting {
-  readonly operations: ReportOperations;
-  readonly ids: Int32Array;
+interface Places {
   readonly placeOf: Uint8Array;
   readonly rowOf: (id: number) => number;
   readonly rowLanes: Int32Array;
 }
 
 /** Sorts the operations by lane. Within a lane they stay in order. */
-function sorted({ operations, ids, placeOf, rowOf, rowLanes }: Sorting): Sorted {
+function sorted(operations: ReportOperations, ids: Int32Array, { placeOf, rowOf, rowLanes }: Places): Sorted {
   const lanes = rowLanes.at(-1) as number;
   const laneOf = new Int32Array(operations.length).fill(-1);
   const laneIds = new Int32Array(lanes + 1);
