@@ -3,6 +3,7 @@
  */
 import type { IndexData, IndexFinding, IndexRun } from '../../many-runs/data.ts';
 import { combinationName } from '../../many-runs/words.ts';
+import { remembered } from '../parts/remembered.ts';
 import { filters, type State, type View } from './state.ts';
 
 /** The name of a finding in links. */
@@ -14,13 +15,9 @@ export function findingName({ signature, system }: IndexFinding): string {
 export function shownRuns(data: IndexData, state: State): () => readonly number[] {
   const texts: (string | undefined)[] = [];
   const textOf = (at: number): string => (texts[at] ??= searchedText(data, data.runs[at] as IndexRun));
-  let last: { readonly filters: string; readonly runs: readonly number[] } | null = null;
-  return () => {
-    const { view } = state;
-    const current = JSON.stringify(filters.map(name => view[name]));
-    if (last?.filters !== current) last = { filters: current, runs: select(data, view, textOf) };
-    return last.runs;
-  };
+  // The arguments only decide whether the last result is still valid.
+  const selected = remembered((..._filters: readonly string[]) => select(data, state.view, textOf));
+  return () => selected(...filters.map(name => state.view[name]));
 }
 
 function select(data: IndexData, view: View, textOf: (at: number) => string): readonly number[] {

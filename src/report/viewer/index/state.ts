@@ -4,47 +4,35 @@
  */
 import { type SharedState, sharedState } from '../parts/state.ts';
 
-export interface View {
+const first = {
   /** The panel that a link leads to; "" for none. */
-  readonly at: string;
-  /** The cell of the grid whose runs are listed; see `cellName`. */
-  readonly cell: string;
-  /** Path of the run that is open in the table. */
-  readonly run: string;
-  /** Filters of the runs in all panels; "" shows all. */
-  readonly verdict: string;
-  readonly system: string;
-  readonly workload: string;
-  readonly nemesis: string;
-  readonly night: string;
-  /** See `findingName`. */
-  readonly finding: string;
-  /** Words that must occur in what is known of a run. */
-  readonly text: string;
-  /** Column by which the table is sorted; with a minus in front, in descending order. */
-  readonly sort: string;
-}
-
-export type State = SharedState<View>;
-
-export const filters = ['verdict', 'system', 'workload', 'nemesis', 'night', 'finding', 'text'] as const;
-
-const first: View = {
   at: '',
+  /** The cell of the grid whose runs are listed; see `cellName`. */
   cell: '',
+  /** Path of the run that is open in the table. */
   run: '',
+  /** Filters of the runs in all panels; "" shows all. */
   verdict: '',
   system: '',
   workload: '',
   nemesis: '',
   night: '',
+  /** See `findingName`. */
   finding: '',
+  /** Words that must occur in what is known of a run. */
   text: '',
+  /** Column by which the table is sorted; with a minus in front, in descending order. */
   sort: '-started',
 };
+
+export type View = Readonly<typeof first>;
+
+export type State = SharedState<View>;
+
+export const filters = ['verdict', 'system', 'workload', 'nemesis', 'night', 'finding', 'text'] as const;
 
 export const unfiltered: Partial<View> = Object.fromEntries(filters.map(name => [name, '']));
 
 export function createState(): State {
-  return sharedState({ first });
+  return sharedState<View>({ first });
 }

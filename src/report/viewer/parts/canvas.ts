@@ -67,9 +67,12 @@ export function createCanvas({ height: firstHeight, label, draw }: CanvasOptions
   return { element: canvas, redraw, setHeight };
 }
 
-export interface Box {
+export interface Point {
   readonly x: number;
   readonly y: number;
+}
+
+export interface Box extends Point {
   readonly width: number;
   readonly height: number;
 }
@@ -81,9 +84,9 @@ export function clip(context: CanvasRenderingContext2D, { x, y, width, height }:
   context.clip();
 }
 
-type Point = readonly [x: number, y: number];
+type Pair = readonly [x: number, y: number];
 
-export function strokeLine(context: CanvasRenderingContext2D, from: Point, to: Point): void {
+export function strokeLine(context: CanvasRenderingContext2D, from: Pair, to: Pair): void {
   context.beginPath();
   context.moveTo(...from);
   context.lineTo(...to);

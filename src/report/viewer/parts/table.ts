@@ -22,6 +22,18 @@ export function tableHead(...headings: readonly Heading[]): HTMLElement {
   return element('thead', {}, element('tr', {}, ...cells));
 }
 
+/** Content that is not a cell yet gets one. */
+export function tableRow(...cells: readonly (Node | string | null)[]): HTMLElement {
+  const wrapped = cells.map(cell =>
+    cell === null || cell instanceof HTMLTableCellElement ? cell : element('td', {}, cell),
+  );
+  return element('tr', {}, ...wrapped);
+}
+
+export function rowHeading(name: string): HTMLElement {
+  return element('th', { scope: 'row' }, name);
+}
+
 export function numberHeading(name: string): HTMLElement {
   return element('th', { scope: 'col', class: 'number' }, name);
 }

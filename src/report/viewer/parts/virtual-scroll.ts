@@ -22,13 +22,8 @@ export interface VirtualScroll {
   reveal(top: number, bottom: number): void;
 }
 
-interface VirtualScrollOptions {
-  /** The visible part. */
-  readonly content: HTMLElement;
-  readonly onScroll: () => void;
-}
-
-export function virtualScroll({ content, onScroll }: VirtualScrollOptions): VirtualScroll {
+/** `content` is the visible part. */
+export function virtualScroll(content: HTMLElement, onScroll: () => void): VirtualScroll {
   const spacer = element('div', { class: 'spacer', role: 'presentation' });
   const box = element('div', { class: 'virtual-scroll' }, content, spacer);
   content.classList.add('visible-part');

@@ -3,9 +3,10 @@
  */
 import { assertionsFunction } from '../../../history/own-tests/assertions.ts';
 import { decodeReport } from '../../page/decode.ts';
+import { element } from '../parts/dom.ts';
 import { openPage } from '../parts/open-page.ts';
 import { bindShortcuts } from '../parts/shortcuts.ts';
-import { contents } from './contents.ts';
+import { viewLink } from '../parts/state.ts';
 import { convergence } from './convergence/convergence.ts';
 import { counterexample } from './counterexample/counterexample.ts';
 import { detail } from './detail/detail.ts';
@@ -24,7 +25,7 @@ import type { Context, CreatePanel } from './panel.ts';
 import { properties } from './properties.ts';
 import { setup } from './setup/setup.ts';
 import { staleness } from './staleness/staleness.ts';
-import { createState } from './state.ts';
+import { createState, type State } from './state.ts';
 import { table } from './table/table.ts';
 import { throughput } from './throughput/throughput.ts';
 import { timeline } from './timeline/timeline.ts';
@@ -65,3 +66,11 @@ openPage(async (payload, main) => {
   bindShortcuts(shortcuts, context);
   return state;
 });
+
+/** Links to the panels, below the verdict. */
+function contents(shown: readonly HTMLElement[], state: State): HTMLElement {
+  const links = shown.flatMap(({ id, firstElementChild: title }) =>
+    title?.tagName === 'H2' ? [viewLink(state, { at: id }, title.firstChild?.textContent ?? '')] : [],
+  );
+  return element('nav', { class: 'contents', 'aria-label': 'on this page' }, ...links);
+}

@@ -5,7 +5,7 @@ import type { Property } from '../../../checker/checker.ts';
 import { showForeign } from '../../format.ts';
 import { element } from '../parts/dom.ts';
 import { frame } from '../parts/frame.ts';
-import { dataTable } from '../parts/table.ts';
+import { dataTable, rowHeading, tableRow } from '../parts/table.ts';
 import type { Context } from './panel.ts';
 
 const order: readonly Property['state'][] = ['fails', 'missing', 'holds'];
@@ -26,10 +26,6 @@ export function properties({ report, state }: Context): HTMLElement | null {
 }
 
 function row({ name, state, lacks }: Property): HTMLElement {
-  return element(
-    'tr',
-    {},
-    element('th', { scope: 'row' }, showForeign(name, 200)),
-    element('td', { class: state === 'holds' ? '' : 'doubtful' }, lacks ?? state),
-  );
+  const result = element('td', { class: state === 'holds' ? '' : 'doubtful' }, lacks ?? state);
+  return tableRow(rowHeading(showForeign(name, 200)), result);
 }

@@ -41,7 +41,7 @@ const index = indexMessages(messages, ['n1', 'n2']);
 
 test('finds the messages that were on their way in the time range, with or without those of clients', () => {
   const between = (from: number, to: number, withClients: boolean): readonly number[] =>
-    messagesBetween({ messages, index }, { from, to, withClients });
+    messagesBetween(index, { from, to, withClients });
   expect(between(0, 100, true)).toEqual([0, 1, 2, 3, 4]);
   expect(between(0, 100, false)).toEqual([1, 2, 3]);
   expect(between(65, 80, true)).toEqual([1, 4]);
@@ -92,13 +92,9 @@ describe('of too many messages', () => {
 });
 
 test('lifelines are nodes, services and clients, in this order; many clients share one', () => {
-  const source = { messages, index, nodes: ['n1', 'n2'] };
-  expect(lifelinesOf(source, [0, 3]).lines.map(({ name }) => name)).toEqual(['n1', 'n2', 'lin-kv', 'c1']);
+  expect(lifelinesOf(index, [0, 3]).lines.map(({ name }) => name)).toEqual(['n1', 'n2', 'lin-kv', 'c1']);
   const crowd = messagesOf(Array.from({ length: 9 }, (_, at): Sent => [`c${at + 1}`, 'n1', at, at, 'read']));
-  const { lines } = lifelinesOf(
-    { messages: crowd, index: indexMessages(crowd, ['n1']), nodes: ['n1'] },
-    [0, 1, 2, 3, 4, 5, 6, 7, 8],
-  );
+  const { lines } = lifelinesOf(indexMessages(crowd, ['n1']), [0, 1, 2, 3, 4, 5, 6, 7, 8]);
   expect(lines.map(({ name }) => name)).toEqual(['n1', '9 clients']);
 });
 
@@ -111,6 +107,6 @@ test('the client of an operation is known if only one client sent that request t
     nodes: ['n1'],
     functions: ['read'],
   } as unknown as ReportOperations;
-  expect(operationClient({ operations, messages, index }, 0)).toBe(messages.names.indexOf('c1'));
-  expect(operationClient({ operations, messages, index }, 1)).toBeNull();
+  expect(operationClient(index, operations, 0)).toBe(messages.names.indexOf('c1'));
+  expect(operationClient(index, operations, 1)).toBeNull();
 });

@@ -43,19 +43,12 @@ export function findings({ data, state }: Context): HTMLElement | null {
 function findingRow(finding: IndexFinding, { data, state }: Pick<Context, 'data' | 'state'>): HTMLElement {
   const { status, title, signature, planted, runs, smallest, example } = finding;
   const [first, last] = [data.runs[runs[0] ?? -1], data.runs[runs.at(-1) ?? -1]];
-  const showThem = button(
-    `show ${countOf(runs.length, 'run')}`,
-    () => showRuns(state, { finding: findingName(finding) }),
-    { class: 'link' },
-  );
+  const showThem = (): void => showRuns(state, { finding: findingName(finding) });
+  const badge = isNews(finding) ? 'badge news-badge' : `badge s-${status}`;
   return element(
     'tr',
     { id: placeName('finding', findingName(finding)) },
-    element(
-      'td',
-      {},
-      element('span', { class: isNews(finding) ? 'badge news-badge' : `badge s-${status}` }, statusWords[status]),
-    ),
+    element('td', {}, element('span', { class: badge }, statusWords[status])),
     element(
       'td',
       { class: 'what' },
@@ -73,7 +66,7 @@ function findingRow(finding: IndexFinding, { data, state }: Pick<Context, 'data'
       {},
       frequencyInWords(finding),
       ...[chanceInWords(finding), statusInWords(finding)].map(line => element('div', { class: 'faint' }, line)),
-      showThem,
+      button(`show ${countOf(runs.length, 'run')}`, showThem, { class: 'link' }),
     ),
     element(
       'td',

@@ -8,7 +8,7 @@ import { faultInWords, type Gap, gapCommand, gapsOf, testedInWords } from '../..
 import { command } from '../../parts/copy.ts';
 import { button, element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
-import { dataTable } from '../../parts/table.ts';
+import { dataTable, rowHeading, tableRow } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 
 const hint =
@@ -29,13 +29,9 @@ function systemPart(tested: Tested): HTMLElement {
       const label = `${faultInWords(fault)} under ${workload} was never tested`;
       return runs > 0
         ? element('td', { class: 'was-tested' }, showCount(runs))
-        : element(
-            'td',
-            {},
-            button('never', () => show({ workload, fault }), { class: 'link faint', 'aria-label': label }),
-          );
+        : button('never', () => show({ workload, fault }), { class: 'link faint', 'aria-label': label });
     });
-    return element('tr', {}, element('th', { scope: 'row' }, faultInWords(fault)), ...cells);
+    return tableRow(rowHeading(faultInWords(fault)), ...cells);
   });
   const [nearest] = gapsOf(tested);
   if (nearest) show(nearest);

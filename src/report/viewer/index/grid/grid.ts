@@ -14,6 +14,7 @@ import { frame } from '../../parts/frame.ts';
 import { tableHead } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 import { runCard } from '../run-card.ts';
+import { filters } from '../state.ts';
 import { verdictMarksOf } from '../verdict-mark.ts';
 import { bindArrowKeys } from './arrow-keys.ts';
 
@@ -23,14 +24,12 @@ const hint =
 export function grid(context: Context): HTMLElement {
   const { state } = context;
   const scroller = element('div', { class: 'scroll-x grid-scroll' });
-  let drawn: readonly number[] | null = null;
   const draw = (): void => {
     const shown = context.shown();
     const { scrollLeft } = scroller;
     const focused = document.activeElement?.getAttribute('data-cell');
     fill(scroller, shown.length === 0 ? element('p', {}, 'No run passes the filters.') : gridTable(context));
     scroller.scrollLeft = scrollLeft;
-    drawn = shown;
     buttonOf(scroller, focused)?.focus();
   };
   draw();
@@ -39,9 +38,7 @@ export function grid(context: Context): HTMLElement {
     scroller.scrollLeft = scroller.scrollWidth;
     buttonOf(scroller, state.view.cell)?.scrollIntoView({ block: 'center' });
   });
-  state.subscribe((_, changed) => {
-    if (changed.has('cell') || context.shown() !== drawn) draw();
-  });
+  state.watch([...filters, 'cell'], draw);
   bindArrowKeys(scroller);
   return frame({ id: 'grid', title: 'Results by night', hint, state }, scroller);
 }

@@ -8,6 +8,7 @@ import { frame } from '../../parts/frame.ts';
 import { tableHead } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 import { runCard } from '../run-card.ts';
+import { filters } from '../state.ts';
 import { type Column, columns } from './columns.ts';
 
 const hint = 'Click a heading to sort, the triangle to see a run in full, and the seed to open its report.';
@@ -19,12 +20,8 @@ export function table(context: Context): HTMLElement {
   const whole = element('table', { class: 'all-runs' });
   const rest = element('p', { class: 'rest' });
   let limit = rowsAtFirst;
-  let drawn: readonly number[] | null = null;
   const draw = (): void => {
-    const shown = context.shown();
-    if (shown !== drawn) limit = rowsAtFirst;
-    drawn = shown;
-    const sorted = sortRuns(shown, data, state.view.sort);
+    const sorted = sortRuns(context.shown(), data, state.view.sort);
     const linked = sorted.findIndex(at => data.runs[at]?.path === state.view.run);
     limit = Math.max(limit, linked + 1);
     const focused = document.activeElement?.getAttribute('data-focus');
@@ -40,9 +37,10 @@ export function table(context: Context): HTMLElement {
     draw();
   };
   draw();
-  state.subscribe((_, changed) => {
-    if (changed.has('run') || changed.has('sort') || context.shown() !== drawn) draw();
+  state.watch(filters, () => {
+    limit = rowsAtFirst;
   });
+  state.watch([...filters, 'run', 'sort'], draw);
   return frame({ id: 'runs', title: 'All runs', hint, state }, element('div', { class: 'scroll-x' }, whole), rest);
 }
 

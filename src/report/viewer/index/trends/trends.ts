@@ -9,6 +9,7 @@ import { element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
 import { type Context, placeName } from '../panel.ts';
+import { filters } from '../state.ts';
 import { chart } from './chart.ts';
 
 const hint =
@@ -24,18 +25,14 @@ export function trends(context: Context): HTMLElement | null {
     return trendRow(data, at, new Set(names));
   });
   const list = element('div', { class: 'trends' });
-  let drawn: readonly number[] | null = null;
   const draw = (): void => {
-    const shown = context.shown();
-    if (shown === drawn) return;
-    drawn = shown;
     const runsOf = data.combinations.map((): number[] => []);
-    for (const at of shown) if (isMeasured(data, at)) runsOf[data.runs[at]?.combination ?? -1]?.push(at);
+    for (const at of context.shown()) if (isMeasured(data, at)) runsOf[data.runs[at]?.combination ?? -1]?.push(at);
     fill(list, ...rows.flatMap((row, at) => (runsOf[at]?.length ? [row.element] : [])));
     for (const [at, row] of rows.entries()) row.show(runsOf[at] ?? []);
   };
   draw();
-  state.subscribe(draw);
+  state.watch(filters, draw);
   return frame({ id: 'trends', title: 'Trends', hint, state }, list);
 }
 

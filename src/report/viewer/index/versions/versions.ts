@@ -5,7 +5,7 @@ import { showForeign } from '../../../format.ts';
 import { versionHeads, versionTables } from '../../../many-runs/versions.ts';
 import { element } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
-import { dataTable } from '../../parts/table.ts';
+import { dataTable, tableRow } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 
 const hint =
@@ -14,7 +14,7 @@ const hint =
 
 export function versions({ data, state }: Context): HTMLElement | null {
   const tables = versionTables(data).flatMap(({ title, rows }) => {
-    const body = rows.map(cells => element('tr', {}, ...cells.map(cell => element('td', {}, showForeign(cell, 200)))));
+    const body = rows.map(cells => tableRow(...cells.map(cell => showForeign(cell, 200))));
     const table = dataTable('all-runs', versionHeads, body);
     return [element('h3', {}, showForeign(title, 200)), element('div', { class: 'scroll-x' }, table)];
   });

@@ -8,7 +8,7 @@
 import type { ReportFault } from '../../../data.ts';
 import { type Box, colour } from '../../parts/canvas.ts';
 import { hatch } from './hatch.ts';
-import { plotRange } from './plot.ts';
+import { plotRange, type TimePaint } from './plot.ts';
 import type { TimeScale } from './time-scale.ts';
 
 interface Rows {
@@ -16,12 +16,7 @@ interface Rows {
   readonly height: number;
 }
 
-export function drawFaults(
-  context: CanvasRenderingContext2D,
-  scale: TimeScale,
-  faults: readonly ReportFault[],
-  rows: Rows,
-): void {
+export function drawFaults({ context, scale }: TimePaint, faults: readonly ReportFault[], rows: Rows): void {
   for (const fault of faults) {
     const box = faultBox(fault, scale, rows);
     if (box) drawFault(context, fault, box);
@@ -41,11 +36,7 @@ export function faultBox(fault: ReportFault, scale: TimeScale, { top, height }: 
   return { x: begin, y: top, width: Math.max(end - begin, 2), height };
 }
 
-export function drawFault(
-  context: CanvasRenderingContext2D,
-  { tookEffect }: Pick<ReportFault, 'tookEffect'>,
-  box: Box,
-): void {
+export function drawFault(context: CanvasRenderingContext2D, { tookEffect }: ReportFault, box: Box): void {
   const { x, y, width, height } = box;
   if (tookEffect === true) {
     context.fillStyle = colour('fault-shade');

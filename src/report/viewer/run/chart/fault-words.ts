@@ -9,9 +9,7 @@ export function faultWords(fault: ReportFault): string {
   return showForeign(describeFault(fault), 80);
 }
 
-export function effectWords({
-  tookEffect,
-}: Pick<ReportFault, 'tookEffect'>): 'took effect' | 'no effect' | 'not measured' {
+export function effectWords({ tookEffect }: Pick<ReportFault, 'tookEffect'>): string {
   return tookEffect === null ? 'not measured' : tookEffect ? 'took effect' : 'no effect';
 }
 

@@ -2,6 +2,7 @@
  * The time under the pointer, which every panel with a time axis marks. It changes all the time and is not part of a
  * link, so it is not kept in `state.ts`.
  */
+import { isOnAxis, type TimeScale } from './time-scale.ts';
 
 type Listener = (time: number | null) => void;
 
@@ -25,6 +26,18 @@ export function setHoverTime(time: number | null): void {
 /** The listener is called in the next frame after a change. */
 export function onHoverTime(listener: Listener): void {
   listeners.add(listener);
+}
+
+/**
+ * Marks the time with a vertical line. The pointer moves often and drawing is expensive, so the line is the CSS
+ * background of the canvas: nothing is redrawn.
+ */
+export function moveCrosshair(canvas: HTMLCanvasElement, scale: TimeScale): void {
+  const x = hovered === null ? null : scale.x(hovered);
+  canvas.style.background =
+    x !== null && isOnAxis(scale, x)
+      ? `linear-gradient(var(--faint), var(--faint)) ${Math.round(x)}px 0 / 1px 100% no-repeat`
+      : '';
 }
 
 function notify(): void {

@@ -4,12 +4,11 @@
  *
  * A canvas that is far outside the window is not drawn until it comes near: there are many panels and one reader.
  */
-import { type Canvas, createCanvas } from '../../parts/canvas.ts';
+import { type Canvas, createCanvas, type Paint } from '../../parts/canvas.ts';
 import type { Context } from '../panel.ts';
-import { moveCrosshair } from './crosshair.ts';
 import { drawFaults } from './fault-shade.ts';
 import { bindGestures, type Selection, type TimePoint } from './gestures.ts';
-import { onHoverTime } from './hover.ts';
+import { moveCrosshair, onHoverTime } from './hover.ts';
 import { plotRange, type TimePaint } from './plot.ts';
 import { isNarrow, type TimeScale, tickLabel, timeScale, timeTicks } from './time-scale.ts';
 
@@ -40,7 +39,7 @@ export function timeCanvas({ context, height, label, draw, onPoint, onClick }: T
       isStale = !isNear && !paper.matches;
       if (isStale) return;
       const scale = scaleOf(paint.width);
-      drawFaults(paint.context, scale, report.data.faults, { top: 0, height: paint.height - axisHeight });
+      drawFaults({ ...paint, scale }, report.data.faults, { top: 0, height: paint.height - axisHeight });
       paint.context.save();
       draw({ ...paint, scale });
       paint.context.restore();
@@ -76,10 +75,7 @@ export function timeCanvas({ context, height, label, draw, onPoint, onClick }: T
 }
 
 /** Draws the time axis at the lower edge of the canvas, and a vertical line for each label. */
-export function drawTimeAxis(
-  { context, colour, scale, height }: TimePaint,
-  { hasTimes }: { readonly hasTimes: boolean },
-): void {
+export function drawTimeAxis({ context, colour, scale, height }: TimePaint, hasTimes: boolean): void {
   const { left, right } = plotRange(scale.width);
   const y = height - axisHeight;
   // Labels have more digits when the view is zoomed in, so there is room for fewer of them.
@@ -100,10 +96,7 @@ export function drawTimeAxis(
   context.restore();
 }
 
-function drawSelection(
-  { context, colour, height }: Pick<TimePaint, 'context' | 'colour' | 'height'>,
-  { left, right }: Selection,
-): void {
+function drawSelection({ context, colour, height }: Paint, { left, right }: Selection): void {
   context.fillStyle = colour('selection');
   context.fillRect(left, 0, right - left, height);
   context.fillStyle = colour('select');

@@ -9,7 +9,7 @@ import { countOf, enumerate, showCount } from '../../../../base/text.ts';
 import type { Divergence, Lack } from '../../../../checker/convergence/divergence/divergence.ts';
 import { showForeign } from '../../../format.ts';
 import { button, element, fill } from '../../parts/dom.ts';
-import { tableHead } from '../../parts/table.ts';
+import { rowHeading, tableHead, tableRow } from '../../parts/table.ts';
 import { nodeName } from '../chart/node-look.ts';
 import { type ElementRow, elementRows, isElement } from './element-rows.ts';
 import { type FinalPhase, showSince } from './final-phase.ts';
@@ -56,21 +56,18 @@ function answerRow(subject: Subject, phase: FinalPhase): HTMLElement {
     if (answer === null) return silentCell(isOther);
     return lacks ? setCell(answer, lacks[at] ?? null) : valueCell(answer, isOther ? usual : null);
   });
-  return row(subjectWords(subject), cells, resultCell(agreedAt, phase));
+  return tableRow(rowHeading(subjectWords(subject)), ...cells, resultCell(agreedAt, phase));
 }
 
 /** `elements 3, 7 and 12`, and for each node `holds` or `lacks`. */
 function elementRow({ elements, holds, agreedAt }: ElementRow, phase: FinalPhase): HTMLElement {
   const names = enumerate(elements.map(name => showForeign(name, 40)));
+  const subject = `${elements.length === 1 ? 'element' : 'elements'} ${names}`;
   const cells = holds.map(isHeld => {
     if (isHeld === null) return silentCell(agreedAt === null);
     return isHeld ? element('td', {}, 'holds') : element('td', { class: 'lacking' }, element('strong', {}, 'lacks'));
   });
-  return row(`${elements.length === 1 ? 'element' : 'elements'} ${names}`, cells, resultCell(agreedAt, phase));
-}
-
-function row(subject: string, cells: readonly HTMLElement[], result: HTMLElement): HTMLElement {
-  return element('tr', {}, element('th', { scope: 'row' }, subject), ...cells, result);
+  return tableRow(rowHeading(subject), ...cells, resultCell(agreedAt, phase));
 }
 
 function resultCell(agreedAt: number | null, phase: FinalPhase): HTMLElement {

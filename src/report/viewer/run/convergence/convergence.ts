@@ -18,10 +18,9 @@ export function convergence({ report, state }: Context): HTMLElement | null {
   if (divergence === null) return null;
   const phase = finalPhaseOf(report.data, divergence);
   const silent = silentSentence(divergence);
-  const differed = divergence.subjects.length + divergence.leftOut > 0;
   const hasConverged = divergence.agreedAt !== null;
-  return frame(
-    { id: 'convergence', title: 'Convergence', ...(differed ? { hint } : {}), state },
+  const heading = { id: 'convergence', title: 'Convergence', state };
+  const answer = [
     element(
       'p',
       { class: hasConverged ? 'answer good' : 'answer bad' },
@@ -29,16 +28,14 @@ export function convergence({ report, state }: Context): HTMLElement | null {
       convergenceSentence(divergence, phase),
     ),
     silent === null ? null : element('p', { class: 'aside' }, showForeign(silent, 400)),
-    ...(differed
-      ? [
-          distanceChart({ divergence, phase, phases }),
-          element(
-            'p',
-            { class: 'controls' },
-            button('show this time in all panels', () => state.set({ from: phase.from, to: phase.to })),
-          ),
-          answerMatrix(divergence, phase),
-        ]
-      : []),
+  ];
+  if (divergence.subjects.length + divergence.leftOut === 0) return frame(heading, ...answer);
+  const show = button('show this time in all panels', () => state.set({ from: phase.from, to: phase.to }));
+  return frame(
+    { ...heading, hint },
+    ...answer,
+    distanceChart({ divergence, phase, phases }),
+    element('p', { class: 'controls' }, show),
+    answerMatrix(divergence, phase),
   );
 }

@@ -8,12 +8,7 @@ import { button, element } from '../../parts/dom.ts';
 import type { Context } from '../panel.ts';
 import { clamped } from './orders.ts';
 
-interface AnomalyList {
-  readonly element: HTMLElement;
-  update(): void;
-}
-
-export function anomalyList({ report, state }: Context, found: readonly FoundAnomaly[]): AnomalyList {
+export function anomalyList({ report, state }: Context, found: readonly FoundAnomaly[]): HTMLElement {
   const current = () => clamped(state.view.anomaly, found.length);
   const show = (anomaly: number): void => state.set({ anomaly, order: 0, step: null });
   const turn = (by: number): void => show((current() + by + found.length) % found.length);
@@ -28,27 +23,22 @@ export function anomalyList({ report, state }: Context, found: readonly FoundAno
   const which = element('span', { class: 'which', 'aria-live': 'polite' });
   const list = element('ol', { class: 'list' }, ...items.map(item => element('li', {}, item)));
   const { anomalies: leftOut } = report.data.leftOut;
-  return {
-    element: element(
-      'nav',
-      { class: 'anomalies', 'aria-label': 'anomalies' },
-      element(
-        'div',
-        { class: 'turns' },
-        which,
-        button('‹ previous', () => turn(-1)),
-        button('next ›', () => turn(1)),
-      ),
-      list,
-      leftOut > 0 ? element('p', { class: 'hint' }, `${showCount(leftOut)} more in verdict.json.`) : null,
-    ),
-    update: () => {
-      which.textContent = `Anomaly ${current() + 1} of ${found.length}`;
-      items.forEach((item, index) => item.setAttribute('aria-current', String(index === current())));
-      const item = items[current()];
-      if (item) list.scrollTop = item.offsetTop - list.clientHeight / 2;
-    },
+  const update = (): void => {
+    which.textContent = `Anomaly ${current() + 1} of ${found.length}`;
+    items.forEach((item, index) => item.setAttribute('aria-current', String(index === current())));
+    const item = items[current()];
+    if (item) list.scrollTop = item.offsetTop - list.clientHeight / 2;
   };
+  update();
+  state.watch(['anomaly'], update);
+  const turns = [button('‹ previous', () => turn(-1)), button('next ›', () => turn(1))];
+  return element(
+    'nav',
+    { class: 'anomalies', 'aria-label': 'anomalies' },
+    element('div', { class: 'turns' }, which, ...turns),
+    list,
+    leftOut > 0 ? element('p', { class: 'hint' }, `${showCount(leftOut)} more in verdict.json.`) : null,
+  );
 }
 
 /** `not-linearizable on key "x"` */

@@ -70,10 +70,7 @@ function drawn(
   });
   const start = order ? startOf({ anyStart }, order) : '';
   const attempt = order ? attemptOf({ scene, order, precedence, start, step: stepOf(state.view.step, order) }) : null;
-  const refused = order?.next.filter(one => one.refused !== null).map(({ operation }) => operation) ?? [];
-  const blocked = new Set(refused.filter(position => bars.some(bar => bar.position === position && !bar.mayBeLater)));
-  const label = `${bars.length} operations of ${scene.lanes.length} processes, from left to right in time`;
-  return drawPicture({ scene, axis, attempt, blocked, label });
+  return drawPicture({ scene, axis, attempt });
 }
 
 function widthOf(bar: Bar): number {

@@ -3,12 +3,11 @@
  */
 import { countOf } from '../../../../base/text.ts';
 import { clearestFirst, type FoundAnomaly } from '../../../anomalies.ts';
-import { element } from '../../parts/dom.ts';
+import { button, element } from '../../parts/dom.ts';
 import type { Context } from '../panel.ts';
-import type { View } from '../state.ts';
+import type { State, View } from '../state.ts';
 import { anomalyName } from './anomaly-list.ts';
 import { anomalyPicture, mostShades } from './anomaly-picture.ts';
-import { axisToggle } from './axis-toggle.ts';
 import { barsOf, isWeakened } from './bars.ts';
 import { cyclePicture } from './cycle.ts';
 import { howToRead } from './how-to-read.ts';
@@ -67,6 +66,19 @@ export function anomalyView(context: Context, anomaly: FoundAnomaly): AnomalyVie
       if (changed.has('order') || changed.has('step') || changed.has('axis')) picture.draw();
     },
   };
+}
+
+/** Switches the picture between showing only the order of events and the scale of time. */
+function axisToggle(state: State): { readonly element: HTMLElement; readonly update: () => void } {
+  const byOrder = button('order only', () => state.set({ axis: 'order' }));
+  const byTime = button('to scale', () => state.set({ axis: 'time' }));
+  const update = (): void => {
+    byOrder.setAttribute('aria-pressed', String(state.view.axis === 'order'));
+    byTime.setAttribute('aria-pressed', String(state.view.axis === 'time'));
+  };
+  update();
+  const group = element('div', { class: 'axes', role: 'group', 'aria-label': 'horizontal axis' }, byOrder, byTime);
+  return { element: group, update };
 }
 
 const weakenedHint =

@@ -37,6 +37,8 @@ export interface Attempt {
   readonly stretches: readonly Stretch[];
   /** Operations that would have to come next, and are invalid. Empty until all steps are taken. */
   readonly refused: readonly Mark[];
+  /** The bars of these operations, however many steps are taken. */
+  readonly stuck: readonly SceneBar[];
 }
 
 interface AttemptSource {
@@ -87,7 +89,7 @@ export function attemptOf({ scene, order, precedence, start, step }: AttemptSour
     number: 0,
     isCurrent: false,
   }));
-  return { marks, stretches, refused: step === null ? refused : [] };
+  return { marks, stretches, refused: step === null ? refused : [], stuck };
 }
 
 /** Where the moment of an operation may lie. */

@@ -37,18 +37,12 @@ function explorer(context: Context, undecided: readonly HTMLElement[]): HTMLElem
   const found = anomaliesOf(report);
   const list = found.length > 1 ? anomalyList(context, found) : null;
   const place = element('div', {});
-  const section = frame(
-    { id: 'counterexample', title: 'Counterexample', state },
-    list?.element ?? null,
-    place,
-    ...undecided,
-  );
+  const section = frame({ id: 'counterexample', title: 'Counterexample', state }, list, place, ...undecided);
   let shown: AnomalyView;
   const show = (): void => {
     shown = anomalyView(context, found[clamped(state.view.anomaly, found.length)]!);
     fill(place, shown.element);
     shown.draw();
-    list?.update();
   };
   const markSelected = bindOperations(context, section);
   show();

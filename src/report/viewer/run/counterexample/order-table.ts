@@ -7,7 +7,7 @@ import { countOf } from '../../../../base/text.ts';
 import type { Evidence, PartialLinearization } from '../../../../checker/evidence.ts';
 import { showForeign } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
-import { dataTable } from '../../parts/table.ts';
+import { dataTable, tableRow } from '../../parts/table.ts';
 import { showArrows } from '../operations/words.ts';
 import { startOf } from './orders.ts';
 import { operationLink } from './sentence.ts';
@@ -97,12 +97,9 @@ function operationRow(
 }
 
 function row(kind: string, mark: string, ...cells: readonly (Node | string)[]): HTMLElement {
-  return element(
-    'tr',
-    { class: kind },
-    element('td', { class: 'step' }, element('span', {}, mark)),
-    ...cells.map(cell => element('td', {}, cell)),
-  );
+  const node = tableRow(element('td', { class: 'step' }, element('span', {}, mark)), ...cells);
+  node.className = kind;
+  return node;
 }
 
 function showWords(words: string): string {

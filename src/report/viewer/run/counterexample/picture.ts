@@ -18,16 +18,13 @@ interface Picture {
   readonly axis: Axis;
   /** Null when no order was tried. */
   readonly attempt: Attempt | null;
-  /** Positions of the operations at which the order fails. */
-  readonly blocked: ReadonlySet<number>;
-  /** Description for screen readers. */
-  readonly label: string;
 }
 
 const axisHeight = 22;
 
 export function drawPicture(picture: Picture): HTMLElement {
-  const { scene, attempt, label } = picture;
+  const { scene, attempt } = picture;
+  const label = `${scene.bars.length} operations of ${scene.lanes.length} processes, from left to right in time`;
   const bottom = scene.height + (attempt ? bandHeight + 8 : 0);
   const height = bottom + axisHeight;
   const width = gutter + scene.width;
@@ -45,14 +42,14 @@ export function drawPicture(picture: Picture): HTMLElement {
 }
 
 /** From back to front. */
-function layers({ scene, axis, attempt, blocked }: Picture, bottom: number): readonly SVGElement[] {
+function layers({ scene, axis, attempt }: Picture, bottom: number): readonly SVGElement[] {
   return [
     ...scene.faults.map(fault => faultShade(fault, scene.height)),
     ...scene.lanes.map(({ y }) => svg('line', { class: 'lane', x1: 0, x2: scene.width, y1: y, y2: y })),
     ...axis.breaks.map(x => breakMark(x, bottom)),
     ...(attempt ? orderLines(attempt, scene.height) : []),
     ...scene.bars.map(bar => openEnds(bar, scene)),
-    ...scene.bars.map(bar => barButton(bar, bar.bar.position !== null && blocked.has(bar.bar.position))),
+    ...scene.bars.map(bar => barButton(bar, attempt?.stuck.includes(bar) ?? false)),
     ...(attempt ? [...attempt.marks.map(stepMark), ...attempt.refused.map(crossMark)] : []),
     ...(attempt ? stateBand(attempt, scene.height + 4) : []),
     ...axisMarks(axis, bottom),

@@ -4,6 +4,7 @@
  * A lane is a process. Bars of a lane that would overlap, including their text, are put into rows below each other.
  */
 import type { ReportFault } from '../../../data.ts';
+import type { Span } from '../state.ts';
 import type { Axis } from './axis.ts';
 import type { Bar } from './bars.ts';
 
@@ -94,11 +95,6 @@ function placedBar(bar: Bar, { axis, widthOf }: SceneSource): Omit<SceneBar, 'y'
   return { bar, x, width, words: { x: x - padding / 2, anchor: 'end' }, from: x - needed, to: x + width };
 }
 
-export interface Extent {
-  readonly from: number;
-  readonly to: number;
-}
-
 /**
  * The range that no other bar of the row may use: bar, text, caption, and the dashed lines if there are not too many.
  */
@@ -106,7 +102,7 @@ function occupied(
   { bar, x, from, to }: Omit<SceneBar, 'y'>,
   { axis, captionWidthOf }: SceneSource,
   hasLines: boolean,
-): Extent {
+): Span {
   return {
     from: hasLines && bar.mayBeEarlier ? 0 : from,
     to: hasLines && bar.mayBeLater ? axis.width : Math.max(to, x + captionWidthOf(bar)),
@@ -114,8 +110,8 @@ function occupied(
 }
 
 /** For each bar, the first row in which there is room. */
-export function rowsOf(extents: readonly Extent[]): readonly number[] {
-  const rows: Extent[][] = [];
+export function rowsOf(extents: readonly Span[]): readonly number[] {
+  const rows: Span[][] = [];
   return extents.map(extent => {
     const free = rows.findIndex(row => row.every(({ from, to }) => extent.from >= to || extent.to <= from));
     const row = free === -1 ? rows.push([]) - 1 : free;

@@ -15,11 +15,8 @@ const mostFaults = 8;
 
 export function surroundings({ report, state }: Context, anomaly: Anomaly, bars: readonly Bar[]): HTMLElement {
   const { data, operations } = report;
-  const span = spanAround(
-    report,
-    state,
-    bars.map(({ id }) => id),
-  );
+  const ids = bars.map(({ id }) => id);
+  const span = spanAround(report, state, ids);
   const key = anomaly.key === null ? '' : (operations.keys[operations.key[bars[0]?.id ?? 0] ?? 0] ?? '');
   return element(
     'div',

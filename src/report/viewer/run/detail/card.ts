@@ -99,19 +99,11 @@ function overlap(context: Context, id: number): readonly (Fact | null)[] {
   const faults = faultsDuring(operations, id, data.faults).map(fault =>
     element('p', {}, `${fault.id}: ${faultWords(fault)}, ${faultTime(fault, data.hasTimes)}, ${effectWords(fault)}`),
   );
-  const cited = (citations(report).get(id) ?? []).map(number =>
-    element(
-      'p',
-      {},
-      button(
-        `anomaly ${number + 1}: ${showForeign(anomaliesOf(report)[number]?.kind ?? '', 60)}`,
-        () => showAnomaly(state, number),
-        {
-          class: 'link',
-        },
-      ),
-    ),
-  );
+  const cited = (citations(report).get(id) ?? []).map(number => {
+    const words = `anomaly ${number + 1}: ${showForeign(anomaliesOf(report)[number]?.kind ?? '', 60)}`;
+    const link = button(words, () => showAnomaly(state, number), { class: 'link' });
+    return element('p', {}, link);
+  });
   return [
     ['overlapped by', `${countOf(count, 'operation')}, ${showCount(sameKeyCount)} ${onKey}`],
     sameKeyCount === 0

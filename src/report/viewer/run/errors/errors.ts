@@ -9,7 +9,7 @@ import { showForeign, showTime } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { viewLink } from '../../parts/state.ts';
-import { dataTable, numberCell, numberHeading, showMoreButton } from '../../parts/table.ts';
+import { dataTable, numberCell, numberHeading, showMoreButton, tableRow } from '../../parts/table.ts';
 import { withSpace } from '../chart/show-span.ts';
 import { noFilter } from '../operations/filter.ts';
 import type { Context } from '../panel.ts';
@@ -41,13 +41,11 @@ function row({ report, state }: Context, group: ErrorGroup): HTMLElement {
   const time = viewLink(state, withSpace({ from, to }, state.whole, 1 / 10), timeWords({ from, to }));
   time.title = 'show this time in all panels';
   const isEverywhere = nodes.length > 1 && header.nodes.every(node => nodes.includes(node));
-  return element(
-    'tr',
-    {},
+  return tableRow(
     numberCell(isFound ? list : showCount(count)),
     element('td', { class: 'error-text' }, showForeign(text, 300)),
-    element('td', {}, showForeign(functions.join(', '))),
-    element('td', {}, isEverywhere ? `all ${nodes.length}` : showForeign(nodes.join(', '))),
+    showForeign(functions.join(', ')),
+    isEverywhere ? `all ${nodes.length}` : showForeign(nodes.join(', ')),
     hasTimes ? element('td', { class: 'when' }, time) : null,
   );
 }

@@ -5,7 +5,6 @@ import type { Case, Finding } from '../../../../diagnosis/finding.ts';
 import type { Report } from '../../../data.ts';
 import { anomaliesOf } from '../operations/anomalies.ts';
 import type { Context } from '../panel.ts';
-import type { View } from '../state.ts';
 
 export interface ListedCase extends Case {
   readonly finding: Finding;
@@ -19,12 +18,6 @@ export function casesOf({ data }: Report): readonly ListedCase[] {
 export function shownCase({ report, state }: Context): ListedCase | null {
   const cases = casesOf(report);
   return cases[state.view.case] ?? cases[0] ?? null;
-}
-
-/** The change of the view that shows a case, and beside it the proof for the same key. */
-export function viewOfCase({ report }: Context, at: number): Partial<View> {
-  const anomaly = anomalyOfCase(report, at);
-  return { case: at, ...(anomaly >= 0 ? { anomaly, order: 0, step: null } : {}) };
 }
 
 /** The index of the anomaly with the same operations, or else with the same key; -1 if there is none. */

@@ -7,7 +7,7 @@ import { inOneLine } from '../../../../diagnosis/words.ts';
 import { showForeign } from '../../../format.ts';
 import { button, element } from '../../parts/dom.ts';
 import type { Context } from '../panel.ts';
-import { casesOf, type ListedCase, viewOfCase } from './cases.ts';
+import { anomalyOfCase, casesOf, type ListedCase } from './cases.ts';
 
 /** So many keys are listed at once; the others unfold. */
 const mostAtOnce = 12;
@@ -42,7 +42,11 @@ function keyName(key: Key): string {
   return `key ${showForeign(String(key), 24)}`;
 }
 
-function caseButton(context: Context, at: number, label: string): HTMLElement {
-  const isShown = context.state.view.case === at;
-  return button(label, () => context.state.set(viewOfCase(context, at)), { 'aria-current': String(isShown) });
+/** Shows a case, and beside it the proof for the same key. */
+function caseButton({ report, state }: Context, at: number, label: string): HTMLElement {
+  const show = (): void => {
+    const anomaly = anomalyOfCase(report, at);
+    state.set({ case: at, ...(anomaly >= 0 ? { anomaly, order: 0, step: null } : {}) });
+  };
+  return button(label, show, { 'aria-current': String(state.view.case === at) });
 }

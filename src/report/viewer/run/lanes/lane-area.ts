@@ -34,12 +34,9 @@ export function laneArea(context: Context): readonly HTMLElement[] {
     onPoint: point => pointer.onPoint(point),
     onClick: point => pointer.onClick(point),
   });
-  const scroll = virtualScroll({
-    content: canvas.element,
-    onScroll: () => {
-      pointer.forget();
-      canvas.redraw();
-    },
+  const scroll = virtualScroll(canvas.element, () => {
+    pointer.forget();
+    canvas.redraw();
   });
   const fit = fitHeight(scroll.element, canvas);
   const lanes: LaneWindow = {
@@ -56,7 +53,7 @@ export function laneArea(context: Context): readonly HTMLElement[] {
     scroll.setHeights({ total, visible: paint.height });
     if (mustReveal) reveal(context, lanes);
     mustReveal = false;
-    drawTimeAxis(paint, report.data);
+    drawTimeAxis(paint, report.data.hasTimes);
     const drawn = drawLanes(paint, {
       report,
       layout,

@@ -31,7 +31,7 @@ export function lanes(context: Context): HTMLElement | null {
       'div',
       { class: 'lane-controls' },
       groupField(context),
-      filterBar(context, { name: 'lanes', fields: ['f', 'key', 'outcome'] }),
+      filterBar(context, 'lanes', ['f', 'key', 'outcome']),
       anomaliesOf(report).length === 0
         ? null
         : button('show the operations of the anomaly', () => showAnomaly(context)),

@@ -3,6 +3,7 @@
  */
 import type { Report, ReportOperations } from '../../../data.ts';
 import { showForeign } from '../../../format.ts';
+import { remembered } from '../../parts/remembered.ts';
 import type { View } from '../state.ts';
 
 export interface Rows {
@@ -37,14 +38,7 @@ interface Groups {
   readonly label: (member: number) => string;
 }
 
-const known = new WeakMap<Report, Partial<Record<View['group'], Groups>>>();
-
-function groups(report: Report, group: View['group']): Groups {
-  const found = known.get(report) ?? {};
-  known.set(report, found);
-  found[group] ??= groupsBy[group](report.operations);
-  return found[group];
-}
+const groups = remembered(({ operations }: Report, group: View['group']): Groups => groupsBy[group](operations));
 
 const groupsBy: Readonly<Record<View['group'], (operations: ReportOperations) => Groups>> = {
   key: ({ key, keys }) => byName(key, keys, 'no key'),

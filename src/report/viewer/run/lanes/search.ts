@@ -3,6 +3,7 @@
  */
 import { countBelow } from '../../../../base/bisect.ts';
 import type { ReportOperations } from '../../../data.ts';
+import type { Point } from '../../parts/canvas.ts';
 import type { TimeScale } from '../chart/time-scale.ts';
 import { type Layout, laneAt, rowAt } from './layout.ts';
 import type { Packing } from './packing.ts';
@@ -28,16 +29,11 @@ export function firstAfter(
 /** How far from a bar the pointer may be, in pixels. */
 const reach = 3;
 
-interface Place {
-  readonly x: number;
-  /** Distance from the top of all rows. */
-  readonly y: number;
-}
-
+/** `place.y` is the distance from the top of all rows. */
 export function operationAt(
   operations: ReportOperations,
   { packing }: Layout,
-  { scale, place }: { readonly scale: TimeScale; readonly place: Place },
+  { scale, place }: { readonly scale: TimeScale; readonly place: Point },
 ): number | null {
   if (packing.rows === 0) return null;
   const lane = laneAt(packing, rowAt(packing, place.y), place.y);

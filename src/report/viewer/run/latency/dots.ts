@@ -4,6 +4,7 @@
  */
 import { countBelow } from '../../../../base/bisect.ts';
 import type { ReportOperations } from '../../../data.ts';
+import type { Point } from '../../parts/canvas.ts';
 import type { VerticalScale } from '../chart/axes.ts';
 import type { TimePaint } from '../chart/plot.ts';
 import type { TimeScale } from '../chart/time-scale.ts';
@@ -54,11 +55,6 @@ export function drawLatencyDots(
   context.stroke(fails);
   context.strokeStyle = colour('info');
   context.stroke(infos);
-}
-
-interface Point {
-  readonly x: number;
-  readonly y: number;
 }
 
 function addCross(path: Path2D, { x, y }: Point, radius: number): void {

@@ -40,8 +40,7 @@ export function latency(context: Context): HTMLElement | null {
   let nearest: number | null = null;
   let hasDots: boolean | null = null;
   const describe = (): void => {
-    const { first, end } = plot.visible();
-    const dots = end - first <= mostDots;
+    const { first, end, hasDots: dots } = plot.visible();
     const count = countOf(end - first, 'operation');
     status.textContent = dots ? `each of ${count}` : `quantiles of those among ${count} that ended ok`;
     if (dots !== hasDots) fill(legends, legend(dots ? dotEntries : bandEntries));
@@ -103,19 +102,19 @@ function createPlot({ report, state }: Context) {
   const { operations } = report;
   // Not before the first drawing, because it takes a while for a million operations.
   const measured = remembered(() => ({ buckets: latencyBuckets(operations), ...latencyRange(operations) }));
-  const visible = () => ({
-    first: countBelow(operations.callTime, state.view.from),
-    end: countBelow(operations.callTime, state.view.to + 1),
-  });
+  const visible = () => {
+    const first = countBelow(operations.callTime, state.view.from);
+    const end = countBelow(operations.callTime, state.view.to + 1);
+    return { first, end, hasDots: end - first <= mostDots };
+  };
   const yOf = (height: number) => logScale(measured(), { top, bottom: height - axisHeight - 6 });
   let step = 1e9;
   const draw = (paint: TimePaint, nearest: number | null): void => {
     const y = yOf(paint.height);
     const place: LatencyPlace = { scale: paint.scale, y, noEnd };
     drawVerticalAxis(paint, [...decadeTicks(measured(), y), { y: noEnd, label: 'no end' }], 'latency');
-    drawTimeAxis(paint, report.data);
-    const range = visible();
-    const hasDots = range.end - range.first <= mostDots;
+    drawTimeAxis(paint, report.data.hasTimes);
+    const { hasDots, ...range } = visible();
     const { from, to } = state.view;
     const { left, right } = plotRange(paint.width);
     step = roundStep(((to - from) / (right - left)) * 5);

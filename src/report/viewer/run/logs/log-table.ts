@@ -2,6 +2,7 @@
  * Log lines as a table, with all nodes in one column or a column for each node. Lines that were written while the
  * selected operation ran have a mark at their side.
  */
+import type { ReportData } from '../../../data.ts';
 import { showForeign, showTime } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { dataTable } from '../../parts/table.ts';
@@ -10,19 +11,19 @@ import type { LogEntry } from './merge-logs.ts';
 
 export interface LogTable {
   readonly shown: readonly LogEntry[];
-  /** Name of each log, and the index of its node. */
-  readonly logs: readonly { readonly name: string; readonly node: number }[];
   /** Whether each node has a column of its own. */
   readonly columns: boolean;
-  readonly hasTimes: boolean;
   /** The selected operation. */
   readonly during: { readonly from: number; readonly to: number; readonly words: string } | null;
 }
 
 const longestLine = 2000;
 
-export function logTable({ shown, logs, columns, hasTimes, during }: LogTable): HTMLElement {
-  const nameOf = (log: number): HTMLElement => nodeName(logs[log]?.name ?? '', logs[log]?.node ?? -1);
+export function logTable({ logs, header, hasTimes }: ReportData, { shown, columns, during }: LogTable): HTMLElement {
+  const nameOf = (log: number): HTMLElement => {
+    const node = logs[log]?.node ?? '';
+    return nodeName(node, header.nodes.indexOf(node));
+  };
   const heads = columns ? logs.map((_, log) => nameOf(log)) : ['node', 'line'];
   const rows = shown.map((entry, at) => {
     const before = shown[at - 1];

@@ -17,25 +17,16 @@ import { type ChosenLines, chooseLines, type LogEntry, mergeLogs } from './merge
 
 const mostLines = 500;
 
-interface Parts {
-  readonly text: HTMLInputElement;
-  readonly layout: HTMLSelectElement;
-  readonly summary: HTMLElement;
-  readonly lines: HTMLElement;
-}
-
 export function logs(context: Context): HTMLElement | null {
   const { report, state } = context;
   if (report.data.logs.every(({ lines }) => lines.length === 0)) return null;
-  const parts: Parts = {
-    text: element('input', { type: 'search', id: 'logs-text', placeholder: 'text in a line' }),
-    layout: select('logs-layout', [
-      { value: 'merged', label: 'one column' },
-      { value: 'columns', label: 'a column for each node' },
-    ]),
-    summary: element('p', { class: 'aside', 'aria-live': 'polite' }),
-    lines: element('div', { class: 'scroll-box', tabindex: 0, role: 'region', 'aria-label': 'node logs' }),
-  };
+  const text = element('input', { type: 'search', id: 'logs-text', placeholder: 'text in a line' });
+  const layout = select('logs-layout', [
+    { value: 'merged', label: 'one column' },
+    { value: 'columns', label: 'a column for each node' },
+  ]);
+  const summary = element('p', { class: 'aside', 'aria-live': 'polite' });
+  const box = element('div', { class: 'scroll-box', tabindex: 0, role: 'region', 'aria-label': 'node logs' });
   const panel = frame(
     {
       id: 'logs',
@@ -46,42 +37,28 @@ export function logs(context: Context): HTMLElement | null {
     element(
       'p',
       { class: 'controls' },
-      element('label', {}, 'containing ', parts.text),
-      element('label', {}, 'layout ', parts.layout),
+      element('label', {}, 'containing ', text),
+      element('label', {}, 'layout ', layout),
     ),
-    parts.summary,
-    parts.lines,
+    summary,
+    box,
     undatedLogs(report.data),
   );
   let entries: readonly LogEntry[] | null = null;
   const refresh = whenVisible(panel, () => {
     entries ??= mergeLogs(report.data.logs);
-    update(context, parts, entries);
+    const { from, to } = state.view;
+    const focus = focusOf(report, state.view);
+    const chosen = chooseLines(entries, { from, to, text: text.value, focus: focus.time, most: mostLines });
+    const { shown } = chosen;
+    fill(summary, ...summaryWords(context, { chosen, text: text.value, focus }));
+    box.hidden = shown.length === 0;
+    fill(box, logTable(report.data, { shown, columns: layout.value === 'columns', during: selected(context) }));
   });
-  parts.text.addEventListener('input', refresh);
-  parts.layout.addEventListener('change', refresh);
+  text.addEventListener('input', refresh);
+  layout.addEventListener('change', refresh);
   state.watch(['from', 'to', 'operation', 'anomaly'], refresh);
   return panel;
-}
-
-function update(context: Context, { text, layout, summary, lines }: Parts, entries: readonly LogEntry[]): void {
-  const { report, state } = context;
-  const { from, to } = state.view;
-  const focus = focusOf(report, state.view);
-  const chosen = chooseLines(entries, { from, to, text: text.value, focus: focus.time, most: mostLines });
-  fill(summary, ...summaryWords(context, { chosen, text: text.value, focus }));
-  lines.hidden = chosen.shown.length === 0;
-  const { nodes } = report.data.header;
-  fill(
-    lines,
-    logTable({
-      shown: chosen.shown,
-      logs: report.data.logs.map(({ node }) => ({ name: node, node: nodes.indexOf(node) })),
-      columns: layout.value === 'columns',
-      hasTimes: report.data.hasTimes,
-      during: selected(context),
-    }),
-  );
 }
 
 function selected({ report, state }: Context): LogTable['during'] {

@@ -82,17 +82,12 @@ export function chooseLines(entries: readonly LogEntry[], { from, to, text, focu
   const matching = found.filter(({ kind }) => kind !== 'gap').length;
   const middle = (from + to) / 2;
   const distance = ({ time }: LogEntry): number => Math.abs(time - middle);
-  const nearest = (): LogEntry | undefined =>
-    entries
-      .filter(matches)
-      .reduce<LogEntry | undefined>(
-        (best, entry) => (best === undefined || distance(entry) < distance(best) ? entry : best),
-        undefined,
-      );
+  const nearer = (best: LogEntry | null, entry: LogEntry): LogEntry =>
+    best === null || distance(entry) < distance(best) ? entry : best;
   return {
     shown: aroundFocus(found, { most, isBefore: ({ time }) => time < focus }),
     inTime: visible.filter(({ kind }) => kind !== 'gap').length,
     matching,
-    nearest: matching > 0 ? null : (nearest() ?? null),
+    nearest: matching > 0 ? null : entries.filter(matches).reduce<LogEntry | null>(nearer, null),
   };
 }

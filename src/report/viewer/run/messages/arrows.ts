@@ -4,6 +4,7 @@
  *
  * How it can mislead: it is not known how far a lost message came. Its arrow always stops half-way.
  */
+import type { Point } from '../../parts/canvas.ts';
 import { svg } from '../../parts/dom.ts';
 import type { Fate } from './message-words.ts';
 
@@ -59,11 +60,6 @@ export function arrowElements(arrows: readonly Arrow[]): readonly SVGGElement[] 
       labels.get(arrow.id),
     );
   });
-}
-
-interface Point {
-  readonly x: number;
-  readonly y: number;
 }
 
 function endOf({ x1, y1, x2, y2, fate, apart }: Arrow): Point {

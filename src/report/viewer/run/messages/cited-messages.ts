@@ -20,7 +20,7 @@ export function citedMessages(report: Report, index: MessageIndex, view: View): 
   const ids = [...(anomaly ? operationsOf(anomaly) : []), ...(selected === null ? [] : [selected])];
   const cited = new Map<number, number>();
   for (const id of ids.filter(one => one < operations.length)) {
-    const client = operationClient({ operations, messages, index }, id);
+    const client = operationClient(index, operations, id);
     if (client === null) continue;
     const node = messages.names.indexOf(operations.nodes[operations.node[id] as number] ?? '');
     const end = operations.returnTime[id] as number;

@@ -2,7 +2,6 @@
  * The lifelines of the message diagram: nodes in the order of the run, then services, then clients. Many clients share
  * one lifeline, because there may be a new client for each operation.
  */
-import type { ReportMessages } from '../../../data.ts';
 import { showForeign } from '../../../format.ts';
 import type { Kind, MessageIndex } from './select-messages.ts';
 
@@ -23,18 +22,11 @@ interface Lifeline {
 const mostClients = 6;
 
 /** `shown` are the messages that are drawn. */
-export function lifelinesOf(
-  {
-    messages,
-    index,
-    nodes,
-  }: { readonly messages: ReportMessages; readonly index: MessageIndex; readonly nodes: readonly string[] },
-  shown: readonly number[],
-): Lifelines {
+export function lifelinesOf({ messages, nodes, kinds }: MessageIndex, shown: readonly number[]): Lifelines {
   const lines: Lifeline[] = nodes.map((name, node) => ({ name: showForeign(name, 40), kind: 'node', node }));
   const lineOf = new Map<number, number>();
   messages.names.forEach((name, at) => {
-    if (index.kinds[at] === 'node') lineOf.set(at, nodes.indexOf(name));
+    if (kinds[at] === 'node') lineOf.set(at, nodes.indexOf(name));
   });
   const talking = [...new Set(shown.flatMap(at => [messages.from[at] as number, messages.to[at] as number]))].toSorted(
     (one, other) => one - other,
@@ -44,11 +36,11 @@ export function lifelinesOf(
     // The client of the harness, which initialises the nodes.
     return text === 'c0' ? 'harness' : text;
   };
-  const clients = talking.filter(name => index.kinds[name] === 'client');
+  const clients = talking.filter(name => kinds[name] === 'client');
   const single = clients.length <= mostClients ? clients : [];
-  for (const name of [...talking.filter(other => index.kinds[other] === 'service'), ...single]) {
+  for (const name of [...talking.filter(other => kinds[other] === 'service'), ...single]) {
     lineOf.set(name, lines.length);
-    lines.push({ name: nameOf(name), kind: index.kinds[name] as Kind, node: -1 });
+    lines.push({ name: nameOf(name), kind: kinds[name] as Kind, node: -1 });
   }
   if (clients.length > mostClients) {
     for (const name of clients) lineOf.set(name, lines.length);

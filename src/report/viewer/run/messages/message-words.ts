@@ -1,7 +1,6 @@
 /**
  * A message in words.
  */
-import type { ReportMessages } from '../../../data.ts';
 import { showDuration, showForeign, showTime } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { pairs } from '../../parts/pairs.ts';
@@ -22,7 +21,8 @@ interface MessageFacts {
   readonly body: string;
 }
 
-export function messageFacts(messages: ReportMessages, index: MessageIndex, at: number): MessageFacts {
+export function messageFacts(index: MessageIndex, at: number): MessageFacts {
+  const { messages } = index;
   const name = (id: number | undefined): string => showForeign(messages.names[id ?? -1] ?? '', 60);
   return {
     type: showForeign(index.typeOf(at), 60),

@@ -29,7 +29,7 @@ import {
   messagesBetween,
   typeCounts,
 } from './select-messages.ts';
-import { type TypeFilter, typeFilter } from './type-filter.ts';
+import { typeFilter } from './type-filter.ts';
 
 /** More arrows cannot be told apart. */
 const mostArrows = 300;
@@ -37,14 +37,6 @@ const mostArrows = 300;
 const hint =
   'Time runs down, to scale. An arrow leaves its sender when the message was sent and ends where and when it arrived. A broken ' +
   'red arrow with a ✗ was lost; a dashed one that fades was still on its way at the end of the run.';
-
-interface Parts {
-  readonly index: MessageIndex;
-  readonly filter: TypeFilter;
-  readonly clients: HTMLInputElement;
-  readonly summary: HTMLElement;
-  readonly picture: HTMLElement;
-}
 
 export function messages(context: Context): HTMLElement | null {
   const { report, state } = context;
@@ -56,53 +48,48 @@ export function messages(context: Context): HTMLElement | null {
     { class: 'message-detail', 'aria-live': 'polite' },
     element('p', { class: 'aside' }, prompt),
   );
-  const parts: Parts = {
-    index,
-    filter: typeFilter(() => refresh()),
-    clients: element('input', { type: 'checkbox', id: 'messages-clients' }),
-    summary: element('p', { class: 'aside' }),
-    picture: element('div', { class: 'messages-picture' }),
+  const filter = typeFilter(() => refresh());
+  const clients = element('input', { type: 'checkbox', id: 'messages-clients' });
+  const summary = element('p', { class: 'aside' });
+  const picture = element('div', { class: 'messages-picture' });
+  clients.checked = true;
+  const update = (): void => {
+    const { from, to } = state.view;
+    const width = picture.clientWidth;
+    if (width === 0) return;
+    const found = messagesBetween(index, { from, to, withClients: clients.checked });
+    filter.show(typeCounts(found, index));
+    const wanted = found.filter(message => !filter.hidden.has(index.typeOf(message)));
+    const focus = focusOf(report, state.view);
+    const drawn = chooseMessages(report.messages, wanted, { from, to, focus: focus.time, most: mostArrows });
+    const cited = citedMessages(report, index, state.view);
+    const isMarked = drawn.shown.some(message => cited.has(message));
+    fill(
+      summary,
+      ...summaryWords(context, { drawn, found: found.length, focus }),
+      isMarked ? ' Thick arrows belong to the operations of the anomaly, or to the selected one.' : null,
+    );
+    fill(picture, drawn.shown.length === 0 ? null : diagram(context, { index, drawn, width, cited }));
   };
-  parts.clients.checked = true;
   const panel = frame(
     { id: 'messages', title: 'Messages between nodes', hint, state },
     element(
       'div',
       { class: 'controls' },
-      parts.filter.element,
-      element('label', { class: 'chip' }, parts.clients, ' include clients'),
+      filter.element,
+      element('label', { class: 'chip' }, clients, ' include clients'),
     ),
-    parts.summary,
-    element('div', { class: 'diagram-and-detail' }, parts.picture, detail),
+    summary,
+    element('div', { class: 'diagram-and-detail' }, picture, detail),
   );
-  const refresh = whenVisible(panel, () => update(context, parts));
-  parts.clients.addEventListener('change', refresh);
-  new ResizeObserver(refresh).observe(parts.picture);
-  bindPointing(parts.picture, at => {
-    fill(detail, ...messageDetail(messageFacts(report.messages, index, at), report.data.hasTimes));
+  const refresh = whenVisible(panel, update);
+  clients.addEventListener('change', refresh);
+  new ResizeObserver(refresh).observe(picture);
+  bindPointing(picture, at => {
+    fill(detail, ...messageDetail(messageFacts(index, at), report.data.hasTimes));
   });
   state.watch(['from', 'to', 'operation', 'anomaly'], refresh);
   return panel;
-}
-
-function update(context: Context, { index, filter, clients, summary, picture }: Parts): void {
-  const { report, state } = context;
-  const { from, to } = state.view;
-  const width = picture.clientWidth;
-  if (width === 0) return;
-  const found = messagesBetween({ messages: report.messages, index }, { from, to, withClients: clients.checked });
-  filter.show(typeCounts(found, index));
-  const wanted = found.filter(message => !filter.hidden.has(index.typeOf(message)));
-  const focus = focusOf(report, state.view);
-  const drawn = chooseMessages(report.messages, wanted, { from, to, focus: focus.time, most: mostArrows });
-  const cited = citedMessages(report, index, state.view);
-  const isMarked = drawn.shown.some(message => cited.has(message));
-  fill(
-    summary,
-    ...summaryWords(context, { drawn, found: found.length, focus }),
-    isMarked ? ' Thick arrows belong to the operations of the anomaly, or to the selected one.' : null,
-  );
-  fill(picture, drawn.shown.length === 0 ? null : diagram(context, { index, drawn, width, cited }));
 }
 
 interface Content {
@@ -115,9 +102,9 @@ interface Content {
 
 function diagram(context: Context, { index, drawn, width, cited }: Content): SVGElement {
   const { data, messages: all } = context.report;
-  const lifelines = lifelinesOf({ messages: all, index, nodes: data.header.nodes }, drawn.shown);
+  const lifelines = lifelinesOf(index, drawn.shown);
   const flights = drawn.shown.map((at): Flight => {
-    const facts = messageFacts(all, index, at);
+    const facts = messageFacts(index, at);
     const operation = cited.get(at);
     return {
       id: at,
@@ -141,13 +128,13 @@ function operationMark(
   { report, state }: Context,
   { index, lifelines, drawn }: { readonly index: MessageIndex; readonly lifelines: Lifelines; readonly drawn: Drawn },
 ): OperationMark | null {
-  const { operations, messages: all } = report;
+  const { operations } = report;
   const id = selectedOperation(report, state.view);
   if (id === null) return null;
   const call = operations.callTime[id] as number;
   const end = operations.returnTime[id] as number;
   if (call > drawn.to || end < drawn.from) return null;
-  const client = operationClient({ operations, messages: all, index }, id);
+  const client = operationClient(index, operations, id);
   const line = client === null ? null : (lifelines.lineOf.get(client) ?? null);
   return { call, end, words: `#${id} ${operationWords(operations, id, 24)}`, line };
 }

@@ -5,21 +5,15 @@
  * How it can mislead: if two clients did, neither is chosen.
  */
 import { countBelow } from '../../../../base/bisect.ts';
-import type { ReportMessages, ReportOperations } from '../../../data.ts';
+import type { ReportOperations } from '../../../data.ts';
 import type { MessageIndex } from './select-messages.ts';
 
 /** The message is sent at most this long after the invocation was recorded. In nanoseconds. */
 const soon = 5e6;
 
 /** An index into `messages.names`, or null. */
-export function operationClient(
-  {
-    operations,
-    messages,
-    index,
-  }: { readonly operations: ReportOperations; readonly messages: ReportMessages; readonly index: MessageIndex },
-  id: number,
-): number | null {
+export function operationClient(index: MessageIndex, operations: ReportOperations, id: number): number | null {
+  const { messages } = index;
   const call = operations.callTime[id] as number;
   const end = Math.min(operations.returnTime[id] as number, call + soon);
   const node = operations.nodes[operations.node[id] as number];

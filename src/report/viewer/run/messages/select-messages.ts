@@ -11,6 +11,8 @@ import type { Span } from '../state.ts';
 export type Kind = 'node' | 'service' | 'client';
 
 export interface MessageIndex {
+  readonly messages: ReportMessages;
+  readonly nodes: readonly string[];
   /** The kind of each of `messages.names`. */
   readonly kinds: readonly Kind[];
   /** "" for a message without a type. */
@@ -36,6 +38,8 @@ export function indexMessages(messages: ReportMessages, nodes: readonly string[]
     if (delay > longest && delay < Number.POSITIVE_INFINITY) longest = delay;
   }
   return {
+    messages,
+    nodes,
     kinds: messages.names.map(name => (known.has(name) ? 'node' : /^c\d+$/.test(name) ? 'client' : 'service')),
     longest,
     typeOf: message => {
@@ -60,9 +64,10 @@ export function messageType(body: string): string {
 
 /** Messages of any type that were on their way in this time range, in order of sending. */
 export function messagesBetween(
-  { messages, index }: { readonly messages: ReportMessages; readonly index: MessageIndex },
+  index: MessageIndex,
   { from, to, withClients }: Span & { readonly withClients: boolean },
 ): readonly number[] {
+  const { messages } = index;
   const { sent, arrived } = messages;
   const isClient = (name: number): boolean => index.kinds[name] === 'client';
   const end = countWhile(sent.length, at => (sent[at] as number) <= to);

@@ -10,13 +10,8 @@ import { outcomeMarks, outcomeMeanings, outcomes } from './words.ts';
 
 type Field = keyof Filter;
 
-interface FilterBarOptions {
-  /** Prefix of the ids of the fields. */
-  readonly name: string;
-  readonly fields: readonly Field[];
-}
-
-export function filterBar(context: Context, { name, fields }: FilterBarOptions): HTMLElement {
+/** `name` is the prefix of the ids of the fields. */
+export function filterBar(context: Context, name: string, fields: readonly Field[]): HTMLElement {
   const { state } = context;
   const inputs = fields.map(field => ({ field, input: createField[field](context, name) }));
   const clear = button('clear filters', () => state.set(noFilter));
@@ -34,7 +29,7 @@ export function filterBar(context: Context, { name, fields }: FilterBarOptions):
   return element(
     'div',
     { class: 'filters', role: 'search' },
-    ...inputs.map(({ field, input }) => element('label', {}, labels[field], input)),
+    ...inputs.map(({ field, input }) => element('label', {}, labelOf(field), input)),
     clear,
   );
 }
@@ -43,18 +38,13 @@ export function filterBar(context: Context, { name, fields }: FilterBarOptions):
 export function filterWords(filter: Filter): string {
   return filterFields
     .filter(field => filter[field].trim() !== '')
-    .map(field => `${labels[field]} ${showForeign(filter[field].trim(), 40)}`)
+    .map(field => `${labelOf(field)} ${showForeign(filter[field].trim(), 40)}`)
     .join(', ');
 }
 
-const labels: Readonly<Record<Field, string>> = {
-  f: 'function',
-  key: 'key',
-  node: 'node',
-  outcome: 'outcome',
-  process: 'process',
-  text: 'text',
-};
+function labelOf(field: Field): string {
+  return field === 'f' ? 'function' : field;
+}
 
 const createField: Readonly<Record<Field, (context: Context, name: string) => HTMLInputElement | HTMLSelectElement>> = {
   f: ({ report }, name) => nameSelect(`${name}-f`, report.operations.functions),

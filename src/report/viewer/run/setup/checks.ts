@@ -6,16 +6,14 @@ import type { CheckResult } from '../../../../checker/checker.ts';
 import type { Coverage } from '../../../../checker/measure/coverage.ts';
 import { showForeign } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
-import { dataTable, numberCell, numberHeading } from '../../parts/table.ts';
+import { dataTable, numberCell, numberHeading, rowHeading, tableRow } from '../../parts/table.ts';
 import { statPairs } from '../stat-pairs.ts';
 import { block } from './block.ts';
 
 export function coverageBlock({ functions, finalReads, notes, vacuousReasons }: Coverage): HTMLElement | null {
   const rows = Object.entries(functions).map(([name, { asked, ok }]) =>
-    element(
-      'tr',
-      {},
-      element('th', { scope: 'row' }, showForeign(name, 60)),
+    tableRow(
+      rowHeading(showForeign(name, 60)),
       numberCell(showCount(asked)),
       element('td', { class: ok === 0 ? 'number doubtful' : 'number' }, showCount(ok)),
     ),

@@ -5,7 +5,7 @@ import type { ReportData } from '../../../data.ts';
 import { showForeign, showStart } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { type Pair, pairs } from '../../parts/pairs.ts';
-import { dataTable } from '../../parts/table.ts';
+import { dataTable, tableRow } from '../../parts/table.ts';
 import { block } from './block.ts';
 
 export function machineBlock({ run, ordeal, header }: ReportData): HTMLElement | null {
@@ -30,12 +30,10 @@ export function imagesBlock({ run }: ReportData): HTMLElement | null {
   const rows = images.map(({ nodes, name, digest }) => {
     // The whole digest can be copied, but only its beginning is visible.
     const text = showForeign(digest, 200);
-    return element(
-      'tr',
-      {},
-      element('td', {}, showForeign(nodes.join(', '), 200)),
-      element('td', {}, element('code', {}, showForeign(name, 200))),
-      element('td', {}, element('code', { class: 'digest', title: text }, text)),
+    return tableRow(
+      showForeign(nodes.join(', '), 200),
+      element('code', {}, showForeign(name, 200)),
+      element('code', { class: 'digest', title: text }, text),
     );
   });
   const table = dataTable('', ['nodes', 'image', 'digest'], rows);

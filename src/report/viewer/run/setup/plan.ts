@@ -7,7 +7,7 @@ import { showForeign, showMs } from '../../../format.ts';
 import { copyButton } from '../../parts/copy.ts';
 import { element } from '../../parts/dom.ts';
 import { type Pair, pairs } from '../../parts/pairs.ts';
-import { dataTable, numberCell } from '../../parts/table.ts';
+import { dataTable, numberCell, tableRow } from '../../parts/table.ts';
 import { effectWords } from '../chart/fault-words.ts';
 import { block } from './block.ts';
 
@@ -48,15 +48,13 @@ export function scheduleBlock(plan: Plan, { faults, run }: ReportData): HTMLElem
     const fault = faults.find(one => one.id === id);
     const reason = skipped.find(one => one.id === id)?.reason;
     const settings = Object.entries(parameters).map(([name, value]) => `${name} ${value}`);
-    return element(
-      'tr',
-      {},
+    return tableRow(
       numberCell(`#${id}`),
       numberCell(`${showMs(beginMs)}${when ? `, when ${when.state}` : ''}`),
       numberCell(showMs(when?.forMs ?? endMs - beginMs)),
-      element('td', {}, element('strong', {}, showForeign(kind, 60))),
-      element('td', {}, showForeign(target, 100)),
-      element('td', {}, showForeign(settings.join(', '))),
+      element('strong', {}, showForeign(kind, 60)),
+      showForeign(target, 100),
+      showForeign(settings.join(', ')),
       element('td', { class: fault?.tookEffect ? '' : 'doubtful' }, resultWords(fault, reason)),
     );
   });

@@ -7,14 +7,13 @@
  */
 import { countOf, showCount, showPercent } from '../../../../base/text.ts';
 import type { Staleness } from '../../../../checker/measure/staleness/staleness.ts';
-import { showDuration, showForeign, showTime } from '../../../format.ts';
+import { showDuration, showForeign, showRoundDuration, showTime } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { viewLink } from '../../parts/state.ts';
-import { dataTable, numberCell, numberHeading } from '../../parts/table.ts';
+import { dataTable, numberCell, numberHeading, rowHeading, tableRow } from '../../parts/table.ts';
 import { keyText, nodeText, operationWords } from '../operations/words.ts';
 import type { Context } from '../panel.ts';
-import { ageHistogram, horizontalBar } from './age-histogram.ts';
 
 const mostListed = 10;
 
@@ -26,21 +25,13 @@ export function staleness(context: Context): HTMLElement | null {
   const found = context.report.data.staleness;
   if (found === null || found.reads === 0) return null;
   const { age } = found;
-  return frame(
-    { id: 'staleness', title: 'Stale reads', ...(age === null ? {} : { hint }), state: context.state },
-    element('p', { class: 'answer' }, sentence(found)),
-    ...(age === null
-      ? []
-      : [
-          element(
-            'div',
-            { class: 'side-by-side' },
-            element('div', {}, element('h3', {}, 'By age'), ageHistogram(found.histogram), quantiles(age)),
-            element('div', {}, element('h3', {}, 'By node'), nodeTable(found)),
-          ),
-          oldest(context, found),
-        ]),
-  );
+  const heading = { id: 'staleness', title: 'Stale reads', state: context.state };
+  const answer = element('p', { class: 'answer' }, sentence(found));
+  if (age === null) return frame(heading, answer);
+  const byAge = element('div', {}, element('h3', {}, 'By age'), ageHistogram(found.histogram), quantiles(age));
+  const byNode = element('div', {}, element('h3', {}, 'By node'), nodeTable(found));
+  const sides = element('div', { class: 'side-by-side' }, byAge, byNode);
+  return frame({ ...heading, hint }, answer, sides, oldest(context, found));
 }
 
 function sentence({ of, reads, stale, age }: Staleness): string {
@@ -66,12 +57,10 @@ function nodeTable({ byNode }: Staleness): HTMLElement {
     .toSorted((one, other) => (one.name < other.name ? -1 : 1));
   const worst = Math.max(...nodes.map(({ part }) => part), 1e-9);
   const rows = nodes.map(({ name, reads, stale, part }) =>
-    element(
-      'tr',
-      {},
-      element('th', { scope: 'row' }, name === '' ? 'no node' : showForeign(name, 40)),
+    tableRow(
+      rowHeading(name === '' ? 'no node' : showForeign(name, 40)),
       ...[showCount(reads), showCount(stale), showPercent(part)].map(numberCell),
-      element('td', { class: 'bars' }, horizontalBar(part / worst)),
+      barCell(part / worst),
     ),
   );
   return dataTable('by-node', ['node', ...['reads', 'stale', 'share'].map(numberHeading), element('th')], rows);
@@ -108,4 +97,24 @@ function readLink({ report, state }: Context, { operation, age }: Staleness['old
     { operation, from: Math.max(0, call - age - space), to: end + space, at: 'lanes' },
     `#${operation} ${operationWords(operations, operation)}`,
   );
+}
+
+/** A bar for each bin of a logarithmic scale. */
+function ageHistogram(bins: Staleness['histogram']): HTMLElement {
+  const highest = Math.max(...bins.map(({ count }) => count));
+  const rows = bins.map(({ upTo, count }) =>
+    tableRow(
+      element('th', { scope: 'row', class: 'number' }, `up to ${showRoundDuration(upTo)}`),
+      barCell(count / highest),
+      numberCell(count === 0 ? '' : showCount(count)),
+    ),
+  );
+  return element('table', { class: 'ages' }, element('tbody', {}, ...rows));
+}
+
+/** A bar of this part of the full width. */
+function barCell(part: number): HTMLElement {
+  const bar = element('span', { class: part === 0 ? 'age-bar empty' : 'age-bar' });
+  bar.style.width = `${part * 100}%`;
+  return element('td', { class: 'bars' }, bar);
 }

@@ -5,6 +5,7 @@
 import type { Report } from '../../../data.ts';
 import { button, element } from '../../parts/dom.ts';
 import { virtualScroll } from '../../parts/virtual-scroll.ts';
+import { citations } from '../operations/anomalies.ts';
 import { type Column, columns } from './columns.ts';
 import type { Order } from './order.ts';
 import { columnWidths } from './widths.ts';
@@ -27,20 +28,18 @@ interface Grid {
 
 interface GridOptions {
   readonly report: Report;
-  /** Operations that anomalies cite, by id. */
-  readonly cited: ReadonlyMap<number, unknown>;
   readonly onSelect: (id: number) => void;
   readonly onOrder: (column: Order['column']) => void;
 }
 
-export function createGrid({ report, cited, onSelect, onOrder }: GridOptions): Grid {
+export function createGrid({ report, onSelect, onOrder }: GridOptions): Grid {
   let ids = new Int32Array(0);
   let marked = -1;
   let height = firstHeight;
   const head = headRow(onOrder);
   const body = element('div', { class: 'rows', role: 'rowgroup' });
   const content = element('div', {}, element('div', { role: 'rowgroup' }, head.element), body);
-  const scroll = virtualScroll({ content, onScroll: () => draw() });
+  const scroll = virtualScroll(content, () => draw());
   const box = scroll.element;
   box.classList.add('operation-table');
   box.style.height = `${firstHeight}px`;
@@ -48,17 +47,17 @@ export function createGrid({ report, cited, onSelect, onOrder }: GridOptions): G
   box.setAttribute('role', 'grid');
   box.setAttribute('aria-label', 'operations');
   box.setAttribute('aria-colcount', String(columns.length));
-  const pool: GridRow[] = [];
+  const pool: WriteRow[] = [];
 
   const draw = (): void => {
     const first = Math.floor(scroll.offset() / rowHeight);
     const wanted = Math.min(Math.ceil((height - headHeight) / rowHeight) + 1, ids.length);
     while (pool.length < wanted) pool.push(gridRow(report, body, pool.length));
     body.style.transform = `translateY(${first * rowHeight - scroll.offset()}px)`;
-    for (const [at, row] of pool.entries()) {
+    for (const [at, write] of pool.entries()) {
       const place = first + at;
       const id = at < wanted && place < ids.length ? (ids[place] as number) : -1;
-      row.write({ place, id, isMarked: place === marked, isCited: cited.has(id) });
+      write({ place, id, isMarked: place === marked });
     }
     const active = marked - first;
     if (active >= 0 && active < wanted) box.setAttribute('aria-activedescendant', rowId(active));
@@ -129,17 +128,10 @@ function rowId(at: number): string {
   return `operation-row-${at}`;
 }
 
-interface GridRow {
-  readonly write: (content: {
-    readonly place: number;
-    /** -1 when the row is not needed. */
-    readonly id: number;
-    readonly isMarked: boolean;
-    readonly isCited: boolean;
-  }) => void;
-}
+/** Fills a row. `id` is -1 when the row is not needed. */
+type WriteRow = (content: { readonly place: number; readonly id: number; readonly isMarked: boolean }) => void;
 
-function gridRow(report: Report, body: HTMLElement, at: number): GridRow {
+function gridRow(report: Report, body: HTMLElement, at: number): WriteRow {
   const cells = columns.map(column => {
     const cell = element('div', { role: 'gridcell', class: cellClass(column) });
     cell.addEventListener('pointerenter', () => {
@@ -151,23 +143,21 @@ function gridRow(report: Report, body: HTMLElement, at: number): GridRow {
   const row = element('div', { role: 'row', id: rowId(at) }, ...cells);
   let shown = -1;
   body.append(row);
-  return {
-    write: ({ place, id, isMarked, isCited }) => {
-      row.hidden = id < 0;
-      row.dataset['place'] = String(place);
-      row.setAttribute('aria-rowindex', String(place + 2));
-      row.setAttribute('aria-selected', String(isMarked));
-      row.classList.toggle('odd', place % 2 === 1);
-      row.classList.toggle('cited', isCited);
-      if (id === shown || id < 0) return;
-      shown = id;
-      for (const [index, column] of columns.entries()) {
-        const cell = cells[index] as HTMLElement;
-        const text = column.text(report, id, longestInCell);
-        if (cell.textContent !== text) cell.textContent = text;
-      }
-      (cells[outcomeColumn] as HTMLElement).dataset['outcome'] = String(report.operations.outcome[id]);
-    },
+  return ({ place, id, isMarked }) => {
+    row.hidden = id < 0;
+    row.dataset['place'] = String(place);
+    row.setAttribute('aria-rowindex', String(place + 2));
+    row.setAttribute('aria-selected', String(isMarked));
+    row.classList.toggle('odd', place % 2 === 1);
+    row.classList.toggle('cited', citations(report).has(id));
+    if (id === shown || id < 0) return;
+    shown = id;
+    for (const [index, column] of columns.entries()) {
+      const cell = cells[index] as HTMLElement;
+      const text = column.text(report, id, longestInCell);
+      if (cell.textContent !== text) cell.textContent = text;
+    }
+    (cells[outcomeColumn] as HTMLElement).dataset['outcome'] = String(report.operations.outcome[id]);
   };
 }
 

@@ -10,7 +10,6 @@ import { element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { remembered } from '../../parts/remembered.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
-import { citations } from '../operations/anomalies.ts';
 import { filterFields, matching } from '../operations/filter.ts';
 import { filterBar } from '../operations/filter-bar.ts';
 import { selectedOperation, selectOperation } from '../operations/selection.ts';
@@ -30,7 +29,6 @@ export function table(context: Context): HTMLElement | null {
   const onlyVisible = element('input', { type: 'checkbox', id: 'table-visible' });
   const grid = createGrid({
     report,
-    cited: citations(report),
     onSelect: id => selectOperation(context, id),
     onOrder: column => {
       order = nextOrder(order, column);
@@ -69,7 +67,7 @@ export function table(context: Context): HTMLElement | null {
       hint: 'Click a row for its details and to see it in the other panels. The arrow keys go from row to row.',
       state,
     },
-    filterBar(context, { name: 'table', fields: ['text', 'f', 'key', 'node', 'outcome', 'process'] }),
+    filterBar(context, 'table', ['text', 'f', 'key', 'node', 'outcome', 'process']),
     element(
       'div',
       { class: 'table-line' },

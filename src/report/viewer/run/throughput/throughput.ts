@@ -46,7 +46,7 @@ export function throughput(context: Context): HTMLElement | null {
       const stack = outcomeStack(ends, binsOver({ from, to, step }), state.whole);
       const y = linearScale(stack.highest * 1.05, { top: 8, bottom });
       drawVerticalAxis(paint, linearTicks(stack.highest * 1.05, y), 'operations/s');
-      drawTimeAxis(paint, data);
+      drawTimeAxis(paint, data.hasTimes);
       const box = { x: left, y: 0, width: right - left, height: bottom };
       insidePlot(paint, () => drawOutcomeStack(paint, stack, { scale: paint.scale, y, box }));
     },

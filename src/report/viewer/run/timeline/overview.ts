@@ -4,7 +4,7 @@
  */
 import type { Report, ReportFault } from '../../../data.ts';
 import { showForeign } from '../../../format.ts';
-import { type Box, clip, type Paint } from '../../parts/canvas.ts';
+import { type Box, clip, type Paint, type Point } from '../../parts/canvas.ts';
 import { linearScale } from '../chart/axes.ts';
 import { binsOver, endTimes } from '../chart/bins.ts';
 import { drawFault, drawFaults, faultBox } from '../chart/fault-shade.ts';
@@ -19,7 +19,7 @@ export interface Overview {
   readonly scale: (width: number) => TimeScale;
   readonly draw: (paint: Paint, visible: Span) => void;
   /** The fault whose bar is at this point, or null. */
-  readonly faultAt: (point: { readonly x: number; readonly y: number }, width: number) => ReportFault | null;
+  readonly faultAt: (point: Point, width: number) => ReportFault | null;
 }
 
 const small = '11px system-ui, sans-serif';
@@ -47,7 +47,7 @@ export function createOverview({ data, operations }: Report, { whole, main }: Pi
     const box = { x: left, y: labelRow, width: right - left, height: stripHeight };
     context.fillStyle = colour('card');
     context.fillRect(box.x, box.y, box.width, box.height);
-    drawFaults(context, time, data.faults, { top: box.y, height: box.height });
+    drawFaults({ ...paint, scale: time }, data.faults, { top: box.y, height: box.height });
     const step = ((whole.to - whole.from) / box.width) * 3;
     const stackIn = (span: Span) => outcomeStack(endTimes(operations), binsOver({ ...span, step }), whole);
     // The final reads come all at once. To their scale, nothing could be seen of the rest.
