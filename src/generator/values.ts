@@ -4,22 +4,14 @@
  * They give each value to the first thread that asks, and learn nothing from its outcome; for that see `folded.ts`.
  */
 import type { Generator, GeneratorContext } from './generator.ts';
-import { done } from './step.ts';
+import { limit } from './limits.ts';
 
 /** Gives each value once, in order, over all threads. */
 export function sequence<T>(values: readonly T[]): Generator<T> {
-  return listed(values, 0);
-}
-
-function listed<T>(values: readonly T[], position: number): Generator<T> {
-  const self: Generator<T> = {
-    next: () =>
-      position < values.length
-        ? { kind: 'invoke', value: values[position] as T, next: listed(values, position + 1) }
-        : done,
-    after: () => self,
-  };
-  return self;
+  return limit(
+    values.length,
+    generate(index => values[index] as T),
+  );
 }
 
 /** Gives one value to the first thread that asks. */

@@ -54,16 +54,3 @@ export const addsToSet = {
   main: ({ random }) => growing({ f: 'add', random }),
   finalReads: () => [readAll],
 } as const satisfies Partial<Workload>;
-
-/** Counts to one. */
-export const countingSelfTest: SelfTest = {
-  isRecorded: true,
-  trials: () => [
-    accepted({ f: 'add', key: null, value: 1 }),
-    {
-      invocation: readAll,
-      fits: ({ type, value }) => type === 'ok' && typeof value === 'number' && value >= 1,
-      otherwise: '1 was added, but read never returns a number that contains it',
-    },
-  ],
-};

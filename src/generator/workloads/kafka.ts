@@ -6,13 +6,12 @@
  * node is polled from the beginning until nothing comes.
  */
 import { assert } from '../../base/assert.ts';
-import type { Random } from '../../base/random.ts';
 import type { Invocation } from '../../history/event.ts';
 import { folded } from '../folded.ts';
 import type { Generator } from '../generator.ts';
 import { eachThread } from '../threads.ts';
-import { accepted, type SelfTest, unusedNumber } from '../trial.ts';
-import type { Workload } from '../workload.ts';
+import { accepted, type Trial, unusedNumber } from '../trial.ts';
+import type { Workload, WorkloadOptions } from '../workload.ts';
 
 /** Texts, because they are names of members; numbers in them, because Maelstrom's are and its nodes may parse them. */
 const keys = ['0', '1', '2'];
@@ -27,11 +26,7 @@ export const kafka: Workload = {
   answers: 'logs',
   model: null,
   checkers: ['kafka'],
-  main: ({ random, concurrency }) =>
-    eachThread(thread => {
-      assert(thread < concurrency, 'there are no more threads than planned, so messages are unique');
-      return consumer({ random: random.fork('thread', thread), thread, concurrency });
-    }),
+  main: options => eachThread(thread => consumer(options, thread)),
   selfTest: { isRecorded: true, trials },
   finalReads: () => [{ f: 'poll', key: null, value: from(() => 0) }],
   readOn(poll, answer) {
@@ -40,7 +35,7 @@ export const kafka: Workload = {
   },
 };
 
-function trials(round: number): ReturnType<SelfTest['trials']> {
+function trials(round: number): readonly Trial[] {
   const [key = ''] = keys;
   return [
     accepted({ f: 'send', key, value: unusedNumber + round }),
@@ -53,13 +48,9 @@ function trials(round: number): ReturnType<SelfTest['trials']> {
 /** For each key the offset of the next message to poll. */
 type Positions = Readonly<Record<string, number>>;
 
-interface ConsumerOptions {
-  readonly random: Random;
-  readonly thread: number;
-  readonly concurrency: number;
-}
-
-function consumer({ random, thread, concurrency }: ConsumerOptions): Generator<Invocation> {
+function consumer({ random: ofRun, concurrency }: WorkloadOptions, thread: number): Generator<Invocation> {
+  assert(thread < concurrency, 'there are no more threads than planned, so messages are unique');
+  const random = ofRun.fork('thread', thread);
   return folded<Positions, Invocation>({
     initial: {},
     next(positions, index) {

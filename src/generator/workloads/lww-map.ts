@@ -6,13 +6,12 @@
  * turn. There are few keys, so that values of other nodes arrive in between.
  */
 import { assert } from '../../base/assert.ts';
-import type { Random } from '../../base/random.ts';
 import type { Invocation } from '../../history/event.ts';
 import type { Generator } from '../generator.ts';
 import { eachThread } from '../threads.ts';
 import { generate } from '../values.ts';
-import { accepted, notFound, returned, type SelfTest } from '../trial.ts';
-import type { Workload } from '../workload.ts';
+import { accepted, notFound, returned, type Trial } from '../trial.ts';
+import type { Workload, WorkloadOptions } from '../workload.ts';
 
 const keys = ['k1', 'k2', 'k3', 'k4', 'k5'];
 /** How many operations a thread does on one key before it takes another. Even, so that half of all operations are gets. */
@@ -26,16 +25,12 @@ export const lwwMap: Workload = {
   answers: 'other',
   model: null,
   checkers: ['overwritten', 'convergence'],
-  main: ({ random, concurrency }) =>
-    eachThread(thread => {
-      assert(thread < concurrency, 'there are no more threads than planned, so values are unique');
-      return changes({ random: random.fork('thread', thread), thread, concurrency });
-    }),
+  main: options => eachThread(thread => changes(options, thread)),
   selfTest: { isRecorded: false, trials },
   finalReads: used => used.map(key => ({ f: 'get', key, value: null })),
 };
 
-function trials(round: number): ReturnType<SelfTest['trials']> {
+function trials(round: number): readonly Trial[] {
   const key = `self-test-${round}`;
   return [
     accepted({ f: 'put', key, value: 101 }),
@@ -45,13 +40,9 @@ function trials(round: number): ReturnType<SelfTest['trials']> {
   ];
 }
 
-interface ThreadOptions {
-  readonly random: Random;
-  readonly thread: number;
-  readonly concurrency: number;
-}
-
-function changes({ random, thread, concurrency }: ThreadOptions): Generator<Invocation> {
+function changes({ random: ofRun, concurrency }: WorkloadOptions, thread: number): Generator<Invocation> {
+  assert(thread < concurrency, 'there are no more threads than planned, so values are unique');
+  const random = ofRun.fork('thread', thread);
   return generate(index => {
     const key = random.fork('key', Math.floor(index / stay)).pick(keys);
     if (index % 2 === 0) return { f: 'get', key, value: null };

@@ -5,7 +5,7 @@
  * for messages until it has none left. What never came out by then was lost.
  */
 import type { Invocation } from '../../history/event.ts';
-import { accepted, type SelfTest, type Trial, unusedNumber } from '../trial.ts';
+import { accepted, type Trial, unusedNumber } from '../trial.ts';
 import { generate } from '../values.ts';
 import type { Workload } from '../workload.ts';
 
@@ -28,7 +28,7 @@ export const queue: Workload = {
   finalReads: () => Array.from({ length: drainedAtOnce }, () => dequeue),
 };
 
-function trials(round: number): ReturnType<SelfTest['trials']> {
+function trials(round: number): readonly Trial[] {
   const value = unusedNumber + round;
   const comesOut: Trial = {
     invocation: dequeue,

@@ -10,7 +10,7 @@
  */
 import type { Invocation } from '../../history/event.ts';
 import { elementAccounts } from '../accounts.ts';
-import { accepted, type SelfTest, unusedNumber } from '../trial.ts';
+import { accepted, type Trial, unusedNumber } from '../trial.ts';
 import { map } from '../values.ts';
 import type { Workload } from '../workload.ts';
 import { growing, readAll } from './growing.ts';
@@ -34,7 +34,7 @@ function start(value: number): Invocation {
   return { f: 'start', key: null, value };
 }
 
-function trials(round: number): ReturnType<SelfTest['trials']> {
+function trials(round: number): readonly Trial[] {
   const value = unusedNumber + round;
   return [
     accepted(start(value)),

@@ -4,7 +4,7 @@
 import { type Access, accessesOf } from '../../../history/access.ts';
 import type { Completion } from '../../../history/event.ts';
 import { isNothing, listAppend, rwRegister } from '../../../model/transactional.ts';
-import { type SelfTest, type Trial, unusedNumber } from '../../trial.ts';
+import { type Trial, unusedNumber } from '../../trial.ts';
 import type { Workload } from '../../workload.ts';
 
 /** How transactions change a key. */
@@ -23,7 +23,7 @@ export function transactional(writing: Writing) {
   } as const satisfies Partial<Workload>;
 }
 
-function trials(writing: Writing, round: number): ReturnType<SelfTest['trials']> {
+function trials(writing: Writing, round: number): readonly Trial[] {
   const key = unusedNumber + 2 * round;
   const after = (...values: readonly number[]): unknown => (writing === 'append' ? values : values.at(-1));
   return [
