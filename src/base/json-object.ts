@@ -15,3 +15,8 @@ export function parseJsonObject(text: string): JsonObject | null {
     return null;
   }
 }
+
+/** For types whose optional members must be left out, and may not be undefined. */
+export function withoutUndefined<T extends object>(object: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+  return Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as never;
+}

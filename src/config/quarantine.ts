@@ -9,15 +9,13 @@
  *       owner: '@storage'
  *       expires: 2027-03-31
  */
-import { readFileSync } from 'node:fs';
 import { suggestion } from '../base/by-name.ts';
-import { OrdealError } from '../base/errors.ts';
 import { violations } from '../checker/violations.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import { descriptionOf, systemFor } from '../system/catalogue.ts';
 import { nemesisByName } from './nemesis/nemesis.ts';
 import { completeSettings, parseSettings } from './settings.ts';
-import { parseYaml } from './yaml/document.ts';
+import { parseYaml, readText } from './yaml/document.ts';
 import {
   elementsOf,
   type Field,
@@ -33,16 +31,10 @@ import {
 
 /** Throws `CANNOT_READ_QUARANTINE`, `INVALID_YAML`, `INVALID_QUARANTINE`, or the error for an unknown name. */
 export function loadQuarantine(file: string): readonly KnownFinding[] {
-  let text: string;
-  try {
-    text = readFileSync(file, 'utf8');
-  } catch (error) {
-    const missing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    throw new OrdealError(
-      `cannot read the quarantine ${file}: ${missing ? 'there is no such file' : (error as Error).message}`,
-      { code: 'CANNOT_READ_QUARANTINE', hint: 'correct the path, or leave out quarantine while nothing is known' },
-    );
-  }
+  const text = readText(file, `the quarantine ${file}`, {
+    code: 'CANNOT_READ_QUARANTINE',
+    hint: 'correct the path, or leave out quarantine while nothing is known',
+  });
   const top = fieldOf(parseYaml(text, file), 'INVALID_QUARANTINE');
   return top.value === null ? [] : elementsOf(top).map(entryOf);
 }

@@ -18,7 +18,6 @@
  * `public`.
  */
 
-import { readFileSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { unknownName } from '../base/by-name.ts';
 import { OrdealError } from '../base/errors.ts';
@@ -29,9 +28,9 @@ import { type FileContext, objectSchema, some, text } from './forms.ts';
 import { type CaseChoices, caseSchema, casesOf, type RunCase } from './run-cases.ts';
 import { choicesOf, type RunChoices, runKeyDefinitions, runKeySchemas } from './run-keys.ts';
 import { type MatrixChoices, matrixOf, matrixSchema } from './run-matrix.ts';
-import { parseYaml, type YamlDocument } from './yaml/document.ts';
+import { parseYaml, readText, type YamlDocument } from './yaml/document.ts';
 import {
-  entriesOf,
+  entriesIfAny,
   type Field,
   fieldOf,
   invalidKey,
@@ -39,6 +38,7 @@ import {
   memberOf,
   membersOf,
   oneOrMore,
+  optional,
   someTextOf,
 } from './yaml/field.ts';
 
@@ -94,16 +94,7 @@ const code = 'INVALID_CONFIGURATION';
 
 /** Throws `CANNOT_READ_CONFIGURATION`, `INVALID_YAML`, `INVALID_CONFIGURATION`, or an error about a compose file. */
 export function loadRunFile(file: string, options: RunFileOptions): RunFile {
-  let content: string;
-  try {
-    content = readFileSync(file, 'utf8');
-  } catch (error) {
-    const missing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    throw new OrdealError(`cannot read the configuration: ${missing ? 'no such file' : (error as Error).message}`, {
-      code: 'CANNOT_READ_CONFIGURATION',
-      place: { file },
-    });
-  }
+  const content = readText(file, 'the configuration', { code: 'CANNOT_READ_CONFIGURATION', place: { file } });
   return parseRunFile(content, file, options);
 }
 
@@ -124,25 +115,19 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   const top = fieldOf(document, code);
   if (top.value === null) throw invalidValue(top, 'the configuration is empty', 'system: NAME');
   if (isJsonObject(top.value) && isJsonObject(top.value['services'])) {
-    throw invalidKey(
-      memberOf(top, 'services'),
-      'this is a compose file, and no configuration of ordeal',
-      howToUseIt(file),
-    );
+    const hint = `npx ordeal init writes one; or begin with system: {compose: ${basename(file)}, nodes: [...], client: ...}`;
+    throw invalidKey(memberOf(top, 'services'), 'this is a compose file, and no configuration of ordeal', hint);
   }
-  const members = membersOf(top, [...Object.keys(properties), ...extensions(top)]);
-  const publicNames = members.get('public');
-  const environment = new UserEnvironment(
-    options.environment,
-    publicNames ? oneOrMore(publicNames).map(someTextOf) : [],
-  );
+  const members = membersOf(top, Object.keys(properties), { anchors: true });
+  const publicNames = optional(members, 'public', oneOrMore)?.map(someTextOf);
+  const environment = new UserEnvironment(options.environment, publicNames);
   // The path contains what HOME and PWD do.
   environment.show(`${resolve(file)}\n${content}`);
   for (const [name, value] of Object.entries(options.environment)) {
     if (value && computed.includes(JSON.stringify(value).slice(1, -1))) environment.lookup(name);
   }
   const context: FileContext = { directory: dirname(resolve(file)), environment };
-  const profile = profileOf(members.get('profiles'), { wanted: options.profile, file, context });
+  const profile = profileOf(top, options.profile, context);
   const request = override(choicesOf(members, context), profile);
   const [listed, matrix] = [members.get('cases'), members.get('matrix')];
   const ofList = listed ? casesOf(listed, request, context) : [];
@@ -163,32 +148,18 @@ function namesSystem({ request: { system, described, bin } }: RunCase): boolean 
   return (system ?? described ?? bin) !== undefined;
 }
 
-function howToUseIt(composeFile: string): string {
-  return `npx ordeal init writes one; or begin with system: {compose: ${basename(composeFile)}, nodes: [...], client: ...}`;
-}
-
-interface ProfileContext {
-  readonly wanted: string | undefined;
-  readonly file: string;
-  readonly context: FileContext;
-}
-
 /** All profiles are read, so that a mistake in the nightly one shows at the gate. */
-function profileOf(field: Field | undefined, { wanted, file, context }: ProfileContext): RunRequest {
+function profileOf(top: Field, wanted: string | undefined, context: FileContext): RunRequest {
+  const field = memberOf(top, 'profiles');
   const read = (each: Field): RunRequest => choicesOf(membersOf(each, Object.keys(runKeySchemas)), context);
-  const profiles = new Map(field ? Array.from(entriesOf(field), ([name, each]) => [name, read(each)]) : []);
+  const profiles = new Map(Array.from(entriesIfAny(field), ([name, each]) => [name, read(each)]));
   if (wanted === undefined) return {};
   const found = profiles.get(wanted);
   if (found) return found;
   if (profiles.size > 0) throw unknownName({ kind: 'profile', name: wanted }, [...profiles.keys()]);
   throw new OrdealError(`there is no profile "${wanted}", nor any other`, {
     code: 'UNKNOWN_PROFILE',
-    place: { file },
+    place: { file: top.document.file },
     hint: `write one: profiles: {${wanted}: {time-limit: 15s}}`,
   });
-}
-
-/** Top-level keys that only hold anchors, as in compose files. */
-function extensions(top: Field): readonly string[] {
-  return isJsonObject(top.value) ? Object.keys(top.value).filter(key => key.startsWith('x-')) : [];
 }

@@ -29,7 +29,7 @@ import {
   yesOrNo,
 } from './forms.ts';
 import type { RunRequest } from './request.ts';
-import { entriesOf, type Field, invalidValue, placeOf, textOf } from './yaml/field.ts';
+import { entriesOf, invalidValue, type Members, placeOf, textOf } from './yaml/field.ts';
 
 interface Key<Input> extends Form<Input, Partial<RunRequest>> {
   /** The members of a request that it may set. */
@@ -133,7 +133,7 @@ export const runKeySchemas = Object.fromEntries(
 );
 
 /** Reads the members that are choices about the run, and remembers where each of them was made. */
-export function choicesOf(members: ReadonlyMap<string, Field>, context: FileContext): RunRequest {
+export function choicesOf(members: Members, context: FileContext): RunRequest {
   const places: Record<string, Place> = {};
   let request: RunRequest = {};
   for (const [key, field] of members) {

@@ -1,6 +1,6 @@
 /** How the schedule of the faults follows from what a user asks for. */
 import { describe, expect, test } from 'vitest';
-import { parseNemesis } from '../../src/config/nemesis/nemesis.ts';
+import { parseNemesis } from '../../src/config/nemesis/parse.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';

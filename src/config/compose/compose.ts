@@ -12,17 +12,22 @@ import { suggestion } from '../../base/by-name.ts';
 import { OrdealError, type Place } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import type { UserEnvironment } from '../environment/user-environment.ts';
-import { type DocumentPath, parseYaml, type YamlDocument } from '../yaml/document.ts';
+import { parseYaml, readText } from '../yaml/document.ts';
 import {
+  entriesIfAny,
   entriesOf,
   type Field,
   fieldOf,
+  invalidAt,
   invalidKey,
   invalidValue,
   memberOf,
+  type Members,
+  optional,
   required,
   someTextOf,
   unknownKey,
+  withEachText,
 } from '../yaml/field.ts';
 import type { FixedAddresses } from '../../runtime/docker/spec.ts';
 import { parseEnvironmentFile } from '../environment/env-file.ts';
@@ -32,7 +37,7 @@ import { oneFileHint, withInherited } from './inherited.ts';
 import { declaredNetworks, fixedAddressesIn } from './networks.ts';
 import { type Dependencies, linksOf } from './relations.ts';
 import { replicasOf, type Service, type ServiceContext, serviceOf } from './service.ts';
-import { whyNoVolumeOptions, type WithoutEffect } from './without-effect.ts';
+import type { WithoutEffect } from './without-effect.ts';
 
 export interface Compose {
   readonly file: string;
@@ -62,28 +67,27 @@ const topKeys = ['services', 'volumes', 'networks', 'configs', 'secrets', 'name'
 
 /** Throws `CANNOT_READ_COMPOSE`, `INVALID_YAML`, `INVALID_COMPOSE`. */
 export function loadCompose(source: ComposeFile): Compose {
-  const text = readCompose(source);
-  source.environment.show(text);
+  const { file, environment, namedAt = { file } } = source;
+  const text = readText(file, 'the compose file', { code: 'CANNOT_READ_COMPOSE', place: namedAt });
+  environment.show(text);
   const lookup = lookupFor(source);
-  const written = parseYaml(text, source.file, { merge: true });
-  const document = { ...written, value: interpolated(written, lookup) };
-  const top = fieldOf(document, code);
-  const members = entriesOf(top);
+  const top = fieldOf(parseYaml(text, file, { merge: true }), code);
+  const members = new Map(
+    Array.from(entriesOf(top), ([key, member]) => [key, key.startsWith('x-') ? member : interpolated(member, lookup)]),
+  );
   for (const [key, member] of members) {
     if (!topKeys.includes(key) && !key.startsWith('x-')) throw unknownKey(member, key, topKeys);
     if (key === 'include') throw invalidKey(member, 'include: other files are not read', oneFileHint);
   }
-  const directory = dirname(resolve(source.file));
-  const givenName = members.get('name');
-  const name = givenName ? someTextOf(givenName) : basename(directory);
-  const volumes = declaredVolumes(members.get('volumes'));
+  const directory = dirname(resolve(file));
+  const name = optional(members, 'name', someTextOf) ?? basename(directory);
+  const volumes = entriesIfAny(members.get('volumes'));
   const networks = declaredNetworks(members.get('networks'));
-  const { environment } = source;
   const context = {
     directory,
     environment,
     lookup,
-    named: volumes.names,
+    named: new Set(volumes.keys()),
     networks,
     configs: declaredFiles(members.get('configs'), { directory, environment, lookup }),
     secrets: declaredFiles(members.get('secrets'), { directory, environment, lookup }),
@@ -97,13 +101,13 @@ export function loadCompose(source: ComposeFile): Compose {
   const fixedAddresses = fixedAddressesIn(fields, networks);
   const ofNetworks = networks.withoutEffect.filter(({ key }) => !(fixedAddresses && key === 'networks: ipam'));
   return {
-    file: source.file,
+    file,
     name,
     replicas,
     services: startOrder(services, memberOf(top, 'services')),
     fixedAddresses,
     ipv6: networks.ipv6,
-    withoutEffect: [...volumes.withoutEffect, ...ofNetworks],
+    withoutEffect: [...optionsWithoutEffect(volumes), ...ofNetworks],
   };
 }
 
@@ -125,17 +129,6 @@ function replicasWith(
   );
 }
 
-function readCompose({ file, namedAt }: ComposeFile): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    throw new OrdealError(`cannot read the compose file: ${(error as Error).message}`, {
-      code: 'CANNOT_READ_COMPOSE',
-      place: namedAt ?? { file },
-    });
-  }
-}
-
 /** Looks up a variable in the user's environment, and then in the `.env` beside the file. */
 function lookupFor({ file, environment }: ComposeFile): Lookup {
   const path = join(dirname(resolve(file)), '.env');
@@ -154,44 +147,23 @@ function lookupFor({ file, environment }: ComposeFile): Lookup {
   }
 }
 
-/** The value of the document with its variables replaced, except in keys. */
-function interpolated(document: YamlDocument, lookup: Lookup): unknown {
-  return replaced(document.value, []);
-
-  function replaced(value: unknown, path: DocumentPath): unknown {
-    if (typeof value === 'string') return replacedText(value, path);
-    if (Array.isArray(value)) return value.map((element, index) => replaced(element, [...path, index]));
-    if (!isJsonObject(value)) return value;
-    return Object.fromEntries(
-      Object.entries(value).map(([key, member]) => [
-        key,
-        path.length === 0 && key.startsWith('x-') ? member : replaced(member, [...path, key]),
-      ]),
-    );
-  }
-
-  function replacedText(text: string, path: DocumentPath): string {
+/** The field with its variables replaced, except in keys. */
+function interpolated(field: Field, lookup: Lookup): Field {
+  const value = withEachText(field, (text, at) => {
     try {
       return interpolate(text, lookup);
     } catch (error) {
-      if (!(error instanceof VariableError)) throw error;
-      throw new OrdealError(error.message, { code, hint: error.hint, place: document.placeOfValue(path) });
+      throw error instanceof VariableError ? invalidAt(at, error.message, error.hint) : error;
     }
-  }
+  });
+  return { ...field, value };
 }
 
-function declaredVolumes(field: Field | undefined): {
-  readonly names: ReadonlySet<string>;
-  readonly withoutEffect: readonly WithoutEffect[];
-} {
-  const volumes = field && field.value !== null ? entriesOf(field) : new Map<string, Field>();
-  const options = [...volumes.values()].flatMap(({ value }) => Object.entries(isJsonObject(value) ? value : {}));
-  return {
-    names: new Set(volumes.keys()),
-    withoutEffect: options
-      .filter(([key, value]) => !['name', 'labels'].includes(key) && value !== 'local' && value !== false)
-      .map(([key]) => ({ key: `volumes: ${key}`, why: whyNoVolumeOptions })),
-  };
+function optionsWithoutEffect(volumes: Members): readonly WithoutEffect[] {
+  return [...volumes.values()]
+    .flatMap(({ value }) => Object.entries(isJsonObject(value) ? value : {}))
+    .filter(([key, value]) => !['name', 'labels'].includes(key) && value !== 'local' && value !== false)
+    .map(([key]) => ({ key: `volumes: ${key}`, why: 'every run has volumes of its own, which are empty at first' }));
 }
 
 /** A valid name of an image: lower case letters, digits and dashes. */
@@ -208,13 +180,10 @@ export function imageName(text: string): string {
  */
 function connected(
   read: readonly (readonly [string, ReadonlyMap<string, Service>])[],
-  fields: ReadonlyMap<string, Field>,
+  fields: Members,
   replicas: Compose['replicas'],
 ): ReadonlyMap<string, Service> {
-  const links = [...fields.values()].flatMap(field => {
-    const own = memberOf(field, 'links');
-    return linksOf(own.value ? own : undefined);
-  });
+  const links = [...fields.values()].flatMap(field => linksOf(memberOf(field, 'links')));
   const services = new Map(read.flatMap(([, all]) => [...all]));
   const withReplicas = (all: Dependencies, field: Field): Dependencies =>
     Object.fromEntries(

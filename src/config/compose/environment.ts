@@ -12,6 +12,7 @@ import {
   entriesOf,
   type Field,
   invalidValue,
+  type Members,
   membersOf,
   oneOrMore,
   someTextOf,
@@ -27,10 +28,7 @@ export interface EnvironmentContext extends FileContext {
 }
 
 /** The variables of `env_file`, overridden by those of `environment`. */
-export function environmentOf(
-  members: ReadonlyMap<string, Field>,
-  context: EnvironmentContext,
-): Record<string, string> {
+export function environmentOf(members: Members, context: EnvironmentContext): Record<string, string> {
   const files = members.get('env_file');
   const own = members.get('environment');
   const fromFiles = files ? oneOrMore(files).flatMap(field => [...environmentFile(field, context)]) : [];

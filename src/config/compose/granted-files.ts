@@ -3,7 +3,16 @@
  */
 import { resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
-import { elementsOf, entriesOf, type Field, invalidValue, memberOf, someTextOf, textOf } from '../yaml/field.ts';
+import {
+  elementsOf,
+  entriesIfAny,
+  type Field,
+  invalidValue,
+  memberOf,
+  type Members,
+  someTextOf,
+  textOf,
+} from '../yaml/field.ts';
 import type { EnvironmentContext } from './environment.ts';
 import type { Mount } from './volumes.ts';
 
@@ -20,9 +29,8 @@ export interface GrantedFiles {
 
 /** Those at the top level. */
 export function declaredFiles(field: Field | undefined, { directory, lookup }: EnvironmentContext): DeclaredFiles {
-  const entries = field && field.value !== null ? [...entriesOf(field)] : [];
   return new Map(
-    entries.map(([name, entry]): [string, Content | null] => {
+    Array.from(entriesIfAny(field), ([name, entry]): [string, Content | null] => {
       const [file, content, variable] = ['file', 'content', 'environment'].map(key => memberOf(entry, key));
       if (file?.value) return [name, { source: resolve(directory, someTextOf(file)) }];
       if (content?.value) return [name, { text: textOf(content) }];
@@ -33,7 +41,7 @@ export function declaredFiles(field: Field | undefined, { directory, lookup }: E
 
 /** Those of a service. */
 export function grantedFiles(
-  members: ReadonlyMap<string, Field>,
+  members: Members,
   declared: { readonly configs: DeclaredFiles; readonly secrets: DeclaredFiles },
 ): GrantedFiles {
   const mounts: Mount[] = [];

@@ -6,6 +6,7 @@ import {
   type Field,
   invalidValue,
   membersOf,
+  optional,
   required,
   textOf,
   wholeNumberOf,
@@ -16,19 +17,15 @@ const keys = ['test', 'interval', 'timeout', 'retries', 'start_period', 'start_i
 /** Null when the health check is disabled. */
 export function healthCheckOf(field: Field): HealthCheck | null {
   const members = membersOf(field, keys);
-  const disable = members.get('disable');
-  if (disable && booleanOf(disable)) return null;
+  if (optional(members, 'disable', booleanOf)) return null;
   const test = testOf(required(members, field, 'test'));
   if (test === null) return null;
-  const [interval, timeout, period, retries] = ['interval', 'timeout', 'start_period', 'retries'].map(key =>
-    members.get(key),
-  );
   return {
     test,
-    intervalMs: interval ? durationOf(interval) : 30_000,
-    timeoutMs: timeout ? durationOf(timeout) : 30_000,
-    startPeriodMs: period ? durationOf(period) : 0,
-    retries: retries ? wholeNumberOf(retries, { low: 1, high: 10_000 }) : 3,
+    intervalMs: optional(members, 'interval', durationOf) ?? 30_000,
+    timeoutMs: optional(members, 'timeout', durationOf) ?? 30_000,
+    startPeriodMs: optional(members, 'start_period', durationOf) ?? 0,
+    retries: optional(members, 'retries', retries => wholeNumberOf(retries, { low: 1, high: 10_000 })) ?? 3,
   };
 }
 

@@ -5,8 +5,17 @@
 import { isJsonObject } from '../../base/json-object.ts';
 import { parseRange } from '../../runtime/docker/network/subnet.ts';
 import type { FixedAddresses } from '../../runtime/docker/spec.ts';
-import { elementsOf, entriesOf, type Field, invalidValue, memberOf, someTextOf } from '../yaml/field.ts';
-import { whyNoNetworkOptions, type WithoutEffect } from './without-effect.ts';
+import {
+  elementsOf,
+  entriesIfAny,
+  entriesOf,
+  type Field,
+  invalidValue,
+  memberOf,
+  type Members,
+  someTextOf,
+} from '../yaml/field.ts';
+import type { WithoutEffect } from './without-effect.ts';
 
 export interface DeclaredNetworks {
   readonly names: ReadonlySet<string>;
@@ -23,7 +32,7 @@ const harmless = ['name', 'labels', 'external', 'attachable', 'enable_ipv6'];
 
 /** The networks at the top level. */
 export function declaredNetworks(field: Field | undefined): DeclaredNetworks {
-  const networks = [...(field && field.value !== null ? entriesOf(field) : new Map<string, Field>())];
+  const networks = [...entriesIfAny(field)];
   const isHost = ([name, network]: readonly [string, Field]): boolean =>
     name === 'host' || ['name', 'driver'].some(key => memberOf(network, key).value === 'host');
   const options = networks.flatMap(([, { value }]) => Object.entries(isJsonObject(value) ? value : {}));
@@ -34,7 +43,7 @@ export function declaredNetworks(field: Field | undefined): DeclaredNetworks {
     ipv6: options.some(([key, value]) => key === 'enable_ipv6' && value === true),
     withoutEffect: options
       .filter(([key, value]) => !harmless.includes(key) && value !== 'bridge')
-      .map(([key]) => ({ key: `networks: ${key}`, why: whyNoNetworkOptions })),
+      .map(([key]) => ({ key: `networks: ${key}`, why: 'all services share the network of the run' })),
   };
 }
 
@@ -48,10 +57,7 @@ function subnetsOf(network: Field): readonly string[] {
 }
 
 /** The addresses that services have by `ipv4_address`. Null when there are none. */
-export function fixedAddressesIn(
-  services: ReadonlyMap<string, Field>,
-  { subnets }: DeclaredNetworks,
-): FixedAddresses | null {
+export function fixedAddressesIn(services: Members, { subnets }: DeclaredNetworks): FixedAddresses | null {
   const of: Record<string, string> = {};
   let used: string | null = null;
   for (const [service, field] of services) {

@@ -3,24 +3,32 @@
  * the container.
  */
 import { isJsonObject } from '../../base/json-object.ts';
-import { elementsOf, type Field, invalidValue, membersOf, textOf, wholeNumberOf } from '../yaml/field.ts';
+import {
+  elementsOf,
+  type Field,
+  invalidValue,
+  type Members,
+  membersOf,
+  optional,
+  portOf,
+  portRange,
+  required,
+  textOf,
+} from '../yaml/field.ts';
 
-export const portRange = { low: 1, high: 65_535 };
 const maxPorts = 100;
 
 /** The TCP ports of the container, without duplicates. */
-export function portsOf(members: ReadonlyMap<string, Field>): readonly number[] {
+export function portsOf(members: Members): readonly number[] {
   const lists = [members.get('ports'), members.get('expose')].filter(field => field !== undefined);
-  return [...new Set(lists.flatMap(elementsOf).flatMap(portOf))];
+  return [...new Set(lists.flatMap(elementsOf).flatMap(tcpPortsIn))];
 }
 
-function portOf(field: Field): readonly number[] {
+function tcpPortsIn(field: Field): readonly number[] {
   if (isJsonObject(field.value)) {
     const members = membersOf(field, ['target', 'published', 'protocol', 'mode', 'host_ip', 'name', 'app_protocol']);
-    const target = members.get('target');
-    if (!target) throw invalidValue(field, 'target is missing');
-    const protocol = members.get('protocol');
-    return protocol && textOf(protocol) === 'udp' ? [] : [wholeNumberOf(target, portRange)];
+    const target = required(members, field, 'target');
+    return optional(members, 'protocol', textOf) === 'udp' ? [] : [portOf(target)];
   }
   const text = textOf(field);
   const match = /^(?:.*:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/.exec(text);

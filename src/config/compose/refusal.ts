@@ -4,7 +4,7 @@
  */
 import type { OrdealError } from '../../base/errors.ts';
 import { dangerOf } from '../../runtime/docker/container/copies.ts';
-import { elementsOf, type Field, invalidAt, invalidKey, invalidValue, textOf } from '../yaml/field.ts';
+import { elementsOf, type Field, invalidAt, invalidKey, invalidValue, type Members, textOf } from '../yaml/field.ts';
 import { type DeclaredNetworks, networksOf } from './networks.ts';
 import { type Mount, mountText } from './volumes.ts';
 
@@ -13,11 +13,7 @@ const whyNotHostNetwork =
 const useNames = 'remove it, and let the services find each other by their names';
 
 /** Null for a service that can be run. */
-export function refusalOf(
-  members: ReadonlyMap<string, Field>,
-  mounts: readonly Mount[],
-  { host }: DeclaredNetworks,
-): OrdealError | null {
+export function refusalOf(members: Members, mounts: readonly Mount[], { host }: DeclaredNetworks): OrdealError | null {
   const mode = members.get('network_mode');
   if (mode && !['bridge', 'default'].includes(textOf(mode))) {
     if (mode.value === 'host') return invalidKey(mode, `network_mode: ${whyNotHostNetwork}`, useNames);

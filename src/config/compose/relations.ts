@@ -2,7 +2,16 @@
  * Which other services a service waits for, and must have.
  */
 import type { DependencyCondition } from '../../runtime/docker/spec.ts';
-import { booleanOf, elementsOf, entriesOf, type Field, membersOf, someTextOf, wordOf } from '../yaml/field.ts';
+import {
+  booleanOf,
+  elementsOf,
+  entriesOf,
+  type Field,
+  type Members,
+  membersOf,
+  someTextOf,
+  wordOf,
+} from '../yaml/field.ts';
 
 export type Dependencies = Readonly<Record<string, DependencyCondition>>;
 
@@ -13,7 +22,7 @@ const conditions: Readonly<Record<string, DependencyCondition>> = {
 };
 
 /** `wishes` are those with `required: false`. */
-export function dependenciesOf(members: ReadonlyMap<string, Field>): {
+export function dependenciesOf(members: Members): {
   readonly needs: Dependencies;
   readonly wishes: Dependencies;
 } {
@@ -42,7 +51,7 @@ export interface Link {
 
 /** `links: [SERVICE, SERVICE:ALIAS]` */
 export function linksOf(field: Field | undefined): readonly Link[] {
-  return (field ? elementsOf(field) : []).map(element => {
+  return (field && (field.value ?? null) !== null ? elementsOf(field) : []).map(element => {
     const [service = '', alias = service] = someTextOf(element).split(':');
     return { service, alias };
   });

@@ -6,7 +6,7 @@
 
 import { resolve } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
-import { isJsonObject } from '../../base/json-object.ts';
+import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import type { ContainerSpec, HealthCheck, ImageSpec, PostStart } from '../../runtime/docker/spec.ts';
 import { splitCommand } from '../command.ts';
 import {
@@ -16,12 +16,13 @@ import {
   type Field,
   invalidValue,
   memberOf,
+  type Members,
   membersOf,
   oneOrMore,
+  optional,
   required,
   someTextOf,
   textOf,
-  unknownKey,
   wholeNumberOf,
 } from '../yaml/field.ts';
 import { type EnvironmentContext, environmentOf, pairsOf } from './environment.ts';
@@ -65,7 +66,8 @@ export interface Service {
   readonly withoutEffect: readonly WithoutEffect[];
 }
 
-const containerKeys = [
+/** The keys that a service may have. */
+const serviceKeys: readonly string[] = [
   'image',
   'build',
   'command',
@@ -82,11 +84,6 @@ const containerKeys = [
   'init',
   'cap_add',
   'working_dir',
-] as const;
-
-/** The keys that a service may have. */
-const serviceKeys: readonly string[] = [
-  ...containerKeys,
   'configs',
   'container_name',
   'depends_on',
@@ -107,11 +104,7 @@ const serviceKeys: readonly string[] = [
 
 /** Reads a service. Throws for a key that does not exist. */
 export function serviceOf(field: Field, context: ServiceContext): Service {
-  const members = entriesOf(field);
-  for (const [key, member] of members) {
-    if (!serviceKeys.includes(key) && !key.startsWith('x-')) throw unknownKey(member, key, serviceKeys);
-  }
-  const present = new Map([...members].filter(([, { value }]) => value !== null));
+  const present = membersOf(field, serviceKeys, { anchors: true });
   const { container, mounts, ports } = containerOf(present, field, context);
   const granted = grantedFiles(present, context);
   refuseUndeclared(present.get('networks'), context.networks);
@@ -121,26 +114,24 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
     name => name !== context.service,
   );
   const { needs, wishes } = dependenciesOf(present);
-  const [check, hosts, postStart, labels] = ['healthcheck', 'extra_hosts', 'post_start', 'labels'].map(key =>
-    present.get(key),
-  );
+  const [hosts, postStart] = [present.get('extra_hosts'), present.get('post_start')];
   const all = [...mounts, ...granted.mounts];
   return {
     container: {
       ...container,
       ...(Object.keys(granted.texts).length > 0 ? { files: granted.texts } : {}),
       ...(aliases.length > 0 ? { aliases } : {}),
-      ...(hosts ? { extraHosts: extraHostsOf(hosts) } : {}),
+      ...(hosts && { extraHosts: extraHostsOf(hosts) }),
       ...(Object.keys(needs).length > 0 ? { dependsOn: needs } : {}),
       ...(postStart ? { postStart: elementsOf(postStart).map(hook => postStartOf(hook, context)) } : {}),
     },
     mounts: all,
     ports,
-    healthy: check ? healthCheckOf(check) : null,
+    healthy: optional(present, 'healthcheck', healthCheckOf) ?? null,
     wishes,
     refusal: refusalOf(present, all, context.networks),
     onDemand: present.has('profiles') || replicasOf(field) === 0,
-    labels: labels ? pairsOf(labels, () => '') : {},
+    labels: optional(present, 'labels', labels => pairsOf(labels, () => '')) ?? {},
     withoutEffect: withoutEffectIn(present),
   };
 }
@@ -152,7 +143,7 @@ export function replicasOf(field: Field): number {
   return count ? wholeNumberOf(count, { low: 0, high: 99 }) : 1;
 }
 
-function withoutEffectIn(members: ReadonlyMap<string, Field>): readonly WithoutEffect[] {
+function withoutEffectIn(members: Members): readonly WithoutEffect[] {
   const build = members.get('build')?.value;
   const ofBuild = Object.entries(buildKeysWithoutEffect)
     .filter(([key]) => isJsonObject(build) && key in build)
@@ -187,14 +178,10 @@ function extraHostsOf(field: Field): readonly string[] {
 
 /** Reads everything that does not refer to other services. */
 export function containerOf(
-  members: ReadonlyMap<string, Field>,
+  members: Members,
   owner: Field,
   context: ImageContext,
 ): Pick<Service, 'container' | 'mounts' | 'ports'> {
-  const optional = <T>(key: string, name: string, read: (field: Field) => T) => {
-    const field = members.get(key);
-    return field ? { [name]: read(field) } : {};
-  };
   const volumes = members.get('volumes');
   const { mounts, tmpfs } = volumes ? mountsOf(volumes, context) : { mounts: [], tmpfs: {} };
   const own = members.get('tmpfs');
@@ -207,21 +194,23 @@ export function containerOf(
   const environment = environmentOf(members, context);
   const container: ContainerSpec = {
     image: imageOf(members, owner, context),
-    ...optional('entrypoint', 'entrypoint', wordsOf),
-    ...optional('command', 'command', wordsOf),
-    ...(Object.keys(environment).length > 0 ? { environment } : {}),
-    ...optional('user', 'user', someTextOf),
-    ...optional('working_dir', 'workingDirectory', someTextOf),
-    ...optional('init', 'init', booleanOf),
-    ...optional('cap_add', 'capAdd', capabilitiesOf),
-    ...(Object.keys(allTmpfs).length > 0 ? { tmpfs: allTmpfs } : {}),
-    ...optional('ulimits', 'ulimits', ulimitsOf),
-    ...optional('hostname', 'hostname', someTextOf),
+    ...withoutUndefined({
+      entrypoint: optional(members, 'entrypoint', wordsOf),
+      command: optional(members, 'command', wordsOf),
+      environment: Object.keys(environment).length > 0 ? environment : undefined,
+      user: optional(members, 'user', someTextOf),
+      workingDirectory: optional(members, 'working_dir', someTextOf),
+      init: optional(members, 'init', booleanOf),
+      capAdd: optional(members, 'cap_add', capabilitiesOf),
+      tmpfs: Object.keys(allTmpfs).length > 0 ? allTmpfs : undefined,
+      ulimits: optional(members, 'ulimits', ulimitsOf),
+      hostname: optional(members, 'hostname', someTextOf),
+    }),
   };
   return { container, mounts, ports: portsOf(members) };
 }
 
-function imageOf(members: ReadonlyMap<string, Field>, owner: Field, context: ImageContext): ImageSpec {
+function imageOf(members: Members, owner: Field, context: ImageContext): ImageSpec {
   const build = members.get('build');
   const image = members.get('image');
   if (build) return { name: context.imageName, build: buildOf(build, context) };
@@ -273,8 +262,7 @@ function ulimitsOf(field: Field): NonNullable<ContainerSpec['ulimits']> {
       return { name, soft: both, hard: both };
     }
     const members = membersOf(limit, ['soft', 'hard']);
-    const [soft, hard] = [members.get('soft'), members.get('hard')];
-    if (!soft || !hard) throw invalidValue(limit, 'needs both soft and hard');
-    return { name, soft: wholeNumberOf(soft, range), hard: wholeNumberOf(hard, range) };
+    const bound = (key: string): number => wholeNumberOf(required(members, limit, key), range);
+    return { name, soft: bound('soft'), hard: bound('hard') };
   });
 }

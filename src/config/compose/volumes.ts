@@ -6,7 +6,17 @@
 import { homedir } from 'node:os';
 import { isAbsolute, resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
-import { booleanOf, elementsOf, type Field, invalidValue, membersOf, required, textOf, wordOf } from '../yaml/field.ts';
+import {
+  booleanOf,
+  elementsOf,
+  type Field,
+  invalidValue,
+  membersOf,
+  optional,
+  required,
+  textOf,
+  wordOf,
+} from '../yaml/field.ts';
 
 export interface Mount {
   readonly source: string;
@@ -52,14 +62,13 @@ export function mountsOf(field: Field, context: VolumeContext): Mounts {
     const type = wordOf(required(members, entry, 'type'), ['bind', 'volume', 'tmpfs']);
     const path = required(members, entry, 'target');
     const target = absolute(path, textOf(path));
-    const readOnly = members.get('read_only');
     if (type === 'tmpfs') tmpfs[target] = '';
     else {
       const from = members.get('source');
       mounts.push({
         source: from ? sourceOf(from, type, context) : unnamedVolume(entry, target, context),
         target,
-        readOnly: readOnly !== undefined && booleanOf(readOnly),
+        readOnly: optional(members, 'read_only', booleanOf) ?? false,
       });
     }
   }

@@ -34,10 +34,6 @@ export const buildKeysWithoutEffect = reasons(
   'cache_from cache_to entitlements extra_hosts isolation labels network no_cache platforms privileged provenance pull sbom shm_size tags ulimits: images are built with the usual options',
 );
 
-/** Options at the top level of the file. */
-export const whyNoVolumeOptions = 'every run has volumes of its own, which are empty at first';
-export const whyNoNetworkOptions = 'all services share the network of the run';
-
 /** A key as the user knows it, and why it has no effect. */
 export interface WithoutEffect {
   readonly key: string;

@@ -5,7 +5,6 @@ import { parseDurationMs } from '../../base/duration.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { workloadByName, workloads } from '../../generator/workloads/catalogue.ts';
 import type { DescribedClient, DescribedReady } from '../../system/described/described.ts';
-import { portRange } from '../compose/ports.ts';
 import { wordsOf } from '../compose/service.ts';
 import {
   elementsOf,
@@ -15,7 +14,9 @@ import {
   invalidValue,
   membersOf,
   oneOrMore,
+  optional,
   placeOf,
+  portOf,
   required,
   someTextOf,
   textOf,
@@ -23,18 +24,12 @@ import {
   withPlace,
 } from '../yaml/field.ts';
 import { httpClientOf, workloadsFor } from './http-client.ts';
+import type { FileContext } from '../forms.ts';
 
 export const clientHint = 'client: etcd (a built-in system), {port, functions} (HTTP), or {command: [...]}';
 
-export interface ClientContext {
-  /** The ports of a node. */
-  readonly ports: readonly number[];
-  /** The folder of the configuration. */
-  readonly directory: string;
-}
-
-/** Reads a client: the name of a built-in system, `{command}`, or HTTP requests. */
-export function clientOf(field: Field, { ports, directory }: ClientContext): DescribedClient {
+/** Reads a client: the name of a built-in system, `{command}`, or HTTP requests. `ports` are those of a node. */
+export function clientOf(field: Field, ports: readonly number[], { directory }: FileContext): DescribedClient {
   if (!isJsonObject(field.value)) return { type: 'built-in', system: someTextOf(field), ports, directory };
   if ('command' in field.value) {
     const command = wordsOf(required(membersOf(field, ['command']), field, 'command'));
@@ -43,11 +38,10 @@ export function clientOf(field: Field, { ports, directory }: ClientContext): Des
   }
   if ('system' in field.value) {
     const members = membersOf(field, ['system', 'ports']);
-    const own = members.get('ports');
     return {
       type: 'built-in',
       system: someTextOf(required(members, field, 'system')),
-      ports: own ? elementsOf(own).map(element => wholeNumberOf(element, portRange)) : ports,
+      ports: optional(members, 'ports', elementsOf)?.map(portOf) ?? ports,
       directory,
     };
   }
@@ -56,26 +50,26 @@ export function clientOf(field: Field, { ports, directory }: ClientContext): Des
 
 /**
  * Reads when a node is ready: `8080` (the port accepts connections), `/health` (it answers with 200), or a map:
- * `{http: /health, port: 8080, status: [200]}`, `{tcp: 8080}`. Null for a map that only says how long it may take.
+ * `{http: /health, port: 8080, status: [200]}`, `{tcp: 8080}`. Undefined for a map that only says how long it may take.
  */
-export function readyOf(field: Field, client: DescribedClient, ports: readonly number[]): DescribedReady | null {
+export function readyOf(field: Field, client: DescribedClient, ports: readonly number[]): DescribedReady | undefined {
   const usual = client.type === 'http' ? client.http.port : ports[0];
   const portFor = (given: Field | undefined): number => {
-    if (given) return wholeNumberOf(given, portRange);
+    if (given) return portOf(given);
     if (usual === undefined) throw invalidValue(field, 'needs a port', '{http: /health, port: 8080}');
     return usual;
   };
-  if (typeof field.value === 'number') return { type: 'tcp', port: wholeNumberOf(field, portRange) };
+  if (typeof field.value === 'number') return { type: 'tcp', port: portOf(field) };
   if (typeof field.value === 'string') {
     return { type: 'http', port: portFor(undefined), path: urlPath(field), status: [200] };
   }
   const members = membersOf(field, ['http', 'tcp', 'port', 'status', 'within']);
-  if (members.size === 1 && members.has('within')) return null;
+  if (members.size === 1 && members.has('within')) return undefined;
   const [http, tcp, port, status] = ['http', 'tcp', 'port', 'status'].map(key => members.get(key));
   if (tcp) {
     const other = http ?? port ?? status;
     if (other) throw invalidKey(other, `${String(other.path.at(-1))} cannot be combined with tcp`);
-    return { type: 'tcp', port: wholeNumberOf(tcp, portRange) };
+    return { type: 'tcp', port: portOf(tcp) };
   }
   if (!http) throw invalidValue(field, 'needs http or tcp', 'ready: /health, or ready: 8080');
   return {
@@ -86,10 +80,10 @@ export function readyOf(field: Field, client: DescribedClient, ports: readonly n
   };
 }
 
-/** Reads how long a node may take to get ready: `ready: {within: 2m}`. Null when nothing is said. */
-export function readyDeadlineOf(field: Field): number | null {
+/** Reads how long a node may take to get ready: `ready: {within: 2m}`. Undefined when nothing is said. */
+export function readyDeadlineOf(field: Field): number | undefined {
   const within = isJsonObject(field.value) ? entriesOf(field).get('within') : undefined;
-  if (!within) return null;
+  if (!within) return undefined;
   const durationMs = parseDurationMs(someTextOf(within));
   if (durationMs !== null && durationMs > 0) return durationMs;
   throw invalidValue(within, `${JSON.stringify(within.value)} is not a duration`, 'write 45s or 2m');

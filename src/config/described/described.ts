@@ -2,6 +2,7 @@
  * Reads the description of a user's own system: an image for all nodes, or a compose file, and a client.
  */
 
+import { withoutUndefined } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { HttpClientSpec } from '../../client/http.ts';
 import type { PodSpec } from '../../runtime/docker/spec.ts';
@@ -16,6 +17,7 @@ import {
   invalidKey,
   invalidValue,
   oneOrMore,
+  optional,
   required,
   someTextOf,
   unknownKey,
@@ -89,20 +91,19 @@ export function describedOf(field: Field, context: FileContext): Described {
   const read = isRunning ? runningNodes : byCompose ? composeNodes : imageNodes;
   const nodes = read(present, field, context);
   const clientField = required(present, field, 'client', clientHint);
-  const written = clientOf(clientField, { ports: nodes.ports, directory: context.directory });
+  const written = clientOf(clientField, nodes.ports, context);
   const client =
     written.type === 'http'
       ? { ...written, http: withVariables(written.http, clientField, context.environment) }
       : written;
-  const setup = present.get('setup');
-  const readyField = present.get('ready');
-  const ready = readyField ? readyOf(readyField, client, nodes.ports) : null;
-  const readyDeadlineMs = readyField ? readyDeadlineOf(readyField) : null;
+  const setup = optional(present, 'setup', oneOrMore)?.map(someTextOf);
+  const ready = optional(present, 'ready', each => readyOf(each, client, nodes.ports));
+  const readyDeadlineMs = optional(present, 'ready', readyDeadlineOf);
   const primaryField = present.get('primary');
   const asked = primaryField && primaryOf(primaryField, written, nodes.ports);
   const primary =
     primaryField && typeof asked === 'object' ? withVariables(asked, primaryField, context.environment) : asked;
-  if (!isRunning && client.type === 'command' && nodes.ports.length === 0 && ready === null) {
+  if (!isRunning && client.type === 'command' && nodes.ports.length === 0 && !ready) {
     const hint = byCompose ? 'add expose: [7000] to each of its services' : 'add ports: [7000] beside client';
     throw invalidValue(clientField, 'the program cannot reach the store, of which no port is known', hint);
   }
@@ -115,10 +116,7 @@ export function describedOf(field: Field, context: FileContext): Described {
       ...(typeof primary === 'object' ? [primary.port] : []),
     ]),
     client,
-    ...(ready ? { ready } : {}),
-    ...(primary ? { primary } : {}),
-    ...(setup ? { setup: oneOrMore(setup).map(someTextOf) } : {}),
-    ...(readyDeadlineMs === null ? {} : { readyDeadlineMs }),
+    ...withoutUndefined({ ready, primary, setup, readyDeadlineMs }),
     workloads: workloadsOf(present.get('workloads'), client, field),
   };
   const choice = context.environment.storedByName({ name: nodes.name, bugs: [], described });

@@ -20,14 +20,13 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { nearest } from '../../base/by-name.ts';
-import { isJsonObject } from '../../base/json-object.ts';
+import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
 import { type HttpOutcome, type HttpSource, isHttpRead } from '../../client/http-answer.ts';
 import { type DeclaredRequest, placeholders } from '../../client/http-request.ts';
 import { parseJsonPath } from '../../client/json-path.ts';
 import type { TlsSpec } from '../../client/tls.ts';
 import { workloads } from '../../generator/workloads/catalogue.ts';
-import { portRange } from '../compose/ports.ts';
 import {
   booleanOf,
   entriesOf,
@@ -35,8 +34,11 @@ import {
   invalidKey,
   invalidValue,
   memberOf,
+  type Members,
   membersOf,
   oneOrMore,
+  optional,
+  portOf,
   required,
   someTextOf,
   textOf,
@@ -48,18 +50,16 @@ import { type FindMisspelt, refuseMisspelt } from './placeholders.ts';
 /** The directory is that of the configuration. */
 export function httpClientOf(field: Field, directory: string): HttpClientSpec {
   const members = membersOf(field, ['port', 'tls', 'headers', 'functions']);
-  const headers = members.get('headers');
-  const tls = members.get('tls');
-  const encryption = tls ? tlsOf(tls, directory) : null;
+  const tls = optional(members, 'tls', each => tlsOf(each, directory));
   const functions = entriesOf(
     required(members, field, 'functions', 'write the request and the outcomes of each operation'),
   );
   const known = [...new Set(workloads.flatMap(workload => workload.functions))];
   for (const [name, member] of functions) if (!known.includes(name)) throw unknownKey(member, name, known);
   return {
-    port: wholeNumberOf(required(members, field, 'port'), portRange),
-    ...(encryption ? { tls: encryption } : {}),
-    headers: headers ? headersOf(headers) : {},
+    port: portOf(required(members, field, 'port')),
+    ...(tls && { tls }),
+    headers: optional(members, 'headers', headersOf) ?? {},
     functions: Object.fromEntries([...functions].map(([name, member]) => [name, stepsOf(member, name)])),
   };
 }
@@ -68,11 +68,8 @@ export function httpClientOf(field: Field, directory: string): HttpClientSpec {
 function tlsOf(field: Field, directory: string): TlsSpec | null {
   if (!isJsonObject(field.value)) return booleanOf(field) ? {} : null;
   const members = membersOf(field, ['ca', 'insecure']);
-  const [ca, insecure] = [members.get('ca'), members.get('insecure')];
-  return {
-    ...(ca ? { ca: certificateOf(ca, directory) } : {}),
-    ...(insecure ? { insecure: booleanOf(insecure) } : {}),
-  };
+  const ca = optional(members, 'ca', each => certificateOf(each, directory));
+  return withoutUndefined({ ca, insecure: optional(members, 'insecure', booleanOf) });
 }
 
 function certificateOf(field: Field, directory: string): string {
@@ -181,13 +178,11 @@ export function requestOf(field: Field): DeclaredRequest {
   if (!textOf(path).startsWith('/')) throw invalidValue(path, 'must begin with a slash', '/kv/{key}');
   const method = required(members, field, 'method');
   if (!/^[A-Z]+$/.test(textOf(method))) throw invalidValue(method, 'is not a method', 'GET, PUT, POST, DELETE');
-  const [headers, body] = [members.get('headers'), members.get('body')];
-  return {
-    method: textOf(method),
-    path: textOf(path),
-    ...(headers ? { headers: headersOf(headers) } : {}),
-    ...(body ? { body: body.value } : {}),
-  };
+  const given = withoutUndefined({
+    headers: optional(members, 'headers', headersOf),
+    body: members.get('body')?.value,
+  });
+  return { method: textOf(method), path: textOf(path), ...given };
 }
 
 function headersOf(field: Field): Readonly<Record<string, string>> {
@@ -219,10 +214,7 @@ function ruleOf(field: Field, outcome: HttpOutcome['outcome']): HttpOutcome {
 }
 
 /** Reads which answers are meant, by `status`, `json` and `body`. */
-export function answerOf(
-  members: ReadonlyMap<string, Field>,
-  owner: Field,
-): Pick<HttpOutcome, 'status' | 'json' | 'body'> {
+export function answerOf(members: Members, owner: Field): Pick<HttpOutcome, 'status' | 'json' | 'body'> {
   const [status, json, body] = ['status', 'json', 'body'].map(key => members.get(key));
   if (!status && !json && !body) throw invalidValue(owner, 'does not say which answers it means', 'status: 200');
   return {

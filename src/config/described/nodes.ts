@@ -5,7 +5,7 @@
  */
 import { basename, resolve } from 'node:path';
 import { suggestion } from '../../base/by-name.ts';
-import { isJsonObject } from '../../base/json-object.ts';
+import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedSystem } from '../../system/described/described.ts';
@@ -22,7 +22,9 @@ import {
   type Field,
   invalidKey,
   invalidValue,
+  type Members,
   membersOf,
+  optional,
   placeOf,
   required,
   someTextOf,
@@ -42,7 +44,7 @@ export interface Nodes {
   readonly notices: readonly string[];
 }
 
-export function imageNodes(members: ReadonlyMap<string, Field>, owner: Field, context: FileContext): Nodes {
+export function imageNodes(members: Members, owner: Field, context: FileContext): Nodes {
   const { directory, environment } = context;
   const dangerous = allCapabilities(members.get('cap_add'));
   if (dangerous) throw dangerous;
@@ -63,8 +65,7 @@ export function imageNodes(members: ReadonlyMap<string, Field>, owner: Field, co
     ...container,
     ...(files ? { files: filesOf(files) } : {}),
     ...volumesOf(mounts, data ? absoluteOf(data) : null),
-    ...upgradeOf(members),
-    ...backupOf(members),
+    ...maintenanceOf(members),
     ports,
   };
   const names = Array.from({ length: size }, (_, index) => `n${index + 1}`);
@@ -72,7 +73,7 @@ export function imageNodes(members: ReadonlyMap<string, Field>, owner: Field, co
 }
 
 /** As the user wrote it, or the folder from which the image is built. */
-function shownName(members: ReadonlyMap<string, Field>, directory: string): string {
+function shownName(members: Members, directory: string): string {
   const given = members.get('name') ?? members.get('image');
   if (given) return someTextOf(given);
   const build = members.get('build');
@@ -80,14 +81,13 @@ function shownName(members: ReadonlyMap<string, Field>, directory: string): stri
 }
 
 /** What else is known of them is asked when the project that runs is known. */
-export function runningNodes(members: ReadonlyMap<string, Field>): Nodes {
-  const [name, nodes] = [members.get('name'), members.get('nodes')];
-  const names = nodes ? elementsOf(nodes).map(someTextOf) : [];
+export function runningNodes(members: Members): Nodes {
+  const names = optional(members, 'nodes', elementsOf)?.map(someTextOf) ?? [];
   const containers: Containers = { pods: { form: 'each', pods: {} } };
-  return { name: name ? someTextOf(name) : '', names, containers, ports: [], notices: [] };
+  return { name: optional(members, 'name', someTextOf) ?? '', names, containers, ports: [], notices: [] };
 }
 
-export function composeNodes(members: ReadonlyMap<string, Field>, owner: Field, context: FileContext): Nodes {
+export function composeNodes(members: Members, owner: Field, context: FileContext): Nodes {
   const field = required(members, owner, 'compose');
   const compose = loadCompose({
     file: relativeTo(context.directory, someTextOf(field)),
@@ -95,17 +95,14 @@ export function composeNodes(members: ReadonlyMap<string, Field>, owner: Field, 
     namedAt: placeOf(field),
   });
   const names = nodeNames(required(members, owner, 'nodes', 'list the services that are nodes: [a, b, c]'), compose);
-  const dataField = members.get('data');
-  const data = dataField ? dataOf(dataField, names) : new Map<string, string>();
+  const data = optional(members, 'data', each => dataOf(each, names));
   const { services, notices } = startedWith(names, compose);
   const containers = composeContainers({ ...compose, services }, names, (name, service) => ({
-    ...podOf(service, data.get(name) ?? null),
-    ...upgradeOf(members),
-    ...backupOf(members),
+    ...podOf(service, data?.get(name) ?? null),
+    ...maintenanceOf(members),
   }));
-  const given = members.get('name');
   const ports = compose.services.get(names[0] ?? '')?.ports ?? [];
-  return { name: given ? someTextOf(given) : compose.name, names, containers, ports, notices };
+  return { name: optional(members, 'name', someTextOf) ?? compose.name, names, containers, ports, notices };
 }
 
 /** A pod for each service that is a node; all others support them. */
@@ -129,19 +126,19 @@ export function composeContainers(
   };
 }
 
-function upgradeOf(members: ReadonlyMap<string, Field>): Pick<PodSpec, 'upgradeTo'> {
-  const image = members.get('upgrade-to');
-  return image ? { upgradeTo: { name: someTextOf(image) } } : {};
+function maintenanceOf(members: Members): Pick<PodSpec, 'upgradeTo' | 'backup'> {
+  return withoutUndefined({
+    upgradeTo: optional(members, 'upgrade-to', image => ({ name: someTextOf(image) })),
+    backup: optional(members, 'backup', field => backupOf(field, members)),
+  });
 }
 
-function backupOf(members: ReadonlyMap<string, Field>): Pick<PodSpec, 'backup'> {
-  const field = members.get('backup');
-  if (!field) return {};
+function backupOf(field: Field, members: Members): PodSpec['backup'] {
   if (!members.has('data'))
     throw invalidValue(field, 'needs the folder that a restore replaces', 'name it with data, beside backup');
   const commands = membersOf(field, ['take', 'restore']);
   const command = (key: 'take' | 'restore'): string => someTextOf(required(commands, field, key));
-  return { backup: { take: command('take'), restore: command('restore') } };
+  return { take: command('take'), restore: command('restore') };
 }
 
 /** In the current folder the path stays as the user wrote it, so that errors name the file in the same way. */

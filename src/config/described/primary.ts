@@ -4,8 +4,7 @@
  */
 import type { HttpClientSpec } from '../../client/http.ts';
 import type { DescribedClient } from '../../system/described/described.ts';
-import { portRange } from '../compose/ports.ts';
-import { type Field, invalidValue, membersOf, required, wholeNumberOf } from '../yaml/field.ts';
+import { type Field, invalidValue, membersOf, optional, portOf, required } from '../yaml/field.ts';
 import { answerOf, requestOf } from './http-client.ts';
 
 const hint = "primary: {request: 'GET /status', json: {$.role: leader}}";
@@ -19,8 +18,7 @@ export function primaryOf(field: Field, client: DescribedClient, ports: readonly
   const members = membersOf(field, ['request', 'port', 'status', 'json', 'body']);
   const request = requestOf(required(members, field, 'request', hint));
   const http = client.type === 'http' ? client.http : null;
-  const own = members.get('port');
-  const port = own ? wholeNumberOf(own, portRange) : (http?.port ?? ports[0]);
+  const port = optional(members, 'port', portOf) ?? http?.port ?? ports[0];
   if (port === undefined) throw invalidValue(field, 'needs a port', 'port: 8080');
   return {
     port,

@@ -5,50 +5,39 @@
  */
 import { parseDurationMs } from '../../base/duration.ts';
 import type { Range } from '../../fault/schedule.ts';
-
-/** What is wrong with a value (without the key), and what to write instead. */
-export interface Refusal {
-  readonly message: string;
-  readonly hint: string;
-}
-
-export function isRefusal(value: Range | Refusal): value is Refusal {
-  return 'message' in value;
-}
+import { type Field, invalidValue } from '../yaml/field.ts';
 
 const longestMs = 24 * 3_600_000;
 const durationHint = 'write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s';
-const numberHint = 'write a number or a range: 2, 0.3, 0.1..0.5';
 
 /** A range of whole milliseconds. */
-export function parseDurationRange(value: unknown): Range | Refusal {
-  const range = parseRange(value, parseWholeMs);
-  if (!range) return { message: `${JSON.stringify(value)} is not a duration`, hint: durationHint };
-  if (range.high > longestMs) return { message: `${JSON.stringify(value)} is longer than a day`, hint: durationHint };
-  return ordered(range, value);
+export function durationRangeOf(field: Field): Range {
+  const range = rangeOf(field, parseWholeMs);
+  const written = JSON.stringify(field.value);
+  if (!range) throw invalidValue(field, `${written} is not a duration`, durationHint);
+  if (range.high > longestMs) throw invalidValue(field, `${written} is longer than a day`, durationHint);
+  return range;
 }
 
 /** A range of numbers: `0.2`, `2`, `0.1..0.3`. */
-export function parseNumberRange(value: unknown): Range | Refusal {
-  const range = parseRange(value, text => (/^\d+(\.\d+)?$/.test(text) ? Number(text) : null));
-  if (!range) return { message: `${JSON.stringify(value)} is not a number`, hint: numberHint };
-  return ordered(range, value);
+export function numberRangeOf(field: Field): Range {
+  const range = rangeOf(field, text => (/^\d+(\.\d+)?$/.test(text) ? Number(text) : null));
+  if (range) return range;
+  const hint = 'write a number or a range: 2, 0.3, 0.1..0.5';
+  throw invalidValue(field, `${JSON.stringify(field.value)} is not a number`, hint);
 }
 
-function parseRange(value: unknown, parse: (text: string) => number | null): Range | null {
+function rangeOf(field: Field, parse: (text: string) => number | null): Range | null {
+  const { value } = field;
   if (typeof value !== 'string' && typeof value !== 'number') return null;
   const bounds = String(value).split('..');
   const [low, high = low] = bounds.map(text => parse(text.trim()));
   if (bounds.length > 2 || typeof low !== 'number' || typeof high !== 'number') return null;
-  return { low, high };
+  if (low <= high) return { low, high };
+  throw invalidValue(field, `the range ${JSON.stringify(value)} is in the wrong order`, 'write the lower bound first');
 }
 
 function parseWholeMs(text: string): number | null {
   const durationMs = parseDurationMs(text);
   return durationMs === null ? null : Math.round(durationMs);
-}
-
-function ordered(range: Range, value: unknown): Range | Refusal {
-  if (range.low <= range.high) return range;
-  return { message: `the range ${JSON.stringify(value)} is in the wrong order`, hint: 'write the lower bound first' };
 }

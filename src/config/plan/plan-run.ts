@@ -16,16 +16,11 @@ import { withValues } from '../environment/user-environment.ts';
 import { attachedRequest } from './attach.ts';
 import { makePlan } from './plan.ts';
 
-export interface PlanOptions {
-  /** False when a recorded run is only judged: then nobody needs the values of its secrets. @default true */
-  readonly toRun?: boolean;
-}
-
-/** Rejects with an `OrdealError` for a choice that is not possible. */
-export async function planRun(
-  { quarantine, ...request }: RunRequest,
-  { toRun = true }: PlanOptions = {},
-): Promise<PlannedRun> {
+/**
+ * Rejects with an `OrdealError` for a choice that is not possible. `toRun` is false when a recorded run is only judged: then nobody
+ * needs the values of its secrets.
+ */
+export async function planRun({ quarantine, ...request }: RunRequest, { toRun = true } = {}): Promise<PlannedRun> {
   const { system, workload, checkers = [], faults = [] } = request;
   const asked = await attachedRequest({
     ...request,

@@ -3,6 +3,7 @@
  *
  * The place of a value or key is found by its path: `['steps', 1, 'for']`.
  */
+import { readFileSync } from 'node:fs';
 import {
   type Document,
   isAlias,
@@ -15,7 +16,7 @@ import {
   visit,
   type YAMLMap,
 } from 'yaml';
-import { OrdealError, type Place } from '../../base/errors.ts';
+import { OrdealError, type OrdealErrorOptions, type Place } from '../../base/errors.ts';
 
 export type DocumentPath = readonly (string | number)[];
 
@@ -27,6 +28,17 @@ export interface YamlDocument {
   placeOfValue(path: DocumentPath): Place;
   /** The place of the last key of this path. */
   placeOfKey(path: DocumentPath): Place;
+}
+
+/** The text of a file. `what` names it in the error: `the compose file`. */
+export function readText(file: string, what: string, failure: OrdealErrorOptions): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException;
+    const reason = code === 'ENOENT' ? 'there is no such file' : message;
+    throw new OrdealError(`cannot read ${what}: ${reason}`, { ...failure, cause });
+  }
 }
 
 /** Throws `INVALID_YAML`. `file` is the name for the places of errors. `merge` allows merge keys: `<<: *defaults`. */

@@ -18,6 +18,9 @@ export interface Field {
   readonly code: string;
 }
 
+/** The members of a map by name. */
+export type Members = ReadonlyMap<string, Field>;
+
 /** The whole document as a field. */
 export function fieldOf(document: YamlDocument, code: string): Field {
   return { document, path: [], value: document.value, code };
@@ -49,17 +52,24 @@ export function memberOf(field: Field, key: string | number): Field {
   return { ...field, path: [...field.path, key], value };
 }
 
-/** The members of a map by name. */
-export function entriesOf(field: Field): ReadonlyMap<string, Field> {
+export function entriesOf(field: Field): Members {
   if (!isJsonObject(field.value)) throw invalidValue(field, 'must be a map');
   return new Map(Object.keys(field.value).map(key => [key, memberOf(field, key)]));
 }
 
-/** The members of a map that are not null. Throws for an unknown name, and suggests the nearest. */
-export function membersOf(field: Field, known: readonly string[]): ReadonlyMap<string, Field> {
+/** As `entriesOf`, for a map that may be missing or null. */
+export function entriesIfAny(field: Field | undefined): Members {
+  return field && (field.value ?? null) !== null ? entriesOf(field) : new Map();
+}
+
+/**
+ * The members of a map that are not null. Throws for an unknown name, and suggests the nearest. `anchors` also allows names that begin
+ * with `x-`.
+ */
+export function membersOf(field: Field, known: readonly string[], { anchors = false } = {}): Members {
   const members = entriesOf(field);
   for (const [key, member] of members) {
-    if (!known.includes(key)) throw unknownKey(member, key, known);
+    if (!known.includes(key) && !(anchors && key.startsWith('x-'))) throw unknownKey(member, key, known);
   }
   return new Map([...members].filter(([, { value }]) => value !== null && value !== undefined));
 }
@@ -68,10 +78,16 @@ export function unknownKey(member: Field, key: string, known: readonly string[])
   return invalidKey(member, `unknown key "${key}"`, suggestion(key, known));
 }
 
-export function required(members: ReadonlyMap<string, Field>, owner: Field, key: string, hint = ''): Field {
+export function required(members: Members, owner: Field, key: string, hint = ''): Field {
   const member = members.get(key);
   if (member) return member;
   throw invalidAt(owner, `${key} is missing`, hint);
+}
+
+/** Reads a member if it exists. */
+export function optional<T>(members: Members, key: string, read: (field: Field) => T): T | undefined {
+  const member = members.get(key);
+  return member && read(member);
 }
 
 export function elementsOf(field: Field): readonly Field[] {
@@ -110,6 +126,12 @@ export function wholeNumberOf(field: Field, { low, high }: WholeNumberRange): nu
   throw invalidValue(field, `${JSON.stringify(field.value)} is not a whole number from ${low} to ${high}`);
 }
 
+export const portRange = { low: 1, high: 65_535 };
+
+export function portOf(field: Field): number {
+  return wholeNumberOf(field, portRange);
+}
+
 export function booleanOf(field: Field): boolean {
   if (typeof field.value === 'boolean') return field.value;
   if (field.value === 'true' || field.value === 'false') return field.value === 'true';
@@ -122,6 +144,15 @@ export function wordOf<W extends string>(field: Field, words: readonly W[]): W {
   const found = words.find(word => word === text);
   if (found !== undefined) return found;
   throw invalidValue(field, `${JSON.stringify(text)} is not allowed`, suggestion(text, words));
+}
+
+/** The value of the field with every text in it changed, except for keys. */
+export function withEachText(field: Field, change: (text: string, field: Field) => string): unknown {
+  const { value } = field;
+  if (typeof value === 'string') return change(value, field);
+  if (Array.isArray(value)) return elementsOf(field).map(element => withEachText(element, change));
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries(Array.from(entriesOf(field), ([key, member]) => [key, withEachText(member, change)]));
 }
 
 /** Adds a place to an `OrdealError` of the task that has none. */

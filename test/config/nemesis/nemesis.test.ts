@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { formatPlace, OrdealError } from '../../../src/base/errors.ts';
 import { Random } from '../../../src/base/random.ts';
-import { listNemeses, nemesisByName, parseNemesis } from '../../../src/config/nemesis/nemesis.ts';
+import { listNemeses, nemesisByName } from '../../../src/config/nemesis/nemesis.ts';
+import { parseNemesis } from '../../../src/config/nemesis/parse.ts';
 import { checkSchedule, faultKinds } from '../../../src/fault/kinds/catalogue.ts';
 import { scheduleOf } from '../../../src/fault/schedule.ts';
 
@@ -195,8 +196,8 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
       INVALID_NEMESIS: choose: must not be more than the number of faults (1) at mine.yaml:2:17 (key swarm.choose)
       INVALID_NEMESIS: choose: 0.5 is too small at mine.yaml:2:17 (key swarm.choose); at least 1
       INVALID_NEMESIS: unknown key "atonce" at mine.yaml:2:29 (key swarm.atonce); did you mean "at-once"?
-      INVALID_NEMESIS: at-once: must be 1 or more at mine.yaml:2:38 (key swarm.at-once)
-      INVALID_NEMESIS: at-once: must be 100 or less at mine.yaml:2:38 (key swarm.at-once)"
+      INVALID_NEMESIS: at-once: 0 is not a whole number from 1 to 100 at mine.yaml:2:38 (key swarm.at-once)
+      INVALID_NEMESIS: at-once: 1000000 is not a whole number from 1 to 100 at mine.yaml:2:38 (key swarm.at-once)"
     `);
   });
 
@@ -223,7 +224,7 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
       INVALID_NEMESIS: wait: the range "3s..1s" is in the wrong order at mine.yaml:3:11 (key steps[0].wait); write the lower bound first
       INVALID_NEMESIS: wait: "1s..2s..3s" is not a duration at mine.yaml:3:11 (key steps[0].wait); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
       INVALID_NEMESIS: wait: "25h" is longer than a day at mine.yaml:3:11 (key steps[0].wait); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
-      INVALID_NEMESIS: wait is missing at mine.yaml:3:10 (key steps[0].wait); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
+      INVALID_NEMESIS: wait: null is not a duration at mine.yaml:3:10 (key steps[0].wait); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
       INVALID_NEMESIS: unknown key "for" at mine.yaml:3:16 (key steps[0].for); one of wait
       INVALID_NEMESIS: a step is a wait or a fault, not both at mine.yaml:3:5 (key steps[0]); write two steps
       INVALID_NEMESIS: unknown key "wiat" at mine.yaml:3:6 (key steps[0].wiat); did you mean "wait"?
@@ -279,7 +280,7 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
       INVALID_NEMESIS: unknown key "delayMs" at mine.yaml:4:20 (key steps[1].delayMs); did you mean "delay"?
       INVALID_NEMESIS: delay: must be at least 1ms at mine.yaml:4:27 (key steps[1].delay)
       INVALID_NEMESIS: within: must be at most 600000ms at mine.yaml:4:30 (key steps[1].within)
-      INVALID_NEMESIS: when: must be new-primary or primary-alone or primary-ahead at mine.yaml:4:25 (key steps[1].when)"
+      INVALID_NEMESIS: when: "later" is not allowed at mine.yaml:4:25 (key steps[1].when); one of new-primary, primary-alone, primary-ahead"
     `);
   });
 
