@@ -5,71 +5,54 @@
  * only stored. Reads see what all replicas that are in sync have.
  */
 import { present } from '../../base/assert.ts';
-import type { Completion, Invocation } from '../../history/event.ts';
-import { type Client, withoutEffect } from '../client.ts';
+import { withoutEffect } from '../client.ts';
+import type { Connected, Operations } from '../connected-client.ts';
 import type { Brokers } from './brokers.ts';
 import type { StoredMessage } from './records.ts';
 import { commit, committed, fetchFrom, partitionCount, produce } from './requests.ts';
 
-export interface KafkaClientOptions {
-  /** Closed together with the client. */
-  readonly brokers: Brokers;
-  readonly workload: string;
+interface KafkaClientOptions extends Connected {
+  readonly connection: Brokers;
   readonly acks: 'all' | 'leader';
 }
-
-export function kafkaClient(options: KafkaClientOptions): Client {
-  const { brokers, workload } = options;
-  return {
-    // The signal is not used: the runner closes the client at the deadline, and that ends whatever it waits for.
-    async invoke(invocation) {
-      const operation = present(operations[workload]?.[invocation.f], `${workload} has no operation "${invocation.f}"`);
-      return { type: 'ok', ...(await operation(options, invocation)) };
-    },
-    get ended() {
-      return brokers.ended;
-    },
-    async [Symbol.asyncDispose]() {
-      brokers[Symbol.dispose]();
-    },
-  };
-}
-
-type Operation = (options: KafkaClientOptions, invocation: Invocation) => Promise<Pick<Completion, 'value'>>;
 
 /** The partition in which a set has its elements. */
 const ofSet = 0;
 
-export const operations: Readonly<Record<string, Readonly<Record<string, Operation>>>> = {
+export const operations: Operations<KafkaClientOptions> = {
   kafka: {
-    send: async (options, { key, value }) => ({ value: await send(options, Number(key), value) }),
-    async poll({ brokers }, { value }) {
+    send: async (options, { key, value }) => ({ type: 'ok', value: await send(options, Number(key), value) }),
+    async poll({ connection: brokers }, { value }) {
       const logs = [...(await withoutEffect(messagesFrom(brokers, offsetsIn(value))))];
       const pairs = ({ offset, value: message }: StoredMessage) => [offset, JSON.parse(message) as unknown];
-      return { value: Object.fromEntries(logs.map(([partition, messages]) => [partition, messages.map(pairs)])) };
+      return { type: 'ok', value: Object.fromEntries(logs.map(([log, messages]) => [log, messages.map(pairs)])) };
     },
-    async commit_offsets({ brokers }, { value }) {
+    async commit_offsets({ connection: brokers }, { value }) {
       await commit(await brokers.coordinator(), offsetsIn(value));
-      return {};
+      return { type: 'ok' };
     },
-    async list_committed_offsets({ brokers }, { value }) {
+    async list_committed_offsets({ connection: brokers }, { value }) {
       const offsets = await withoutEffect(confirmedOffsets(brokers, (value as readonly unknown[]).map(Number)));
-      return { value: Object.fromEntries(offsets) };
+      return { type: 'ok', value: Object.fromEntries(offsets) };
     },
   },
   'g-set': {
     async add(options, { value }) {
       await send(options, ofSet, value);
-      return {};
+      return { type: 'ok' };
     },
-    async read({ brokers }) {
-      const messages = await withoutEffect(messagesFrom(brokers, new Map([[ofSet, 0]])));
-      return { value: messages.get(ofSet)?.map(({ value }) => JSON.parse(value) as unknown) };
+    async read({ connection: brokers }) {
+      const messages = await messagesFrom(brokers, new Map([[ofSet, 0]]));
+      return { type: 'ok', value: messages.get(ofSet)?.map(({ value }) => JSON.parse(value) as unknown) };
     },
   },
 };
 
-async function send({ brokers, acks }: KafkaClientOptions, partition: number, value: unknown): Promise<number> {
+async function send(
+  { connection: brokers, acks }: KafkaClientOptions,
+  partition: number,
+  value: unknown,
+): Promise<number> {
   const [leader] = (await brokers.leadersOf([partition])).keys();
   return await produce(present(leader), { partition, value: JSON.stringify(value), toAll: acks === 'all' });
 }

@@ -2,9 +2,10 @@
  * The protocol of Kafka, spoken to the brokers that lead the partitions of one topic.
  */
 import { z } from 'zod';
+import { connectedClient } from '../connected-client.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
 import { Brokers } from './brokers.ts';
-import { kafkaClient, operations } from './client.ts';
+import { operations } from './client.ts';
 import { openConnection } from './connection.ts';
 import { coordinator, createTopic, type Metadata, metadata, type Partition, partitionCount } from './requests.ts';
 
@@ -45,7 +46,7 @@ export const kafkaProtocol = {
       if (node === null) throw new Error(`a broker says that its address is ${address}, which is no node's`);
       return await openConnection(portOf({ ...context, node }, kafkaPort));
     });
-    return kafkaClient({ brokers, workload, acks: chosen.acks });
+    return connectedClient({ connection: brokers, workload, acks: chosen.acks }, operations);
   },
   role: async context => ({ leads: (await ledPartitions(context)).length > 0 }),
   // Followers of a partition to which nobody writes miss nothing, and stay in sync.

@@ -9,37 +9,21 @@
  * When the connection is lost, the outcome of a write is unknown, and this client has ended. It never connects again,
  * because a server that was restarted gives out the same tokens again.
  */
-import { present } from '../../base/assert.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { type Client, DefiniteError, withoutEffect } from '../client.ts';
-import type { WorkloadOperations } from '../connected-client.ts';
+import { type Connected, connectedClient, type WorkloadOperations } from '../connected-client.ts';
 import type { MemcachedConnection } from './connection.ts';
 import { isDefinite } from './errors.ts';
 
-/** The connection is closed together with the client. */
+/** The connection must be to the server that has the keys. It is closed together with the client. */
 export function memcachedClient(connection: MemcachedConnection): Client {
-  return {
-    // The signal is not used: the runner closes the client at the deadline, and that ends whatever it waits for.
-    invoke: invocation => carryOut(invocation, connection),
-    get ended() {
-      return connection.ended;
-    },
-    async [Symbol.asyncDispose]() {
-      connection[Symbol.dispose]();
-    },
-  };
+  return connectedClient({ connection, workload: 'lin-kv' }, { 'lin-kv': operations });
 }
 
-/** The connection must be to the server that has the key. */
-export async function carryOut(invocation: Invocation, connection: MemcachedConnection): Promise<Completion> {
-  const operation = present(operations[invocation.f], `lin-kv has no operation "${invocation.f}"`);
-  return await operation(connection, invocation);
-}
-
-const operations: WorkloadOperations<MemcachedConnection> = {
-  read: async (connection, { key }) => ({ type: 'ok', value: (await lookUp(connection, key)).value }),
-  write: (connection, { key, value }) => store(connection, { command: 'set', key, value }),
-  async cas(connection, { key, value }) {
+const operations: WorkloadOperations<Connected & { readonly connection: MemcachedConnection }> = {
+  read: async ({ connection }, { key }) => ({ type: 'ok', value: (await lookUp(connection, key)).value }),
+  write: ({ connection }, { key, value }) => store(connection, { command: 'set', key, value }),
+  async cas({ connection }, { key, value }) {
     const [from, to] = value as readonly [unknown, unknown];
     const held = await lookUp(connection, key);
     if (JSON.stringify(held.value) !== JSON.stringify(from)) {

@@ -10,7 +10,7 @@
 import type { NodeName } from '../../base/names.ts';
 import { type Clock, nanosPerMs } from '../../base/time.ts';
 import { type Client, DefiniteError, messageOf } from '../client.ts';
-import { carryOut, nameOf } from './client.ts';
+import { memcachedClient, nameOf } from './client.ts';
 import type { MemcachedConnection } from './connection.ts';
 import { ownerOf, ringOf } from './ring.ts';
 
@@ -44,12 +44,12 @@ export function ringClient({ servers, members, ejects, open, clock }: RingClient
   }
 
   return {
-    async invoke(invocation) {
+    async invoke(invocation, context) {
       const now = clock.now();
       const inUse = members().filter(server => (ejectedUntil.get(server) ?? now) <= now);
       const owner = ownerOf(nameOf(invocation.key), ring, inUse);
       if (owner === null) throw new DefiniteError('every server is ejected');
-      return await carryOut(invocation, await connectionTo(owner));
+      return await memcachedClient(await connectionTo(owner)).invoke(invocation, context);
     },
     async [Symbol.asyncDispose]() {
       isClosed = true;

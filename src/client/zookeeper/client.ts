@@ -5,16 +5,12 @@
  * - an error that `errors.ts` calls definite: `fail`. Any other error: `info`, except for a read, which has no effect;
  * - the session is lost while a request waits: the same. A request that was not sent any more: `fail`. In both cases
  *   this client has ended, and the next operation gets a new one;
- * - a cas that finds another value, or that another write preceded (`BADVERSION`): `fail` with the value `refused`.
- *
- * How it can mislead: `BADVERSION` says that somebody wrote since we looked, and is taken to mean that the value is
- * another one now. That holds because the workload writes each value of a key only once.
+ * - a cas that finds another value: `fail` with the value `refused`. One that another write preceded (`BADVERSION`): `fail` alone.
  */
-import { present } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { type Client, DefiniteError, withoutEffect } from '../client.ts';
-import type { Operations } from '../connected-client.ts';
+import { DefiniteError, withoutEffect } from '../client.ts';
+import type { Connected, Operations } from '../connected-client.ts';
 import { int8, int32 } from '../wire.ts';
 import { errorCodes, showError, zooKeeperError } from './errors.ts';
 import { elementPath, elementsIn, keyPath } from './nodes.ts';
@@ -27,30 +23,12 @@ import { anyVersion, openToAll, requests, text, textIn, versionIn } from './wire
  */
 export type Reads = 'sync' | 'quorum' | 'local';
 
-export interface ZooKeeperClientOptions {
-  /** Closed together with the client. */
-  readonly session: Session;
-  readonly workload: string;
+interface Target extends Connected {
+  readonly connection: Session;
   readonly reads: Reads;
 }
 
-export function zooKeeperClient({ session, workload, reads }: ZooKeeperClientOptions): Client {
-  return {
-    // The signal is not used: the runner closes the client at the deadline, and that ends whatever it waits for.
-    async invoke(invocation) {
-      const operation = present(operations[workload]?.[invocation.f], `${workload} has no operation "${invocation.f}"`);
-      return await operation({ session, reads }, invocation);
-    },
-    get ended() {
-      return session.ended;
-    },
-    [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
-  };
-}
-
-type Target = Pick<ZooKeeperClientOptions, 'session' | 'reads'>;
-
-const operations: Operations<Target> = {
+export const operations: Operations<Target> = {
   'lin-kv': {
     read: async (target, { key }) => ({ type: 'ok', value: (await lookUp(target, key)).value }),
     write,
@@ -59,14 +37,11 @@ const operations: Operations<Target> = {
   'g-set': {
     add,
     async read(target) {
-      const names = await withoutEffect(catchUp(target).then(() => childrenOfRoot(target.session)));
-      return { type: 'ok', value: elementsIn(names) };
+      await catchUp(target);
+      return { type: 'ok', value: elementsIn(await childrenOfRoot(target.connection)) };
     },
   },
 };
-
-/** The default first. */
-export const zooKeeperWorkloads: readonly string[] = Object.keys(operations);
 
 const noWatch = int8(0);
 
@@ -93,11 +68,11 @@ export async function childrenOfRoot(session: Session): Promise<readonly string[
 }
 
 function lookUp(target: Target, key: Key | null): Promise<Held> {
-  return withoutEffect(catchUp(target).then(() => localValue(target.session, key)));
+  return withoutEffect(catchUp(target).then(() => localValue(target.connection, key)));
 }
 
 /** Even a write to the root has no effect that an operation could see, because nobody reads what the root holds. */
-async function catchUp({ session, reads }: Target): Promise<void> {
+async function catchUp({ connection: session, reads }: Target): Promise<void> {
   if (reads === 'local') return;
   const barrier =
     reads === 'sync'
@@ -110,7 +85,7 @@ async function catchUp({ session, reads }: Target): Promise<void> {
  * Sets the node, or creates it when it does not exist. Nodes are never deleted, so when another client has created it
  * first, it can be set. This is no retry: each request before the last one certainly had no effect.
  */
-async function write({ session }: Target, { key, value }: Invocation): Promise<Completion> {
+async function write({ connection: session }: Target, { key, value }: Invocation): Promise<Completion> {
   const path = keyPath(key);
   const first = await set(session, { path, value, version: anyVersion });
   if (first.error !== errorCodes.noNode) return written(first);
@@ -128,14 +103,14 @@ async function compareAndSet(target: Target, { key, value }: Invocation): Promis
   const path = keyPath(key);
   const reply =
     held.version === null
-      ? await create(target.session, path, to)
-      : await set(target.session, { path, value: to, version: held.version });
+      ? await create(target.connection, path, to)
+      : await set(target.connection, { path, value: to, version: held.version });
   // Another client came first. It may have written the same value again, so this is no observation that the value was another.
   return written(reply);
 }
 
 /** An element that exists already is in the set, as was asked. */
-async function add({ session }: Target, { value }: Invocation): Promise<Completion> {
+async function add({ connection: session }: Target, { value }: Invocation): Promise<Completion> {
   const reply = await create(session, elementPath(value), null);
   return reply.error === errorCodes.nodeExists ? { type: 'ok' } : written(reply);
 }

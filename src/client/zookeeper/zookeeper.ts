@@ -5,8 +5,9 @@
  * the member first catches up with the leader that it knows.
  */
 import { z } from 'zod';
+import { connectedClient } from '../connected-client.ts';
 import { type NodeContext, portOf, type Protocol } from '../protocol.ts';
-import { childrenOfRoot, localValue, zooKeeperClient, zooKeeperWorkloads } from './client.ts';
+import { childrenOfRoot, localValue, operations } from './client.ts';
 import { askFourLetters, epochIn, modeIn } from './four-letters.ts';
 import { elementsIn, keysIn } from './nodes.ts';
 import { openSession, type Session } from './session.ts';
@@ -27,19 +28,15 @@ export const zooKeeperProtocol = {
   name: 'zookeeper',
   summary: 'ZooKeeper, by a session with one member',
   settings,
-  workloads: () => zooKeeperWorkloads,
+  workloads: () => Object.keys(operations),
   ports: [zooKeeperPort],
   async ready(context) {
     await askMember(context);
     return null;
   },
   async connect(context) {
-    const { workload, settings: chosen } = context;
-    return zooKeeperClient({
-      session: await openSession(portOf(context, zooKeeperPort)),
-      workload,
-      reads: chosen.reads,
-    });
+    const connection = await openSession(portOf(context, zooKeeperPort));
+    return connectedClient({ connection, workload: context.workload, reads: context.settings.reads }, operations);
   },
   async role(context) {
     const answer = await askMember(context);

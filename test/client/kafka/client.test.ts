@@ -69,6 +69,14 @@ describe('an operation', () => {
     expect((await outcome(client, asked)).replace(/ \(\d+\)$| than .*| HOST$/, '')).toBe(expected);
   });
 
+  test('says so when a message is not JSON', async () => {
+    await using broker = await scriptedBroker({ metadata: ledBy(1), fetch: fetched(0, 'x', 'x') });
+    await using ofLogs = await connect({ n1: broker });
+    await using ofSet = await kafkaProtocol.connect({ ...contextWith({ n1: broker }), workload: 'g-set' });
+    expect(await outcome(ofLogs, poll)).toMatch(/^info: .* is not valid JSON$/);
+    expect(await outcome(ofSet, { f: 'read' })).toMatch(/^fail: .* is not valid JSON$/);
+  });
+
   test('goes to the broker that leads, as its own one knows it', async () => {
     await using own = await scriptedBroker({ metadata: ledBy(2) });
     await using leader = await scriptedBroker({ produce: produced(0, 3) });

@@ -2,9 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../../src/base/time.ts';
 import { DefiniteError } from '../../../src/client/client.ts';
-import { type Reads, zooKeeperClient, zooKeeperWorkloads } from '../../../src/client/zookeeper/client.ts';
+import { connectedClient } from '../../../src/client/connected-client.ts';
+import { operations, type Reads } from '../../../src/client/zookeeper/client.ts';
 import { showError, zooKeeperError, zooKeeperErrors } from '../../../src/client/zookeeper/errors.ts';
-import { openSession } from '../../../src/client/zookeeper/session.ts';
+import { openSession, type Session } from '../../../src/client/zookeeper/session.ts';
 import { workloads } from '../../../src/generator/workloads/catalogue.ts';
 import type { Completion, Invocation } from '../../../src/history/event.ts';
 import { FakeClock, settled } from '../../fake-clock.ts';
@@ -25,17 +26,14 @@ interface Asked {
   readonly heard: readonly string[];
 }
 
-async function ask(
-  invocation: Invocation,
-  turns: readonly Turn[],
-  { reads = 'local', workload = 'lin-kv' }: { readonly reads?: Reads; readonly workload?: string } = {},
-): Promise<Asked> {
+type Chosen = { readonly reads?: Reads; readonly workload?: string };
+
+const clientOf = (connection: Session, { workload = 'lin-kv', reads = 'local' }: Chosen = {}) =>
+  connectedClient({ connection, workload, reads }, operations);
+
+async function ask(invocation: Invocation, turns: readonly Turn[], chosen?: Chosen): Promise<Asked> {
   await using server = await ScriptedServer.start({ turns });
-  await using client = zooKeeperClient({
-    session: await openSession({ endpoint: server.endpoint, clock }),
-    workload,
-    reads,
-  });
+  await using client = clientOf(await openSession({ endpoint: server.endpoint, clock }), chosen);
   return { outcome: await outcomeOf(client.invoke(invocation, context)), heard: [...server.heard] };
 }
 
@@ -124,6 +122,10 @@ describe('an operation on a set', () => {
     expect((await ask(add, [nodeExists], { workload })).outcome).toBe('ok');
   });
 
+  test('says so when an element is not JSON', async () => {
+    expect((await ask(readAll, [children('element-x')], { workload })).outcome).toMatch(/^fail: .* is not valid JSON$/);
+  });
+
   test('reads only the nodes of its elements', async () => {
     const names = children('zookeeper', 'element-7', 'element-10', 'key-1');
     expect((await ask(readAll, [names], { workload })).outcome).toBe('ok [7,10]');
@@ -132,7 +134,7 @@ describe('an operation on a set', () => {
 });
 
 test('the client supports every operation of its workloads', async () => {
-  for (const name of zooKeeperWorkloads) {
+  for (const name of Object.keys(operations)) {
     const functions = workloads.find(workload => workload.name === name)?.functions ?? [];
     expect(functions.length).toBeGreaterThan(0);
     for (const f of functions) {
@@ -203,11 +205,7 @@ describe('a connection that breaks after the request was sent', () => {
 
   test('ends the client, which sends nothing more and reports why', async () => {
     await using server = await ScriptedServer.start({ turns: ['eof', data(5)] });
-    await using client = zooKeeperClient({
-      session: await openSession({ endpoint: server.endpoint, clock }),
-      workload: 'lin-kv',
-      reads: 'local',
-    });
+    await using client = clientOf(await openSession({ endpoint: server.endpoint, clock }));
     expect(client.ended).toBe(false);
     expect(await outcomeOf(client.invoke(write, context))).toBe('info: closed by the server (EOF)');
     expect(client.ended).toBe(true);
@@ -220,7 +218,7 @@ describe('a connection that breaks after the request was sent', () => {
   test('ends the client even without an open request', async () => {
     await using server = await ScriptedServer.start();
     const session = await openSession({ endpoint: server.endpoint, clock });
-    const client = zooKeeperClient({ session, workload: 'lin-kv', reads: 'local' });
+    const client = clientOf(session);
     server.breakConnections();
     while (client.ended !== true) await settled();
     expect(await outcomeOf(client.invoke(read, context))).toMatch(/^fail: not sent, because the session is over/);
@@ -279,7 +277,7 @@ describe('a session', () => {
   test('is closed properly, and sends nothing after that', async () => {
     await using server = await ScriptedServer.start({ turns: [data(5)] });
     const session = await openSession({ endpoint: server.endpoint, clock });
-    const client = zooKeeperClient({ session, workload: 'lin-kv', reads: 'local' });
+    const client = clientOf(session);
     await client[Symbol.asyncDispose]();
     expect(server.heard).toEqual(['closeSession']);
     expect(await outcomeOf(client.invoke(read, context))).toMatch(/^fail: not sent, because the session is over/);
@@ -290,7 +288,7 @@ describe('a session', () => {
   test('fails its open requests when it is closed', async () => {
     await using server = await ScriptedServer.start({ turns: ['hang'] });
     const session = await openSession({ endpoint: server.endpoint, clock });
-    const client = zooKeeperClient({ session, workload: 'lin-kv', reads: 'local' });
+    const client = clientOf(session);
     const waiting = outcomeOf(client.invoke(write, context));
     await client[Symbol.asyncDispose]();
     expect(await waiting).toBe('info: closed by us');

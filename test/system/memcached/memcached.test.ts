@@ -48,6 +48,12 @@ describe('an operation', () => {
     expect(server.heard).toEqual(['version', ...heard].map(request => `1 ${request}`));
   });
 
+  test('says so when the value is not JSON', async () => {
+    const { client } = await served(found('x'), found('x'));
+    expect(await outcome(client, read)).toMatch(/^fail: .* is not valid JSON$/);
+    expect(await outcome(client, cas)).toMatch(/^info: .* is not valid JSON$/);
+  });
+
   test('that compares shows the value when it is another', async () => {
     const { client } = await served(found('6'), 'END');
     expect(await outcome(client, cas)).toBe('fail "refused": the value is 6');
