@@ -2,8 +2,9 @@
  * The native protocol of Cassandra (CQL), spoken to the node that the client belongs to, which asks the replicas.
  */
 import { z } from 'zod';
+import { connectedClient } from '../connected-client.ts';
 import { atFirstNode, type ClusterContext, type Protocol, portOf } from '../protocol.ts';
-import { cassandraClient, operations } from './client.ts';
+import { operations } from './client.ts';
 import { type CassandraConnection, openConnection } from './connection.ts';
 import { execute } from './query.ts';
 
@@ -30,7 +31,7 @@ export const cassandraProtocol = {
   prepare,
   async connect(context) {
     const connection = await openConnection(portOf(context, cassandraPort));
-    return cassandraClient({ connection, workload: context.workload, level: context.settings.consistency });
+    return connectedClient({ connection, workload: context.workload, level: context.settings.consistency }, operations);
   },
 } satisfies Protocol<typeof settings>;
 

@@ -7,17 +7,14 @@
  * How it can mislead: of two plain writes, the one with the later timestamp wins. The timestamps are those of the nodes, as nobody else
  * sends any. So a node whose clock is behind writes what nobody ever reads.
  */
-import type { Client } from '../client.ts';
-import { type Connected, connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
+import type { Connected, Operations, WorkloadOperations } from '../connected-client.ts';
 import type { CassandraConnection } from './connection.ts';
 import { execute, type Level, type Query } from './query.ts';
 
-export interface CassandraClientOptions extends Connected {
+interface CassandraClientOptions extends Connected {
   readonly connection: CassandraConnection;
   readonly level: Level;
 }
-
-export const cassandraClient = (options: CassandraClientOptions): Client => connectedClient(options, operations);
 
 const update = 'UPDATE ordeal.registers SET value = ? WHERE key = ?';
 

@@ -7,20 +7,18 @@
  */
 import type { JsonObject } from '../../base/json-object.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { type Client, withoutEffect } from '../client.ts';
-import { type Connected, connectedClient, type Operations } from '../connected-client.ts';
+import { withoutEffect } from '../client.ts';
+import type { Connected, Operations } from '../connected-client.ts';
 import type { HttpConnection } from '../http-connection.ts';
 import { parsed } from '../stored-json.ts';
 import { refusal } from './errors.ts';
 
 export type Reads = 'consistent' | 'default' | 'stale';
 
-export interface ConsulClientOptions extends Connected {
+interface ConsulClientOptions extends Connected {
   readonly connection: HttpConnection;
   readonly reads: Reads;
 }
-
-export const consulClient = (options: ConsulClientOptions): Client => connectedClient(options, operations);
 
 export const operations: Operations<ConsulClientOptions> = {
   'lin-kv': {

@@ -4,9 +4,10 @@
 import { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';
 import type { Role } from '../../history/event.ts';
+import { connectedClient } from '../connected-client.ts';
 import { getOnce, HttpConnection } from '../http-connection.ts';
 import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
-import { consulClient, operations, pairs } from './client.ts';
+import { operations, pairs } from './client.ts';
 
 const consulPort = 8500;
 
@@ -31,7 +32,7 @@ export const consulProtocol = {
   },
   async connect(context) {
     const connection = await HttpConnection.opened(portOf(context, consulPort));
-    return consulClient({ connection, workload: context.workload, reads: context.settings.reads });
+    return connectedClient({ connection, workload: context.workload, reads: context.settings.reads }, operations);
   },
   async role(context): Promise<Role> {
     const { consul, raft } = await stats(context);

@@ -5,8 +5,7 @@
  */
 import type { JsonObject } from '../../base/json-object.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import type { Client } from '../client.ts';
-import { type Connected, connectedClient, type Operations } from '../connected-client.ts';
+import type { Connected, Operations } from '../connected-client.ts';
 import type { HttpConnection } from '../http-connection.ts';
 import { parsed } from '../stored-json.ts';
 import { call } from './gateway.ts';
@@ -19,9 +18,7 @@ export interface EtcdClientOptions extends Connected {
   readonly adds: 'plain' | 'guarded';
 }
 
-export const etcdClient = (options: EtcdClientOptions): Client => connectedClient(options, operations);
-
-const operations: Operations<EtcdClientOptions> = {
+export const operations: Operations<EtcdClientOptions> = {
   'lin-kv': {
     async read({ connection, reads }, { key }) {
       const range = { key: register(key), serializable: reads === 'serializable' };

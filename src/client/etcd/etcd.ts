@@ -11,10 +11,11 @@ import { withDeadline } from '../../base/time.ts';
 import type { Role } from '../../history/event.ts';
 import type { Client } from '../client.ts';
 import { commandClient } from '../command.ts';
+import { connectedClient } from '../connected-client.ts';
 import { getOnce, type HttpAnswer, HttpConnection } from '../http-connection.ts';
 import { type ClusterContext, type ConnectContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { parsed } from '../stored-json.ts';
-import { etcdClient } from './client.ts';
+import { operations } from './client.ts';
 import { call } from './gateway.ts';
 import { guardTransactions } from './guard.ts';
 import { type EtcdWorkload, everything, keyValues, prefixes } from './keys.ts';
@@ -82,7 +83,7 @@ async function connect(context: ConnectContext<Settings>): Promise<Client> {
   const lockDeadlineMs = lockDeadlinesMs[workload];
   if (lockDeadlineMs !== undefined) return await connectToProcess(context, lockDeadlineMs);
   const connection = await HttpConnection.opened(portOf(context, etcdPorts.client));
-  return etcdClient({ connection, workload, reads: chosen.reads, adds: chosen.adds });
+  return connectedClient({ connection, workload, reads: chosen.reads, adds: chosen.adds }, operations);
 }
 
 /** The client is a process of its own, so that a fault can stop it while it holds the lock. */

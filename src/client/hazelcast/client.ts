@@ -6,19 +6,17 @@
  */
 import type Hazelcast from 'hazelcast-client';
 import type { Invocation } from '../../history/event.ts';
-import { type Client, DefiniteError, withoutEffect } from '../client.ts';
-import { type Connected, connectedClient, type Operations } from '../connected-client.ts';
+import { DefiniteError, withoutEffect } from '../client.ts';
+import type { Connected, Operations } from '../connected-client.ts';
 import type { HazelcastConnection } from './connection.ts';
 import { answered } from './errors.ts';
 import type { Locks } from './locks.ts';
 
-export interface HazelcastClientOptions extends Connected {
+interface HazelcastClientOptions extends Connected {
   readonly connection: HazelcastConnection;
   readonly registerOf: RegisterOf;
   readonly locks: Locks;
 }
-
-export const hazelcastClient = (options: HazelcastClientOptions): Client => connectedClient(options, operations);
 
 /** The value of one key; null when there is none. */
 interface Register {
@@ -29,7 +27,7 @@ interface Register {
 
 type RegisterOf = (key: Invocation['key']) => Promise<Register>;
 
-const operations: Operations<HazelcastClientOptions> = {
+export const operations: Operations<HazelcastClientOptions> = {
   'lin-kv': {
     async read(options, { key }) {
       const value = await answered((await find(options, key)).get());

@@ -2,8 +2,9 @@
  * The protocol of Hazelcast 5, spoken to one member, which passes requests on to the owner of the data.
  */
 import { z } from 'zod';
+import { connectedClient } from '../connected-client.ts';
 import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
-import { atomicReferences, hazelcastClient, mapEntries } from './client.ts';
+import { atomicReferences, mapEntries, operations } from './client.ts';
 import { type HazelcastConnection, openConnection } from './connection.ts';
 import { fencedLocks } from './locks.ts';
 
@@ -35,7 +36,10 @@ export const hazelcastProtocol = {
     const connection = await connectTo(context);
     const { client } = connection;
     const registerOf = (context.settings.data === 'cp' ? atomicReferences : mapEntries)(client);
-    return hazelcastClient({ connection, workload: context.workload, registerOf, locks: fencedLocks(client) });
+    return connectedClient(
+      { connection, workload: context.workload, registerOf, locks: fencedLocks(client) },
+      operations,
+    );
   },
 } satisfies Protocol<typeof settings>;
 

@@ -5,20 +5,18 @@
  * is a number, to which the server adds.
  */
 import type { Invocation } from '../../history/event.ts';
-import { type Client, withoutEffect } from '../client.ts';
-import { type Connected, connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
+import { withoutEffect } from '../client.ts';
+import type { Connected, Operations, WorkloadOperations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import type { Document, MongodbConnection } from './connection.ts';
 import { errorIn } from './errors.ts';
 
-export interface MongodbClientOptions extends Connected {
+interface MongodbClientOptions extends Connected {
   readonly connection: MongodbConnection;
   /** How many nodes have a write when it is acknowledged. */
   readonly writeConcern: 'majority' | 1;
   readonly readConcern: string;
 }
-
-export const mongodbClient = (options: MongodbClientOptions): Client => connectedClient(options, operations);
 
 const counter: WorkloadOperations<MongodbClientOptions> = {
   async add(options, { value }) {

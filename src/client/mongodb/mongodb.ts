@@ -5,8 +5,9 @@
  */
 import { z } from 'zod';
 import type { NodeName } from '../../base/names.ts';
+import { connectedClient } from '../connected-client.ts';
 import { type ClusterContext, type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
-import { mongodbClient, operations } from './client.ts';
+import { operations } from './client.ts';
 import { type Document, type Greeted, type MongodbConnection, openConnection } from './connection.ts';
 
 export const mongodbPort = 27_017;
@@ -38,12 +39,9 @@ export const mongodbProtocol = {
   },
   async connect(context) {
     const { workload, settings: chosen } = context;
-    return mongodbClient({
-      connection: await connectToPrimary(context),
-      workload,
-      writeConcern: chosen['write-concern'] === '1' ? 1 : 'majority',
-      readConcern: chosen['read-concern'],
-    });
+    const connection = await connectToPrimary(context);
+    const writeConcern = chosen['write-concern'] === '1' ? 1 : 'majority';
+    return connectedClient({ connection, workload, writeConcern, readConcern: chosen['read-concern'] }, operations);
   },
   role: async context => ({ leads: (await helloOf(context))['isWritablePrimary'] === true }),
 } satisfies Protocol<typeof settings>;

@@ -10,20 +10,18 @@
  * is still the last, and so needs a majority. When somebody was faster, it reads again: nothing of that changes a value.
  */
 import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
-import { type Client, DefiniteError, withoutEffect } from '../client.ts';
-import { connectedClient, type Connected, type Operations } from '../connected-client.ts';
+import { DefiniteError, withoutEffect } from '../client.ts';
+import type { Connected, Operations } from '../connected-client.ts';
 import type { NatsConnection } from './connection.ts';
 import { answerIn, hasCode, noMessageFound, wrongLastSequence } from './errors.ts';
 import { elementOf, elementSubject, keySubject, streams } from './streams.ts';
 
-export interface NatsClientOptions extends Connected {
+interface NatsClientOptions extends Connected {
   readonly connection: NatsConnection;
   readonly reads: 'confirmed' | 'leader' | 'direct';
 }
 
-export const natsClient = (options: NatsClientOptions): Client => connectedClient(options, operations);
-
-const operations: Operations<NatsClientOptions> = {
+export const operations: Operations<NatsClientOptions> = {
   'lin-kv': {
     async read({ connection, reads }, { key }) {
       const subject = keySubject(key);

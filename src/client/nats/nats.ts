@@ -4,9 +4,10 @@
 import { z } from 'zod';
 import { isJsonObject, type JsonObject, parseJsonObject } from '../../base/json-object.ts';
 import type { Role } from '../../history/event.ts';
+import { connectedClient } from '../connected-client.ts';
 import { getOnce } from '../http-connection.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
-import { ask, natsClient } from './client.ts';
+import { ask, operations } from './client.ts';
 import { openConnection } from './connection.ts';
 import { configurationOf, streamOf, streams } from './streams.ts';
 
@@ -38,12 +39,8 @@ export const natsProtocol = {
   },
   prepare,
   async connect(context) {
-    const { workload, settings: chosen } = context;
-    return natsClient({
-      connection: await openConnection(portOf(context, natsPorts.client)),
-      workload,
-      reads: chosen.reads,
-    });
+    const connection = await openConnection(portOf(context, natsPorts.client));
+    return connectedClient({ connection, workload: context.workload, reads: context.settings.reads }, operations);
   },
   role,
 } satisfies Protocol<typeof settings>;

@@ -2,19 +2,17 @@
  * The client of the coordinator. A transaction is one request, which `coordinator/coordinator.py` describes.
  */
 import type { Key } from '../../base/names.ts';
-import { type Client, DefiniteError, withoutEffect } from '../../client/client.ts';
-import { connectedClient, type Connected, type Operations } from '../../client/connected-client.ts';
+import { DefiniteError, withoutEffect } from '../../client/client.ts';
+import type { Connected, Operations } from '../../client/connected-client.ts';
 import type { HttpConnection } from '../../client/http-connection.ts';
 import { accessesOf } from '../../history/access.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 
-export interface CoordinatorClientOptions extends Connected {
+interface CoordinatorClientOptions extends Connected {
   readonly connection: HttpConnection;
 }
 
-export const coordinatorClient = (options: CoordinatorClientOptions): Client => connectedClient(options, operations);
-
-const operations: Operations<CoordinatorClientOptions> = {
+export const operations: Operations<CoordinatorClientOptions> = {
   'list-append': { txn: transaction },
   'rw-register': { txn: transaction },
   bank: {
@@ -36,8 +34,6 @@ const operations: Operations<CoordinatorClientOptions> = {
     },
   },
 };
-
-export const coordinatorWorkloads: readonly string[] = Object.keys(operations);
 
 async function transaction(options: CoordinatorClientOptions, invocation: Invocation): Promise<Completion> {
   const accesses = accessesOf(invocation);

@@ -7,11 +7,12 @@
  */
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
+import { connectedClient } from '../../client/connected-client.ts';
 import { getOnce, HttpConnection } from '../../client/http-connection.ts';
 import { postgresPort, postgresProtocol } from '../../client/postgres/postgres.ts';
 import { atFirstNode, type ClusterContext, portOf } from '../../client/protocol.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
-import { coordinatorClient, coordinatorWorkloads } from './coordinator-client.ts';
+import { operations } from './coordinator-client.ts';
 import { server } from './server.ts';
 
 const settings = z.strictObject({
@@ -45,7 +46,7 @@ export const postgresTwoPhase = {
     breaks: { finds: 'lost money', nemesis: 'kill-by-role', settings: { decisions: 'forgotten' } },
   },
   settings,
-  workloads: () => coordinatorWorkloads,
+  workloads: () => Object.keys(operations),
   ports: [port, postgresPort],
   // The coordinator waits for locks, and for servers that do not answer.
   operationTimeoutMs: () => 5_000,
@@ -66,7 +67,7 @@ export const postgresTwoPhase = {
   },
   async connect(context) {
     const connection = await HttpConnection.opened(portOf(atFirstNode(context), port));
-    return coordinatorClient({ connection, workload: context.workload });
+    return connectedClient({ connection, workload: context.workload }, operations);
   },
   role: async ({ node, nodes }) => ({ leads: node === nodes[0] }),
 } satisfies DockerDescription<typeof settings>;

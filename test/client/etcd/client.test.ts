@@ -3,7 +3,8 @@ import { systemClock } from '../../../src/base/time.ts';
 import { type Client, completionOfError } from '../../../src/client/client.ts';
 import { HttpConnection } from '../../../src/client/http-connection.ts';
 import type { Completion, Invocation } from '../../../src/history/event.ts';
-import { type EtcdClientOptions, etcdClient } from '../../../src/client/etcd/client.ts';
+import { connectedClient } from '../../../src/client/connected-client.ts';
+import { type EtcdClientOptions, operations } from '../../../src/client/etcd/client.ts';
 import { closedPort, FakeEtcd } from './fake-etcd.ts';
 
 async function ask(client: Client, f: string, key: Invocation['key'], value: unknown): Promise<Completion> {
@@ -13,7 +14,10 @@ async function ask(client: Client, f: string, key: Invocation['key'], value: unk
 
 function clientOf(etcd: FakeEtcd, options: Partial<EtcdClientOptions> = {}): Client {
   const connection = new HttpConnection({ endpoint: etcd.endpoint(), clock: systemClock() });
-  return etcdClient({ connection, workload: 'lin-kv', reads: 'linearizable', adds: 'plain', ...options });
+  return connectedClient(
+    { connection, workload: 'lin-kv', reads: 'linearizable', adds: 'plain', ...options },
+    operations,
+  );
 }
 
 describe('lin-kv', () => {
@@ -78,20 +82,23 @@ describe('g-set', () => {
 });
 
 describe('without an answer', () => {
-  const operations = [
+  const cases = [
     ['read', null, 'fail', 'fail'],
     ['write', 5, 'fail', 'info'],
     ['cas', [5, 6], 'fail', 'info'],
   ] as const;
 
-  test.each(operations)('%s: a refused connection is fail', async (f, value, refused) => {
+  test.each(cases)('%s: a refused connection is fail', async (f, value, refused) => {
     const connection = new HttpConnection({ endpoint: await closedPort(), clock: systemClock() });
-    await using client = etcdClient({ connection, workload: 'lin-kv', reads: 'linearizable', adds: 'plain' });
+    await using client = connectedClient(
+      { connection, workload: 'lin-kv', reads: 'linearizable', adds: 'plain' },
+      operations,
+    );
     const { type, error } = await ask(client, f, 1, value);
     expect([type, error?.replace(/\S+$/, 'HOST')]).toEqual([refused, 'could not connect: connect ECONNREFUSED HOST']);
   });
 
-  test.each(operations)('%s: a broken connection is fail only for a read', async (f, value, _, lost) => {
+  test.each(cases)('%s: a broken connection is fail only for a read', async (f, value, _, lost) => {
     await using etcd = await FakeEtcd.start();
     etcd.onRequest = () => 'reset-after';
     await using client = clientOf(etcd);

@@ -3,7 +3,8 @@ import { systemClock } from '../../../src/base/time.ts';
 import { completionOfError } from '../../../src/client/client.ts';
 import { HttpConnection } from '../../../src/client/http-connection.ts';
 import type { Completion, Invocation } from '../../../src/history/event.ts';
-import { etcdClient } from '../../../src/client/etcd/client.ts';
+import { connectedClient } from '../../../src/client/connected-client.ts';
+import { operations } from '../../../src/client/etcd/client.ts';
 import { etcdErrors } from '../../../src/client/etcd/errors.ts';
 import { FakeEtcd } from './fake-etcd.ts';
 
@@ -21,7 +22,10 @@ async function endings(
   await using etcd = await FakeEtcd.start();
   etcd.onRequest = () => ({ status, body });
   const connection = new HttpConnection({ endpoint: etcd.endpoint(), clock: systemClock() });
-  await using client = etcdClient({ connection, workload: 'lin-kv', reads: 'linearizable', adds: 'plain' });
+  await using client = connectedClient(
+    { connection, workload: 'lin-kv', reads: 'linearizable', adds: 'plain' },
+    operations,
+  );
   const completions: Completion[] = [];
   for (const invocation of invocations) {
     const { signal } = new AbortController();
