@@ -16,12 +16,12 @@ export interface Judgement {
 }
 
 /** Null when the promise was kept, and otherwise what was done instead. Undefined when this says nothing about it. */
-type Finding = string | null | undefined;
+type Objection = string | null | undefined;
 
 interface ClientPromise {
   readonly promise: string;
-  readonly session?: (session: Session) => Finding;
-  readonly attempt?: (attempt: Attempt) => Finding;
+  readonly session?: (session: Session) => Objection;
+  readonly attempt?: (attempt: Attempt) => Objection;
   /** Why there may be no trial for it. */
   readonly unproven?: string;
 }
@@ -120,12 +120,12 @@ const promises: readonly ClientPromise[] = [
 export function judgeProgram(sessions: readonly Session[]): readonly Judgement[] {
   return promises.map(({ promise, session, attempt, unproven = 'no trial could show it' }) => {
     const seen = sessions.flatMap(each => [
-      ...(session ? [{ finding: session(each), lines: each.breach ? each.lines.slice(-shownLines) : [] }] : []),
-      ...(attempt ? judged(each).map(one => ({ finding: attempt(one), lines: one.lines })) : []),
+      ...(session ? [{ objection: session(each), lines: each.breach ? each.lines.slice(-shownLines) : [] }] : []),
+      ...(attempt ? judged(each).map(one => ({ objection: attempt(one), lines: one.lines })) : []),
     ]);
-    const broken = seen.find(({ finding }) => typeof finding === 'string');
-    if (broken) return { promise, state: 'broken', why: broken.finding as string, lines: broken.lines };
-    if (seen.some(({ finding }) => finding === null)) return { promise, state: 'kept', why: null, lines: [] };
+    const broken = seen.find(({ objection }) => typeof objection === 'string');
+    if (broken) return { promise, state: 'broken', why: broken.objection as string, lines: broken.lines };
+    if (seen.some(({ objection }) => objection === null)) return { promise, state: 'kept', why: null, lines: [] };
     return { promise, state: 'unproven', why: sessions.length === 1 ? null : unproven, lines: [] };
   });
 }
