@@ -7,12 +7,8 @@
  *
  * Sources: the list of error codes in MariaDB's manual. Those marked "(seen)" were provoked.
  */
-export interface Refusal {
-  readonly number: number;
-  readonly meaning: string;
-}
 
-const refusals: readonly Refusal[] = [
+const refusals = [
   { number: 1020, meaning: 'the row has changed since the transaction began (seen)' },
   { number: 1040, meaning: 'there are too many connections' },
   { number: 1044, meaning: 'the user may not use this database' },

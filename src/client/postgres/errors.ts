@@ -9,13 +9,9 @@
  *
  * Sources: appendix A of PostgreSQL's manual. Those marked "(seen)" were provoked.
  */
-export interface Refusal {
-  /** A code, or a class. */
-  readonly code: string;
-  readonly meaning: string;
-}
 
-const refusals: readonly Refusal[] = [
+/** By code or by class. */
+const refusals = [
   {
     code: '0A',
     meaning: 'the statement is not supported here, such as a serializable transaction on a standby (seen)',

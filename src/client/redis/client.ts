@@ -12,7 +12,7 @@
 import { present } from '../../base/assert.ts';
 import { type Client, DefiniteError, messageOf, withoutEffect } from '../client.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { redisError } from './errors.ts';
+import { isDefinite } from './errors.ts';
 import { type Exchange, exchanges } from './operations.ts';
 import { isErrorReply } from './resp.ts';
 import type { Asking, ServerRoute } from './route.ts';
@@ -54,7 +54,7 @@ async function perform(exchange: Exchange, invocation: Invocation, options: Redi
   const reply = await connection.ask(exchange.command(invocation));
   if (isErrorReply(reply)) {
     if (route === leaveOnError) route.leave();
-    throw redisError(reply.error).definite ? new DefiniteError(reply.error) : new Error(reply.error);
+    throw isDefinite(reply.error) ? new DefiniteError(reply.error) : new Error(reply.error);
   }
   const completion = exchange.completion(reply);
   if (wait > 0 && exchange.writes && completion.type === 'ok') await confirm(connection, wait);

@@ -3,8 +3,7 @@
  *
  *     07c3… 10.0.0.2:6379@16379 myself,master - 0 1426238317239 4 connected 0-5460 866 [93->-e7d1…]
  */
-import type { Reply } from './resp.ts';
-import { ReplyShapeError } from './resp.ts';
+import { type Reply, ReplyShapeError } from './resp.ts';
 
 export interface ClusterNode {
   readonly id: string;

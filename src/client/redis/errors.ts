@@ -11,7 +11,7 @@
  * Sources: src/server.c, src/cluster.c and src/sentinel.c of Redis 7.0. Errors marked "(known)" are taken from there;
  * all others were reproduced.
  */
-import type { KnownError } from '../client.ts';
+import { isDefiniteIn, type KnownError } from '../client.ts';
 
 /** By the first word of the reply. */
 export const redisErrors: readonly KnownError<string>[] = [
@@ -46,11 +46,7 @@ export const redisErrors: readonly KnownError<string>[] = [
 /** The texts of `ERR` that are definite all the same. */
 const neverBegun = /^ERR (unknown command|max number of clients)/;
 
-const byCode = new Map(redisErrors.map(error => [error.code, error]));
-
-/** The error by the first word of the reply. An unknown one is indefinite, whatever its text says. */
-export function redisError(reply: string): KnownError<string> {
-  if (neverBegun.test(reply)) return { code: 'ERR', meaning: 'the command was not begun', definite: true };
-  const code = /^[A-Z]+(?= |$)/.exec(reply)?.[0] ?? '';
-  return byCode.get(code) ?? { code, meaning: 'an error that is not in the table', definite: false };
+/** Whether this reply proves that nothing happened. One that is not in the table proves nothing, whatever its text says. */
+export function isDefinite(reply: string): boolean {
+  return neverBegun.test(reply) || isDefiniteIn(redisErrors, /^[A-Z]+(?= |$)/.exec(reply)?.[0]);
 }

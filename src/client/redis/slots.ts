@@ -22,18 +22,13 @@ import type { Reply } from './resp.ts';
 
 type Ask = (...words: readonly string[]) => Promise<Reply>;
 
-export interface SlotOptions {
-  /** Whether the keys of a slot move with it. */
-  readonly withKeys: boolean;
-}
-
 /** So long a slot has two owners, that clients meet every stage. */
 const halfwayMs = 50;
 /** For the questions to one node, and until all nodes know of a move. */
 const deadlineMs = 3_000;
 const migrateMs = 500;
 
-export function slotControl(context: ClusterContext<unknown>, { withKeys }: SlotOptions): ShardControl {
+export function slotControl(context: ClusterContext<unknown>, { withKeys }: Pick<HandOver, 'withKeys'>): ShardControl {
   const { nodes, nodeAt, clock } = context;
   const at = <T>(node: NodeName, questions: (ask: Ask) => Promise<T>, signal = context.signal): Promise<T> =>
     probe({ ...portOf({ ...context, node, signal }, redisPort), deadlineMs }, ask =>
@@ -78,7 +73,9 @@ async function slotsInUse(ask: Ask): Promise<readonly string[]> {
   return slots;
 }
 
-interface HandOver extends SlotOptions {
+interface HandOver {
+  /** Whether the keys of a slot move with it. */
+  readonly withKeys: boolean;
   readonly slot: string;
   readonly source: Ask;
   readonly target: Ask;
@@ -111,15 +108,12 @@ async function moveKeys({ slot, source, target, taker }: KeyMove): Promise<void>
   for (;;) {
     const keys = texts(await source('CLUSTER', 'GETKEYSINSLOT', slot, '100'));
     if (keys.length === 0) return;
-    const move = source('MIGRATE', taker.address, taker.port, '', '0', String(migrateMs), 'KEYS', ...keys);
-    const isThere = await move.then(
-      () => false,
-      (error: Error) => {
-        if (!error.message.includes('BUSYKEY')) throw error;
-        return true;
-      },
-    );
-    if (isThere) await removeCopies({ slot, source, target });
+    try {
+      await source('MIGRATE', taker.address, taker.port, '', '0', String(migrateMs), 'KEYS', ...keys);
+    } catch (error) {
+      if (!(error as Error).message.includes('BUSYKEY')) throw error;
+      await removeCopies({ slot, source, target });
+    }
   }
 }
 

@@ -46,13 +46,8 @@ function filled(container: ContainerSpec, fill: (text: string) => string): Parti
   };
 }
 
-export interface PlaceholderContext {
-  readonly node: NodeAddress;
-  readonly nodes: readonly NodeAddress[];
-}
-
 /** Fills the placeholders in a text. */
-export function fillText(text: string, { node, nodes }: PlaceholderContext): string {
+export function fillText(text: string, { node, nodes }: Pick<PodContext<unknown>, 'node' | 'nodes'>): string {
   const list = /(?<!\$)\{nodes:((?:[^{},]|\{\w+\})*)(?:,([^}]*))?\}/g;
   const expanded = text.replace(list, (_, template: string, separator: string | undefined) =>
     nodes.map(each => fillOne(template, each, nodes)).join(separator ?? ','),

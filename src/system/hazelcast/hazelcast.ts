@@ -9,6 +9,7 @@ import { clusterMisses, hazelcastPort, hazelcastProtocol } from '../../client/ha
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 
 const { settings } = hazelcastProtocol;
+type Settings = z.output<typeof settings>;
 
 export const hazelcast = {
   ...hazelcastProtocol,
@@ -34,27 +35,17 @@ export const hazelcast = {
 const folder = '/opt/hazelcast';
 const file = '/ordeal/hazelcast.yaml';
 
-function pod({ node, nodes, settings: chosen }: PodContext<z.output<typeof settings>>): NodeSpec {
-  const members = nodes.map(({ peerAddress }) => peerAddress);
+function pod(context: PodContext<Settings>): NodeSpec {
   return {
     image: { name: 'hazelcast', build: { directory: packageFile('src/system/hazelcast/image') } },
     entrypoint: ['java', `-XX:SharedArchiveFile=${folder}/classes.jsa`, `@${folder}/java.options`],
     command: [`-Dhazelcast.config=${file}`, 'com.hazelcast.core.server.HazelcastMemberStarter'],
-    files: {
-      [file]: stringify({
-        hazelcast: configuration({ chosen, own: node.peerAddress, members }),
-      }),
-    },
+    files: { [file]: stringify({ hazelcast: configuration(context) }) },
   };
 }
 
-interface Member {
-  readonly chosen: z.output<typeof settings>;
-  readonly own: string;
-  readonly members: readonly string[];
-}
-
-function configuration({ chosen, own, members }: Member): object {
+function configuration({ node, nodes, settings: chosen }: PodContext<Settings>): object {
+  const members = nodes.map(({ peerAddress }) => peerAddress);
   return {
     'cluster-name': chosen['cluster-name'],
     properties: {
@@ -69,7 +60,7 @@ function configuration({ chosen, own, members }: Member): object {
       'hazelcast.operation.fail.on.indeterminate.state': true,
     },
     network: {
-      'public-address': own,
+      'public-address': node.peerAddress,
       port: { port: hazelcastPort, 'auto-increment': false },
       join: {
         'auto-detection': { enabled: false },

@@ -33,12 +33,11 @@ const longestMs = 86_400_000;
 /** Resolves when the system says that its tests may begin. Throws `NO_READY_SIGNAL`, `NODE_ENDED`, `INVALID_TEST_TEMPLATE`. */
 export async function ownTests(cluster: DockerCluster, options: Options): Promise<RunningTests> {
   await awaitReadySignal(cluster, options);
-  const { clock, notes, random, directory } = options;
   const list = cluster.files.list.bind(cluster.files);
-  const template = await findCommands(cluster.containers, { list, random: random.fork('template') });
+  const template = await findCommands(cluster.containers, { list, random: options.random.fork('template') });
   const states = await Promise.all(cluster.nodes.map(({ name }) => cluster.processes.inspect(name)));
   const running = cluster.nodes.filter((_, index) => states[index]?.status !== 'dead');
-  return new RunningTests(cluster, { template, running, clock, notes, random, directory });
+  return new RunningTests(cluster, { ...options, template, running });
 }
 
 async function awaitReadySignal(cluster: DockerCluster, { clock, signal, onProgress }: Options): Promise<void> {
@@ -72,13 +71,9 @@ export async function missingHealth(cluster: DockerCluster, container: NodeName)
   return health === undefined || health.Status === 'healthy' ? null : `its health check says ${health.Status}`;
 }
 
-interface Found {
+interface Found extends Options {
   readonly template: Template;
   readonly running: Cluster['nodes'];
-  readonly clock: Clock;
-  readonly notes: OwnTests['notes'];
-  readonly random: Random;
-  readonly directory: string;
 }
 
 export class RunningTests implements OwnTests, AsyncDisposable {

@@ -68,7 +68,8 @@ const serverFile = '/ordeal/redis.conf';
 const sentinelFile = '/ordeal/sentinel.conf';
 const startFile = '/ordeal/start-sentinel.sh';
 
-function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec {
+function pod(context: PodContext<Settings>): NodeSpec {
+  const { node, nodes, settings: chosen } = context;
   const [first] = nodes;
   if (first === undefined || nodes.length < leastNodes) {
     throw unsupportedNodes(
@@ -92,15 +93,7 @@ function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec 
     // The servers rewrite their files, so a node that was killed restarts in its last role.
     files: { [serverFile]: asFile(directives) },
     data: { path: dataPath },
-    beside: {
-      sentinel: sentinelContainer({
-        image: image(chosen.image),
-        announce: node.peerAddress,
-        primary: first.peerAddress,
-        nodeCount: nodes.length,
-        downAfterMs: chosen['down-after'],
-      }),
-    },
+    beside: { sentinel: sentinelContainer(context, first.peerAddress) },
   };
 }
 
@@ -112,31 +105,23 @@ function minReplicas(least: string): readonly Directive[] {
   ];
 }
 
-interface SentinelOptions {
-  readonly image: ContainerSpec['image'];
-  readonly announce: string;
-  readonly primary: string;
-  readonly nodeCount: number;
-  readonly downAfterMs: string;
-}
-
-function sentinelContainer(options: SentinelOptions): ContainerSpec {
-  const { announce, primary, nodeCount, downAfterMs } = options;
-  const quorum = Math.floor(nodeCount / 2) + 1;
+/** `primary` is the address of the first primary. */
+function sentinelContainer({ node, nodes, settings: chosen }: PodContext<Settings>, primary: string): ContainerSpec {
+  const quorum = Math.floor(nodes.length / 2) + 1;
   const directives: readonly Directive[] = [
     ['port', String(sentinelPort)],
     ['bind', '0.0.0.0'],
     ['protected-mode', 'no'],
     ['dir', '/tmp'],
-    ['sentinel', 'announce-ip', announce],
+    ['sentinel', 'announce-ip', node.peerAddress],
     ['sentinel', 'monitor', primaryName, primary, String(redisPort), String(quorum)],
-    ['sentinel', 'down-after-milliseconds', primaryName, downAfterMs],
+    ['sentinel', 'down-after-milliseconds', primaryName, chosen['down-after']],
     ['sentinel', 'failover-timeout', primaryName, String(failoverTimeoutMs)],
   ];
   return {
-    image: options.image,
+    image: image(chosen.image),
     entrypoint: ['sh', startFile],
-    command: [sentinelFile, primary, String(redisPort), String(nodeCount - 1)],
+    command: [sentinelFile, primary, String(redisPort), String(nodes.length - 1)],
     files: { [startFile]: startSentinel, [sentinelFile]: asFile(directives) },
   };
 }

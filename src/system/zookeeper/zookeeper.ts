@@ -97,14 +97,10 @@ const logging = [
 ].join('\n');
 
 async function formed(context: ClusterContext<unknown>): Promise<string | null> {
-  const all = await modes(context);
+  // Null for a member that does not serve or does not answer.
+  const modeOf = (node: NodeName) => askMember({ ...context, node }).then(modeIn, () => null);
+  const all = await Promise.all(context.nodes.map(modeOf));
   const without = context.nodes.filter((_, index) => all[index] === null);
   if (without.length > 0) return `${without.join(', ')}: no leader yet`;
   return all.some(mode => mode !== 'follower') ? null : 'every member follows, and none leads';
-}
-
-/** The mode of each member, in order; null for one that does not serve or does not answer. */
-async function modes(context: ClusterContext<unknown>): Promise<readonly (string | null)[]> {
-  const modeOf = (node: NodeName) => askMember({ ...context, node }).then(modeIn, () => null);
-  return await Promise.all(context.nodes.map(modeOf));
 }

@@ -68,22 +68,18 @@ export class RaftStore implements NodeProgram {
   constructor(options: RaftStoreOptions) {
     this.options = options;
     this.state = new PersistentState(options.journal, options.bugs);
-    const { id, peers, nowMs, random, bugs, log, send } = options;
+    const { nowMs, random, send } = options;
     this.flushedMs = nowMs();
     this.raft = new RaftNode<Command>({
-      id,
-      peers,
+      ...options,
       state: this.state,
-      nowMs,
       random: random.fork('life', this.state.life),
-      bugs,
       send: (to, message) => send(to, { ...message }),
       machine: {
         apply: (entry, index) => this.apply(entry, index),
         save: () => this.keyValue.save(),
         restore: saved => this.keyValue.restore(saved as Saved | null),
       },
-      log,
     });
   }
 
