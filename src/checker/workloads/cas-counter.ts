@@ -13,6 +13,7 @@ import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { lastAnswers } from '../convergence/final-reads.ts';
+import { wrongAnswer } from '../findings/answers.ts';
 import { createFindings, type Finding } from '../findings/findings.ts';
 import { atNode } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
@@ -102,10 +103,8 @@ function attemptsIn({ operations }: History): readonly Operation[] {
 }
 
 function excess(operation: Given, most: number): Finding {
-  const explanation =
-    `${atNode(operation)} answered ${operation.f} with ${operation.output}, ` +
-    `although the counter begins at 0, and only ${countOf(most, 'increment')} can have taken effect by then.`;
-  return { explanation, operations: [operation.id] };
+  const why = `the counter begins at 0, and only ${countOf(most, 'increment')} can have taken effect by then`;
+  return wrongAnswer(operation, `answered ${operation.f} with ${operation.output}, although ${why}`);
 }
 
 function malformed(operation: Operation): Finding {
@@ -113,8 +112,7 @@ function malformed(operation: Operation): Finding {
   const wanted = isGiven(operation)
     ? `a whole number from ${leastOf(operation)} on: the counter begins at 0, and an increment returns the new number`
     : 'a number';
-  const explanation = `${atNode(operation)} answered ${f} with ${showValue(output)}, which is not ${wanted}.`;
-  return { explanation, operations: [operation.id] };
+  return wrongAnswer(operation, `answered ${f} with ${showValue(output)}, which is not ${wanted}`);
 }
 
 function twice(first: Given, second: Given): Finding {

@@ -5,8 +5,8 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import type { Checker, CheckResult } from '../checker.ts';
+import { wrongAnswer } from '../findings/answers.ts';
 import { createFindings } from '../findings/findings.ts';
-import { atNode } from '../findings/words.ts';
 import { requireShape } from './shape.ts';
 
 const kinds = { 'wrong-echo': { noun: 'wrong answer', violation: 'wrong-answer' } } as const;
@@ -27,10 +27,9 @@ function check(history: History): CheckResult {
     answers++;
     const { input, output } = operation;
     if (canonicalJson(input ?? null) === canonicalJson(output ?? null)) continue;
-    findings.add('wrong-echo', () => ({
-      explanation: `${atNode(operation)} was asked to echo ${showValue(input)} and answered ${showValue(output)}.`,
-      operations: [operation.id],
-    }));
+    findings.add('wrong-echo', () =>
+      wrongAnswer(operation, `was asked to echo ${showValue(input)} and answered ${showValue(output)}`),
+    );
   }
   return findings.result({
     stats: { answers },

@@ -18,6 +18,7 @@ import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
+import { wrongAnswer } from '../findings/answers.ts';
 import { createFindings, type Findings } from '../findings/findings.ts';
 import { atNode, moment } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
@@ -145,8 +146,8 @@ function ended({ id, f, call, callTime }: Operation): string {
 function judgeTokens(holds: readonly Hold[], findings: Found): void {
   const acquires = holds.map(({ acquire }) => acquire);
   for (const acquire of acquires.filter(one => !isGiven(one))) {
-    const explanation = `${atNode(acquire)} gave the lock with the token ${showValue(acquire.output)}, which is not a number.`;
-    findings.add('malformed-answer', () => ({ key: acquire.key, explanation, operations: [acquire.id] }));
+    const did = `gave the lock with the token ${showValue(acquire.output)}, which is not a number`;
+    findings.add('malformed-answer', wrongAnswer(acquire, did, acquire.key));
   }
   const granted = acquires.filter(isGiven);
   for (const [before, acquire] of notGreater(granted)) {

@@ -10,8 +10,9 @@ import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
+import { dirtyRead, wrongAnswer } from '../findings/answers.ts';
 import { createFindings, type Finding, type Findings } from '../findings/findings.ts';
-import { acknowledged, atNode, showRequest } from '../findings/words.ts';
+import { acknowledged, atNode } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { finalsBegin, withAdvice } from './ending.ts';
 import { requireMember, requireShape } from './shape.ts';
@@ -49,8 +50,8 @@ function check(history: History): CheckResult {
   const services = lastReads(history).flatMap((read): readonly Service[] => {
     const times = timesOf(read.output);
     if (times !== null) return [{ read, times }];
-    const explanation = `${atNode(read)} answered a read with ${showValue(read.output)}, which is not a list of numbers.`;
-    findings.add('malformed-answer', () => ({ explanation, operations: [read.id] }));
+    const did = `answered a read with ${showValue(read.output)}, which is not a list of numbers`;
+    findings.add('malformed-answer', wrongAnswer(read, did));
     return [];
   });
   const starts = groupBy(
@@ -143,15 +144,8 @@ function judge({ id, starts, services, isComplete }: Saga, findings: SagaFinding
 
 function phantom(id: number, starts: readonly Operation[], { read }: Service): Finding {
   const failed = starts.find(({ outcome, call }) => outcome === 'fail' && call < read.return);
-  const listed = `${atNode(read)} lists a step of saga ${id}`;
-  if (!failed) return { explanation: `${listed}, which nobody had started.`, operations: [read.id] };
-  const reason = failed.error === null ? '' : ` (${failed.error})`;
-  return {
-    explanation: `${listed}, but ${showRequest(failed)} (#${failed.id}) failed${reason}: it certainly did not take effect.`,
-    operations: [read.id, failed.id],
-    variant: 'failed',
-    violation: 'dirty-read',
-  };
+  const did = `lists a step of saga ${id}`;
+  return failed ? dirtyRead(read, did, failed) : wrongAnswer(read, `${did}, which nobody had started`);
 }
 
 function repeated(step: number, start: Operation, { read, times }: Service): Finding {

@@ -9,6 +9,7 @@ import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
+import { wrongAnswer } from '../findings/answers.ts';
 import { createFindings } from '../findings/findings.ts';
 import { atNode } from '../findings/words.ts';
 import { requireShape } from './shape.ts';
@@ -34,8 +35,7 @@ function check(history: History): CheckResult {
   for (const operation of history.operations) {
     if (operation.f !== 'generate' || operation.outcome !== 'ok') continue;
     if (operation.output === undefined || operation.output === null) {
-      const explanation = `${atNode(operation)} answered generate without an id.`;
-      findings.add('malformed-answer', () => ({ explanation, operations: [operation.id] }));
+      findings.add('malformed-answer', wrongAnswer(operation, 'answered generate without an id'));
       continue;
     }
     generated++;

@@ -240,7 +240,7 @@ describe('messages that appear', () => {
     expect(explanations(kafka, logs.history())).toEqual([
       'n1 (#0) answered a poll of the log a with "never", which was never sent there.',
       'n1 (#0) answered a poll of the log a with "late", but it was not sent before send a "late" (#1), which began later.',
-      'n2 (#3) answered a poll of the log a with "failed", but send a "failed" (#2) failed: it certainly did not take effect.',
+      'n2 (#3) answered a poll of the log a with "failed", but send a "failed" (#2) failed (busy): it certainly did not take effect.',
     ]);
   });
 

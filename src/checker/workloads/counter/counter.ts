@@ -15,6 +15,7 @@ import { countOf, enumerate, showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Budget, Checker, CheckResult } from '../../checker.ts';
+import { wrongAnswer } from '../../findings/answers.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { atNode, leftOut } from '../../findings/words.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
@@ -106,8 +107,7 @@ function isNumberRead(operation: Operation): operation is Operation<unknown, num
 }
 
 function malformed(operation: Operation): Finding {
-  const explanation = `${atNode(operation)} answered a read with ${showValue(operation.output)}, which is not a number.`;
-  return { explanation, operations: [operation.id] };
+  return wrongAnswer(operation, `answered a read with ${showValue(operation.output)}, which is not a number`);
 }
 
 interface Bounds extends SubsetSums {

@@ -10,10 +10,12 @@
  * only advance. So an offset that is as small as that of some later commit is never an anomaly.
  */
 import { countBelow, countWhile } from '../../../base/bisect.ts';
+import { isJsonObject } from '../../../base/json-object.ts';
 import type { Key } from '../../../base/names.ts';
 import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
+import { wrongAnswer } from '../../findings/answers.ts';
 import type { Finding, Findings } from '../../findings/findings.ts';
 import { acknowledged, atNode, showKey } from '../../findings/words.ts';
 import { offsetsAsked } from './observations.ts';
@@ -49,7 +51,7 @@ export function judgeCommits(history: History, findings: Findings<CommitKind | '
   for (const list of history.operations) {
     if (list.f !== 'list_committed_offsets' || list.outcome !== 'ok') continue;
     const answer = list.output;
-    if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) {
+    if (!isJsonObject(answer)) {
       findings.add('malformed-answer', () => malformed(list));
       continue;
     }
@@ -80,8 +82,7 @@ function listedOffsets(list: Operation, answer: object): readonly (readonly [str
 }
 
 function malformed(list: Operation): Finding {
-  const explanation = `${atNode(list)} listed committed offsets as ${showValue(list.output)}, which are no offsets by log.`;
-  return { explanation, operations: [list.id] };
+  return wrongAnswer(list, `listed committed offsets as ${showValue(list.output)}, which are no offsets by log`);
 }
 
 interface Listed {
@@ -125,11 +126,7 @@ function lostCommit(commits: LogCommits, asked: { readonly list: Operation; read
 function phantom({ list, key, listed }: Listed, greatest: number): Finding {
   const asked =
     greatest < 0 ? 'nobody had asked to commit anything' : `the greatest offset asked for by then is ${greatest}`;
-  return {
-    key,
-    explanation: `${atNode(list)} lists ${listed} as the committed offset of the log ${showKey(key)}, but ${asked}.`,
-    operations: [list.id],
-  };
+  return wrongAnswer(list, `lists ${listed} as the committed offset of the log ${showKey(key)}, but ${asked}`, key);
 }
 
 function lostFinding({ list, key, listed }: Listed, lost: Commit): Finding {

@@ -21,7 +21,6 @@ import { countOf } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Kind } from '../../findings/findings.ts';
-import { atNode } from '../../findings/words.ts';
 import { requireMember, requireShape } from '../shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';
 import { observeLogs } from './observations.ts';
@@ -59,13 +58,7 @@ function check(history: History): CheckResult {
   requireShape(history, { checker: 'kafka', functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'] });
   requireMember(history, { checker: 'kafka', functions: ['send'], member: 'key', meaning: 'the log' });
   const findings = createFindings('kafka', kinds);
-  const seen = observeLogs(history);
-  for (const { operation, problem } of seen.malformed) {
-    findings.add('malformed-answer', () => ({
-      explanation: `${atNode(operation)} ${problem}.`,
-      operations: [operation.id],
-    }));
-  }
+  const seen = observeLogs(history, findings);
   judgeOffsets(seen, findings);
   judgePolls(seen, findings);
   judgeSkips(seen, findings);

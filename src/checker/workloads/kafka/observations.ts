@@ -4,10 +4,13 @@
  * A message is *known* at an offset when a send was acknowledged with this offset, or a poll returned the message there. Keys
  * are compared as text, because the answer to a poll has them as member names.
  */
+import { isJsonObject } from '../../../base/json-object.ts';
 import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
+import { wrongAnswer } from '../../findings/answers.ts';
+import type { Findings } from '../../findings/findings.ts';
 import { showRequest } from '../../findings/words.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
 
@@ -50,14 +53,12 @@ export interface LogEntry {
 export interface LogObservations {
   readonly logs: ReadonlyMap<string, Log>;
   readonly messages: readonly unknown[];
-  readonly malformed: readonly { readonly operation: Operation; readonly problem: string }[];
   readonly polls: number;
 }
 
-export function observeLogs(history: History): LogObservations {
+export function observeLogs(history: History, findings: Findings<'malformed-answer'>): LogObservations {
   const table = new Interner<unknown>();
   const logs = new Map<string, Log>();
-  const malformed: { operation: Operation; problem: string }[] = [];
   let polls = 0;
   const logOf = (key: string): Log => {
     let log = logs.get(key);
@@ -70,18 +71,18 @@ export function observeLogs(history: History): LogObservations {
       problem = noteSend(logOf(String(operation.key)), operation, table.id(operation.input, true));
     } else if (operation.f === 'poll' && operation.outcome === 'ok') {
       polls++;
-      problem = notePoll(operation, { logOf, messageOf: value => table.id(value, true) });
+      problem = notePoll(operation, logOf, table);
     }
-    if (problem !== null) malformed.push({ operation, problem });
+    if (problem !== null) findings.add('malformed-answer', wrongAnswer(operation, problem));
   }
   for (const log of logs.values()) collectKnown(log);
-  return { logs, messages: table.values, malformed, polls };
+  return { logs, messages: table.values, polls };
 }
 
 /** The argument of a poll or a commit, `{"a": 3}`, as pairs. Throws `UnsupportedOperation` for anything else. */
 export function offsetsAsked(operation: Operation): readonly (readonly [string, number])[] {
   const { input } = operation;
-  const entries = typeof input === 'object' && input !== null && !Array.isArray(input) ? Object.entries(input) : null;
+  const entries = isJsonObject(input) ? Object.entries(input) : null;
   if (entries !== null && entries.every((entry): entry is [string, number] => typeof entry[1] === 'number')) {
     return entries;
   }
@@ -110,22 +111,15 @@ function noteSend(log: Log, operation: Operation, message: number): string | nul
   return null;
 }
 
-interface PollContext {
-  readonly logOf: (key: string) => Log;
-  readonly messageOf: (value: unknown) => number;
-}
-
 /** A log that is missing in the answer has no new messages. */
-function notePoll(operation: Operation, { logOf, messageOf }: PollContext): string | null {
+function notePoll(operation: Operation, logOf: (key: string) => Log, table: Interner<unknown>): string | null {
   const asked = offsetsAsked(operation);
   const answer = operation.output;
-  if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) {
-    return `answered a poll with ${showValue(answer)}, which names no logs`;
-  }
+  if (!isJsonObject(answer)) return `answered a poll with ${showValue(answer)}, which names no logs`;
   const batches = new Map(Object.entries(answer));
   let problem: string | null = null;
   for (const [key, start] of asked) {
-    const entries = entriesOf(batches.get(key) ?? [], messageOf);
+    const entries = entriesOf(batches.get(key) ?? [], table);
     batches.delete(key);
     if (entries === null) problem ??= `answered a poll of ${key} with something else than pairs of offset and message`;
     else logOf(key).polls.push({ operation, start, entries });
@@ -135,12 +129,12 @@ function notePoll(operation: Operation, { logOf, messageOf }: PollContext): stri
   return problem;
 }
 
-function entriesOf(batch: unknown, messageOf: (value: unknown) => number): readonly LogEntry[] | null {
+function entriesOf(batch: unknown, table: Interner<unknown>): readonly LogEntry[] | null {
   if (!Array.isArray(batch)) return null;
   const entries: LogEntry[] = [];
   for (const pair of batch as readonly unknown[]) {
     if (!Array.isArray(pair) || pair.length !== 2 || !isOffset(pair[0])) return null;
-    entries.push({ offset: pair[0], message: messageOf(pair[1]) });
+    entries.push({ offset: pair[0], message: table.id(pair[1], true) });
   }
   return entries;
 }

@@ -14,46 +14,33 @@ export type OffsetKind = 'inconsistent-offset' | 'duplicate-message' | 'nonmonot
 export function judgeOffsets(seen: LogObservations, findings: Findings<OffsetKind>): void {
   for (const log of seen.logs.values()) {
     for (const offset of log.offsets) {
-      const holders = [...(log.known.get(offset) ?? [])];
-      if (holders.length > 1) findings.add('inconsistent-offset', () => inconsistent({ log, offset, holders, seen }));
+      if ((log.known.get(offset)?.size ?? 0) > 1)
+        findings.add('inconsistent-offset', () => inconsistent(log, offset, seen));
     }
     for (const [message, places] of placesOf(log)) {
       const sends = log.sends.get(message) ?? [];
       if (places.length <= sends.length) continue;
-      findings.add('duplicate-message', () => duplicate({ log, places, sends, value: seen.messages[message] }));
+      findings.add('duplicate-message', () => duplicate(log, places, sends, seen.messages[message]));
     }
-    for (const [before, after] of backwardSends(log)) {
-      findings.add('nonmonotonic-send', () => backward(log, { before, after }));
-    }
+    for (const pair of backwardSends(log)) findings.add('nonmonotonic-send', () => backward(log, pair));
   }
 }
 
-interface Holders {
-  readonly log: Log;
-  readonly offset: number;
-  /** Each message with the operation that shows it there. */
-  readonly holders: readonly (readonly [number, Operation])[];
-  readonly seen: LogObservations;
-}
-
-function inconsistent({ log, offset, holders, seen }: Holders): Finding {
+function inconsistent(log: Log, offset: number, seen: LogObservations): Finding {
+  const holders = [...(log.known.get(offset) ?? [])];
   const words = holders.map(([message, operation]) => `${showValue(seen.messages[message])} by ${atNode(operation)}`);
   const shown = holders.slice(0, 2);
   return {
     key: log.key,
     explanation: `In the log ${showKey(log.key)}, offset ${offset} holds different messages: ${enumerate(words)}.`,
-    operations: [...new Set(shown.flatMap(([message, operation]) => withSend({ log, message, operation })))],
+    operations: [...new Set(shown.flatMap(([message, operation]) => withSend(log, message, operation)))],
   };
 }
 
 /** The operation that shows a message, and its send, without which the message would be a phantom. */
-export function withSend(shown: {
-  readonly log: Log;
-  readonly message: number;
-  readonly operation: Operation;
-}): readonly number[] {
-  const send = shown.log.sends.get(shown.message)?.[0];
-  return send === undefined || send.id === shown.operation.id ? [shown.operation.id] : [send.id, shown.operation.id];
+export function withSend(log: Log, message: number, { id }: Operation): readonly number[] {
+  const send = log.sends.get(message)?.[0];
+  return send === undefined || send.id === id ? [id] : [send.id, id];
 }
 
 interface Place {
@@ -74,14 +61,7 @@ function placesOf(log: Log): Map<number, Place[]> {
   return places;
 }
 
-interface Copies {
-  readonly log: Log;
-  readonly places: readonly Place[];
-  readonly sends: readonly Operation[];
-  readonly value: unknown;
-}
-
-function duplicate({ log, places, sends, value }: Copies): Finding {
+function duplicate(log: Log, places: readonly Place[], sends: readonly Operation[], value: unknown): Finding {
   const words = places.map(({ offset, operation }) => `${offset} by ${atNode(operation)}`);
   const shown = places.slice(0, sends.length + 1);
   return {
@@ -103,8 +83,7 @@ function* backwardSends(log: Log): Generator<readonly [AcknowledgedSend, Acknowl
   }
 }
 
-function backward(log: Log, pair: { readonly before: AcknowledgedSend; readonly after: AcknowledgedSend }): Finding {
-  const { before, after } = pair;
+function backward(log: Log, [before, after]: readonly [AcknowledgedSend, AcknowledgedSend]): Finding {
   return {
     key: log.key,
     explanation:

@@ -2,9 +2,9 @@
  * The answer to a poll has increasing offsets, not below the one that was asked for, and only messages that were sent.
  */
 import { showValue } from '../../../base/text.ts';
-import type { Operation } from '../../../history/operation.ts';
-import type { Finding, Findings } from '../../findings/findings.ts';
-import { atNode, showKey, showRequest } from '../../findings/words.ts';
+import { phantom, wrongAnswer } from '../../findings/answers.ts';
+import type { Findings } from '../../findings/findings.ts';
+import { showKey } from '../../findings/words.ts';
 import type { Log, LogObservations } from './observations.ts';
 
 export type PollKind = 'phantom-message' | 'nonmonotonic-poll' | 'below-start';
@@ -22,19 +22,13 @@ function judgeOrder(log: Log, findings: Findings<PollKind>): void {
     const offsets = entries.map(({ offset }) => offset);
     const at = offsets.findIndex((offset, index) => index > 0 && offset <= (offsets[index - 1] ?? 0));
     if (at > 0) {
-      findings.add('nonmonotonic-poll', () => ({
-        key: log.key,
-        explanation: `${atNode(operation)} answered a poll of the log ${showKey(log.key)} with offset ${offsets[at - 1]} and then ${offsets[at]}.`,
-        operations: [operation.id],
-      }));
+      const did = `answered a poll of the log ${showKey(log.key)} with offset ${offsets[at - 1]} and then ${offsets[at]}`;
+      findings.add('nonmonotonic-poll', wrongAnswer(operation, did, log.key));
     }
     const below = offsets.find(offset => offset < start);
     if (below === undefined) continue;
-    findings.add('below-start', () => ({
-      key: log.key,
-      explanation: `${atNode(operation)} was asked for the log ${showKey(log.key)} from offset ${start} on and answered with offset ${below}.`,
-      operations: [operation.id],
-    }));
+    const did = `was asked for the log ${showKey(log.key)} from offset ${start} on and answered with offset ${below}`;
+    findings.add('below-start', wrongAnswer(operation, did, log.key));
   }
 }
 
@@ -46,32 +40,9 @@ function judgePhantoms(log: Log, seen: LogObservations, findings: Findings<PollK
       const send = log.sends.get(message)?.[0] ?? null;
       if (reported.has(message) || (send !== null && send.call < poll.operation.return)) continue;
       reported.add(message);
-      const failed = log.failed.get(message) ?? null;
-      findings.add(
-        'phantom-message',
-        phantom({ log, poll: poll.operation, value: seen.messages[message], send, failed }),
-      );
+      const did = `answered a poll of the log ${showKey(log.key)} with ${showValue(seen.messages[message])}`;
+      const writes = { key: log.key, written: 'sent', write: send, failed: log.failed.get(message) };
+      findings.add('phantom-message', phantom(poll.operation, did, writes));
     }
   }
-}
-
-interface Phantom {
-  readonly log: Log;
-  readonly poll: Operation;
-  readonly value: unknown;
-  readonly send: Operation | null;
-  readonly failed: Operation | null;
-}
-
-function phantom({ log, poll, value, send, failed }: Phantom): Finding {
-  const start = `${atNode(poll)} answered a poll of the log ${showKey(log.key)} with ${showValue(value)}`;
-  if (failed !== null && failed.call < poll.return) {
-    const explanation = `${start}, but ${showRequest(failed)} (#${failed.id}) failed: it certainly did not take effect.`;
-    return { key: log.key, explanation, operations: [poll.id, failed.id], variant: 'failed', violation: 'dirty-read' };
-  }
-  if (send !== null) {
-    const explanation = `${start}, but it was not sent before ${showRequest(send)} (#${send.id}), which began later.`;
-    return { key: log.key, explanation, operations: [poll.id, send.id], variant: 'early' };
-  }
-  return { key: log.key, explanation: `${start}, which was never sent there.`, operations: [poll.id] };
 }

@@ -33,8 +33,8 @@ function judgeLog(log: Log, seen: LogObservations, findings: Findings<SkipKind>)
   for (const skip of firstSkips(log).values()) {
     const send = acknowledgedAt.get(skip.offset);
     if (send !== undefined && !returned.has(send.message)) {
-      findings.add('lost-write', () => lostWrite({ log, skip, send }));
-    } else findings.add('skipped-message', () => skipped({ log, skip, seen, returned }));
+      findings.add('lost-write', () => lostWrite(log, skip, send));
+    } else findings.add('skipped-message', () => skipped(log, skip, seen, returned));
   }
 }
 
@@ -94,7 +94,7 @@ class Settled {
   }
 }
 
-function lostWrite({ log, skip, send }: { log: Log; skip: Skip; send: AcknowledgedSend }): Finding {
+function lostWrite(log: Log, skip: Skip, send: AcknowledgedSend): Finding {
   return {
     key: log.key,
     explanation:
@@ -104,20 +104,13 @@ function lostWrite({ log, skip, send }: { log: Log; skip: Skip; send: Acknowledg
   };
 }
 
-interface SkippedMessage {
-  readonly log: Log;
-  readonly skip: Skip;
-  readonly seen: LogObservations;
-  /** The first poll that returned each message. */
-  readonly returned: ReadonlyMap<number, Operation>;
-}
-
-function skipped({ log, skip, seen, returned }: SkippedMessage): Finding {
+/** `returned`: the first poll that returned each message. */
+function skipped(log: Log, skip: Skip, seen: LogObservations, returned: ReadonlyMap<number, Operation>): Finding {
   const holders = [...(log.known.get(skip.offset) ?? [])];
   const [message, operation] = present(holders.find(([held]) => returned.has(held)) ?? holders[0]);
   const poll = returned.get(message) ?? operation;
   const shown = poll.id === operation.id ? '' : `, and ${atNode(poll)} returned it`;
-  const ids = [...withSend({ log, message, operation }), poll.id, skip.poll.operation.id, ...reachedBy(log, skip)];
+  const ids = [...withSend(log, message, operation), poll.id, skip.poll.operation.id, ...reachedBy(log, skip)];
   return {
     key: log.key,
     explanation:

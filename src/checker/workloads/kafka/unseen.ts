@@ -30,7 +30,7 @@ export function judgeUnseen(history: History, seen: LogObservations, findings: F
     const last = [...new Map(polls.map(poll => [poll.operation.node, poll])).values()];
     const sends = notReached(log, { polls, last });
     if (last.some(({ operation }) => mayBeCut.has(operation.id))) open += sends.length;
-    else for (const send of sends) findings.add('unseen-message', () => unseenMessage({ log, send, last, seen }));
+    else for (const send of sends) findings.add('unseen-message', () => unseenMessage(log, send, last, seen));
   }
   const unread = [...seen.logs.values()].find(log => log.acknowledged.length > 0 && finalPolls(log).length === 0);
   // Of our own runs, `coverage` says so.
@@ -67,13 +67,7 @@ function endOf({ entries }: LogPoll): number {
   return entries.reduce((end, { offset }) => Math.max(end, offset), Number.NEGATIVE_INFINITY);
 }
 
-interface Unseen extends Pick<Finals, 'last'> {
-  readonly log: Log;
-  readonly send: AcknowledgedSend;
-  readonly seen: LogObservations;
-}
-
-function unseenMessage({ log, send, last, seen }: Unseen): Finding {
+function unseenMessage(log: Log, send: AcknowledgedSend, last: readonly LogPoll[], seen: LogObservations): Finding {
   const earlier = log.polls.find(({ entries }) => entries.some(({ message }) => message === send.message));
   const ends = last.map(({ operation, start }) => `${atNode(operation)} has nothing from offset ${start} on`);
   const before =

@@ -27,12 +27,13 @@
 import { present } from '../../../base/assert.ts';
 import { countWhile } from '../../../base/bisect.ts';
 import { groupBy } from '../../../base/group-by.ts';
-import type { Key, NodeName } from '../../../base/names.ts';
+import type { NodeName } from '../../../base/names.ts';
 import { countOf, showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
+import { phantom } from '../../findings/answers.ts';
 import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
 import { acknowledged, atNode, showKey, showRequest } from '../../findings/words.ts';
 import { forgettingSpans, type Span } from '../forgetting.ts';
@@ -98,28 +99,10 @@ function findPhantoms({ key, puts, failed, gets }: Register, findings: Overwritt
     const put = puts.get(value)?.[0] ?? null;
     if (reported.has(value) || (put !== null && put.call < operation.return)) continue;
     reported.add(value);
-    findings.add('phantom-value', phantom({ key, get: operation, put, failed: failed.get(value) ?? null }));
+    const did = `answered get ${showKey(key)} with ${showValue(operation.output)}`;
+    const writes = { key, written: 'put', write: put, failed: failed.get(value) };
+    findings.add('phantom-value', phantom(operation, did, writes));
   }
-}
-
-interface Phantom {
-  readonly key: Key;
-  readonly get: Operation;
-  readonly put: Operation | null;
-  readonly failed: Operation | null;
-}
-
-function phantom({ key, get, put, failed }: Phantom): Finding {
-  const start = `${atNode(get)} answered get ${showKey(key)} with ${showValue(get.output)}`;
-  if (failed !== null && failed.call < get.return) {
-    const explanation = `${start}, but ${showRequest(failed)} (#${failed.id}) failed: it certainly did not take effect.`;
-    return { key, explanation, operations: [get.id, failed.id], variant: 'failed', violation: 'dirty-read' };
-  }
-  if (put !== null) {
-    const explanation = `${start}, but it was not put before ${showRequest(put)} (#${put.id}), which began later.`;
-    return { key, explanation, operations: [get.id, put.id], variant: 'early' };
-  }
-  return { key, explanation: `${start}, which was never put there.`, operations: [get.id] };
 }
 
 /** Reports each ban at most once, with the first get that breaks it. */

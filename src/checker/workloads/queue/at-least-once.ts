@@ -19,8 +19,7 @@ import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { acknowledged, atNode } from '../../findings/words.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
-import { type Message, observeQueue, takes } from './observations.ts';
-import { findPhantom, phantomKind } from './phantoms.ts';
+import { findPhantom, type Message, observeQueue, phantomKind, takes } from './observations.ts';
 
 const kinds = {
   'lost-message': { noun: 'lost message', violation: 'lost-write' },

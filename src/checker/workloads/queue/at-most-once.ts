@@ -10,8 +10,7 @@ import type { History } from '../../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { atNode } from '../../findings/words.ts';
-import { type Message, observeQueue } from './observations.ts';
-import { findPhantom, phantomKind } from './phantoms.ts';
+import { findPhantom, type Message, observeQueue, phantomKind } from './observations.ts';
 
 const kinds = { 'duplicate-message': { noun: 'duplicate message', violation: 'duplicate' }, ...phantomKind } as const;
 

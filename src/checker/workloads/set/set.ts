@@ -18,8 +18,9 @@ import { countOf, enumerate, showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
+import { phantom, wrongAnswer } from '../../findings/answers.ts';
 import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
-import { acknowledged, atNode, showRequest } from '../../findings/words.ts';
+import { acknowledged, atNode } from '../../findings/words.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
 import { forgettingSpans } from '../forgetting.ts';
 import { observeSet, requireSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
@@ -49,11 +50,11 @@ function check(history: History): CheckResult {
   const findings: SetFindings = createFindings('set', setKinds);
   const seen = observeSet(history);
   findWrongAnswers(seen, findings);
-  if (seen.areMessages) findVanished(history, seen, explain => findings.add('vanished-element', explain));
+  if (seen.areMessages) findVanished(history, seen, findings);
 
   const finals = finalSetReads(history, seen);
   const promised = seen.elements.filter(element => element.acknowledged !== null).length;
-  if (finals.length > 0) findLost({ history, seen, finals, findings });
+  if (finals.length > 0) findLost(history, seen, finals, findings);
   return findings.result({
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}`,
@@ -65,7 +66,11 @@ export const noFinalRead = 'no final read was answered, so lost elements cannot 
 
 /** Finds what is wrong with an answer whatever the store has lost. */
 export function findWrongAnswers(seen: SetObservations, findings: SetFindings): void {
-  for (const operation of seen.malformed) findings.add('malformed-answer', () => malformed(operation));
+  for (const operation of seen.malformed) {
+    findings.add('malformed-answer', () =>
+      wrongAnswer(operation, `answered a read with ${showValue(operation.output)}, which is not a list`),
+    );
+  }
   findPhantoms(seen, findings);
   findDuplicates(seen, findings);
 }
@@ -77,11 +82,6 @@ export function finalSetReads(history: History, seen: SetObservations): readonly
   return seen.reads.filter(read => last.has(read.operation.id));
 }
 
-function malformed(operation: Operation): Finding {
-  const explanation = `${atNode(operation)} answered a read with ${showValue(operation.output)}, which is not a list.`;
-  return { explanation, operations: [operation.id] };
-}
-
 /** Reports each element once, with the first read that returned it. */
 function findPhantoms(seen: SetObservations, findings: SetFindings): void {
   const reported = new Set<number>();
@@ -91,30 +91,11 @@ function findPhantoms(seen: SetObservations, findings: SetFindings): void {
       if (element === undefined || reported.has(id)) continue;
       if (element.addition !== null && element.addition.call < operation.return) continue;
       reported.add(id);
-      findings.add('phantom-element', phantom(element, operation));
+      const { value, addition, failed } = element;
+      const did = `answered a read with ${showValue(value)} among the elements`;
+      findings.add('phantom-element', phantom(operation, did, { written: 'added', write: addition, failed }));
     }
   }
-}
-
-function phantom({ value, addition, failed }: SetElement, read: Operation): Finding {
-  const start = `${atNode(read)} answered a read with ${showValue(value)} among the elements`;
-  if (failed !== null && failed.call < read.return) {
-    const reason = failed.error === null ? '' : ` (${failed.error})`;
-    return {
-      explanation: `${start}, but ${showRequest(failed)} (#${failed.id}) failed${reason}: it certainly did not take effect.`,
-      operations: [read.id, failed.id],
-      variant: 'failed',
-      violation: 'dirty-read',
-    };
-  }
-  if (addition !== null) {
-    return {
-      explanation: `${start}, but it was not added before ${showRequest(addition)} (#${addition.id}), which began later.`,
-      operations: [read.id, addition.id],
-      variant: 'early',
-    };
-  }
-  return { explanation: `${start}, which was never added.`, operations: [read.id] };
 }
 
 /** Reports each element once. A message that was sent twice may be returned twice; a set has an element once. */
@@ -138,30 +119,22 @@ function findDuplicates(seen: SetObservations, findings: SetFindings): void {
   }
 }
 
-interface Ending {
-  readonly history: History;
-  readonly seen: SetObservations;
-  readonly finals: readonly SetRead[];
-  readonly findings: SetFindings;
-}
-
 /** Finds elements that were acknowledged or read, and are missing in the end. */
-function findLost({ history, seen, finals, findings }: Ending): void {
+function findLost(history: History, seen: SetObservations, finals: readonly SetRead[], findings: SetFindings): void {
   const held = finals.map(({ elements }) => new Set(elements));
   const sightings = lastingSightings(history, seen);
-  const losses: Loss[] = [];
   for (const [id, element] of seen.elements.entries()) {
     const since = element.acknowledged ?? sightings[id];
     if (!since) continue;
     const missing = finals.filter((read, index) => !held[index]?.has(id) && since.return < read.operation.call);
     if (missing.length === 0) continue;
     const holders = finals.filter((_, index) => held[index]?.has(id));
-    if (element.acknowledged !== null) losses.push({ element, missing, holders });
+    const loss = { element, missing, holders };
+    if (element.acknowledged !== null) findings.add(kindOfLoss(loss), () => lost(loss));
     else if (missing.length === finals.length) {
       findings.add('vanished-element', () => vanished(element, since, missing));
     }
   }
-  for (const loss of losses) findings.add(kindOfLoss(loss), () => lost(loss));
 }
 
 export const kindOfLoss = ({ holders }: Loss) => (holders.length === 0 ? 'lost-element' : 'unreplicated-element');

@@ -9,17 +9,16 @@
  *     read B {1,3}       |---|      2 was known when B began, and B lacks it
  */
 import { groupBy } from '../../../base/group-by.ts';
-import type { NodeName } from '../../../base/names.ts';
 import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
-import type { Finding } from '../../findings/findings.ts';
+import type { Findings } from '../../findings/findings.ts';
 import { atNode } from '../../findings/words.ts';
 import { forgettingSpans, stretchOf } from '../forgetting.ts';
-import type { SetElement, SetObservations, SetRead } from './observations.ts';
+import type { SetObservations, SetRead } from './observations.ts';
 
 /** Reports each element once for each node. */
-export function findVanished(history: History, seen: SetObservations, report: (explain: () => Finding) => void): void {
+export function findVanished(history: History, seen: SetObservations, findings: Findings<'vanished-element'>): void {
   for (const [node, reads] of groupBy(seen.reads, read => read.operation.node)) {
     if (node === null) continue;
     const spans = forgettingSpans(history, { node, heldIn: 'memory' });
@@ -28,21 +27,25 @@ export function findVanished(history: History, seen: SetObservations, report: (e
     );
     const reported = new Set<number>();
     for (const [stretch, group] of stretches) {
-      if (stretch !== null) inStretch({ node, reads: group, seen, reported, report });
+      if (stretch === null) continue;
+      for (const { id, before, after } of vanishedIn(group)) {
+        const element = seen.elements[id];
+        if (element === undefined || reported.has(id)) continue;
+        reported.add(id);
+        findings.add('vanished-element', () => ({
+          explanation:
+            `${atNode(before)} answered a read with ${showValue(element.value)} among the elements; ` +
+            `its later answer (#${after.id}) lacks it. Nothing is ever removed, and ${node} cannot have forgotten it.`,
+          operations: [...(element.addition === null ? [] : [element.addition.id]), before.id, after.id],
+          variant: 'at-node',
+        }));
+      }
     }
   }
 }
 
-interface Stretch {
-  readonly node: NodeName;
-  /** In order of invocation. */
-  readonly reads: readonly SetRead[];
-  readonly seen: SetObservations;
-  readonly reported: Set<number>;
-  readonly report: (explain: () => Finding) => void;
-}
-
-function inStretch({ node, reads, seen, reported, report }: Stretch): void {
+/** Each element that one read has and a later one lacks. The reads are in order of invocation. */
+function* vanishedIn(reads: readonly SetRead[]): Generator<{ id: number; before: Operation; after: Operation }> {
   const firstShown = firstReads(reads);
   let known = [...firstShown].toSorted(([, left], [, right]) => left.return - right.return);
   for (const { operation, elements } of reads) {
@@ -51,10 +54,7 @@ function inStretch({ node, reads, seen, reported, report }: Stretch): void {
       if (before.return >= operation.call) break;
       if (shown.has(id)) continue;
       firstShown.delete(id);
-      const element = seen.elements[id];
-      if (element === undefined || reported.has(id)) continue;
-      reported.add(id);
-      report(() => vanished({ node, element, before, after: operation }));
+      yield { id, before, after: operation };
     }
     // Vanished elements are not looked for again, so a broken store takes no longer to check than a correct one.
     if (firstShown.size < known.length) known = known.filter(([id]) => firstShown.has(id));
@@ -71,21 +71,4 @@ function firstReads(reads: readonly SetRead[]): Map<number, Operation> {
     }
   }
   return first;
-}
-
-function vanished(seen: {
-  readonly node: NodeName;
-  readonly element: SetElement;
-  readonly before: Operation;
-  readonly after: Operation;
-}): Finding {
-  const { node, element, before, after } = seen;
-  const addition = element.addition === null ? [] : [element.addition.id];
-  return {
-    explanation:
-      `${atNode(before)} answered a read with ${showValue(element.value)} among the elements; ` +
-      `its later answer (#${after.id}) lacks it. Nothing is ever removed, and ${node} cannot have forgotten it.`,
-    operations: [...addition, before.id, after.id],
-    variant: 'at-node',
-  };
 }

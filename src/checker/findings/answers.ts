@@ -1,0 +1,41 @@
+/**
+ * Findings that many checkers of workloads have: an answer that is wrong by itself, and one that shows what nobody had written.
+ */
+
+import type { Key } from '../../base/names.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Finding } from './findings.ts';
+import { atNode, showRequest } from './words.ts';
+
+/** `did`: what the node did, without a full stop: `answered a read with 3, which is not a list`. */
+export function wrongAnswer(operation: Operation, did: string, key: Key | null = null): Finding {
+  return { key, explanation: `${atNode(operation)} ${did}.`, operations: [operation.id] };
+}
+
+interface Phantom {
+  readonly key?: Key;
+  /** What a write does to a value: `added`, `sent`. */
+  readonly written: string;
+  /** The first write of the value that may have taken effect. It began after the read had ended. */
+  readonly write: Operation | null | undefined;
+  readonly failed: Operation | null | undefined;
+}
+
+/** `did`: as for `wrongAnswer`. */
+export function phantom(read: Operation, did: string, { key, written, write, failed }: Phantom): Finding {
+  if (failed && failed.call < read.return) return { ...dirtyRead(read, did, failed), key: key ?? null };
+  if (!write) return wrongAnswer(read, `${did}, which was never ${written}${key === undefined ? '' : ' there'}`, key);
+  const why = `it was not ${written} before ${showRequest(write)} (#${write.id}), which began later`;
+  return { ...wrongAnswer(read, `${did}, but ${why}`, key), operations: [read.id, write.id], variant: 'early' };
+}
+
+/** The read shows what a failed write would have written. */
+export function dirtyRead(read: Operation, did: string, failed: Operation): Finding {
+  const reason = failed.error === null ? '' : ` (${failed.error})`;
+  return {
+    explanation: `${atNode(read)} ${did}, but ${showRequest(failed)} (#${failed.id}) failed${reason}: it certainly did not take effect.`,
+    operations: [read.id, failed.id],
+    variant: 'failed',
+    violation: 'dirty-read',
+  };
+}
