@@ -9,7 +9,7 @@ import type { AnswerKind } from '../../history/event.ts';
 /** Two answers are the same exactly when these texts are. */
 export function answerText(value: unknown, kind: AnswerKind): string {
   if (isSet(value, kind)) return `{${[...new Set(value.map(canonicalJson))].toSorted().join(',')}}`;
-  if (kind === 'logs' && typeof value === 'object' && value !== null && !Array.isArray(value)) {
+  if (kind === 'logs' && isJsonObject(value)) {
     // A log without new messages may be left out or be empty.
     const logs = Object.entries(value).filter(([, batch]) => !(Array.isArray(batch) && batch.length === 0));
     return canonicalJson(Object.fromEntries(logs));

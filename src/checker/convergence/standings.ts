@@ -16,6 +16,7 @@
  * dated up to one round of reads too late, but never too early.
  */
 import type { Key, Nanos, NodeName } from '../../base/names.ts';
+import { sum } from '../../base/sum.ts';
 import type { AnswerKind } from '../../history/event.ts';
 import { answerText, joinedLogs } from './compare-answers.ts';
 
@@ -154,7 +155,7 @@ export function unansweredReads({ subjects }: Standings, { nodes, reads }: Wante
     const said = subjects.get(subjectName(read))?.said;
     return nodes.filter(node => !said?.has(node)).length;
   });
-  return missing.reduce((sum, count) => sum + count, 0);
+  return sum(missing);
 }
 
 /** Whether all these nodes have answered all these reads, and nobody differs on anything. */

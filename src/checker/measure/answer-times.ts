@@ -7,7 +7,7 @@
 
 import { countBelow } from '../../base/bisect.ts';
 import type { Nanos } from '../../base/names.ts';
-import { nanosPerSecond } from '../../base/time.ts';
+import { nanosPerMs, nanosPerSecond } from '../../base/time.ts';
 import { absent, columnsOf, outcomeCodes } from '../../history/columns/columns.ts';
 import type { Operations } from '../../history/history.ts';
 
@@ -66,6 +66,15 @@ export type Quantiles = Readonly<Record<'p50' | 'p99' | 'max', Nanos>>;
 /** Of durations; null when there are none. */
 export function quantiles(sorted: Float64Array): Quantiles | null {
   if (sorted.length === 0) return null;
-  const at = (part: number): Nanos => sorted[Math.min(sorted.length - 1, Math.floor(part * sorted.length))] ?? 0;
-  return { p50: at(0.5), p99: at(0.99), max: at(1) };
+  return { p50: quantile(sorted, 0.5), p99: quantile(sorted, 0.99), max: quantile(sorted, 1) };
+}
+
+/** 0 when there are no durations. */
+export function quantile(sorted: Float64Array, part: number): Nanos {
+  return sorted[Math.min(sorted.length - 1, Math.floor(part * sorted.length))] ?? 0;
+}
+
+/** A duration as the stats of a checker have it. */
+export function inMs(time: Nanos = 0): number {
+  return Number((time / nanosPerMs).toFixed(3));
 }

@@ -12,7 +12,7 @@ import { formatNanos, nanosPerMs, nanosPerSecond } from '../../base/time.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { type Quantiles, quantiles } from './answer-times.ts';
+import { inMs, type Quantiles, quantiles } from './answer-times.ts';
 import { askedUntil } from './asked-until.ts';
 import { type Recovery, recoveryInWords, slowestRecovery } from './recovery.ts';
 
@@ -79,9 +79,9 @@ function check(history: History): CheckResult {
     operations,
     ...total,
     'ok/s': Number(okPerSecond.toFixed(1)),
-    ...(latency === null ? {} : { p50Ms: milliseconds(latency.p50), p99Ms: milliseconds(latency.p99) }),
-    ...(longestGap === null ? {} : { longestGapMs: milliseconds(longestGap.to - longestGap.from) }),
-    ...(recovery === null ? {} : { recoveryMs: milliseconds(recovery.time) }),
+    ...(latency === null ? {} : { p50Ms: inMs(latency.p50), p99Ms: inMs(latency.p99) }),
+    ...(longestGap === null ? {} : { longestGapMs: inMs(longestGap.to - longestGap.from) }),
+    ...(recovery === null ? {} : { recoveryMs: inMs(recovery.time) }),
   };
   if (history.operations.length === 0) {
     const detail = 'the history has no operations';
@@ -179,8 +179,4 @@ function gapIn(answers: Float64Array, { begin, end }: { begin: Nanos; end: Nanos
     from = to;
   }
   return end - from > longest.to - longest.from ? { from, to: end } : longest;
-}
-
-function milliseconds(time: Nanos): number {
-  return Number((time / nanosPerMs).toFixed(3));
 }

@@ -1,9 +1,10 @@
 /**
  * How old the answers of stale reads were, as numbers; see `staleness/staleness.ts`.
  */
-import { formatNanos, nanosPerMs } from '../../base/time.ts';
+import { formatNanos } from '../../base/time.ts';
 import { showPercent } from '../../base/text.ts';
 import type { Checker } from '../checker.ts';
+import { inMs } from './answer-times.ts';
 import { stalenessOf } from './staleness/staleness.ts';
 
 export const staleReads: Checker = {
@@ -29,14 +30,13 @@ export const staleReads: Checker = {
       return { checker: 'stale-reads', validity: 'unknown', reason: 'no-data', detail, summary: detail, stats: {} };
     }
     const { reads, stale, age } = found;
-    const ms = (time = 0): number => Number((time / nanosPerMs).toFixed(3));
     const oldest = age === null ? '' : `, the oldest answer by ${formatNanos(age.max)}`;
     return {
       checker: 'stale-reads',
       validity: 'valid',
       isMeasure: true,
       summary: `${showPercent(stale / reads)} of ${reads} reads were stale${oldest}`,
-      stats: { reads, stale, p50Ms: ms(age?.p50), p99Ms: ms(age?.p99), maxMs: ms(age?.max) },
+      stats: { reads, stale, p50Ms: inMs(age?.p50), p99Ms: inMs(age?.p99), maxMs: inMs(age?.max) },
     };
   },
 };

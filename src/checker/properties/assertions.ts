@@ -1,4 +1,5 @@
 /** The properties that tests assert, one for each id over all containers and processes. */
+import { addTo } from '../../base/group-by.ts';
 import { times } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import { assertionsFunction, type ReportedAssertion, together } from '../../history/own-tests/assertions.ts';
@@ -11,7 +12,7 @@ export function assertionProperties(history: History): readonly FoundProperty[] 
     if (f !== assertionsFunction || outcome !== 'ok' || !Array.isArray(output)) continue;
     for (const report of output as readonly ReportedAssertion[]) {
       reports.set(report.id, together(reports.get(report.id), report));
-      if (fails(report)) failedIn.set(report.id, [...(failedIn.get(report.id) ?? []), operation]);
+      if (fails(report)) addTo(failedIn, report.id, operation);
     }
   }
   return Array.from(reports.values(), report => {

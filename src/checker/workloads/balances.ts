@@ -6,6 +6,7 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
+import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { sameValue, valueKey } from '../../model/value.ts';
@@ -42,7 +43,7 @@ export function bookingsOf(transfers: readonly Operation[]): Bookings | null {
 
 /** Whether the acknowledged transfers together leave every account as it was. */
 export function cancelOut(bookings: Bookings): boolean {
-  return [...bookings.values()].every(own => sum(own.filter(({ transfer }) => transfer.outcome === 'ok')) === 0);
+  return [...bookings.values()].every(own => netOf(own.filter(({ transfer }) => transfer.outcome === 'ok')) === 0);
 }
 
 /** Of accounts that began with nothing. `finals`: reads that all return the same balances for the accounts that they name. */
@@ -56,7 +57,7 @@ export function impossibleBalance(bookings: Bookings, finals: readonly Operation
     const certain = own.filter(({ transfer }) => transfer.return < asking);
     const open = own.filter(({ transfer }) => transfer.return > asking).map(({ amount }) => amount);
     const balance = Number(balances[place]);
-    if (subsetSums(open, stepsPerAccount).has(balance - sum(certain))) continue;
+    if (subsetSums(open, stepsPerAccount).has(balance - netOf(certain))) continue;
     const cited = own.length > citedTransfers ? [] : own.map(({ transfer }) => transfer.id);
     const rest =
       open.length === 0
@@ -65,7 +66,7 @@ export function impossibleBalance(bookings: Bookings, finals: readonly Operation
     return {
       explanation:
         `In the end, ${enumerate(finals.map(atNode))} ${finals.length === 1 ? 'says' : 'say'} that account ${showValue(account)} holds ${balance}. That cannot be: ` +
-        `what was acknowledged (${countOf(certain.length, 'transfer')}) leaves it at ${sum(certain)}, and ${rest}.${leftOut(own.length - cited.length)}`,
+        `what was acknowledged (${countOf(certain.length, 'transfer')}) leaves it at ${netOf(certain)}, and ${rest}.${leftOut(own.length - cited.length)}`,
       operations: [...new Set(cited), ...finals.map(({ id }) => id)],
       // Any other balances may as well come from a transfer that was carried out twice.
       ...(balances.every(one => one === 0) ? { variant: 'forgotten', violation: 'lost-write' } : {}),
@@ -74,6 +75,6 @@ export function impossibleBalance(bookings: Bookings, finals: readonly Operation
   return null;
 }
 
-function sum(bookings: readonly Booking[]): number {
-  return bookings.reduce((total, { amount }) => total + amount, 0);
+function netOf(bookings: readonly Booking[]): number {
+  return sum(bookings.map(({ amount }) => amount));
 }

@@ -8,6 +8,7 @@
  * How it can mislead: without final reads, a store that forgets some transfers passes.
  */
 import { isJsonObject } from '../../base/json-object.ts';
+import { sum } from '../../base/sum.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import { rollbacksIn } from '../../history/backups.ts';
 import { isForeign } from '../../history/event.ts';
@@ -105,8 +106,7 @@ function showEnd(history: History, finals: readonly Statement[]): boolean {
 function statementOf(read: Operation): Statement | null {
   const balances = isJsonObject(read.output) ? Object.values(read.output) : read.output;
   if (!Array.isArray(balances) || !balances.every(Number.isInteger)) return null;
-  const total = (balances as readonly number[]).reduce((sum, balance) => sum + balance, 0);
-  return { read, accounts: balances.length, total };
+  return { read, accounts: balances.length, total: sum(balances as readonly number[]) };
 }
 
 function unreadable({ id, output, return: event }: Operation): UnsupportedOperation {

@@ -4,7 +4,7 @@
  * The last answer of each service decides, so sagas that are still on their way when the run gives up count as half done. A saga without
  * an acknowledgement may be missing everywhere. An acknowledged one may not, unless a service says that it was undone.
  */
-import { groupBy } from '../../base/group-by.ts';
+import { countEach, groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
@@ -102,10 +102,7 @@ function numberOf({ id, input, call }: Operation): number {
 
 /** Null when the answer is not a list of numbers. */
 function timesOf(steps: unknown): Service['times'] | null {
-  if (!Array.isArray(steps) || !steps.every(step => typeof step === 'number')) return null;
-  const times = new Map<number, number>();
-  for (const step of steps) times.set(step, (times.get(step) ?? 0) + 1);
-  return times;
+  return Array.isArray(steps) && steps.every(step => typeof step === 'number') ? countEach(steps) : null;
 }
 
 interface Saga {

@@ -148,7 +148,6 @@ describe('subset sums', () => {
         let sums = new Set([0]);
         for (const number of given) sums = new Set([...sums, ...[...sums].map(sum => sum + number)]);
         const found = subsetSums(given, 1e6);
-        expect(found.exact).toBe(true);
         expect([found.least, found.greatest]).toEqual([Math.min(...sums), Math.max(...sums)]);
         expect(found.has(total)).toBe(sums.has(total));
         for (const sum of sums)
@@ -163,17 +162,13 @@ describe('subset sums', () => {
       Array.from({ length: 100_000 }, () => 3),
       1e6,
     );
-    expect([equal.exact, equal.has(299_997), equal.has(299_998), equal.has(300_003)]).toEqual([
-      true,
-      true,
-      false,
-      false,
-    ]);
+    expect([equal.has(299_997), equal.has(299_998), equal.has(300_003)]).toEqual([true, false, false]);
     const different = subsetSums(
-      Array.from({ length: 5000 }, (_, index) => 2 * index),
+      Array.from({ length: 5000 }, (_, index) => 2 * index + 4),
       1e6,
     );
-    expect([different.exact, different.has(4), different.has(5)]).toEqual([false, true, false]);
+    // No subset adds up to 2, but the approximation cannot tell.
+    expect([different.has(2), different.has(4), different.has(5)]).toEqual([true, true, false]);
   });
 });
 

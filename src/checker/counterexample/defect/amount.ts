@@ -1,6 +1,7 @@
 /**
  * Defects of a counter: a number that it cannot have reached yet, or must have passed.
  */
+import { sum } from '../../../base/sum.ts';
 import { showCount } from '../../../base/text.ts';
 import { changeOf } from '../../../model/counter.ts';
 import { type Defect, mayHaveHappened, type Question } from './defect.ts';
@@ -12,7 +13,6 @@ export function amountDefect({ late, part, words, initial = 0 }: Question): Defe
   if (late.f !== 'read' || typeof late.output !== 'number' || !areWhole) return null;
   const certain = changes.filter(one => one.return < late.call);
   const open = changes.filter(one => one.return > late.call).map(changeOf);
-  const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
   const done = sum(certain.map(changeOf));
   const least = Number(initial) + done + sum(open.filter(change => change < 0));
   const most = Number(initial) + done + sum(open.filter(change => change > 0));

@@ -115,11 +115,8 @@ export function latest(operations: readonly Operation[]): Operation | undefined 
  */
 export function fromNowhere(
   { late, words }: Question,
-  {
-    noun,
-    sentence,
-    failed,
-  }: { readonly noun: string; readonly sentence: string; readonly failed: Operation | undefined },
+  { noun, sentence }: Record<'noun' | 'sentence', string>,
+  failed: Operation | undefined,
 ): Defect {
   const text = `${words.impossible(late)}${sentence}`;
   if (!failed) return { shape: `phantom-${noun}`, violation: 'phantom', text: `${text}.`, operations: [late] };

@@ -52,11 +52,11 @@ function shownWrongly(question: Question, changes: ByElement): Defect | null {
     const last = latest(adds);
     if (!last) {
       if (first.has(valueKey(element))) continue;
-      return fromNowhere(question, {
-        noun: 'element',
-        sentence: `nobody had added ${showValue(element)} by then`,
+      return fromNowhere(
+        question,
+        { noun: 'element', sentence: `nobody had added ${showValue(element)} by then` },
         failed,
-      });
+      );
     }
     const removal = removals.find(one => one.outcome === 'ok' && one.return < late.call && one.call > last.return);
     if (!removal) continue;

@@ -2,7 +2,7 @@
  * Defects of a log, which only grows: a read shows what nobody appended, or misses what was appended; two reads show
  * different logs; an append was told an offset that it cannot have.
  */
-import { groupBy } from '../../../base/group-by.ts';
+import { countEach, groupBy } from '../../../base/group-by.ts';
 import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { tellsOffset } from '../../../model/log.ts';
@@ -34,7 +34,7 @@ type ByEntry = ReadonlyMap<string | number, readonly Operation[]>;
 /** Shown more often than it may have been appended. */
 function tooOften(question: Question, shown: readonly unknown[], byEntry: ByEntry): Defect | null {
   const { words, late } = question;
-  for (const [key, count] of counts(shown)) {
+  for (const [key, count] of countEach(shown.map(valueKey))) {
     const all = byEntry.get(key) ?? [];
     const appends = all.filter(mayHaveHappened);
     if (count <= appends.length) continue;
@@ -49,14 +49,14 @@ function tooOften(question: Question, shown: readonly unknown[], byEntry: ByEntr
         operations: [...appends.slice(0, fewCited), late],
       };
     }
-    return fromNowhere(question, { noun: 'entry', sentence: `nobody had appended ${entry} by then`, failed: all[0] });
+    return fromNowhere(question, { noun: 'entry', sentence: `nobody had appended ${entry} by then` }, all[0]);
   }
   return null;
 }
 
 /** Shown less often than it had been appended. */
 function missing({ words, late }: Question, shown: readonly unknown[], byEntry: ByEntry): Defect | null {
-  const found = counts(shown);
+  const found = countEach(shown.map(valueKey));
   for (const [key, all] of byEntry) {
     const certain = all.filter(one => one.outcome === 'ok' && one.return < late.call);
     const count = found.get(key) ?? 0;
@@ -163,10 +163,4 @@ function offsetOf(operation: Operation): number | null {
   return tellsOffset(operation) && typeof output === 'number' && Number.isInteger(output) && output >= 0
     ? output
     : null;
-}
-
-function counts(values: readonly unknown[]): ReadonlyMap<string | number, number> {
-  const found = new Map<string | number, number>();
-  for (const value of values) found.set(valueKey(value), (found.get(valueKey(value)) ?? 0) + 1);
-  return found;
 }

@@ -26,7 +26,7 @@ function neverInserted(question: Question, item: unknown): Defect | null {
   const insertions = part.filter(one => !removes(one) && sameValue(one.input, item) && one.call < late.return);
   if (insertions.some(mayHaveHappened)) return null;
   const sentence = `nobody had put ${showValue(item)} in by then`;
-  return fromNowhere(question, { noun: 'item', sentence, failed: insertions[0] });
+  return fromNowhere(question, { noun: 'item', sentence }, insertions[0]);
 }
 
 /** `atFirst`: how often it was there at first. */

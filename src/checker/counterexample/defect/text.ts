@@ -2,6 +2,7 @@
  * Defects of a text that is appended to (`kv`): an acknowledged append that is missing, a text that had been replaced, one
  * that nobody can have written.
  */
+import { countEach } from '../../../base/group-by.ts';
 import { countOf, showValue } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { type Defect, mayHaveHappened, type Question } from './defect.ts';
@@ -49,8 +50,10 @@ function replaced({ late, words }: Question, written: readonly Operation[]): Def
 
 /** A letter occurs more often than in all that may have been written. */
 function unwritten({ late, words, initial = '' }: Question, written: readonly Operation[]): Defect | null {
-  const available = letters([initial, ...written.map(({ input }) => input)].map(String));
-  for (const [letter, count] of letters([String(late.output)])) {
+  const available = countEach(
+    [initial, ...written.map(({ input }) => input)].flatMap(text => Array.from(String(text))),
+  );
+  for (const [letter, count] of countEach(String(late.output))) {
     const most = available.get(letter) ?? 0;
     if (count <= most) continue;
     const often =
@@ -68,9 +71,3 @@ function unwritten({ late, words, initial = '' }: Question, written: readonly Op
 
 const fewCited = 8;
 const fewNamed = 4;
-
-function letters(texts: readonly string[]): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const text of texts) for (const letter of text) counts.set(letter, (counts.get(letter) ?? 0) + 1);
-  return counts;
-}

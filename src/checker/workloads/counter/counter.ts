@@ -11,6 +11,7 @@
  * show a loss. The loss of one addition is hidden by another one of unknown outcome and the same size.
  */
 import { countWhile } from '../../../base/bisect.ts';
+import { sum } from '../../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -70,6 +71,10 @@ function check(history: History, budget: Budget): CheckResult {
     findings.add('impossible-total', () => impossible(group));
   }
   const acknowledged = additions.filter(({ operation }) => operation.outcome === 'ok').length;
+  const unproven =
+    finals.length > 0
+      ? nothingWritten(history, acknowledged)
+      : withAdvice(history, 'no final read was answered, so lost additions cannot be found');
   return findings.result({
     stats: {
       additions: acknowledged,
@@ -78,17 +83,8 @@ function check(history: History, budget: Budget): CheckResult {
       'final reads': finals.length,
     },
     summary: `${countOf(acknowledged, 'acknowledged addition')}, accounted for in ${countOf(finals.length, 'final read')}`,
-    missing:
-      nothingToJudge(history, { additions: additions.length, reads: reads.length, finals: finals.length }) ??
-      nothingWritten(history, acknowledged),
+    missing: additions.length + reads.length === 0 ? 'the history has no add and no read' : unproven,
   });
-}
-
-function nothingToJudge(history: History, counts: { additions: number; reads: number; finals: number }): string | null {
-  if (counts.additions === 0 && counts.reads === 0) return 'the history has no add and no read';
-  return counts.finals > 0
-    ? null
-    : withAdvice(history, 'no final read was answered, so lost additions cannot be found');
 }
 
 function additionOf(operation: Operation): Addition {
@@ -100,6 +96,10 @@ function additionOf(operation: Operation): Addition {
       hint: 'is the history one of a set? judge it with the checker "set"',
     },
   );
+}
+
+function deltasOf(additions: readonly Addition[]): readonly number[] {
+  return additions.map(({ delta }) => delta);
 }
 
 function isNumberRead(operation: Operation): operation is Operation<unknown, number> {
@@ -118,10 +118,7 @@ interface Bounds extends SubsetSums {
 /** The range of the totals that the additions before an index can have. The additions are in order of invocation. */
 function runningBounds(additions: readonly Addition[]): (before: number) => Bounds {
   // Without a budget for steps, this only finds the common divisor.
-  const everything = subsetSums(
-    additions.map(({ delta }) => delta),
-    0,
-  );
+  const everything = subsetSums(deltasOf(additions), 0);
   const least = [0];
   const greatest = [0];
   for (const [index, { delta }] of additions.entries()) {
@@ -133,7 +130,7 @@ function runningBounds(additions: readonly Addition[]): (before: number) => Boun
     const [low, high] = [least[count] as number, greatest[count] as number];
     const slack = 1e-9 * (high - low);
     const has = (total: number): boolean => total >= low - slack && total <= high + slack && everything.has(total);
-    return { least: low, greatest: high, exact: false, asked: () => additions.slice(0, count), has };
+    return { least: low, greatest: high, asked: () => additions.slice(0, count), has };
   };
 }
 
@@ -170,23 +167,15 @@ function finalJudge(additions: readonly Addition[], budget: Budget): (read: Oper
     const open = additions.filter(({ operation }) => operation.return >= read.call && operation.call < read.return);
     const name = `${certain.length} ${open.map(({ operation }) => operation.id).join(' ')}`;
     let possible = known.get(name);
-    if (!possible) known.set(name, (possible = possibleTotals({ certain, open, budget })));
+    if (!possible) known.set(name, (possible = possibleTotals({ certain, open }, budget)));
     return possible;
   };
 }
 
-function possibleTotals(options: {
-  certain: readonly Addition[];
-  open: readonly Addition[];
-  budget: Budget;
-}): Possible {
-  const { certain, open, budget } = options;
-  const base = certain.reduce((total, { delta }) => total + delta, 0);
-  const sums = subsetSums(
-    open.map(({ delta }) => delta),
-    budget.states * stepsPerState,
-  );
-  const size = certain.reduce((total, { delta }) => total + Math.abs(delta), 0);
+function possibleTotals({ certain, open }: Pick<Possible, 'certain' | 'open'>, budget: Budget): Possible {
+  const base = sum(deltasOf(certain));
+  const sums = subsetSums(deltasOf(open), budget.states * stepsPerState);
+  const size = sum(deltasOf(certain).map(Math.abs));
   const isWhole = certain.every(({ delta }) => Number.isSafeInteger(delta)) && Number.isSafeInteger(size);
   const slack = isWhole ? 0 : 1e-9 * (size + sums.greatest - sums.least);
   const has = (total: number): boolean =>
@@ -247,5 +236,5 @@ function selection(open: readonly Addition[], sums: SubsetSums): string {
   if (open.length > 5) return `something from ${sums.least} to ${sums.greatest}`;
   const deltas = open.map(({ delta }) => String(delta));
   if (deltas.length === 1) return `0 or ${deltas[0]}`;
-  return `any selection of ${deltas.slice(0, -1).join(', ')} and ${deltas.at(-1)}`;
+  return `any selection of ${enumerate(deltas)}`;
 }

@@ -6,11 +6,13 @@
  * approximation has more totals than are possible, never fewer, so a total that is refused is certainly impossible.
  */
 
+import { countEach } from '../../../base/group-by.ts';
+import { sum } from '../../../base/sum.ts';
+
 export interface SubsetSums {
   readonly least: number;
   readonly greatest: number;
-  /** Whether `has` is exact; otherwise only its `false` is reliable. */
-  readonly exact: boolean;
+  /** Where the answer is approximated, only its `false` is reliable. */
   has(total: number): boolean;
 }
 
@@ -21,20 +23,15 @@ export function subsetSums(numbers: readonly number[], steps: number): SubsetSum
   if (!numbers.every(Number.isSafeInteger) || !Number.isSafeInteger(greatest - least)) {
     // Sums of fractions depend on the order of the additions, but by less than this.
     const slack = 1e-9 * (Math.abs(least) + Math.abs(greatest));
-    return { least, greatest, exact: false, has: total => total >= least - slack && total <= greatest + slack };
+    return { least, greatest, has: total => total >= least - slack && total <= greatest + slack };
   }
   const divisor = numbers.reduce(greatestCommonDivisor, 0);
   const isMultiple = (total: number): boolean =>
     total >= least && total <= greatest && Number.isInteger(total) && (divisor === 0 || total % divisor === 0);
   const bits = divisor === 0 ? 1n : reachable(numbers, { divisor, steps });
-  if (bits === null) return { least, greatest, exact: false, has: isMultiple };
+  if (bits === null) return { least, greatest, has: isMultiple };
   const position = (total: number): bigint => BigInt(divisor === 0 ? 0 : (total - least) / divisor);
-  return {
-    least,
-    greatest,
-    exact: true,
-    has: total => isMultiple(total) && ((bits >> position(total)) & 1n) === 1n,
-  };
+  return { least, greatest, has: total => isMultiple(total) && ((bits >> position(total)) & 1n) === 1n };
 }
 
 /**
@@ -42,11 +39,7 @@ export function subsetSums(numbers: readonly number[], steps: number): SubsetSum
  * positive number does, so only absolute values matter. Null when it would cost more than `steps`.
  */
 function reachable(numbers: readonly number[], limits: { divisor: number; steps: number }): bigint | null {
-  const counts = new Map<number, number>();
-  for (const number of numbers) {
-    const size = Math.abs(number) / limits.divisor;
-    if (size > 0) counts.set(size, (counts.get(size) ?? 0) + 1);
-  }
+  const counts = countEach(numbers.map(number => Math.abs(number) / limits.divisor).filter(size => size > 0));
   const parts = [...counts].flatMap(([size, count]) => binaryParts(count).map(part => part * size));
   const width = sum(parts) / 64;
   if (width > 2 ** 20 || width * parts.length > limits.steps) return null;
@@ -67,8 +60,4 @@ function greatestCommonDivisor(left: number, right: number): number {
   let [large, small] = [Math.abs(left), Math.abs(right)];
   while (small > 0) [large, small] = [small, large % small];
   return large;
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }

@@ -4,6 +4,7 @@
  * A message is *known* at an offset when a send was acknowledged with this offset, or a poll returned the message there. Keys
  * are compared as text, because the answer to a poll has them as member names.
  */
+import { addTo } from '../../../base/group-by.ts';
 import { isJsonObject } from '../../../base/json-object.ts';
 import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
@@ -101,9 +102,7 @@ function noteSend(log: Log, operation: Operation, message: number): string | nul
     if (!log.failed.has(message)) log.failed.set(message, operation);
     return null;
   }
-  const sends = log.sends.get(message);
-  if (sends) sends.push(operation);
-  else log.sends.set(message, [operation]);
+  addTo(log.sends, message, operation);
   if (operation.outcome !== 'ok') return null;
   const { output } = operation;
   if (!isOffset(output)) return `acknowledged a send with ${showValue(output)}, which is not an offset`;

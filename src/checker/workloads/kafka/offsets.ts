@@ -3,6 +3,7 @@
  *
  * A message that was sent several times may have as many offsets. A send of unknown outcome counts as one.
  */
+import { addTo } from '../../../base/group-by.ts';
 import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Finding, Findings } from '../../findings/findings.ts';
@@ -52,11 +53,7 @@ interface Place {
 function placesOf(log: Log): Map<number, Place[]> {
   const places = new Map<number, Place[]>();
   for (const offset of log.offsets) {
-    for (const [message, operation] of log.known.get(offset) ?? []) {
-      const known = places.get(message);
-      if (known) known.push({ offset, operation });
-      else places.set(message, [{ offset, operation }]);
-    }
+    for (const [message, operation] of log.known.get(offset) ?? []) addTo(places, message, { offset, operation });
   }
   return places;
 }

@@ -4,6 +4,7 @@
  */
 import { present } from '../../../base/assert.ts';
 import { countWhile } from '../../../base/bisect.ts';
+import { addTo } from '../../../base/group-by.ts';
 import type { Key, NodeName } from '../../../base/names.ts';
 import type { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -64,8 +65,8 @@ export function observeRegister(key: Key, operations: Iterable<Operation>, table
     if (f === 'remove' && outcome !== 'fail') removes.push(operation);
     const value = f === 'put' ? table.id(operation.input, true) : null;
     if (value !== null && outcome === 'fail') failed.set(value, operation);
-    else if (value !== null) append(puts, value, operation);
-    if (outcome === 'ok' && operation.node !== null) append(changes, operation.node, { operation, value });
+    else if (value !== null) addTo(puts, value, operation);
+    if (outcome === 'ok' && operation.node !== null) addTo(changes, operation.node, { operation, value });
   }
   const withEarliest = [...changes].map(([node, list]) => [node, { list, earliest: earliestReturns(list) }] as const);
   return { key, puts, failed, removes, gets, changes: new Map(withEarliest) };
@@ -105,12 +106,6 @@ export function bansOf(register: Register, forgettingOf: ForgettingOf): readonly
     }
   }
   return [...bans.values()];
-}
-
-function append<K, V>(groups: Map<K, V[]>, key: K, item: V): void {
-  const group = groups.get(key);
-  if (group) group.push(item);
-  else groups.set(key, [item]);
 }
 
 function earliestReturns(list: readonly { readonly operation: Operation }[]): readonly Operation[] {

@@ -12,9 +12,10 @@
  */
 import type { Nanos } from '../../../base/names.ts';
 import { countOf } from '../../../base/text.ts';
-import { formatNanos, nanosPerMs } from '../../../base/time.ts';
+import { formatNanos } from '../../../base/time.ts';
 import type { History } from '../../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
+import { inMs, quantile } from '../../measure/answer-times.ts';
 import { observeSet, type SetObservations } from './observations.ts';
 
 export const stableLatency: Checker = {
@@ -28,7 +29,7 @@ function check(history: History): CheckResult {
   const answered = new Set(seen.reads.map(({ operation }) => operation.node));
   const isAnySilent = !answered.has(null) && history.header.nodes.some(name => !answered.has(name));
   const times = stableLatencies(seen).toSorted();
-  const at = (part: number): Nanos => times[Math.min(times.length - 1, Math.floor(part * times.length))] ?? 0;
+  const at = (part: number): Nanos => quantile(times, part);
   const parts = { p50: at(0.5), p95: at(0.95), p99: at(0.99), max: at(1) };
   const words = Object.entries(parts).map(([name, time]) => `${name} ${formatNanos(time)}`);
   return {
@@ -41,9 +42,7 @@ function check(history: History): CheckResult {
         : `${countOf(times.length, 'element')} seen ${isAnySilent ? 'on the nodes that answered' : 'everywhere'} after ${words.join(', ')}`,
     stats: {
       elements: times.length,
-      ...Object.fromEntries(
-        Object.entries(parts).map(([name, time]) => [`${name}Ms`, Number((time / nanosPerMs).toFixed(3))]),
-      ),
+      ...Object.fromEntries(Object.entries(parts).map(([name, time]) => [`${name}Ms`, inMs(time)])),
     },
   };
 }
