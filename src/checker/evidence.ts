@@ -17,8 +17,8 @@ export interface Evidence {
   readonly precedence: Precedence;
   /** Whether `starts` stands for every state, so that nothing that went before matters. */
   readonly anyStart: boolean;
-  /** Completed operations that no partial order gets past, those of the longest orders first. */
-  readonly blocked: readonly BlockedOperation[];
+  /** The completed operations that are refused at the end of some of `partials`, those of the longest orders first. */
+  readonly blocked: readonly number[];
   /** For each blocked operation, the longest partial orders that end before it, or contain it. The longest of all come first. */
   readonly partials: readonly PartialLinearization[];
   /** The number of different ends (a state, and what is blocked there) of the longest orders. `partials` may lack some. */
@@ -50,14 +50,6 @@ export type Weakening =
   | 'call-forgotten'
   /** Only a part of its answer is used: whether one element is in it. */
   | 'part-of-answer';
-
-export interface BlockedOperation {
-  readonly operation: number;
-  /** The partial orders (indexes of `partials`) at the end of which it is refused, the longest first. */
-  readonly refusedIn: readonly number[];
-  /** The partial orders that contain it and end later. */
-  readonly placedIn: readonly number[];
-}
 
 /** An order that explains the answers of some operations and cannot be continued. */
 export interface PartialLinearization {

@@ -78,7 +78,7 @@ function faultSentence({ faults: [first, ...others], during }: Causes, ran: Oper
  * those are wrong that lack what was added first, if others have it.
  */
 function partsOf({ evidence }: Anomaly, operations: readonly Operation[]): readonly CitedOperation[] {
-  const blocked = evidence?.operations[evidence.blocked[0]?.operation ?? -1]?.id;
+  const blocked = evidence?.operations[evidence.blocked[0] ?? -1]?.id;
   if (blocked !== undefined) {
     return operations.map(({ id }) => ({ id, part: id === blocked ? 'wrong' : 'before', remark: null }));
   }

@@ -10,7 +10,6 @@ import type { Nanos } from '../../base/names.ts';
 import { countOf, showPercent } from '../../base/text.ts';
 import { formatNanos, nanosPerMs, nanosPerSecond } from '../../base/time.ts';
 import { type History, phaseStart } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { inMs, type Quantiles, quantiles } from './answer-times.ts';
 import { askedUntil } from './asked-until.ts';
@@ -29,8 +28,6 @@ export interface Availability {
   readonly total: Counts;
   /** With the final reads. */
   readonly byFunction: Readonly<Record<string, Counts>>;
-  /** Only operations of processes that are bound to a node, with the final reads. */
-  readonly byNode: Readonly<Record<string, Counts>>;
   /** The share of operations that were `ok` or refused; 0 when there are none. */
   readonly answered: number;
   /** Operations that ended `ok` in the main phase, per second. */
@@ -119,28 +116,29 @@ export function availabilityOf(history: History): Availability {
 function measure(history: History): Availability {
   const begin = phaseStart(history, 'main')?.time ?? 0;
   const healed = phaseStart(history, 'heal')?.time ?? Number.POSITIVE_INFINITY;
-  const tallies = { total: newTally(), functions: new Map<string, Tally>(), nodes: new Map<string, Tally>() };
+  const total = newTally();
+  const functions = new Map<string, Tally>();
   const okTimes: Nanos[] = [];
   const latencies: Nanos[] = [];
   let hasCalls = false;
   const finalReads = phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
-  for (const operation of history.operations) {
-    const { f, node, outcome, call, callTime, returnTime } = operation;
-    count([tallyOf(tallies.functions, f), ...(node === null ? [] : [tallyOf(tallies.nodes, node)])], operation);
+  for (const { f, outcome, output, call, callTime, returnTime } of history.operations) {
+    const column = outcome === 'fail' && output !== undefined ? 'refused' : outcome;
+    let tally = functions.get(f);
+    if (!tally) functions.set(f, (tally = newTally()));
+    tally[column]++;
     if (call > finalReads) continue;
-    count([tallies.total], operation);
+    total[column]++;
     hasCalls ||= callTime >= begin && callTime < healed;
     if (outcome !== 'ok') continue;
     latencies.push(returnTime - callTime);
     if (returnTime >= begin && returnTime < healed) okTimes.push(returnTime);
   }
   const answers = Float64Array.from(okTimes).toSorted();
-  const { total } = tallies;
   const end = Math.max(answers.at(-1) ?? begin, hasCalls ? askedUntil(history) : begin);
   return {
     total,
-    byFunction: Object.fromEntries(tallies.functions),
-    byNode: Object.fromEntries(tallies.nodes),
+    byFunction: Object.fromEntries(functions),
     answered: (total.ok + total.refused) / Math.max(1, sumOf(total)),
     okPerSecond: end > begin ? answers.length / ((end - begin) / nanosPerSecond) : 0,
     latency: quantiles(Float64Array.from(latencies).toSorted()),
@@ -157,17 +155,6 @@ type Tally = { -readonly [N in keyof Counts]: Counts[N] };
 
 function newTally(): Tally {
   return { ok: 0, refused: 0, fail: 0, info: 0 };
-}
-
-function tallyOf(tallies: Map<string, Tally>, name: string): Tally {
-  let tally = tallies.get(name);
-  if (!tally) tallies.set(name, (tally = newTally()));
-  return tally;
-}
-
-function count(tallies: readonly Tally[], { outcome, output }: Operation): void {
-  const column = outcome === 'fail' && output !== undefined ? 'refused' : outcome;
-  for (const tally of tallies) tally[column]++;
 }
 
 /** The longest time without an answer. */

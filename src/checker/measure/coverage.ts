@@ -42,9 +42,7 @@ export interface Coverage {
   /** Sentences about shortcomings that do not make the run vacuous. */
   readonly notes: readonly string[];
   readonly faults: {
-    readonly planned: number | null;
     readonly begun: number;
-    readonly ended: number;
     readonly withEffect: number;
     /** Faults that ended and had no effect: `#3 partition n1 | n2 n3: nothing was sent`. */
     readonly withoutEffect: readonly string[];
@@ -117,7 +115,8 @@ function unreadAnswers(history: History): string | null {
 
 export function coverageOf(history: History, expected: Expectation = {}): Coverage {
   const functions = functionsOf(history, expected.functions ?? []);
-  const faults = faultsOf(history.faults, expected.plannedFaults ?? null);
+  const faults = faultsOf(history.faults);
+  const { plannedFaults = 0, skippedFaults = [] } = expected;
   const finals = finalOperations(history);
   const finalReads = { asked: finals.length, answered: finals.filter(({ outcome }) => outcome === 'ok').length };
   // Whether a test command has to succeed in this run is judged by `properties`.
@@ -138,9 +137,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
     vacuousReasons: [
       ...(history.operations.length === 0 ? ['no operation was asked for'] : []),
       ...(isExcused ? [] : lacks),
-      ...(faults.planned !== null && faults.planned > 0 && faults.begun === 0
-        ? [noneBegan(faults.planned, expected.skippedFaults ?? [])]
-        : []),
+      ...(plannedFaults > 0 && faults.begun === 0 ? [noneBegan(plannedFaults, skippedFaults)] : []),
       ...(noFinal ? [`none of ${countOf(finalReads.asked, 'final read')} was answered`] : []),
       // Final reads fail for the same reason as all others.
       ...(noFinal && fallen.length === 0 ? frequentError(finals) : []),
@@ -173,12 +170,10 @@ function* callsOf({ operations }: History, f: string): Generator<Operation> {
   for (const operation of operations) if (operation.f === f) yield operation;
 }
 
-function faultsOf(windows: readonly FaultWindow[], planned: number | null): Coverage['faults'] {
+function faultsOf(windows: readonly FaultWindow[]): Coverage['faults'] {
   const ended = windows.filter(({ end }) => end !== Number.POSITIVE_INFINITY);
   return {
-    planned,
     begun: windows.length,
-    ended: ended.length,
     withEffect: windows.filter(({ fault }) => fault.tookEffect === true).length,
     withoutEffect: ended.filter(({ fault }) => fault.tookEffect !== true).map(inWords),
     unended: windows.filter(({ end }) => end === Number.POSITIVE_INFINITY).map(inWords),

@@ -17,7 +17,6 @@ describe('availability', () => {
         write: { ok: 1, refused: 0, fail: 1, info: 1 },
         cas: { ok: 0, refused: 1, fail: 0, info: 0 },
       },
-      byNode: { n1: { ok: 1, refused: 0, fail: 0, info: 1 }, n2: { ok: 0, refused: 1, fail: 1, info: 0 } },
       answered: 0.4,
     });
   });
@@ -91,8 +90,7 @@ describe('availability', () => {
   });
 
   test('functions may be called like members of every object', () => {
-    const story = new Story('echo').run('__proto__', 'toString');
+    const story = new Story('echo').run('n1', 'toString');
     expect(Object.keys(availabilityOf(story.history()).byFunction)).toEqual(['toString']);
-    expect(Object.keys(availabilityOf(story.history()).byNode)).toEqual(['__proto__']);
   });
 });

@@ -124,7 +124,7 @@ describe('covered', () => {
     });
     expect(coverageOf(story.history(), { functions: ['cas'] })).toMatchObject({
       vacuousReasons: [],
-      faults: { planned: null, begun: 3, ended: 2, withEffect: 1 },
+      faults: { begun: 3, withEffect: 1 },
       functions: { read: { asked: 3, ok: 2 }, write: { asked: 2, ok: 1 }, cas: { asked: 0, ok: 0 } },
       finalReads: { asked: 2, answered: 1 },
     });

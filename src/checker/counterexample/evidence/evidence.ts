@@ -7,9 +7,8 @@
  */
 import { assert, present } from '../../../base/assert.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { hasBit } from '../../../model/bit-text.ts';
 import type { Model } from '../../../model/model.ts';
-import type { BlockedOperation, Evidence, PartialLinearization } from '../../evidence.ts';
+import type { Evidence, PartialLinearization } from '../../evidence.ts';
 import type { Core } from '../core.ts';
 import {
   compareEnds,
@@ -41,23 +40,25 @@ export function evidenceOf(model: Model, core: Core, part: readonly Operation[])
   const found: Omit<Exploration, 'telling'> = tooMany
     ? { ends: [], longestWith: [], complete: false }
     : explore(model, core);
-  const { shown, all } = choose(found);
-  const blocked = blockedOperations(found.ends, shown);
+  const leading = leadingTo(found.ends);
+  const chosen = choose(leading, found.longestWith);
+  const shown = chosen.slice(0, mostPartials).toSorted(compareEnds);
+  const blocked = [...leading.keys()].filter(position => shown.some(({ stuck }) => stuck.includes(position)));
   const longest = found.ends[0]?.place.explained;
   const evidence: Evidence = {
     operations: listed.map(operation => evidenceOperation(model, operation, present(recorded.get(operation.id)))),
     starts: core.starts.map(state => model.describe.state(state)).slice(0, mostStarts),
     anyStart: core.from === 'any',
     precedence: core.precedence,
-    blocked: blocked.filter(({ refusedIn }) => refusedIn.length > 0),
+    blocked,
     partials: shown.map(end => partialOf(model, core, end)),
     farthest: found.ends.filter(({ place }) => place.explained === longest).length,
     complete: found.complete,
     leftOut: {
       operations: core.operations.length - listed.length,
       starts: Math.max(0, core.starts.length - mostStarts),
-      blocked: blocked.filter(({ refusedIn }) => refusedIn.length === 0).length,
-      partials: all - shown.length,
+      blocked: leading.size - blocked.length,
+      partials: chosen.length - shown.length,
     },
   };
   const fault = evidenceFault(model, core, { evidence, recorded });
@@ -65,22 +66,22 @@ export function evidenceOf(model: Model, core: Core, part: readonly Operation[])
   return { ...evidence, partials: evidence.partials.map(withoutEarlySteps) };
 }
 
-/** `all`: the number of orders that there were to choose from. */
-function choose({ ends, longestWith }: Pick<Exploration, 'ends' | 'longestWith'>): {
-  readonly shown: readonly DeadEnd[];
-  readonly all: number;
-} {
-  const leading = [...leadingTo(ends).values()];
+/** The orders that are worth showing, the most wanted first. */
+function choose(
+  byBlocked: ReadonlyMap<number, readonly DeadEnd[]>,
+  longestWith: Exploration['longestWith'],
+): readonly DeadEnd[] {
+  const leading = [...byBlocked.values()];
   const rounds = Math.max(0, ...leading.map(({ length }) => length));
   const chosen = new Set<DeadEnd>(leading.flatMap(([closest]) => closest ?? []));
-  for (const position of leadingTo(ends).keys()) {
+  for (const position of byBlocked.keys()) {
     const longest = longestWith[position] ?? null;
     if (longest !== null) chosen.add(longest);
   }
   for (let round = 1; round < rounds; round++) {
     for (const list of leading) if (list[round]) chosen.add(present(list[round]));
   }
-  return { shown: [...chosen].slice(0, mostPartials).toSorted(compareEnds), all: chosen.size };
+  return [...chosen];
 }
 
 /** By blocked operation: the longest orders that end before it. The operations that end the longest orders come first. */
@@ -94,15 +95,6 @@ function leadingTo(ends: readonly DeadEnd[]): ReadonlyMap<number, readonly DeadE
     }
   }
   return leading;
-}
-
-function blockedOperations(ends: readonly DeadEnd[], shown: readonly DeadEnd[]): readonly BlockedOperation[] {
-  const indexes = [...shown.keys()];
-  return [...leadingTo(ends).keys()].map(operation => ({
-    operation,
-    refusedIn: indexes.filter(index => shown[index]?.stuck.includes(operation)),
-    placedIn: indexes.filter(index => hasBit(shown[index]?.place.taken ?? '', operation)),
-  }));
 }
 
 function partialOf(model: Model, core: Core, { place }: DeadEnd): PartialLinearization {

@@ -33,16 +33,9 @@ export function evidenceFault(model: Model, core: Core, { evidence, recorded }: 
       if (fault !== null) return `in order ${index}, ${fault}`;
     }
   }
-  for (const { operation, refusedIn, placedIn } of evidence.blocked) {
-    const isRefused = refusedIn.every(index =>
-      evidence.partials[index]?.next.some(one => one.operation === operation && one.refused !== null),
-    );
-    const isPlaced = placedIn.every(index =>
-      evidence.partials[index]?.steps.some(step => step.operation === operation),
-    );
-    if (!isRefused || !isPlaced || refusedIn.length === 0) return `position ${operation} is not blocked as told`;
-  }
-  return null;
+  const refused = evidence.partials.flatMap(({ next }) => next.filter(one => one.refused !== null));
+  const wrong = evidence.blocked.find(position => !refused.some(({ operation }) => operation === position));
+  return wrong === undefined ? null : `position ${wrong} is not blocked as told`;
 }
 
 function isWeaker(used: Operation, recorded: Operation | undefined): boolean {

@@ -30,13 +30,7 @@ describe('evidence', () => {
       {
         "anyStart": true,
         "blocked": [
-          {
-            "operation": 2,
-            "placedIn": [],
-            "refusedIn": [
-              0,
-            ],
-          },
+          2,
         ],
         "complete": true,
         "farthest": 1,
@@ -204,7 +198,7 @@ describe('large counterexamples', () => {
     const list = Array.from({ length: 40 }, (_, turn): Written => ({ f: 'enqueue', input: turn, at: [turn, 100] }));
     const operations = written([...list, { f: 'dequeue', output: 99, at: [101, 102] }]);
     const shown = evidenceOf(modelByName('queue'), coreOf(operations, [[]]), operations);
-    expect(shown).toMatchObject({ complete: false, blocked: [{ operation: 40 }] });
+    expect(shown).toMatchObject({ complete: false, blocked: [40] });
     expect(shown.partials[0]).toMatchObject({ explained: 40 });
     expect(shown.partials).toHaveLength(8);
     expect(shown.leftOut.partials).toBeGreaterThan(0);
@@ -303,7 +297,7 @@ describe('the evidence of a sentence', () => {
   test('stops at the answer that the sentence accuses, and has every cas with the operation that wrote its value', () => {
     const list = [write(1, 0, 1), cas(1, 4, 2, 3), cas(4, 5, 4, 5), read(1, 6, 7)];
     const { operations = [], blocked = [], partials = [] } = evidence('cas-register', list) ?? {};
-    expect(blocked.map(({ operation }) => operations[operation]?.words)).toEqual(['read -> 1']);
+    expect(blocked.map(position => operations[position]?.words)).toEqual(['read -> 1']);
     expect(partials.map(({ steps }) => steps.map(({ state }) => state))).toEqual([
       ['the value is 1', 'the value is 4'],
     ]);
@@ -363,7 +357,7 @@ describe('the replay of the evidence', () => {
   });
 
   test('refuses an operation that is not blocked', () => {
-    const lie = { ...truth, blocked: [{ operation: 0, refusedIn: [0], placedIn: [] }] };
+    const lie = { ...truth, blocked: [0] };
     expect(faultOf(lie)).toBe('position 0 is not blocked as told');
   });
 

@@ -121,12 +121,8 @@ function isLongest(evidence: Evidence, { before, ends }: ReturnType<typeof longe
   expect(blocked.length + leftOut.blocked).toBe(before.size);
   expect(farthest).toBe(ends);
   expect(partials.length).toBeLessThanOrEqual(8);
-  for (const { operation, refusedIn, placedIn } of blocked) {
-    const shown = refusedIn.map(index => partials[index]);
-    expect(shown.every(one => one?.next.some(next => next.operation === operation))).toBe(true);
-    expect(shown[0]?.explained).toBe(before.get(operation));
-    expect(placedIn).toEqual(
-      [...partials.keys()].filter(index => partials[index]?.steps.some(step => step.operation === operation)),
-    );
+  for (const position of blocked) {
+    const longest = partials.find(({ next }) => next.some(({ operation }) => operation === position));
+    expect(longest).toMatchObject({ explained: before.get(position) });
   }
 }

@@ -148,7 +148,7 @@ function recordedRange(
  */
 function mostRelevant(all: readonly Bar[], cited: readonly number[], evidence: Evidence | undefined): readonly Bar[] {
   if (all.length <= mostBars) return all;
-  const blocked = evidence?.blocked[0]?.operation;
+  const blocked = evidence?.blocked[0];
   const centre = blocked === undefined ? all.length - 1 : all.findIndex(({ position }) => position === blocked);
   const isCited = new Set(cited);
   const steps = evidence ? clearestFirst(evidence)[0]?.steps : [];
