@@ -7,7 +7,7 @@ import type { Key } from '../base/names.ts';
 import type { Access } from '../history/access.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
-import { leftBy } from '../model/guarded-value.ts';
+import { leftBy } from '../model/register.ts';
 import { valueKey } from '../model/value.ts';
 
 /** What an operation, or a part of a transaction, wrote to a key or found there. */

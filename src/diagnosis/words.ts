@@ -5,7 +5,7 @@ import { countOf, cut, showValue } from '../base/text.ts';
 import { moment, showKey } from '../checker/findings/words.ts';
 import { nameFault } from '../history/event.ts';
 import type { Operation } from '../history/operation.ts';
-import { describeValueOperation } from '../model/guarded-value.ts';
+import { describeValueOperation } from '../model/register.ts';
 import type { Causes } from './causes.ts';
 import type { Finding } from './finding.ts';
 

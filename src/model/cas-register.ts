@@ -5,9 +5,8 @@
  * A refused cas (`fail` with the value `refused`) is an observation: the value was not `from`. A cas that failed in any
  * other way says only that it did not happen.
  */
-import { isRefusedCas, isValueRead } from './guarded-value.ts';
 import type { Model } from './model.ts';
-import { register } from './register.ts';
+import { isRefusedCas, isValueRead, register } from './register.ts';
 
 export const casRegister: Model = {
   ...register,

@@ -11,11 +11,10 @@ import { log } from './log.ts';
 import type { Model } from './model.ts';
 import { mutex } from './mutex.ts';
 import { priorityQueue } from './priority-queue.ts';
-import { queue } from './queue.ts';
 import { register } from './register.ts';
 import { semaphore } from './semaphore.ts';
+import { queue, stack } from './sequence.ts';
 import { set } from './set.ts';
-import { stack } from './stack.ts';
 import { listAppend, rwRegister } from './transactional.ts';
 import { unownedMutex } from './unowned-mutex.ts';
 

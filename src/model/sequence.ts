@@ -1,5 +1,6 @@
 /**
- * What `queue` and `stack` have in common: values go in, and come out one by one; null comes out of an empty one.
+ * A first-in first-out queue (`enqueue v`, `dequeue -> v`) and a last-in first-out stack (`push v`, `pop -> v`). Null comes out of an
+ * empty one. Each key is a queue or a stack of its own.
  */
 import { showValue } from '../base/text.ts';
 import type { Operation } from '../history/operation.ts';
@@ -18,7 +19,23 @@ interface Discipline {
   readonly next: 'first' | 'last';
 }
 
-export function sequence({ name, summary, insert, remove, next }: Discipline): Model<Items> {
+export const queue = sequence({
+  name: 'queue',
+  summary: 'first in, first out, empty at first: enqueue, dequeue -> value or null',
+  insert: 'enqueue',
+  remove: 'dequeue',
+  next: 'first',
+});
+
+export const stack = sequence({
+  name: 'stack',
+  summary: 'last in, first out, empty at first: push, pop -> value or null',
+  insert: 'push',
+  remove: 'pop',
+  next: 'last',
+});
+
+function sequence({ name, summary, insert, remove, next }: Discipline): Model<Items> {
   const step = (state: Items, operation: Operation): readonly Items[] => {
     if (operation.f === insert) return [[...state, operation.input ?? null]];
     const rest = next === 'first' ? state.slice(1) : state.slice(0, -1);

@@ -5,7 +5,7 @@
 import type { Key } from '../../base/names.ts';
 import { showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
-import { leftBy, neededBy } from '../../model/guarded-value.ts';
+import { leftBy, neededBy } from '../../model/register.ts';
 import { showKey } from '../findings/words.ts';
 import type { Violation } from '../violations.ts';
 import type { Accesses } from './accesses.ts';

@@ -4,8 +4,8 @@
 import { present } from '../../base/assert.ts';
 import { enumerate, showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
-import { leftBy, neededBy } from '../../model/guarded-value.ts';
 import type { Model } from '../../model/model.ts';
+import { leftBy, neededBy } from '../../model/register.ts';
 import { sameValue } from '../../model/value.ts';
 import { type Defect, phrases } from '../counterexample/defect/defect.ts';
 import { valueLeft } from './values.ts';

@@ -17,7 +17,7 @@
  */
 import type { Violation } from '../../checker/violations.ts';
 import type { Operation } from '../../history/operation.ts';
-import { isRefusedCas } from '../../model/guarded-value.ts';
+import { isRefusedCas } from '../../model/register.ts';
 import type { Sides } from '../sides.ts';
 import { dirtyReads } from './dirty-reads.ts';
 import { type Race, racesIn, rivalTakes, successorsIn } from './lost-updates.ts';

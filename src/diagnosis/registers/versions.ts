@@ -11,7 +11,7 @@
  */
 import { countWhile } from '../../base/bisect.ts';
 import type { Operation } from '../../history/operation.ts';
-import { isRefusedCas, isValueRead, leftBy, neededBy } from '../../model/guarded-value.ts';
+import { isRefusedCas, isValueRead, leftBy, neededBy } from '../../model/register.ts';
 import { valueKey } from '../../model/value.ts';
 
 export interface Version {

@@ -3,7 +3,7 @@
  */
 import { showValue } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { isRefusedCas, leftBy, neededBy } from '../../../model/guarded-value.ts';
+import { isRefusedCas, leftBy, neededBy } from '../../../model/register.ts';
 import { sameValue } from '../../../model/value.ts';
 import { moment } from '../../findings/words.ts';
 import { type Defect, ended, latest, mayHaveHappened, type Question } from './defect.ts';

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import { queueMonitor } from '../../../../src/checker/linearizable/monitor/queue/queue.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
-import { queue } from '../../../../src/model/queue.ts';
+import { queue } from '../../../../src/model/sequence.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { type Written, written } from '../operations.ts';

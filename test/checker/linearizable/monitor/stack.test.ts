@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { stackMonitor } from '../../../../src/checker/linearizable/monitor/items/stack.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
-import { stack } from '../../../../src/model/stack.ts';
+import { stack } from '../../../../src/model/sequence.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
 import { replayed, testItemMonitor } from './item-monitors.ts';

@@ -21,7 +21,7 @@ import { decide } from '../../../../src/checker/parts/share-budget.ts';
 import { historyFromEvents } from '../../../../src/history/assemble.ts';
 import { columnsOf } from '../../../../src/history/columns/columns.ts';
 import { type HistoryEvent, unknownHeader } from '../../../../src/history/event.ts';
-import { queue } from '../../../../src/model/queue.ts';
+import { queue } from '../../../../src/model/sequence.ts';
 
 /**
  * Concurrent enqueues of each value twice, so that no monitor applies, and then all dequeues. If the history is wrong,
