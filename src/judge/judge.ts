@@ -58,7 +58,7 @@ export async function judge(request: JudgeRequest, options: JudgeOptions = {}): 
   const { task, checkerByName } = taskOf(request);
   options.signal?.throwIfAborted();
   if (task.imports.some(isOutOfReach)) return judgementOf(judging(task, checkerByName));
-  const judgement = options.entry === undefined ? judgeAtOnce(task, checkerByName) : null;
+  const judgement = judgeAtOnce(task, checkerByName);
   if (judgement) return judgement;
   return await judgeInWorkers(task, options).catch((error: unknown) => {
     if (error instanceof OrdealError && error.code === 'CANNOT_IMPORT')
@@ -74,23 +74,14 @@ export function judgeInMemory(history: History, request: JudgeRequest): Judgemen
 }
 
 function taskOf(request: JudgeRequest): { readonly task: JudgeTask; readonly checkerByName: CheckerByName } {
-  const {
-    file,
-    reading = {},
-    model,
-    initial,
-    consistency = null,
-    checkers,
-    bail = false,
-    expectation = {},
-    budget = defaultBudget,
-  } = request;
+  const { file, model, initial, checkers, consistency = null, bail = false } = request;
+  const { reading = {}, expectation = {}, budget = defaultBudget } = request;
   const own = [...(model === undefined ? [] : [model]), ...(checkers ?? [])].filter(isOwn);
   const task: JudgeTask = {
     file,
     reading,
     model: model === undefined ? null : nameOf(model),
-    ...(initial === undefined ? {} : { initial }),
+    initial,
     consistency,
     checkers: checkers?.map(nameOf) ?? null,
     bail,

@@ -7,7 +7,6 @@
 import { present } from '../base/assert.ts';
 import { OrdealError } from '../base/errors.ts';
 import type { Import } from '../base/imports.ts';
-import type { Nanos } from '../base/names.ts';
 import { anomaliesIn } from '../checker/anomalies.ts';
 import type { CheckerOptions } from '../checker/catalogue.ts';
 import type { Budget, Checker, CheckResult } from '../checker/checker.ts';
@@ -17,8 +16,7 @@ import { type Coverage, coverageOf, type Expectation } from '../checker/measure/
 import { UnsupportedOperation } from '../checker/unsupported.ts';
 import { citedInDiagnosis, type Diagnosis, diagnose } from '../diagnosis/diagnosis.ts';
 import { allWorkloads } from '../generator/workloads/catalogue.ts';
-import type { HistoryHeader, PhaseEvent } from '../history/event.ts';
-import type { FaultWindow, History } from '../history/history.ts';
+import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { fileName, type ReadOptions, readHistory } from '../history/read/read.ts';
@@ -50,17 +48,9 @@ export interface JudgeTask {
 export type Reading = Omit<ReadOptions, 'header'>;
 
 /** What can be said about a history before any checker runs. */
-export interface HistoryFacts {
-  readonly header: HistoryHeader;
-  /** Null when the file is whole; else a sentence that says what is missing. */
-  readonly truncated: string | null;
-  /** See `History.notes`. */
-  readonly notes: readonly string[];
-  readonly eventCount: number;
+export interface HistoryFacts
+  extends Pick<History, 'header' | 'truncated' | 'notes' | 'eventCount' | 'duration' | 'faults' | 'phases'> {
   readonly operationCount: number;
-  readonly duration: Nanos;
-  readonly faults: readonly FaultWindow[];
-  readonly phases: readonly PhaseEvent[];
   readonly availability: Availability;
   readonly coverage: Coverage;
 }
@@ -98,7 +88,8 @@ export function* judgingHistory(history: History, task: JudgeTask, checkerByName
   for (const checker of checkers.slice(results.length)) {
     const result = resultOf(checker, history, task);
     results.push(result);
-    yield { kind: 'result', result, operations: operationsOf(history, citedIn(result)) };
+    const cited = anomaliesIn(result).flatMap(({ operations }) => operations);
+    yield { kind: 'result', result, operations: operationsOf(history, cited) };
   }
   try {
     const diagnosis = diagnose(history, results);
@@ -212,10 +203,6 @@ export function failureOf(error: unknown): Loss {
     reason: 'crash',
     detail: `the checker failed, which is a bug in ordeal unless the checker is yours: ${message}`,
   };
-}
-
-function citedIn(result: CheckResult): readonly number[] {
-  return anomaliesIn(result).flatMap(({ operations }) => operations);
 }
 
 function operationsOf(history: History, ids: readonly number[]): readonly Operation[] {

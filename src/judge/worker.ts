@@ -1,16 +1,33 @@
 /**
- * The module that a worker of the judge starts with. Never imported.
+ * The module that a worker of the judge starts with: it sends each step to the judge as soon as it is done. Never imported.
+ *
+ * A checker that runs out of memory or out of time ends the whole worker, which the judge sees from outside.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../base/assert.ts';
+import { OrdealError } from '../base/errors.ts';
 import { importObject } from '../base/imports.ts';
-import { type JudgeTask, judging, type Step } from './judging.ts';
+import { failureOf, type JudgeTask, judging, withoutVerdict } from './judging.ts';
 import { catalogueWith } from './own.ts';
-import { serve } from './serve.ts';
+import type { WorkerMessage } from './workers.ts';
 
-await serve(present(parentPort), steps(workerData as JudgeTask));
+const port = present(parentPort);
+const task = workerData as JudgeTask;
+const send = (message: WorkerMessage): void => port.postMessage(message);
 
-async function* steps(task: JudgeTask): AsyncGenerator<Step> {
+try {
   const own = await Promise.all(task.imports.map(importObject));
-  yield* judging(task, catalogueWith(own));
+  for (const step of judging(task, catalogueWith(own))) {
+    try {
+      send(step);
+    } catch (error) {
+      // The result of a user's checker may hold something that cannot be cloned.
+      if (step.kind !== 'result') throw error;
+      send({ ...step, result: withoutVerdict(step.result.checker, failureOf(error)) });
+    }
+  }
+} catch (error) {
+  if (!(error instanceof OrdealError)) throw error;
+  const { message, code, hint, place, exit } = error;
+  send({ kind: 'refused', error: [message, { code, hint, place, exit }] });
 }

@@ -23,18 +23,14 @@ export interface JudgeOptions {
   readonly graceMs?: number;
   /** Heap of a worker. @default 2000 */
   readonly memoryMb?: number;
-  /** The compiled module that a worker starts with. @default ours */
-  readonly entry?: string;
 }
-
-const defaultMemoryMb = 2_000;
 
 /** Sent by a worker: each step when it is done, or the user's error that ended it, as the arguments of `OrdealError`. */
 export type WorkerMessage = Step | { readonly kind: 'refused'; readonly error: readonly [string, OrdealErrorOptions] };
 
 /** Errors: those of `judging`, and `HISTORY_TOO_LARGE`. */
 export async function judgeInWorkers(task: JudgeTask, options: JudgeOptions): Promise<Judgement> {
-  const { memoryMb = defaultMemoryMb } = options;
+  const { memoryMb = 2_000 } = options;
   const steps: Step[] = [];
   for (;;) {
     const stepsBefore = steps.length;
@@ -71,7 +67,7 @@ function runWorker(
   const { signal, clock = systemClock(), graceMs = 10_000, memoryMb } = options;
   const waitMs = task.budget.timeMs + graceMs;
   return new Promise((resolve, reject) => {
-    const worker = new Worker(options.entry ?? compiledFile('judge/worker.js'), {
+    const worker = new Worker(compiledFile('judge/worker.js'), {
       workerData: task,
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: memoryMb },

@@ -2,10 +2,10 @@
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
 import { type Clock, systemClock } from '../../src/base/time.ts';
+import type { Checker } from '../../src/checker/checker.ts';
 import { encodeEvent, encodeHeader } from '../../src/history/record/codec.ts';
 import { judge } from '../../src/judge/judge.ts';
 import type { JudgeOptions } from '../../src/judge/workers.ts';
@@ -35,12 +35,17 @@ const lostSet = () => {
   return story.run('n1', 'read', { output: [8] }).run('n2', 'read', { output: [8] });
 };
 
-const faulty: JudgeOptions = { entry: fileURLToPath(new URL('./faulty-worker.mjs', import.meta.url)) };
+const { faultyChecker } = (await import(new URL('./faulty-checkers.mjs', import.meta.url).href)) as {
+  readonly faultyChecker: (name: string) => Checker;
+};
+
+/** Too large to be judged in the calling thread. */
+const forWorker = () => recorded(new Story('echo').run('n1', 'echo', { input: 'x'.repeat(600_000), output: 1 }));
 
 /** `fine: valid; throws: unknown crash`. */
-async function faultyVerdicts(checkers: readonly string[], options: JudgeOptions = {}, timeMs = 60_000) {
-  const file = recorded(new Story('echo').run('n1', 'echo', { input: 1, output: 1 }));
-  const judgement = await judge({ file, checkers, budget: { timeMs, states: 1000 } }, { ...faulty, ...options });
+async function faultyVerdicts(names: readonly string[], options: JudgeOptions = {}, timeMs = 60_000) {
+  const [file, checkers] = [forWorker(), names.map(faultyChecker)];
+  const judgement = await judge({ file, checkers, budget: { timeMs, states: 1000 } }, options);
   return judgement.results
     .slice(2)
     .map(result => `${result.checker}: ${result.validity} ${'reason' in result ? result.reason : ''}`);
@@ -163,8 +168,8 @@ describe('a checker that breaks', () => {
   });
 
   test('is named with what it said', async () => {
-    const file = recorded(new Story('echo').run('n1', 'echo'));
-    const judgement = await judge({ file, checkers: ['throws'] }, faulty);
+    const file = forWorker();
+    const judgement = await judge({ file, checkers: [faultyChecker('throws')] });
     expect(judgement.results[2]).toEqual({
       checker: 'throws',
       validity: 'unknown',
@@ -193,7 +198,7 @@ describe('a checker that breaks', () => {
   });
 
   test('when the history is gone by then, leaves the others without a verdict, and keeps what there is', async () => {
-    const file = recorded(new Story('echo').run('n1', 'echo'));
+    const file = forWorker();
     const clock = systemClock();
     let watched = 0;
     const told: Clock = {
@@ -204,10 +209,13 @@ describe('a checker that breaks', () => {
         return clock.schedule(delayMs, callback);
       },
     };
-    const judgement = await judge({ file, checkers: ['eats', 'fine'] }, { ...faulty, memoryMb: 64, clock: told });
+    const judgement = await judge(
+      { file, checkers: ['eats', 'fine'].map(faultyChecker) },
+      { memoryMb: 64, clock: told },
+    );
     expect(judgement.results.map(({ checker, summary }) => `${checker}: ${summary}`)).toEqual([
-      'availability: 1 operations',
-      'coverage: 1 operations',
+      expect.stringMatching(/^availability: /),
+      expect.stringMatching(/^coverage: /),
       'eats: it needed more than 64 MB; a shorter history, or one with more keys, needs less',
       expect.stringContaining('fine: the history could not be read again: '),
     ]);
@@ -226,7 +234,7 @@ describe('a checker that breaks', () => {
       });
       appendFileSync(file, lines.join(''));
     }
-    const error = await errorOf(judge({ file, checkers: ['fine'] }, { ...faulty, memoryMb: 16 }));
+    const error = await errorOf(judge({ file, checkers: [] }, { memoryMb: 16 }));
     expect(error).toMatchObject({
       code: 'HISTORY_TOO_LARGE',
       message: 'the history needs more than 16 MB of memory',
