@@ -7,7 +7,7 @@
 import { appendFileSync, mkdirSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { RecordedTransaction } from '../history/recorded-transaction.ts';
-import { warnOnce } from './warn.ts';
+import { safely, warnOnce } from './mishaps.ts';
 
 /** Makes the folder too. */
 export function recordingFile(path: string): (transaction: RecordedTransaction) => void {
@@ -19,7 +19,8 @@ export function recordingFile(path: string): (transaction: RecordedTransaction) 
     } catch (error) {
       isWritable = false;
       warnOnce(`no more transactions are recorded, because of the file: ${(error as Error).message}`);
-      removeSeal(path);
+      // Another process may have removed it, and there is none unless `ordeal record` has started this one.
+      safely(() => unlinkSync(sealOf(path)));
     }
   };
   attempt(() => mkdirSync(dirname(path), { recursive: true }));
@@ -32,12 +33,4 @@ export function recordingFile(path: string): (transaction: RecordedTransaction) 
  */
 export function sealOf(recording: string): string {
   return `${recording}.whole`;
-}
-
-function removeSeal(recording: string): void {
-  try {
-    unlinkSync(sealOf(recording));
-  } catch {
-    // Another process has removed it, or this one was not started by `ordeal record`.
-  }
 }

@@ -31,12 +31,3 @@ export function calledFrom<T>(origin: Origin | null, call: () => T): T {
     called = before;
   }
 }
-
-/** The application must not notice a mistake of ours. */
-export function safely<T>(prepare: () => T): T | null {
-  try {
-    return prepare();
-  } catch {
-    return null;
-  }
-}

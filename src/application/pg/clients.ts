@@ -5,8 +5,9 @@
  * the application has written it.
  */
 import type { RecordedTransaction } from '../../history/recorded-transaction.ts';
+import { safely } from '../mishaps.ts';
 import type { Origin } from '../statement.ts';
-import { originOf, safely } from './caller.ts';
+import { originOf } from './caller.ts';
 import type { PgClient, PgClientClass, PgConnection, PgQuery } from './driver.ts';
 import { Session } from './session.ts';
 

@@ -1,8 +1,9 @@
 /**
  * Remembers who asked a pool for a statement or a client.
  */
+import { safely } from '../mishaps.ts';
 import { placesOf } from '../place.ts';
-import { calledFrom, callerOfPool, originOf, safely, takenAt } from './caller.ts';
+import { calledFrom, callerOfPool, originOf, takenAt } from './caller.ts';
 import type { PgPoolClass } from './driver.ts';
 
 export function recordPools({ prototype: pool }: PgPoolClass): void {

@@ -11,8 +11,7 @@ import { type Catalog, catalogQuery, readCatalog } from '../sql/catalog.ts';
 import { loadParser, type Parse } from '../sql/parser.ts';
 import { type Plan, planOf } from '../sql/plan.ts';
 import { type Origin, Statement } from '../statement.ts';
-import { warnOnce } from '../warn.ts';
-import { safely } from './caller.ts';
+import { safely, warnOnce } from '../mishaps.ts';
 import type { PgClient, PgQuery } from './driver.ts';
 import { askQuietly } from './quiet-question.ts';
 import { rewriteQuery } from './rewrite-query.ts';
@@ -107,7 +106,8 @@ export class Session {
     if (!parse || !catalog || text === undefined) return { kind: 'unseen', renames: 'nobody' };
     const known = plans.get(text);
     if (known) return known;
-    const plan = newPlan(text, parse, catalog);
+    // Of a text that cannot be parsed, the server will say what is wrong with it.
+    const plan: Plan = safely(() => planOf(text, parse(text), catalog)) ?? { kind: 'unseen', renames: 'everybody' };
     if (plans.size >= mostPlans) plans.clear();
     plans.set(text, plan);
     return plan;
@@ -140,14 +140,5 @@ export class Session {
 
   private get number(): number {
     return this.client.processID ?? 0;
-  }
-}
-
-function newPlan(text: string, parse: Parse, catalog: Catalog): Plan {
-  try {
-    return planOf(text, parse(text), catalog);
-  } catch {
-    // The server will say what is wrong with it.
-    return { kind: 'unseen', renames: 'everybody' };
   }
 }

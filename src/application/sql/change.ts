@@ -6,7 +6,7 @@
  */
 import type { Table } from './catalog.ts';
 import type { Condition } from './conditions.ts';
-import { columnPathsIn, inside, type Node, nodesIn, type ResTarget } from './tree.ts';
+import { columnPathsIn, inside, type Node, nodesIn } from './tree.ts';
 import { type ValueSource, valueSource } from './value.ts';
 
 export type Values = Readonly<Record<string, ValueSource | null>>;
@@ -25,23 +25,17 @@ export interface Change {
   readonly where: Condition;
 }
 
-interface Changing {
-  readonly kind: string;
-  readonly node: Node;
-  readonly where: Condition;
-  readonly defaults: Table['defaults'];
-}
-
-export function changeOf({ kind, node, where, defaults }: Changing): Change {
+/** `kind` is the name of the node: `InsertStmt`. */
+export function changeOf(kind: string, node: Node, where: Condition, defaults: Table['defaults']): Change {
   // For a row that is there already, an INSERT may be an update.
   const conflict = node['onConflictClause'] as Node | undefined;
   const targets = ((kind === 'UpdateStmt' ? node['targetList'] : conflict?.['targetList']) ?? []) as readonly Node[];
-  const sets = targets.map(target => assignment(inside(target, 'ResTarget') as unknown as ResTarget));
+  const sets = targets.map(target => assignment(inside(target, 'ResTarget')!));
   return {
     kind: kind === 'InsertStmt' ? 'insert' : kind === 'UpdateStmt' ? 'update' : 'delete',
     inserted: kind === 'InsertStmt' ? insertedRows(node, defaults) : null,
     sets: Object.fromEntries(sets.map(({ name, val }) => [name, valueSource(val)])),
-    given: sets.filter(({ val }) => isGiven(val)).map(({ name }) => name!),
+    given: sets.filter(({ val }) => isGiven(val)).map(({ name }) => name),
     checks: [
       ...new Set([node['whereClause'], conflict?.['whereClause'], sets.map(({ val }) => val)].flatMap(ownColumns)),
     ],
@@ -50,11 +44,10 @@ export function changeOf({ kind, node, where, defaults }: Changing): Change {
 }
 
 /** In `SET (a, b) = (1, 2)`, each column has the whole row as its value. */
-function assignment({ name, val, location }: ResTarget): ResTarget {
+function assignment({ name, val }: Node): { readonly name: string; readonly val: unknown } {
   const { source, colno } = inside(val, 'MultiAssignRef') ?? {};
   const values = inside(source, 'RowExpr')?.['args'] as readonly Node[] | undefined;
-  const own = values?.[(colno as number) - 1] ?? val;
-  return { location, ...(name === undefined ? {} : { name }), ...(own === undefined ? {} : { val: own }) };
+  return { name: name as string, val: values?.[(colno as number) - 1] ?? val };
 }
 
 function insertedRows({ cols, selectStmt }: Node, defaults: Table['defaults']): readonly Values[] | null {
@@ -68,7 +61,7 @@ function insertedRows({ cols, selectStmt }: Node, defaults: Table['defaults']): 
 }
 
 /** Whether the application gives the value: there is a parameter or a constant in it, and no column of the row and no clock. */
-function isGiven(value: Node | undefined): boolean {
+function isGiven(value: unknown): boolean {
   const names = new Set(Array.from(nodesIn(value), ([name]) => name));
   const clock = ['SQLValueFunction', 'SubLink', 'SetToDefault'].some(name => names.has(name));
   const calls = nodesIn(value).filter(([name]) => name === 'FuncCall');

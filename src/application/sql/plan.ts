@@ -12,17 +12,7 @@ import { type Change, changeOf } from './change.ts';
 import { type Condition, conditionsOn } from './conditions.ts';
 import { type Insertion, insertInto, type Rewritten } from './rewrite.ts';
 import { conditionsIn, sourcesOf, tablesIn } from './tables.ts';
-import {
-  aliasOf,
-  columnPathsIn,
-  inside,
-  type Node,
-  nodesIn,
-  type Parsed,
-  type RangeVar,
-  type ResTarget,
-  shownName,
-} from './tree.ts';
+import { aliasOf, columnPathsIn, inside, type Node, nodesIn, type Parsed, type RangeVar, shownName } from './tree.ts';
 import { valueSource } from './value.ts';
 
 export type Plan =
@@ -158,7 +148,7 @@ function changePlan({ text, end, kind, node }: Changing, catalog: Catalog): Plan
     rewritten: marked.length === 0 ? null : insertInto(text, insertion),
     conditions: conditionsIn(node, others, catalog),
     columns: null,
-    change: changeOf({ kind, node, where: where!, defaults: catalog.table(target)?.defaults ?? {} }),
+    change: changeOf(kind, node, where!, catalog.table(target)?.defaults ?? {}),
     isSeen: marked.length > 0 && others.length === 0 && !callsWriter(node, catalog),
     unknownTables: unknownIn([target, ...others], catalog),
   };
@@ -216,8 +206,9 @@ function unknownIn(tables: readonly RangeVar[], catalog: Catalog): readonly stri
   return tables.filter(table => !catalog.table(table)).map(shownName);
 }
 
+/** In bytes from the beginning of the text. */
 function firstLocation([first]: readonly Node[]): number {
-  return (inside(first, 'ResTarget') as unknown as ResTarget).location;
+  return inside(first, 'ResTarget')!['location'] as number;
 }
 
 /** Where `ORDER BY 2` or `GROUP BY 2` names a column by its position. */

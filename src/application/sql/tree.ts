@@ -13,14 +13,6 @@ export interface RangeVar {
   readonly alias?: { readonly aliasname: string; readonly colnames?: unknown };
 }
 
-/** What is selected, returned or set. */
-export interface ResTarget {
-  readonly name?: string;
-  readonly val?: Node;
-  /** Bytes from the beginning of the text. */
-  readonly location: number;
-}
-
 export interface Parsed {
   readonly stmts?: readonly {
     readonly stmt: Node;
