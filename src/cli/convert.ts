@@ -11,7 +11,7 @@ import { readHistory } from '../history/read/read.ts';
 import { ednLines } from '../history/write/edn.ts';
 import { jsonLines } from '../history/write/jsonl.ts';
 import { endedOutput } from './output.ts';
-import { type ReadingFlags, readingOf, readingOptions, refuseOverwriting } from './reading.ts';
+import { type ReadingFlags, readingOf, refuseOverwriting, withReadingFlags } from './reading.ts';
 
 const examples = `
 Examples:
@@ -34,8 +34,7 @@ export function convertCommand(): Command {
     .argument('<history>', 'a history file, plain or gzipped; - reads standard input')
     .addOption(new Option('-t, --to <format>', 'the format to write').choices(['edn', 'jsonl']).makeOptionMandatory())
     .option('-o, --out <file>', 'the file to write (default: standard output)');
-  for (const option of readingOptions()) command.addOption(option);
-  return command.addHelpText('after', examples).action(convert);
+  return withReadingFlags(command.addHelpText('after', examples)).action(convert);
 }
 
 /** Errors: those of reading a history, `OUTPUT_IS_INPUT` and `CANNOT_WRITE_HISTORY`. */

@@ -10,8 +10,7 @@ import { exitCode } from '../base/errors.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { ifStillRunning } from '../base/time.ts';
 import { printError } from './failure.ts';
-import { hideSecretsIn } from './hide-secrets.ts';
-import { outliveOutput } from './output.ts';
+import { hideSecretsIn, outliveOutput } from './output.ts';
 
 interface CommandEntry {
   readonly name: string;

@@ -1,5 +1,5 @@
 /**
- * Standard output and standard error may be lost before a command ends: a reader like `head` leaves, a terminal is closed, a
+ * Standard output and standard error. They may be lost before a command ends: a reader like `head` leaves, a terminal is closed, a
  * disk is full. The command goes on, because its verdict is its exit code, and because nodes have to be stopped.
  *
  * A command that has no verdict (`list`, `convert`, `report`) has failed when its output is lost, unless the reader had
@@ -9,6 +9,7 @@ import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { reasonOf } from '../base/host-error.ts';
+import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import { printError } from './failure.ts';
 
 let lost: NodeJS.ErrnoException | null = null;
@@ -32,6 +33,13 @@ export function outliveOutput(): void {
     );
     process.exitCode ??= exit;
   });
+}
+
+/** Hides secrets in everything that this process prints, whoever prints it. */
+export function hideSecretsIn(stream: NodeJS.WriteStream): void {
+  const write = stream.write.bind(stream) as (...parameters: readonly unknown[]) => boolean;
+  stream.write = (chunk: unknown, ...others: readonly unknown[]) =>
+    write(typeof chunk === 'string' ? hideInOwnWords(chunk) : chunk, ...others);
 }
 
 /** Whether this error ended standard output. It needs no further attention then. */

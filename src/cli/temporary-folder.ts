@@ -3,11 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-export interface TemporaryFolder extends Disposable {
-  readonly path: string;
-}
-
-export function temporaryFolder(purpose: string): TemporaryFolder {
+export function temporaryFolder(purpose: string): Disposable & { readonly path: string } {
   const path = mkdtempSync(join(tmpdir(), `ordeal-${purpose}-`));
   const remove = (): void => rmSync(path, { recursive: true, force: true });
   process.once('exit', remove);

@@ -17,7 +17,8 @@ import type { Staleness } from '../checker/measure/staleness/staleness.ts';
 import type { Diagnosis } from '../diagnosis/diagnosis.ts';
 import type { Verdict } from '../gate/verdict.ts';
 import type { OperationColumns } from '../history/columns/columns.ts';
-import type { HistoryHeader, PhaseName } from '../history/event.ts';
+import type { PhaseName } from '../history/event.ts';
+import type { History } from '../history/history.ts';
 import type { Plan } from '../run/plan.ts';
 import type { RunFacts } from '../run/run.ts';
 import type { RuntimeEnvironment } from '../runtime/environment.ts';
@@ -28,24 +29,16 @@ export interface Report {
   readonly messages: ReportMessages;
 }
 
-export interface ReportData {
+export interface ReportData extends Pick<History, 'header' | 'truncated' | 'notes' | 'eventCount' | 'duration'> {
   /** Version of ordeal that made the report. */
   readonly ordeal: string;
   /** `toy with stale-read, lin-kv, seed 1f`; for a history of another tool its file name. */
   readonly title: string;
-  readonly header: HistoryHeader;
   readonly verdict: Verdict;
   /** One for each checker, without witnesses. */
   readonly results: readonly CheckResult[];
   readonly diagnosis: Diagnosis;
-  /** A sentence that says what is missing in the history; null when it is complete. */
-  readonly truncated: string | null;
-  /** What was passed over or put right when the history was read, in sentences. */
-  readonly notes: readonly string[];
   readonly operationCount: number;
-  readonly eventCount: number;
-  /** Time of the last event. */
-  readonly duration: Nanos;
   /** Whether the events have times. Otherwise each event counts as a microsecond, and the page speaks of events. */
   readonly hasTimes: boolean;
   readonly faults: readonly ReportFault[];

@@ -14,13 +14,8 @@ const mostCharacters = 3_000_000;
 const longestValue = 1_000;
 const leastLimit = 80;
 
-export interface CutOperations {
-  readonly operations: ReportOperations;
-  /** How many keys, values and errors were cut. */
-  readonly cut: number;
-}
-
-export function reportOperations(history: History): CutOperations {
+/** `cut`: how many keys, values and errors were cut. */
+export function reportOperations(history: History): { readonly operations: ReportOperations; readonly cut: number } {
   const columns = columnsOf(history.operations);
   const span = hasTimes(history) ? 1 : eventSpan;
   let cut = 0;

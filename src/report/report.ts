@@ -10,21 +10,13 @@ import { availabilityOf } from '../checker/measure/availability.ts';
 import { coverageOf, type Expectation } from '../checker/measure/coverage.ts';
 import { faultEffects } from '../checker/measure/fault-effects.ts';
 import { stalenessOf } from '../checker/measure/staleness/staleness.ts';
-import type { Diagnosis } from '../diagnosis/diagnosis.ts';
-import type { Verdict } from '../gate/verdict.ts';
 import { type History, hasTimes } from '../history/history.ts';
 import { eventSpan, type NodeLogText, type Report, type ReportData, type ReportMessages } from './data.ts';
 import { markdownSummary } from './markdown/markdown.ts';
 import { reportOperations } from './operations.ts';
 
-export interface ReportSource {
-  readonly title: string;
+export interface ReportSource extends Pick<ReportData, 'title' | 'results' | 'diagnosis' | 'verdict' | 'reproduce'> {
   readonly history: History;
-  readonly results: readonly CheckResult[];
-  readonly diagnosis: Diagnosis;
-  readonly verdict: Verdict;
-  /** The command that repeats the run. */
-  readonly reproduce: string;
   /** What the run was meant to do. @default not known */
   readonly expectation?: Expectation;
   /** @default null, for a history that was judged without its run */
@@ -79,11 +71,7 @@ export function historyReport(source: ReportSource): Report {
     run,
     logs,
     reproduce,
-    leftOut: {
-      values: cut,
-      messages: source.messagesLeftOut ?? 0,
-      anomalies,
-    },
+    leftOut: { values: cut, messages: source.messagesLeftOut ?? 0, anomalies },
   };
   const markdown = markdownSummary({ ...data, operationOf: id => history.operations.get(id) });
   return { data: { ...data, markdown }, operations, messages };
@@ -99,11 +87,7 @@ function withFewAnomalies(results: readonly CheckResult[]): {
   let room = mostAnomalies;
   let leftOut = 0;
   const few = results.map((result): CheckResult => {
-    if (result.validity === 'valid') {
-      const { witness: _, ...rest } = result;
-      return rest;
-    }
-    if (result.validity !== 'invalid') return result;
+    if (result.validity !== 'invalid') return withoutWitness(result);
     const [first, ...others] = result.anomalies;
     const kept = others.slice(0, Math.max(0, room - 1));
     room -= 1 + kept.length;
@@ -111,6 +95,13 @@ function withFewAnomalies(results: readonly CheckResult[]): {
     return { ...result, anomalies: [first, ...kept] };
   });
   return { results: few, leftOut };
+}
+
+/** A witness was replayed where it was found, and is as long as the history: not worth a second copy on disk. */
+export function withoutWitness(result: CheckResult): CheckResult {
+  if (result.validity !== 'valid') return result;
+  const { witness: _, ...rest } = result;
+  return rest;
 }
 
 /** Replaces numbers of events by times, for a history without times. */

@@ -1,7 +1,7 @@
 /**
  * The runs of one call as data for its reporters.
  */
-import { type ExitCode, exitCode, formatPlace, type OrdealError } from '../base/errors.ts';
+import { exitCode, formatPlace, type OrdealError } from '../base/errors.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import { isNew } from '../gate/quarantine.ts';
@@ -12,11 +12,10 @@ import { type CaseOutcome, expectationInWords } from './cases.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
 import { writeWithoutHistory } from './write-verdict.ts';
 
-export interface Call extends Pick<CallResult, 'startedAt' | 'seconds'> {
-  readonly exit: ExitCode;
-}
-
-export function callResult(runs: readonly CallRun[], call: Call): CallResult {
+export function callResult(
+  runs: readonly CallRun[],
+  call: Pick<CallResult, 'startedAt' | 'seconds' | 'exit'>,
+): CallResult {
   return hideInOwnWords({ version: 1, ordeal: ordealVersion(), ...call, runs: [...runs] });
 }
 

@@ -26,12 +26,15 @@ import { unlistedAnswers } from './unlisted-answers.ts';
 import { writeReport } from './write-report.ts';
 import { type JudgedRun, writeVerdict } from './write-verdict.ts';
 
-export interface RecordedRun extends Omit<PlannedRun, 'system'> {
+/** Judging needs no system. */
+type JudgedPlan = Omit<PlannedRun, 'system'>;
+
+interface EndedRun extends JudgedPlan {
   readonly directory: RunDirectory;
   readonly facts: RunFacts;
 }
 
-export async function judgeRun({ directory, facts: found, ...planned }: RecordedRun): Promise<JudgedRun> {
+export async function judgeRun({ directory, facts: found, ...planned }: EndedRun): Promise<JudgedRun> {
   const { plan, workload } = planned;
   const judged = await judge({
     file: directory.history,
@@ -47,18 +50,12 @@ export async function judgeRun({ directory, facts: found, ...planned }: Recorded
   // The history of another case has them already.
   const notes = [...new Set([...(found.notes ?? []), ...unlistedAnswers(judged)])];
   const facts = notes.length === 0 ? found : { ...found, notes };
+  const known = planned.quarantine === undefined ? [] : loadQuarantine(planned.quarantine);
+  const today = wallTime().slice(0, 10);
   const judgement = {
     ...judged,
     results: [...judged.results, ...messagesOf(facts, sumOf(judged.availability.total))],
-    diagnosis: withQuarantine(
-      judged.diagnosis,
-      planned.quarantine === undefined ? [] : loadQuarantine(planned.quarantine),
-      {
-        system: describeSystem(plan),
-        nemesis: plan.nemesis,
-        today: wallTime().slice(0, 10),
-      },
-    ),
+    diagnosis: withQuarantine(judged.diagnosis, known, { system: describeSystem(plan), nemesis: plan.nemesis, today }),
   };
   const thresholds = (plan.thresholds ?? []).map(text => parseThreshold(text, planned.checkers));
   return { facts, judgement, verdict: conclude(judgement, withFalseAlarm(facts, judgement), thresholds) };
@@ -74,20 +71,13 @@ function messagesOf({ traffic }: RunFacts, operations: number): readonly CheckRe
       ? 'none between nodes'
       : `${perOperation} between nodes for each operation, ${showCount(messages)} in all`;
   const summary = [sentence, ...remarks].join('; ');
-  return [
-    {
-      checker: 'messages',
-      validity: 'valid',
-      isMeasure: true,
-      summary,
-      stats: { messages, 'per operation': perOperation },
-    },
-  ];
+  const stats = { messages, 'per operation': perOperation };
+  return [{ checker: 'messages', validity: 'valid', isMeasure: true, summary, stats }];
 }
 
 /** Exported for tests. */
 export function checkersFor(
-  planned: Omit<PlannedRun, 'system'>,
+  planned: JudgedPlan,
   facts: Pick<RunFacts, 'interrupted' | 'endedEarly' | 'model'>,
 ): readonly (string | Checker)[] {
   const ofTests = facts.model === undefined ? [] : [planned.plan.consistency ?? 'linearizable'];
@@ -99,11 +89,7 @@ export function checkersFor(
 }
 
 /** The checkers of the workload, with the consistency model that the plan chose, and those that were asked for. */
-export function plannedCheckers({
-  plan,
-  workload,
-  checkers,
-}: Omit<PlannedRun, 'system'>): readonly (string | Checker)[] {
+export function plannedCheckers({ plan, workload, checkers }: JudgedPlan): readonly (string | Checker)[] {
   return [...workload.checkers.map(name => (name === 'linearizable' ? (plan.consistency ?? name) : name)), ...checkers];
 }
 
@@ -121,16 +107,11 @@ export function withFalseAlarm(facts: RunFacts, { results }: Pick<Judgement, 're
 
 function factsOfBrokenRun({ ledger }: RunDirectory, cause: string): RunFacts {
   const active = openFaults(ledger).map(({ kind, description }) => `${kind} ${description} may not have been undone`);
-  return {
-    errors: [cause, ...active],
-    crashed: null,
-    interrupted: true,
-    skipped: [],
-  };
+  return { errors: [cause, ...active], crashed: null, interrupted: true, skipped: [] };
 }
 
 /** Leaves the verdict and the report of a run that an error has ended, with the exit code of that error. Never rejects. */
-export async function judgeEndedRun(run: Omit<RecordedRun, 'facts'>, error: unknown): Promise<void> {
+export async function judgeEndedRun(run: Omit<EndedRun, 'facts'>, error: unknown): Promise<void> {
   if (!(error instanceof OrdealError) || error.exit === exitCode.interrupted) return;
   try {
     const judged = await judgeRun({ ...run, facts: factsOfBrokenRun(run.directory, error.message) });

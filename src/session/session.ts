@@ -14,7 +14,7 @@ import { type RunFacts, run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { judgeEndedRun, judgeRun } from './judge-run.ts';
 import { watchAnswers } from './watch-answers.ts';
-import { keepVerdictOnly, writeReport } from './write-report.ts';
+import { writeReport } from './write-report.ts';
 import { type JudgedRun, writeFailedStart } from './write-verdict.ts';
 
 export interface SessionOptions {
@@ -73,7 +73,7 @@ export async function runAndJudge(planned: PlannedRun, options: SessionOptions =
     if (full && judged.verdict.verdict !== 'fail') throw full;
     options.onProgress?.('writing the report');
     const isBrief = options.keep === 'failures' && judged.verdict.verdict === 'pass';
-    const reportError = isBrief ? keepVerdictOnly(directory, judged) : writeReport(directory, judged);
+    const reportError = writeReport(directory, judged, isBrief);
     const seconds = (clock.now() - begin) / nanosPerSecond;
     return { ...planned, ...judged, directory, seconds, reportError };
   } catch (thrown) {

@@ -11,23 +11,14 @@ import { readRun, runReport, writePage } from '../report/run-report/run-report.t
 import { type RunDirectory, removeRecordings } from '../run/run-directory.ts';
 import { type JudgedRun, writeVerdict } from './write-verdict.ts';
 
-/** Returns null, or why there is no report. */
-export function writeReport(directory: RunDirectory, judged: JudgedRun): string | null {
+/** Returns null, or why there is no report. `isBrief`: only the plan and the verdict are kept. */
+export function writeReport(directory: RunDirectory, judged: JudgedRun, isBrief = false): string | null {
   try {
+    if (isBrief) removeRecordings(directory);
     writeVerdict(directory.verdict, judged);
+    if (isBrief) return 'the run has passed, and only failures are kept';
     writeReportFiles(directory, runReport(readRun(directory), hide(shownPath(directory.plan))));
     return null;
-  } catch (error) {
-    return reasonOf(error);
-  }
-}
-
-/** Returns why there is no report. */
-export function keepVerdictOnly(directory: RunDirectory, judged: JudgedRun): string {
-  try {
-    removeRecordings(directory);
-    writeVerdict(directory.verdict, judged);
-    return 'the run has passed, and only failures are kept';
   } catch (error) {
     return reasonOf(error);
   }

@@ -3,9 +3,9 @@
  */
 import { exitCode, type OrdealError } from '../base/errors.ts';
 import { nanosPerMs, wallTime } from '../base/time.ts';
-import type { CheckResult } from '../checker/checker.ts';
 import type { Verdict } from '../gate/verdict.ts';
 import type { Judgement } from '../judge/judging.ts';
+import { withoutWitness } from '../report/report.ts';
 import type { StoredVerdict } from '../report/run-report/run-report.ts';
 import type { RunFacts } from '../run/run.ts';
 import { type RunDirectory, writeJson } from '../run/run-directory.ts';
@@ -63,11 +63,4 @@ export function writeWithoutHistory(directory: RunDirectory, verdict: Verdict & 
   } catch {
     // The disk may be full. The call itself ends with the right code.
   }
-}
-
-/** A witness was replayed where it was found, and is as long as the history: not worth a second copy on disk. */
-function withoutWitness(result: CheckResult): CheckResult {
-  if (result.validity !== 'valid') return result;
-  const { witness: _, ...rest } = result;
-  return rest;
 }

@@ -51,7 +51,7 @@ describe('a run of nodes on this machine leaves', () => {
 
   test('the logs of the nodes, which show who leads, and when', () => {
     const { header, duration } = readHistory(finished.directory.history);
-    const logs = readNodeLogs({ path: finished.directory.logs, zeroMs: Date.parse(header.startedAt) });
+    const logs = readNodeLogs(finished.directory.logs, Date.parse(header.startedAt));
     expect(logs.map(({ node }) => node)).toEqual(['n1', 'n2', 'n3']);
     const lines = logs.flatMap(log => log.lines);
     expect(lines.filter(({ text }) => / leads term \d+$/.test(text)).length).toBeGreaterThan(0);

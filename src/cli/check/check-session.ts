@@ -50,7 +50,7 @@ export async function checkSession(
     });
   }
   const reading = readingOf(flags);
-  const initial = flags.initial === undefined ? {} : { initial: initialOf(flags.initial) };
+  const initial = flags.initial === undefined ? undefined : initialOf(flags.initial);
   // Loaded only for a page: it needs much that a verdict does not.
   using page = flags.report === undefined ? null : (await import('./page.ts')).preparePage(flags.report, files);
   using interrupt = onInterrupt(() => process.stderr.write('interrupted\n'));
@@ -61,7 +61,7 @@ export async function checkSession(
       reading,
       budget: { ...defaultBudget, timeMs },
       bail: flags.bail ?? false,
-      ...initial,
+      initial,
       ...(flags.model === undefined ? {} : { model: flags.model }),
       ...(flags.consistency === undefined ? {} : { consistency: flags.consistency }),
       ...(flags.checker.length === 0 ? {} : { checkers: flags.checker }),
@@ -73,7 +73,7 @@ export async function checkSession(
     const closing = [
       ...(recording?.remarks ?? []),
       ...(flags.initial === undefined && beganOtherwise(judgement) ? [beginningHint] : []),
-      ...(page ? [page.write({ judgement, verdict, reading })] : []),
+      ...(page ? [page.write(judgement, verdict, reading)] : []),
     ];
     process.stdout.write(
       flags.json

@@ -4,7 +4,7 @@
 import { Command } from 'commander';
 import { formats } from '../../history/read/format.ts';
 import { collect } from '../flag-values.ts';
-import { readingOptions } from '../reading.ts';
+import { withReadingFlags } from '../reading.ts';
 import type { CheckFlags } from './check-session.ts';
 
 const examples = `
@@ -43,9 +43,10 @@ export function checkCommand(): Command {
     .option('--json', 'print the verdict with its findings as JSON, a line for each history')
     .option('--report <file>', 'write the page of this history: timeline, counterexample, operations')
     .option('--bail', 'give the verdict as soon as one key is not linearizable, without looking at the others');
-  for (const option of readingOptions()) command.addOption(option);
-  return command.addHelpText('after', examples).action(async (files: readonly string[], flags: CheckFlags) => {
-    const { checkSession } = await import('./check-session.ts');
-    process.exitCode = await checkSession(files, flags);
-  });
+  return withReadingFlags(command.addHelpText('after', examples)).action(
+    async (files: readonly string[], flags: CheckFlags) => {
+      const { checkSession } = await import('./check-session.ts');
+      process.exitCode = await checkSession(files, flags);
+    },
+  );
 }

@@ -14,17 +14,11 @@ import { writePage } from '../../report/run-report/run-report.ts';
 import { refuseOverwriting } from '../reading.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
-export interface Judged {
-  readonly judgement: Judgement;
-  readonly verdict: Verdict;
-  readonly reading: Reading;
-}
-
 export interface HistoryPage extends Disposable {
   /** The history. Standard input is kept in a file, because it can be read only once and the page reads it again. */
   readonly file: string;
   /** Returns a line that says where the page is, or why there is none: the verdict does not depend on it. */
-  write(judged: Judged): string;
+  write(judgement: Judgement, verdict: Verdict, reading: Reading): string;
 }
 
 /** Finds out before the work whether the page can be written. Errors: `ONE_REPORT`, `OUTPUT_IS_INPUT`, `CANNOT_WRITE_REPORT`. */
@@ -42,7 +36,7 @@ export function preparePage(path: string, [name = '', ...others]: readonly strin
   if (kept !== null) writeFileSync(file, readFileSync(0));
   return {
     file,
-    write({ judgement: { results, diagnosis }, verdict, reading }) {
+    write({ results, diagnosis }, verdict, reading) {
       try {
         const history = readHistory(file, { ...reading, header: 'optional' });
         const reproduce = ['npx ordeal', ...process.argv.slice(2).map(shellWord)].join(' ');

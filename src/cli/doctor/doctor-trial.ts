@@ -9,7 +9,8 @@ import { type CompleteFaultKind, faultKind, faultKinds } from '../../fault/kinds
 import { LinkTable } from '../../fault/link-table.ts';
 import type { OpenSystem } from '../../system/system.ts';
 
-export interface Finding {
+/** How a part of the examination came out, with the lines that are printed for it. */
+export interface Checkup {
   readonly healthy: boolean;
   readonly lines: readonly string[];
 }
@@ -22,12 +23,12 @@ export interface TrialOptions {
   readonly only?: (kind: FaultKind) => boolean;
 }
 
-export async function tryFaults({ open, clock, signal, only = () => true }: TrialOptions): Promise<Finding> {
-  const findings: Finding[] = [];
+export async function tryFaults({ open, clock, signal, only = () => true }: TrialOptions): Promise<Checkup> {
+  const checkups: Checkup[] = [];
   for (const kind of faultKinds.filter(only)) {
-    if (!signal.aborted) findings.push(await tryFault(faultKind(kind.name), { open, clock }));
+    if (!signal.aborted) checkups.push(await tryFault(faultKind(kind.name), { open, clock }));
   }
-  return { healthy: findings.every(({ healthy }) => healthy), lines: findings.flatMap(({ lines }) => lines) };
+  return { healthy: checkups.every(({ healthy }) => healthy), lines: checkups.flatMap(({ lines }) => lines) };
 }
 
 /** Long enough for a Raft cluster to send heartbeats over every link. */
@@ -38,7 +39,7 @@ const proof = { withinMs: 5_000, everyMs: 250 };
 async function tryFault(
   kind: CompleteFaultKind,
   { open, clock }: Pick<TrialOptions, 'open' | 'clock'>,
-): Promise<Finding> {
+): Promise<Checkup> {
   const { parameters: chosen = {}, forMs = defaultTrialMs } = kind.trial ?? {};
   const parameters = kind.schema.parse(chosen) as Parameters;
   const { cluster } = open;

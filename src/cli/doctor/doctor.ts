@@ -7,6 +7,7 @@ import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { Random } from '../../base/random.ts';
 import { countOf } from '../../base/text.ts';
 import { type Clock, sleep, systemClock } from '../../base/time.ts';
+import type { FaultKind } from '../../fault/fault.ts';
 import { faultKinds } from '../../fault/kinds/catalogue.ts';
 import { DockerCluster } from '../../runtime/docker/cluster.ts';
 import { canHaveOwnGroups, removeOwnGroups, runsWithLeftGroups } from '../../runtime/docker/container/cgroup.ts';
@@ -19,7 +20,7 @@ import { doctorSystem } from '../../system/doctor/doctor.ts';
 import type { OpenSystem, System } from '../../system/system.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { type Finding, type TrialOptions, tryFaults } from './doctor-trial.ts';
+import { type Checkup, type TrialOptions, tryFaults } from './doctor-trial.ts';
 
 export function doctorCommand(): Command {
   return new Command('doctor')
@@ -37,11 +38,14 @@ async function examine(clean: boolean): Promise<ExitCode> {
   using interrupt = onInterrupt(() => process.stderr.write('interrupted\n'));
   const { signal } = interrupt;
   let healthy = true;
-  const report = (title: string, finding: Finding): void => {
-    healthy &&= finding.healthy;
-    process.stdout.write(`${title}\n${finding.lines.map(line => `  ${line}\n`).join('')}`);
+  const report = (title: string, checkup: Checkup): void => {
+    healthy &&= checkup.healthy;
+    process.stdout.write(`${title}\n${checkup.lines.map(line => `  ${line}\n`).join('')}`);
   };
-  const engine = await findEngine(clock);
+  const engine = await connectEngine(clock).catch((error: unknown) => {
+    if (error instanceof OrdealError) return error;
+    throw error;
+  });
   report('left by earlier runs', await leftovers(engine, clean));
   if (clean) return healthy ? exitCode.pass : exitCode.software;
   if (!signal.aborted)
@@ -52,7 +56,7 @@ async function examine(clean: boolean): Promise<ExitCode> {
     const system = dockerSystem(doctorSystem);
     const title = `nodes in Docker (engine ${engine.version})`;
     if (!signal.aborted) report(title, await trial(system, { clock, signal }));
-    const inOverlay: Overlay = { network: 'overlay', only: kind => kind.holds === 'links' };
+    const inOverlay = { network: 'overlay', only: (kind: FaultKind) => kind.holds === 'links' } as const;
     if (!signal.aborted) report(`${title}, --network overlay`, await trial(system, { clock, signal, ...inOverlay }));
   }
   process.stdout.write(`\n${healthy ? 'ready' : 'NOT ready'}: node ${process.versions.node}, ${process.platform}\n`);
@@ -60,17 +64,8 @@ async function examine(clean: boolean): Promise<ExitCode> {
   return healthy ? exitCode.pass : exitCode.unavailable;
 }
 
-/** The Docker Engine, or the reason why it cannot be used. */
-async function findEngine(clock: Clock): Promise<Engine | OrdealError> {
-  try {
-    return await connectEngine(clock);
-  } catch (error) {
-    if (error instanceof OrdealError) return error;
-    throw error;
-  }
-}
-
-async function leftovers(engine: Engine | OrdealError, clean: boolean): Promise<Finding> {
+/** `engine`: the Docker Engine, or the reason why it cannot be used. */
+async function leftovers(engine: Engine | OrdealError, clean: boolean): Promise<Checkup> {
   const processes = await findLeftovers();
   const runs = engine instanceof OrdealError ? [] : await findDockerRuns(engine.docker);
   const hasGroups = !(engine instanceof OrdealError) && (await canHaveOwnGroups(engine));
@@ -101,12 +96,10 @@ function describeRun({ run, containers, networks, volumes, ageMs }: DockerRun): 
   return `run ${run} in Docker, begun ${Math.round(ageMs / 60_000)} min ago: ${parts.join(', ')}`;
 }
 
-type Overlay = Pick<TrialOptions, 'only'> & { readonly network: 'overlay' };
-
 async function trial(
   system: System,
-  options: Pick<TrialOptions, 'clock' | 'signal' | 'only'> & { readonly network?: 'overlay' },
-): Promise<Finding> {
+  options: Omit<TrialOptions, 'open'> & { readonly network?: 'overlay' },
+): Promise<Checkup> {
   const { clock, signal, network } = options;
   using folder = temporaryFolder('doctor');
   try {
@@ -124,10 +117,10 @@ async function trial(
     });
     const stop = new AbortController();
     const requests = open.cluster instanceof DockerCluster ? sendRequests(open, { clock, signal: stop.signal }) : null;
-    const finding = await tryFaults({ ...options, open });
+    const checkup = await tryFaults({ ...options, open });
     stop.abort();
     await requests;
-    return finding;
+    return checkup;
   } catch (error) {
     if (!(error instanceof OrdealError)) throw error;
     return { healthy: false, lines: [`✗ ${error.message}`] };

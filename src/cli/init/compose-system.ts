@@ -32,7 +32,7 @@ export function composeSystem(folder: string): FoundSystem | null {
   compose: ${file}
   nodes: ${inYaml(own)}  # faults never touch other services
   # data: {${own[0]}: /data}  # what a node keeps on its disk, if the compose file has no volume for it
-${client.text}`,
+${client.system}`,
     todo: client.todo,
   };
 }

@@ -3,29 +3,22 @@
  * HTTP requests to adapt.
  */
 import { likelyProtocol } from '../../client/catalogue.ts';
+import type { FoundSystem } from './found-system.ts';
 
-export interface DescribedClient {
-  /** In YAML, indented as a member of `system`. */
-  readonly text: string;
-  /** For people: `; the client of redis talks to it`. */
-  readonly found: string;
-  readonly todo?: string;
-}
-
-/** `image` is null for one that is built here. */
-export function describedClient(image: string | null, ports: readonly number[]): DescribedClient {
+/** `image` is null for one that is built here. `system` is only the member `client`, and `found` the end of a sentence. */
+export function describedClient(image: string | null, ports: readonly number[]): FoundSystem {
   const protocol = likelyProtocol(image, ports);
   if (protocol) {
     const own = ports.length === 0 || ports.includes(protocol.port) ? protocol.port : ports[0];
     return {
-      text: `  client: {system: ${protocol.name}, ports: [${own}]}\n`,
+      system: `  client: {system: ${protocol.name}, ports: [${own}]}\n`,
       found: `; the client of ${protocol.name} talks to it`,
     };
   }
   const [port, ...others] = ports;
   const also = others.length === 0 ? '' : `  # it also listens on ${others.join(', ')}`;
   return {
-    text: `  client:
+    system: `  client:
     port: ${port === undefined ? '8080  # none is declared' : `${port}${also}`}
     # Adapt these requests. An answer that is not listed means that nobody knows whether the operation took effect.
     functions:

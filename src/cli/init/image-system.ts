@@ -20,7 +20,7 @@ export function imageSystem(folder: string): FoundSystem | null {
   # With more nodes, tell each where the others are: {node}, {address} and {nodes:http://{peer}:2380} stand for names and addresses.
   # command: [--name, '{node}', --peers, '{nodes:http://{peer}:2380}']
   # data: /data  # what a node keeps on its disk
-${client.text}`,
+${client.system}`,
     todo: client.todo,
   };
 }

@@ -41,10 +41,7 @@ export interface MinimiseFlags extends ReadingFlags {
   readonly checker?: readonly string[];
 }
 
-interface Limits {
-  readonly signal: AbortSignal;
-  readonly budget: AbortSignal;
-}
+type Limits = Pick<MinimiseOptions, 'signal' | 'budget'>;
 
 export async function minimiseSession(target: string, flags: MinimiseFlags): Promise<ExitCode> {
   const isRun = statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? target === '.ordeal/latest';

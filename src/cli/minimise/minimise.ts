@@ -3,7 +3,7 @@
  */
 import { Command, Option } from 'commander';
 import { collect, durationMs, somePath, wholeNumber } from '../flag-values.ts';
-import { readingOptions } from '../reading.ts';
+import { withReadingFlags } from '../reading.ts';
 import type { MinimiseFlags } from './minimise-session.ts';
 
 const examples = `
@@ -49,9 +49,10 @@ export function minimiseCommand(): Command {
       'a checker (ordeal list checkers), or a module that exports one; repeatable',
       collect,
     );
-  for (const option of readingOptions()) command.addOption(option);
-  return command.addHelpText('after', examples).action(async (target: string, flags: MinimiseFlags) => {
-    const { minimiseSession } = await import('./minimise-session.ts');
-    process.exitCode = await minimiseSession(target, flags);
-  });
+  return withReadingFlags(command.addHelpText('after', examples)).action(
+    async (target: string, flags: MinimiseFlags) => {
+      const { minimiseSession } = await import('./minimise-session.ts');
+      process.exitCode = await minimiseSession(target, flags);
+    },
+  );
 }

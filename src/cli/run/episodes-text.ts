@@ -23,13 +23,8 @@ function ownCount({ count, shard }: Drawing): number {
   return Math.floor((count - shard.index) / shard.count) + 1;
 }
 
-interface Status {
-  readonly drawing: Drawing;
-  /** What is left of the time; undefined when only their number ends the episodes. */
-  readonly leftMs: number | undefined;
-}
-
-export function statusLines(runs: readonly CallRun[], { drawing, leftMs }: Status): readonly string[] {
+/** `leftMs` is undefined when only their number ends the episodes. */
+export function statusLines(runs: readonly CallRun[], drawing: Drawing, leftMs: number | undefined): readonly string[] {
   const left = [
     ...(drawing.count === Infinity ? [] : [countOf(ownCount(drawing) - runs.length, 'episode')]),
     ...(leftMs === undefined ? [] : [showHours(Math.max(0, leftMs))]),

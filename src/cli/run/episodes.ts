@@ -8,7 +8,7 @@ import type { RunFile } from '../../config/run-file.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { callRun, excusingVacuous, withoutTurn } from '../../session/call-result.ts';
-import { type Drawing, drawEpisode, episodeNumbers, type Shard } from '../../session/episodes/draw.ts';
+import { type Drawing, drawEpisode, episodeNumbers, onlyShard, type Shard } from '../../session/episodes/draw.ts';
 import { runEpisodes } from '../../session/episodes/episodes.ts';
 import { shownPool } from '../shown-pool.ts';
 import { closingText, openingLine, statusLines } from './episodes-text.ts';
@@ -28,7 +28,7 @@ export interface EpisodeFlags {
 const shownInDryRun = 10;
 
 export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Work> {
-  const { episodes: count = Infinity, shard = { index: 1, count: 1 } } = flags;
+  const { episodes: count = Infinity, shard = onlyShard } = flags;
   const { seed = freshSeed() } = file.request;
   if (flags.shard && file.request.seed === undefined) {
     throw conflict(
@@ -77,7 +77,7 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
   const runs: CallRun[] = [];
   const told = new Set<string>();
   if (!quiet) process.stderr.write(`${openingLine(drawing, flags.for)}\n`);
-  const status = (): readonly string[] => statusLines(runs, { drawing, leftMs: context.leftMs() });
+  const status = (): readonly string[] => statusLines(runs, drawing, context.leftMs());
   const shown = shownPool({ ...context, status });
   context.onShown(shown.notice);
   try {

@@ -38,17 +38,14 @@ export interface ProgressOptions {
 }
 
 export function progressFor(options: ProgressOptions): Progress {
-  if (options.quiet) return noProgress(options);
-  return options.stream.isTTY && !process.env['CI'] ? livePanel(options) : plainLines(options);
+  const { quiet, stream } = options;
+  if (!quiet) return stream.isTTY && !process.env['CI'] ? livePanel(options) : plainLines(options);
+  const ignore = (): void => {};
+  return { onEvent: ignore, onProgress: ignore, onNotice: text => void stream.write(`${text}\n`), close: ignore };
 }
 
 const plainIntervalMs = 15_000;
 const panelIntervalMs = 120;
-
-function noProgress({ stream }: ProgressOptions): Progress {
-  const ignore = (): void => {};
-  return { onEvent: ignore, onProgress: ignore, onNotice: text => void stream.write(`${text}\n`), close: ignore };
-}
 
 function plainLines({ plan, clock, stream }: ProgressOptions): Progress {
   const tally = emptyTally();

@@ -17,13 +17,7 @@ import { shownPool } from '../shown-pool.ts';
 import { caseText } from './run-text.ts';
 import type { Work, WorkContext } from './work.ts';
 
-export interface RegressionChoices {
-  readonly quarantine?: string;
-  readonly shard: Shard | undefined;
-}
-
-export async function regressionsOf(folder: string, { quarantine, shard }: RegressionChoices): Promise<Work> {
-  const { index, count } = shard ?? { index: 1, count: 1 };
+export async function regressionsOf(folder: string, { index, count }: Shard, quarantine?: string): Promise<Work> {
   const all = await loadRegressions(folder, quarantine);
   if (!existsSync(folder))
     process.stderr.write(`there is no folder ${folder} yet; it is made for the first regression plan\n`);

@@ -33,8 +33,10 @@ export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
         signal,
         retries,
         run: (planned, { onDirectory }) => runShown(planned, { ...context, onDirectory }),
-        onOutcome: outcome =>
-          void stream.write((isSingle ? singleText(outcome) : caseText(outcome)) + onOutcome(outcome)),
+        onOutcome(outcome) {
+          const text = isSingle ? outcome.run && runText(outcome.run) : caseText(outcome);
+          stream.write((text ?? '') + onOutcome(outcome));
+        },
       });
       if (!isSingle) stream.write(closingText(outcomes, rounds, context));
       return outcomes.map(callRun);
@@ -66,10 +68,6 @@ async function runShown(planned: PlannedRun, context: WorkContext & Parameters<C
   } finally {
     progress.close();
   }
-}
-
-function singleText({ run }: CaseOutcome): string {
-  return run ? runText(run) : '';
 }
 
 function closingText(outcomes: readonly CaseOutcome[], rounds: Rounds, { out, signal }: WorkContext): string {

@@ -13,7 +13,8 @@ import { gravest } from '../../gate/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { callResult, refusedCall } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
-import { beginShard } from '../../session/episodes/shard-record.ts';
+import { onlyShard } from '../../session/episodes/draw.ts';
+import { beginShard } from '../../session/episodes/episodes.ts';
 import { keepAndTell } from '../../session/regressions.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
@@ -92,7 +93,7 @@ export async function runSession(
       return flags.regressions === undefined ? '' : keepAndTell(flags.regressions, outcome);
     },
   };
-  const endShard = flags.shard && beginShard(out, { seed: present(seed), shard: flags.shard });
+  const endShard = flags.shard && beginShard(out, { seed: present(seed), ...flags.shard });
   let runs: readonly CallRun[] = [];
   for (const work of works) runs = [...runs, ...(await work.run(context))];
   if (!isSingle) stream.write(warningsText(runs));
@@ -125,12 +126,9 @@ async function planWork(target: string | undefined, flags: WorkFlags): Promise<P
   }
   const file = await readRequest(target, { over: requestIn(choices), profile, names });
   const main = hasEpisodes ? await episodesOf(file, flags) : await roundsOf(file, runs);
-  const first = regressions === undefined ? [] : [await regressionsOf(regressions, { ...file.request, shard })];
-  return {
-    works: [...first, main],
-    isSingle: !hasEpisodes && file.cases === null && runs === 1,
-    seed: file.request.seed,
-  };
+  const { quarantine, seed } = file.request;
+  const first = regressions === undefined ? [] : [await regressionsOf(regressions, shard ?? onlyShard, quarantine)];
+  return { works: [...first, main], isSingle: !hasEpisodes && file.cases === null && runs === 1, seed };
 }
 
 function requestIn({ set, checker, threshold, ...choices }: ChoiceFlags): RunRequest {

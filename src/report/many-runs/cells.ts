@@ -4,7 +4,7 @@
 import { type AnyVerdict, gravestFirst } from '../verdicts.ts';
 import type { Combination, IndexData, IndexRun } from './data.ts';
 
-type Runs = Pick<IndexData, 'nights' | 'combinations' | 'runs'>;
+export type Runs = Pick<IndexData, 'nights' | 'combinations' | 'runs'>;
 
 export interface VerdictCount {
   readonly verdict: AnyVerdict;

@@ -6,6 +6,7 @@ import type { IndexFinding, RunSum, SmallPlan } from './data.ts';
 import { hourMs, showHours, showMinute } from './show.ts';
 import type { IndexFacts } from './words.ts';
 
+/** The most newsworthy first. */
 export const statusWords = {
   single: 'found',
   new: 'new',

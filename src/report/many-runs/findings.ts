@@ -9,7 +9,8 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { nodeDied, violations } from '../../checker/violations.ts';
 import { isFixed } from '../../gate/fixed.ts';
-import type { Combination, FindingStatus, IndexFinding, RunSum } from './data.ts';
+import type { FindingStatus, IndexFinding, RunSum } from './data.ts';
+import { statusWords } from './finding-words.ts';
 import type { ReadFinding, ReadRun } from './read-run.ts';
 
 export interface PlacedRun {
@@ -20,26 +21,18 @@ export interface PlacedRun {
   readonly combination: number;
 }
 
-interface Runs {
-  /** In order of time. */
-  readonly runs: readonly PlacedRun[];
-  readonly combinations: readonly Combination[];
-  readonly nightCount: number;
-}
-
-/** The most newsworthy first, then the gravest, then those that were seen last. */
-export function findingsOf(all: Runs): readonly IndexFinding[] {
-  const sightings = all.runs.flatMap(({ run }, at) =>
-    run.findings.map(found => ({ found, at, system: run.about.system })),
-  );
+/** `runs` are in order of time. The most newsworthy first, then the gravest, then those that were seen last. */
+export function findingsOf(runs: readonly PlacedRun[], nightCount: number): readonly IndexFinding[] {
+  const sightings = runs.flatMap(({ run }, at) => run.findings.map(found => ({ found, at, system: run.about.system })));
   const alike = groupBy(sightings, ({ found, system }) => `${found.signature}\n${system}`);
-  return Array.from(alike.values(), same => findingOf(same, all)).toSorted(byNews);
+  return Array.from(alike.values(), same => findingOf(same, runs, nightCount)).toSorted(byNews);
 }
 
 /** `at` is the index of the run that has the finding. */
 function findingOf(
   sightings: readonly { readonly found: ReadFinding; readonly at: number }[],
-  { runs, combinations, nightCount }: Runs,
+  runs: readonly PlacedRun[],
+  nightCount: number,
 ): IndexFinding {
   const { checker, title, signature, example } = present(sightings[0]).found;
   const seen = sightings.map(({ at }) => at);
@@ -54,7 +47,7 @@ function findingOf(
     ms: which.reduce((total, at) => total + (runs[at]?.run.durationMs ?? 0), 0),
   });
   const [first, last] = [seen[0] as number, seen.at(-1) as number];
-  const { system, planted } = combinations[combinationOf(first)] as Combination;
+  const { system, planted } = present(runs[first]).run.about;
   const nights = Array.from({ length: nightCount }, (_, night) => ({
     seen: seen.filter(at => nightOf(at) === night).length,
     tested: tested.filter(at => nightOf(at) === night).length,
@@ -91,16 +84,7 @@ function statusOf(nights: IndexFinding['nights']): FindingStatus {
   return earlier.some(({ seen }) => seen > 0) ? 'back' : 'new';
 }
 
-const newsFirst: readonly FindingStatus[] = [
-  'single',
-  'new',
-  'back',
-  'first-look',
-  'still',
-  'untested',
-  'quiet',
-  'fixed',
-];
+const newsFirst = Object.keys(statusWords);
 
 const names = [...violations, nodeDied].map(({ name }): string => name);
 

@@ -46,15 +46,11 @@ export function testedInWords(tested: Tested): string {
     return names.length === 0 ? [] : [`never the ${what}${names.length > 1 ? 's' : ''} ${shown}`];
   };
   const usedKinds = new Set(faults.flatMap(({ kind, runs }) => (runs.some(count => count > 0) ? [kind] : [])));
+  const unusedWorkloads = workloads.filter((_, column) => faults.every(({ runs }) => runs[column] === 0));
+  const unusedKinds = [...new Set(faults.map(({ kind }) => kind))].filter(kind => !usedKinds.has(kind));
   return [
     `tested in ${showCount(all - gapsOf(tested).length)} of ${countOf(all, 'combination')}`,
-    ...never(
-      'workload',
-      workloads.filter((_, column) => faults.every(({ runs }) => runs[column] === 0)),
-    ),
-    ...never(
-      'fault',
-      [...new Set(faults.map(({ kind }) => kind))].filter(kind => !usedKinds.has(kind)),
-    ),
+    ...never('workload', unusedWorkloads),
+    ...never('fault', unusedKinds),
   ].join('; ');
 }

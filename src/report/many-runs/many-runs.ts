@@ -43,17 +43,12 @@ export function makeIndex({ runs, ...source }: IndexSource): IndexData {
   return indexOfRuns({ ...source, read: runs.map(readRunForIndex), madeAt: wallTime() });
 }
 
-/** Exported for tests. `madeAt` is ISO 8601. */
-export function indexOfRuns({
-  read,
-  path,
-  madeAt,
-  shardRecords = [],
-  offers,
-}: Omit<IndexSource, 'runs'> & {
+interface ReadSource extends Omit<IndexSource, 'runs'>, Pick<IndexData, 'madeAt'> {
   readonly read: readonly ReadRun[];
-  readonly madeAt: string;
-}): IndexData {
+}
+
+/** Exported for tests. */
+export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers }: ReadSource): IndexData {
   const ordered = read.toSorted(byTime);
   const nights = [...new Set(ordered.map(nightName))].toSorted((left, right) =>
     left === undated ? -1 : right === undated ? 1 : left < right ? -1 : 1,
@@ -67,7 +62,7 @@ export function indexOfRuns({
     night: nights.indexOf(nightName(run)),
     combination: names.indexOf(nameOf(run.about)),
   }));
-  const findings = findingsOf({ runs: placed, combinations: [...combinations.values()], nightCount: nights.length });
+  const findings = findingsOf(placed, nights.length);
   const night = nights.findLast(name => name !== undated) ?? '';
   const data: Omit<IndexData, 'markdown'> = {
     ordeal: ordealVersion(),

@@ -4,6 +4,7 @@
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { z } from 'zod';
+import { parseJsonObject } from '../../base/json-object.ts';
 import { headerSchema } from '../run-report/stored.ts';
 
 export type Read<T> =
@@ -33,21 +34,22 @@ const headerBytes = 16_384;
 
 /** The beginning of a run according to the first line of its history; null if there is none. */
 export function startInHistory(path: string): string | null {
-  try {
-    return headerSchema.parse(JSON.parse(firstLine(path))).startedAt;
-  } catch {
-    return null;
-  }
+  const [header = ''] = firstLines(path, headerBytes);
+  return headerSchema.safeParse(parseJsonObject(header)).data?.startedAt ?? null;
 }
 
-function firstLine(path: string): string {
-  const file = openSync(path, 'r');
+/** The whole lines at the beginning of a file; none if it cannot be read. */
+export function firstLines(path: string, mostBytes: number): readonly string[] {
   try {
-    const bytes = Buffer.alloc(headerBytes);
-    const text = bytes.toString('utf8', 0, readSync(file, bytes));
-    return text.slice(0, text.indexOf('\n'));
-  } finally {
-    closeSync(file);
+    const file = openSync(path, 'r');
+    try {
+      const bytes = Buffer.allocUnsafe(mostBytes);
+      return bytes.toString('utf8', 0, readSync(file, bytes)).split('\n').slice(0, -1);
+    } finally {
+      closeSync(file);
+    }
+  } catch {
+    return [];
   }
 }
 

@@ -44,21 +44,12 @@ export function missingShards(files: readonly string[], { night, seeds }: LastNi
     const missed = withoutTurn.filter(name => call.every(record => record.withoutTurn?.includes(name)));
     if (unended.length === 0 && missed.length > 0)
       return [`no shard had time for ${enumerate(missed, 20)} (seed ${seed})`];
-    const sentence = (which: readonly number[], what: string): readonly string[] =>
-      which.length === 0
-        ? []
-        : [
-            `${which.length === 1 ? 'shard' : 'shards'} ${enumerate(which.map(String), 20)} of ${count} ${what} (seed ${seed})`,
-          ];
-    return [
-      ...sentence(
-        unended.filter(index => recordsOf(index).length === 0),
-        'did not come back',
-      ),
-      ...sentence(
-        unended.filter(index => recordsOf(index).length > 0),
-        'did not get to the end',
-      ),
-    ];
+    const byFate = groupBy(unended, index => recordsOf(index).length > 0);
+    return [false, true].flatMap(hasBegun => {
+      const which = byFate.get(hasBegun)?.map(String);
+      if (!which) return [];
+      const shards = `${which.length === 1 ? 'shard' : 'shards'} ${enumerate(which, 20)} of ${count}`;
+      return [`${shards} did not ${hasBegun ? 'get to the end' : 'come back'} (seed ${seed})`];
+    });
   });
 }

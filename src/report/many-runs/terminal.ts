@@ -3,7 +3,7 @@
  * has the rest.
  */
 import { showForeign } from '../format.ts';
-import { verdictLabel } from '../terminal/verdict-label.ts';
+import { verdictLabel } from '../terminal/terminal.ts';
 import { verdictOfTone } from '../verdicts.ts';
 import { failedLastNight, lastNightVerdict } from './cells.ts';
 import type { IndexData } from './data.ts';

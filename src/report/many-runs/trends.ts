@@ -5,7 +5,8 @@
  * How it can mislead: the median of one run is that run. And among many combinations, something is always unusual by
  * chance.
  */
-import type { IndexData, IndexRun, Measures } from './data.ts';
+import type { Runs } from './cells.ts';
+import type { IndexRun, Measures } from './data.ts';
 
 export interface Measure {
   readonly name: Exclude<keyof Measures, 'operations'>;
@@ -30,8 +31,6 @@ export const measures: readonly Measure[] = [
     moreIsWorse: true,
   },
 ];
-
-type Runs = Pick<IndexData, 'nights' | 'combinations' | 'runs'>;
 
 /** The median of each night, or null if nothing was measured. */
 export function nightMedians(

@@ -8,7 +8,13 @@ import { messageColumns, operationColumns, type PayloadHead, type Way } from './
 import { ByteReader } from './varint.ts';
 
 export async function decodeReport(text: string): Promise<Report> {
-  return unpackReport(await inflated(text));
+  const bytes = await inflated(text);
+  const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
+  const head = JSON.parse(new TextDecoder().decode(bytes.subarray(4, 4 + size))) as PayloadHead;
+  const reader = new ByteReader(bytes, 4 + size);
+  const operations = readOperations(reader, head.operations);
+  const messages = readMessages(reader, head.messages);
+  return { data: head.data, operations, messages };
 }
 
 export async function decodeIndex(text: string): Promise<IndexData> {
@@ -21,15 +27,6 @@ async function inflated(text: string): Promise<Uint8Array> {
   for (let at = 0; at < bytes.length; at++) bytes[at] = characters.charCodeAt(at);
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate-raw'));
   return new Uint8Array(await new Response(stream).arrayBuffer());
-}
-
-function unpackReport(bytes: Uint8Array): Report {
-  const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
-  const head = JSON.parse(new TextDecoder().decode(bytes.subarray(4, 4 + size))) as PayloadHead;
-  const reader = new ByteReader(bytes, 4 + size);
-  const operations = readOperations(reader, head.operations);
-  const messages = readMessages(reader, head.messages);
-  return { data: head.data, operations, messages };
 }
 
 function readOperations(reader: ByteReader, tables: PayloadHead['operations']): ReportOperations {
@@ -58,10 +55,8 @@ function readColumns<N extends string>(
   length: number,
   columns: readonly (readonly [N, Way])[],
 ): Record<N, Int32Array> {
-  return Object.fromEntries(columns.map(([name, way]) => [name, readColumn(reader, length, way)])) as Record<
-    N,
-    Int32Array
-  >;
+  const entries = columns.map(([name, way]) => [name, readColumn(reader, length, way)]);
+  return Object.fromEntries(entries) as Record<N, Int32Array>;
 }
 
 function readColumn(reader: ByteReader, length: number, way: Way): Int32Array {

@@ -11,20 +11,7 @@ import type { IndexData } from '../many-runs/data.ts';
 import { messageColumns, operationColumns, type PayloadHead, type Way } from './layout.ts';
 import { ByteWriter } from './varint.ts';
 
-export function encodeReport(report: Report): string {
-  return deflated(packReport(report));
-}
-
-/** The payload of the page of many runs is only JSON. */
-export function encodeIndex(data: IndexData): string {
-  return deflated(Buffer.from(JSON.stringify(data)));
-}
-
-function deflated(bytes: Uint8Array): string {
-  return deflateRawSync(bytes, { level: 7 }).toString('base64');
-}
-
-function packReport({ data, operations, messages }: Report): Uint8Array {
+export function encodeReport({ data, operations, messages }: Report): string {
   const { length, nodes, functions, keys, values, errors } = operations;
   const head: PayloadHead = {
     data,
@@ -34,10 +21,19 @@ function packReport({ data, operations, messages }: Report): Uint8Array {
   const text = Buffer.from(JSON.stringify(head));
   const size = Buffer.alloc(4);
   size.writeUInt32LE(text.length);
-  const columns = new ByteWriter(1 << 16);
+  const columns = new ByteWriter();
   writeOperations(columns, operations);
   writeMessages(columns, messages);
-  return Buffer.concat([size, text, columns.written()]);
+  return deflated(Buffer.concat([size, text, columns.written()]));
+}
+
+/** The payload of the page of many runs is only JSON. */
+export function encodeIndex(data: IndexData): string {
+  return deflated(Buffer.from(JSON.stringify(data)));
+}
+
+function deflated(bytes: Uint8Array): string {
+  return deflateRawSync(bytes, { level: 7 }).toString('base64');
 }
 
 function writeOperations(bytes: ByteWriter, operations: ReportOperations): void {

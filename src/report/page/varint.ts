@@ -2,18 +2,15 @@
  * Whole numbers as bytes, seven bits at a time. Small numbers take one byte, and numbers may be longer than 32 bits.
  * Signed numbers are folded first: 0, -1, 1, -2, ... become 0, 1, 2, 3, ...
  */
+import { grown } from '../../base/grown.ts';
 
 export class ByteWriter {
-  private bytes: Uint8Array<ArrayBuffer>;
+  private bytes = new Uint8Array(64);
   private length = 0;
-
-  constructor(capacity = 1024) {
-    this.bytes = new Uint8Array(capacity);
-  }
 
   /** Writes a whole number from 0 to 2^53 - 1. */
   unsigned(value: number): void {
-    if (this.length + 8 > this.bytes.length) this.grow();
+    if (this.length + 8 > this.bytes.length) this.bytes = grown(this.bytes);
     let rest = value;
     while (rest >= 128) {
       this.bytes[this.length++] = (rest % 128) + 128;
@@ -30,12 +27,6 @@ export class ByteWriter {
   /** The array is shared with the writer. */
   written(): Uint8Array<ArrayBuffer> {
     return this.bytes.subarray(0, this.length);
-  }
-
-  private grow(): void {
-    const grown = new Uint8Array(this.bytes.length * 2);
-    grown.set(this.bytes);
-    this.bytes = grown;
   }
 }
 

@@ -81,26 +81,18 @@ function inIso(line: string, from: number): Timestamp | null {
   if (!found || found.index > nearBegin) return null;
   const [, year, month, day, time, fraction, zone, minutes = '00'] = found;
   const suffix = zone === undefined || zone === 'Z' ? 'Z' : `${zone}:${minutes}`;
-  return toTimestamp({ seconds: `${year}-${month}-${day}T${time}${suffix}`, fraction, hasZone: zone !== undefined });
+  return toTimestamp(`${year}-${month}-${day}T${time}${suffix}`, zone !== undefined, fraction);
 }
 
 function inRedis(line: string): Timestamp | null {
   const [, day, name, year, time, fraction] = redis.exec(line) ?? [];
   const month = monthNames.indexOf(name ?? '') + 1;
   if (month === 0) return null;
-  const seconds = `${year}-${String(month).padStart(2, '0')}-${day}T${time}Z`;
-  return toTimestamp({ seconds, fraction, hasZone: false });
+  return toTimestamp(`${year}-${String(month).padStart(2, '0')}-${day}T${time}Z`, false, fraction);
 }
 
-function toTimestamp({
-  seconds,
-  fraction,
-  hasZone,
-}: {
-  readonly seconds: string;
-  readonly fraction: string | undefined;
-  readonly hasZone: boolean;
-}): Timestamp | null {
+/** `seconds` is ISO 8601, and `fraction` the digits after them. */
+function toTimestamp(seconds: string, hasZone: boolean, fraction?: string): Timestamp | null {
   const ms = Date.parse(seconds);
   return Number.isNaN(ms)
     ? null

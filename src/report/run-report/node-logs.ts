@@ -26,13 +26,7 @@ const newline = 10;
  * Logs in the order of the node names. `path` is a directory with a file for each node (`n1.log`); a missing directory
  * counts as empty. `zeroMs` is the wall-clock time of the beginning of the run.
  */
-export function readNodeLogs({
-  path,
-  zeroMs,
-}: {
-  readonly path: string;
-  readonly zeroMs: number;
-}): readonly NodeLogText[] {
+export function readNodeLogs(path: string, zeroMs: number): readonly NodeLogText[] {
   if (!existsSync(path)) return [];
   const files = readdirSync(path, { withFileTypes: true })
     .filter(entry => entry.isFile() && entry.name.endsWith('.log'))

@@ -48,13 +48,10 @@ export interface StoredVerdict extends Verdict {
   };
 }
 
-export interface RecordedRun {
+export interface RecordedRun extends Pick<StoredVerdict, 'facts' | 'results' | 'diagnosis'> {
   readonly directory: RunDirectory;
   readonly plan: Plan;
-  readonly facts: RunFacts;
   readonly verdict: Verdict;
-  readonly results: readonly CheckResult[];
-  readonly diagnosis: Diagnosis;
   readonly history: History;
 }
 
@@ -107,7 +104,7 @@ export function runReport(run: RecordedRun, planPath: string): Report {
       // Not every system describes its environment.
       environment: existsSync(directory.environment) ? (readJson(directory.environment) as RuntimeEnvironment) : null,
     },
-    logs: readNodeLogs({ path: directory.logs, zeroMs: wallClockOfZero(history) }),
+    logs: readNodeLogs(directory.logs, wallClockOfZero(history)),
     messages,
     messagesLeftOut: leftOut,
   });
@@ -127,12 +124,8 @@ function citedIds({ results, diagnosis }: Pick<StoredVerdict, 'results' | 'diagn
 /** Errors: `CANNOT_WRITE_REPORT`. */
 export function writePage(path: string, report: Report): void {
   const { title, verdict, markdown } = report.data;
-  const page = {
-    title: `${verdict.verdict}: ${verdict.title}; ${title}`,
-    payload: encodeReport(report),
-    text: markdown,
-  };
-  writeWhole(path, pageHtml({ viewer: 'run', ...page }));
+  const heading = `${verdict.verdict}: ${verdict.title}; ${title}`;
+  writeWhole(path, pageHtml({ viewer: 'run', title: heading, payload: encodeReport(report), text: markdown }));
 }
 
 /** Milliseconds since 1970 at which the clock of the run was at zero. */

@@ -4,14 +4,14 @@
  * A terminal leaves the reader at the end. So the results of the checkers come first, and then the verdict: what went wrong, how
  * it was seen, where everything is kept, and the command that repeats the run.
  */
+import { styleText } from 'node:util';
 import { wrap } from '../../base/text.ts';
 import { otherFailures } from '../../checker/anomalies.ts';
 import { quarantineInWords } from '../../gate/quarantine.ts';
 import type { Verdict } from '../../gate/verdict.ts';
 import type { Judgement } from '../../judge/judging.ts';
 import { drawingOf, inAll, sentencesOf, valuesOf } from './finding-text.ts';
-import { markOf } from '../verdicts.ts';
-import { verdictLabel } from './verdict-label.ts';
+import { type AnyVerdict, markOf, verdicts } from '../verdicts.ts';
 
 export interface TextReport {
   /** What was judged. */
@@ -53,6 +53,18 @@ export function textReport({ title, judgement, verdict, closing, colour, width }
 function heading(title: string, verdict: Verdict, colour: boolean): readonly string[] {
   const label = verdictLabel(verdict.verdict, colour);
   return verdict.verdict === 'pass' ? [`${label} ${title}`] : [`${label} ${verdict.title}`, indented(title), ''];
+}
+
+const colours = {
+  good: ['bold', 'bgGreen', 'black'],
+  bad: ['bold', 'bgRed', 'white'],
+  doubt: ['bold', 'bgYellow', 'black'],
+} as const;
+
+/** A verdict as a coloured label; without colour, only the word. */
+export function verdictLabel(verdict: AnyVerdict, colour: boolean): string {
+  const word = verdict.toUpperCase();
+  return colour ? styleText([...colours[verdicts[verdict].tone]], ` ${word} `, { validateStream: false }) : word;
 }
 
 /** The diagnosis of a violation, and the reasons that are not among the results. Empty when there is nothing to explain. */

@@ -25,6 +25,9 @@ export interface Shard {
   readonly count: number;
 }
 
+/** Of a call that is not divided. */
+export const onlyShard: Shard = { index: 1, count: 1 };
+
 export interface Drawing {
   readonly cases: readonly Pick<RunCase, 'name' | 'request'>[];
   readonly seed: string;

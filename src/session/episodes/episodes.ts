@@ -4,10 +4,13 @@
  * Several are drawn ahead, so that the pool can choose those for which a cluster is warm. A case that cannot be started is given up, and the
  * others go on.
  */
-import type { RunCase } from '../../config/run-cases.ts';
+import { join } from 'node:path';
+import { wallTime } from '../../base/time.ts';
+import type { ShardRecord } from '../../report/many-runs/shards.ts';
+import { makeOutput, writeJson } from '../../run/run-directory.ts';
 import type { CaseOutcome } from '../cases.ts';
 import type { Pool } from '../pool/pool.ts';
-import { caseOf, type Drawing, drawEpisode, episodeNumbers, searchFor } from './draw.ts';
+import { caseOf, type Drawing, drawEpisode, episodeNumbers, type Shard, searchFor } from './draw.ts';
 
 export interface EpisodesOptions {
   readonly pool: Pool;
@@ -16,7 +19,7 @@ export interface EpisodesOptions {
   /** Whether the faults of an episode depend on what earlier ones of its case have shown. @default false */
   readonly learn?: boolean;
   readonly onOutcome: (outcome: CaseOutcome) => void;
-  readonly onGivenUp: (name: RunCase['name']) => void;
+  readonly onGivenUp: (name: string) => void;
 }
 
 /** A job that has a warm cluster runs about so many episodes on it before it takes another case. */
@@ -60,4 +63,15 @@ export async function runEpisodes(drawing: Drawing, options: EpisodesOptions): P
     ),
   );
   for (const end of ends) if (end.status === 'rejected') throw end.reason;
+}
+
+/**
+ * Leaves a record beside the runs, so that whoever merges them knows how many shards there were, and which came to their end. Returns
+ * the function that records the end, with the names of the cases that there was no time for.
+ */
+export function beginShard(out: string, shard: Shard & { readonly seed: string }): (withoutTurn: string[]) => void {
+  const record: ShardRecord = { ...shard, startedAt: wallTime(), hasEnded: false };
+  const file = join(out, `shard-${shard.index}-of-${shard.count}-${shard.seed.replace(/[^\w.-]/g, '_')}.json`);
+  makeOutput(out, () => writeJson(file, record));
+  return withoutTurn => writeJson(file, { ...record, hasEnded: true, withoutTurn });
 }

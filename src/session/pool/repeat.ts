@@ -2,10 +2,9 @@
  * Runs one plan again and again, several times at once, and counts how often it shows a finding.
  */
 import { nodeDied } from '../../checker/violations.ts';
-import type { Diagnosis } from '../../diagnosis/diagnosis.ts';
 import { isNew } from '../../gate/quarantine.ts';
-import type { KnownFailure, Plan } from '../../run/plan.ts';
-import type { RunFacts } from '../../run/run.ts';
+import type { RecordedRun } from '../../report/run-report/run-report.ts';
+import type { KnownFailure } from '../../run/plan.ts';
 import type { CaseOutcome, PlannedCase } from '../cases.ts';
 import type { Pool } from './pool.ts';
 
@@ -59,11 +58,7 @@ export function failuresIn({ got, run, plan }: CaseOutcome): readonly Found[] {
   return got === 'fail' && run ? failuresOf({ diagnosis: run.judgement.diagnosis, facts: run.facts, plan }) : [];
 }
 
-interface FailedRun {
-  readonly diagnosis: Diagnosis;
-  readonly facts: RunFacts;
-  readonly plan: Plan;
-}
+type FailedRun = Pick<RecordedRun, 'diagnosis' | 'facts' | 'plan'>;
 
 /** The findings that have failed a run, the gravest first. */
 export function failuresOf({ diagnosis, facts, plan }: FailedRun): readonly Found[] {

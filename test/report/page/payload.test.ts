@@ -11,7 +11,7 @@ import { ByteReader, ByteWriter } from '../../../src/report/page/varint.ts';
 test('whole numbers of any size and sign survive', () => {
   fc.assert(
     fc.property(fc.array(fc.maxSafeInteger()), numbers => {
-      const writer = new ByteWriter(8);
+      const writer = new ByteWriter();
       for (const number of numbers) {
         writer.unsigned(Math.abs(number));
         writer.signed(Math.trunc(number / 2));

@@ -20,7 +20,7 @@ afterEach(() => rmSync(path, { recursive: true, force: true }));
 
 function logs(files: Readonly<Record<string, string | Buffer>>): readonly NodeLogText[] {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(path, name), text);
-  return readNodeLogs({ path, zeroMs });
+  return readNodeLogs(path, zeroMs);
 }
 
 /** The first and the last line before the gap, the number of lines in the gap, the first and the last line after it. */
@@ -100,7 +100,7 @@ describe('the times of a log', () => {
 
 describe('the logs of the nodes', () => {
   test('are none if there is no directory', () => {
-    expect(readNodeLogs({ path: join(path, 'none'), zeroMs })).toEqual([]);
+    expect(readNodeLogs(join(path, 'none'), zeroMs)).toEqual([]);
   });
 
   test('are read whole if they are short, in the order of the nodes, with the time of the run', () => {
@@ -173,13 +173,13 @@ describe('the logs of the nodes', () => {
   test('of 100 MB are read at both ends, and the number of lines between is estimated', () => {
     const block = `${'x'.repeat(99)}\n`.repeat(100_000);
     for (let count = 0; count < 10; count++) appendFileSync(join(path, 'n1.log'), block);
-    const [log] = readNodeLogs({ path, zeroMs });
+    const [log] = readNodeLogs(path, zeroMs);
     expect(log?.lines.length).toBe(2_000);
     expect(log?.leftOut).toEqual({ count: 1_000_000, after: 1_000 });
   });
 
   test('are files, and anything else is ignored', () => {
     mkdirSync(join(path, 'n1.log'));
-    expect(readNodeLogs({ path, zeroMs })).toEqual([]);
+    expect(readNodeLogs(path, zeroMs)).toEqual([]);
   });
 });

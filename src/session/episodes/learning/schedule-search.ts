@@ -8,11 +8,8 @@
  */
 import { present } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
-import type { ScheduledFault } from '../../../fault/fault.ts';
-import { Spacing } from './spacing.ts';
+import { type Schedule, Spacing } from './spacing.ts';
 import { variationOf } from './variation.ts';
-
-type Schedule = readonly ScheduledFault[];
 
 interface Count {
   episodes: number;

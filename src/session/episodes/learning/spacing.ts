@@ -4,7 +4,7 @@
  */
 import type { ScheduledFault } from '../../../fault/fault.ts';
 
-type Schedule = readonly ScheduledFault[];
+export type Schedule = readonly ScheduledFault[];
 
 /** Long enough to see how a nemesis spaces its faults. */
 export const spacingMs = 300_000;

@@ -5,9 +5,7 @@
 import { present } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import type { ScheduledFault } from '../../../fault/fault.ts';
-import type { Spacing } from './spacing.ts';
-
-type Schedule = readonly ScheduledFault[];
+import type { Schedule, Spacing } from './spacing.ts';
 
 export const mostFaults = 3;
 
