@@ -23,6 +23,8 @@ export default defineConfig({
           name: 'unit',
           include: ['test/**/*.test.ts'],
           exclude: ['test/promises/**', 'test/docker/**', 'test/page/**'],
+          isolate: false,
+          setupFiles: ['test/forget-secrets.ts'],
           sequence: { groupOrder: 0 },
         },
       },

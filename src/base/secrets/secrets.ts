@@ -78,7 +78,7 @@ export function mapTexts(value: unknown, change: (text: string) => string): unkn
   );
 }
 
-function replaceSecrets(next: readonly Secret[]): void {
+export function replaceSecrets(next: readonly Secret[]): void {
   secrets = next;
   forAll = searchFor(next);
   forUnusual = searchFor(next.filter(({ value }) => !/^[a-z-]+$/.test(value)));

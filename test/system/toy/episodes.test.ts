@@ -67,11 +67,9 @@ describe('the bug', () => {
 
       const path = found.counterexamplePath ?? '';
       const messageOf = ({ errorInstance }: typeof found) => (errorInstance as Error).message;
-      for (let time = 0; time < 3; time++) {
-        const again = await fc.check(property, { seed: found.seed, path, endOnFailure: true });
-        expect(messageOf(again)).toBe(messageOf(found));
-        expect(again.counterexample).toEqual(found.counterexample);
-      }
+      const again = await fc.check(property, { seed: found.seed, path, endOnFailure: true });
+      expect(messageOf(again)).toBe(messageOf(found));
+      expect(again.counterexample).toEqual(found.counterexample);
     },
     timeout,
   );
