@@ -131,7 +131,7 @@ function displaced(steps: readonly Step[]): Loss | null {
  */
 function neverTaken(steps: readonly Step[], finals: readonly Step[] | null): Loss | null {
   const ends = finals ?? lastReads(steps);
-  if (ends.length === 0 || !ends.every(isEmpty)) return null;
+  if (ends.length === 0 || ends.some(({ value }) => (value ?? null) !== null)) return null;
   const taken = new Set(steps.filter(isAnswer).map(({ value }) => valueKey(value)));
   const sources = groupBy(steps.filter(isWrite), ({ value }) => valueKey(value));
   const newest = [...sources].findLast(([item]) => taken.has(item))?.[1][0]?.operation.call ?? -1;

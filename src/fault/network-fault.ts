@@ -7,6 +7,7 @@
  * How it can mislead: a counter belongs to a link, not to a fault. When two faults act on the same link, each is credited
  * with the effects of both. And a link on which another fault is still active is not probed at the end.
  */
+import { sum } from '../base/sum.ts';
 import { groupBy } from '../base/group-by.ts';
 import { countOf } from '../base/text.ts';
 import { nanosPerMs } from '../base/time.ts';
@@ -144,8 +145,4 @@ function measure(counted: readonly Counted[], effect: NetworkFaultOptions['effec
   const links = countOf(hits.length, 'link');
   if (sent === 0) return { tookEffect: false, evidence: `nothing was sent on ${links}` };
   return { tookEffect: false, evidence: `none of ${countOf(sent, 'message')} on ${links} was ${effect}` };
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }

@@ -149,7 +149,7 @@ function chosenCheckers(
 function initialForNobody({ file }: JudgeTask): OrdealError {
   return new OrdealError('an initial value was given, but no checker judges by a model', {
     code: 'NO_MODEL',
-    hint: `name a model with --model, or one of these checkers: ${consistencyModels.map(({ name }) => name).join(', ')}`,
+    hint: `name a model with --model, and no checker or also one of these: ${consistencyModels.map(({ name }) => name).join(', ')}`,
     place: { file },
   });
 }

@@ -106,10 +106,17 @@ describe('an answer', () => {
     expect(verdict('log', ['append', 'a', true], ['append', 3, 1], ['read', null, ['a', 3]])).toBe('valid');
     expect(verdict('log', ['append', 'a', 'a'], ['append', 7, 7])).toBe('valid');
     expect(verdict('log', ['append', 5, 0], ['append', 7, 7])).toBe('invalid');
+    expect(verdict('log', ['append', 'a', 'OK'])).toMatch(/^UNSUPPORTED_OPERATION: .* and not with "OK"$/);
     expect(verdict('mutex', ['acquire', null, 17])).toBe(
       'UNSUPPORTED_OPERATION: acquire (#0) was answered 17, which says nothing to the model mutex',
     );
   });
+});
+
+test('a counter whose sums are not exact is refused', () => {
+  expect(verdict('counter', ['add', Number.MAX_SAFE_INTEGER, null], ['add', 2, null])).toBe(
+    'UNSUPPORTED_OPERATION: the changes of the counter together pass 2^53, so their sums are not exact',
+  );
 });
 
 /** The completion as another tool may record it: a refusal as `false`, and `true` or the argument where nothing was answered. */

@@ -83,6 +83,7 @@ test('ordeal check asks about the beginning when something was there that nobody
   expect(run()).toEqual([1, true]);
   expect(run('--initial', '0')).toEqual([0, false]);
   expect(run('--initial', '1')).toEqual([1, false]);
+  expect(run('--initial', '9007199254740993')).toEqual([64, false]);
 });
 
 test('ordeal check --json says that a history is incomplete', () => {

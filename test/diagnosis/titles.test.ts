@@ -95,6 +95,7 @@ test.each([
   ['log', 'append 1 -> 1; append 2 -> 1; read -> [1,2]', order],
   ['queue', 'enqueue 1; dequeue -> null; enqueue 2; dequeue -> 2; dequeue -> null', lost],
   ['queue', 'enqueue 1; enqueue 2; dequeue -> 1; dequeue -> null', unclear],
+  ['queue', 'enqueue 1; enqueue ""; dequeue -> ""', order],
   ['queue', 'enqueue 1; dequeue -> null; p0 invoke dequeue x; enqueue 2; dequeue -> 2; dequeue -> null', unclear],
   ['queue', 'enqueue 1; dequeue -> null; enqueue 2; dequeue -> 2; dequeue -> 1; dequeue -> null', stale],
 ])('%s: %s', (model, steps, title) => {

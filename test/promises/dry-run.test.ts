@@ -27,6 +27,6 @@ test.each([
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'mine.yaml'), 'matrix: {nemesis: [kill-one, pause-one], time-limit: [3s, 4s]}\n');
   const { exit, stderr } = await workplace.ordeal('run', 'mine.yaml', '--dry-run', ...flags);
-  const note = `note: the cases differ in ${choices}, but the flags override that for all of them`;
+  const note = `note: the flags override what some cases differ in: ${choices}`;
   expect([exit, stderr]).toEqual([0, choices === null ? '' : note]);
 });

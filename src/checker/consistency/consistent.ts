@@ -17,7 +17,7 @@ import { guarantee } from '../guarantees/guarantees.ts';
 import { isGuarantee } from '../guarantees/rules.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
 import { crew } from '../linearizable/threads/crew.ts';
-import { withoutEchoes } from '../parts/echoes.ts';
+import { asMeant } from '../parts/as-meant.ts';
 import { sequential } from '../sequential/sequential.ts';
 import { isolation } from '../transactions/isolation.ts';
 import type { Level } from '../transactions/levels.ts';
@@ -56,7 +56,7 @@ export function consistent(
           if (isGuarantee(name)) return guarantee(name, data, beginning);
           return name === 'linearizable' ? linearizable(beginning, { crew, bail }) : sequential(beginning);
         });
-      return strongest(checkers, withoutEchoes(data, history), budget);
+      return strongest(checkers, asMeant(data, history), budget);
     },
   };
 }

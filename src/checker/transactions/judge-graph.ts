@@ -124,9 +124,8 @@ export function cycleAnomaly(
   });
   const keys = new Set(cycle.map(({ key }) => key).filter(key => key !== null));
   const words = cycle.map(each => each.words);
-  // Writes alone are always possible: it takes the read that shows their order.
-  const hasRead = cycle.some(each => each.reason === 'wr' || each.reason === 'rw');
-  const readers = hasRead ? [] : cycle.flatMap(({ shownBy }) => shownBy?.reader ?? []);
+  // Two writes may be in either order: it takes the read that shows which.
+  const readers = cycle.flatMap(({ shownBy }) => shownBy?.reader ?? []);
   return {
     ...nameCycle(cycle),
     key: keys.size === 1 ? [...keys][0]! : null,

@@ -35,7 +35,7 @@ export function bookingsOf(transfers: readonly Operation[]): Bookings | null {
     const { input } = transfer;
     const parts: unknown = isJsonObject(input) ? [input['from'], input['to'], input['amount']] : input;
     const [from, to, amount]: readonly unknown[] = Array.isArray(parts) ? parts : [];
-    if (typeof amount !== 'number') return null;
+    if (typeof amount !== 'number' || from === undefined || to === undefined) return null;
     bookings.push({ transfer, account: from, amount: -amount }, { transfer, account: to, amount });
   }
   return groupBy(bookings, ({ account }) => valueKey(account));

@@ -8,7 +8,7 @@
  * How it can mislead: without final reads, a store that forgets some transfers passes.
  */
 import { isJsonObject } from '../../base/json-object.ts';
-import { sum } from '../../base/sum.ts';
+import { addsExactly, sum } from '../../base/sum.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import { rollbacksIn } from '../../history/backups.ts';
 import { isForeign } from '../../history/event.ts';
@@ -105,7 +105,7 @@ function showEnd(history: History, finals: readonly Statement[]): boolean {
 /** Null unless the answer has whole numbers: in a list, or by account. */
 function statementOf(read: Operation): Statement | null {
   const balances = isJsonObject(read.output) ? Object.values(read.output) : read.output;
-  if (!Array.isArray(balances) || !balances.every(Number.isInteger)) return null;
+  if (!Array.isArray(balances) || !balances.every(Number.isInteger) || !addsExactly(balances)) return null;
   return { read, accounts: balances.length, total: sum(balances as readonly number[]) };
 }
 
@@ -114,7 +114,7 @@ function unreadable({ id, output, return: event }: Operation): UnsupportedOperat
     `read (#${id}) was answered ${showValue(output)}, which the checker bank cannot add up`,
     {
       event,
-      hint: 'record the balances as whole numbers: [50, 50], or {"a": 50, "b": 50}',
+      hint: 'record the balances as whole numbers, together below 2^53: [50, 50], or {"a": 50, "b": 50}',
     },
   );
 }

@@ -7,6 +7,7 @@ import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { decisiveIn } from '../../checker/anomalies.ts';
 import { defaultBudget } from '../../checker/checker.ts';
 import { conclude, gravest } from '../../gate/verdict.ts';
+import { parseJson } from '../../history/json/parse.ts';
 import { isForeign } from '../../history/event.ts';
 import { fileName } from '../../history/read/read.ts';
 import { judgeFile } from '../../session/judge-file.ts';
@@ -108,9 +109,9 @@ function beganOtherwise({ header, results }: Judgement): boolean {
 
 function initialOf(text: string): unknown {
   try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    throw new OrdealError(`--initial: ${text} is not JSON`, {
+    return parseJson(text);
+  } catch (error) {
+    throw new OrdealError(`--initial ${text}: ${(error as Error).message}`, {
       code: 'BAD_INITIAL_VALUE',
       hint: `write a value as it is in a history: 0, [1,2], or '"text"' with its quotes`,
     });

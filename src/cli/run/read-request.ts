@@ -38,8 +38,7 @@ function overridden(cases: readonly RunCase[], over: RunRequest): readonly RunCa
   const choices = new Set(cases.flatMap(({ request }) => Object.keys(request) as (keyof RunRequest)[]));
   const lost = [...choices].filter(key => key !== 'places' && countValues(changed, key) < countValues(cases, key));
   const words = enumerate(lost.map(key => key.replace(/[A-Z]/g, '-$&').toLowerCase()));
-  if (lost.length > 0)
-    process.stderr.write(`note: the cases differ in ${words}, but the flags override that for all of them\n`);
+  if (lost.length > 0) process.stderr.write(`note: the flags override what some cases differ in: ${words}\n`);
   return changed;
 }
 

@@ -7,16 +7,16 @@
 import { maximumDepth } from './intern.ts';
 import { checkJson } from './scan.ts';
 
-/** Throws `Malformed` with the offset. `rounded`: a member of the outermost object whose number may lose digits. */
-export function parseJson(text: string, rounded?: string): unknown {
+/** Throws `Malformed` with the offset. `exact`: the members of the outermost object that must keep all digits, if not all must. */
+export function parseJson(text: string, exact?: readonly string[]): unknown {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch {
-    checkJson(text, rounded);
+    checkJson(text, exact);
   }
   const count = countMembers(value, maximumDepth + 1);
-  if ((count !== 0 && count !== countColons(text)) || mayLoseDigits.test(text)) checkJson(text, rounded);
+  if ((count !== 0 && count !== countColons(text)) || mayLoseDigits.test(text)) checkJson(text, exact);
   return value;
 }
 

@@ -5,14 +5,14 @@
 import { Malformed } from '../malformed.ts';
 import { maximumDepth } from './intern.ts';
 
-/** Throws `Malformed` for the first error. It refuses every text that `JSON.parse` refuses. `rounded`: as for `parseJson`. */
-export function checkJson(text: string, rounded?: string): void {
-  new Scanner(text, rounded).document();
+/** Throws `Malformed` for the first error. It refuses every text that `JSON.parse` refuses. `exact`: as for `parseJson`. */
+export function checkJson(text: string, exact?: readonly string[]): void {
+  new Scanner(text, exact).document();
 }
 
 /** Returns the offset of the value of a member of the outermost object, or null when there is none. */
-export function memberOffset(text: string, name: string, rounded?: string): number | null {
-  const scanner = new Scanner(text, rounded);
+export function memberOffset(text: string, name: string, exact?: readonly string[]): number | null {
+  const scanner = new Scanner(text, exact);
   try {
     scanner.document();
   } catch (error) {
@@ -37,12 +37,12 @@ class Scanner {
   /** Offsets of the values in the outermost object. */
   readonly members = new Map<string, number>();
   private readonly text: string;
-  private readonly rounded: string | undefined;
+  private readonly exact: readonly string[] | undefined;
   private offset = 0;
 
-  constructor(text: string, rounded?: string) {
+  constructor(text: string, exact?: readonly string[]) {
     this.text = text;
-    this.rounded = rounded;
+    this.exact = exact;
   }
 
   document(): void {
@@ -75,7 +75,7 @@ class Scanner {
       this.expect(':');
       this.peek();
       if (depth === 0) this.members.set(name, this.offset);
-      if (depth > 0 || name !== this.rounded || this.take(numberToken) === null) this.value(depth + 1);
+      if (depth > 0 || this.exact?.includes(name) !== false || this.take(numberToken) === null) this.value(depth + 1);
     } while (this.accept(','));
     this.expect('}', '"," or "}"');
   }

@@ -71,6 +71,11 @@ test('a level fails if each order of the appends that nobody read contradicts it
   });
 });
 
+test('whoever shows the order of two appends in a cycle is cited too', () => {
+  const { serializable } = judgeLists(recorded(told(['ay1 ax1', 'ry ax2', 'rx1']), 'lists')).levels;
+  expect(serializable).toMatchObject({ anomaly: { transactions: [0, 1, 2] } });
+});
+
 test('a value that was appended twice decides nothing, and the detail says where', () => {
   const { levels: verdicts, order } = judgeLists(recorded(told(['ax1', 'ax1', 'rx1']), 'lists'));
   expect(order).toBeNull();

@@ -60,6 +60,13 @@ test('the bank of another tool keeps the total of its first read, in a list or b
     'the accounts were read only once, so there is no total to compare with',
   ]);
   expect(() => told([0.5, 0.5])).toThrow('read (#1) was answered [0.5,0.5], which the checker bank cannot add up');
+  expect(() => told([Number.MAX_SAFE_INTEGER, 1])).toThrow('which the checker bank cannot add up');
+});
+
+test('transfers that name their accounts in an unknown way do not cancel out', () => {
+  const story = new Story('').run(null, 'read', { output: [50, 50] });
+  story.run(null, 'transfer', { input: { src: 0, dst: 1, amount: 5 } }).run(null, 'read', { output: [50, 50] });
+  expect(bank.check(story.foreign(), defaultBudget).validity).toBe('unknown');
 });
 
 /** A step is `final`, a transfer with its outcome, or a node with the balances that it returns. */

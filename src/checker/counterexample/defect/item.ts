@@ -58,7 +58,7 @@ function falseEmpty(question: Question): Defect | null {
   }
   const nobody = out.some(({ outcome }) => outcome === 'info') ? 'nobody is known to have taken' : 'nobody took';
   const example = left ? `; ${nobody} out what ${words.named(left)} had put in` : '';
-  const text = `${words.impossible(late)}${countOf(count, 'item')} had gone in before this ${late.f} began, and at most ${out.length} came out by its end${example}.`;
+  const text = `${words.impossible(late)}${countOf(count, 'item')} had ${count > certain.length ? 'been there at first or ' : ''}gone in before this ${late.f} began, and at most ${out.length} came out by its end${example}.`;
   return { shape: 'false-empty', violation: 'stale-read', text, operations: [...(left ? [left] : []), late] };
 }
 

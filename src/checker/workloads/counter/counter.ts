@@ -19,6 +19,7 @@ import type { Budget, Checker, CheckResult } from '../../checker.ts';
 import { wrongAnswer } from '../../findings/answers.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { atNode, leftOut } from '../../findings/words.ts';
+import { requireExactSums } from '../../parts/as-meant.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
 import { requireShape } from '../shape.ts';
@@ -52,6 +53,7 @@ interface Addition {
 
 function check(history: History, budget: Budget): CheckResult {
   requireShape(history, { checker: 'counter', functions: ['add', 'read'], looks: ['read'] });
+  requireExactSums(history);
   const findings = createFindings('counter', kinds);
   const additions: Addition[] = [];
   const reads: Operation<unknown, number>[] = [];

@@ -37,7 +37,7 @@ export class ForeignOperations {
   private nemesisLines = 0;
   /** The latest time so far, and how often an earlier one came after it. */
   private latest = 0;
-  private origin: number | null = null;
+  private clock: ReturnType<typeof clockOf> | null = null;
   private stepsBack = 0;
 
   constructor(independence: Independence) {
@@ -105,8 +105,10 @@ export class ForeignOperations {
     this.isIndexed ??= isIndexed;
     if (isTimed !== this.isTimed) throw notOnEvery('time', isTimed);
     if (isIndexed !== this.isIndexed) throw notOnEvery('index', isIndexed);
+    // EDN keeps a number with many digits as text.
+    const time = typeof raw.time === 'string' ? Number(raw.time) || Date.parse(raw.time) : raw.time;
     if (!isTimed) raw.time = this.lines;
-    else if (typeof raw.time === 'number' && raw.time >= 0) raw.time = this.inOrder(raw.time);
+    else if (Number.isFinite(time)) raw.time = this.inOrder(time as number);
     if (!isIndexed) raw.index = this.lines;
     this.lines++;
     this.lineNumbers.add(Number(raw.index), raw.line);
@@ -114,9 +116,8 @@ export class ForeignOperations {
 
   /** The order of the lines decides, and some clocks step back: then time stands still. */
   private inOrder(given: number): number {
-    // No test takes so long: this clock counts from 1970.
-    this.origin ??= given > 1e15 ? given : 0;
-    const time = given - this.origin;
+    this.clock ??= clockOf(given);
+    const time = (given - this.clock.origin) * this.clock.nanos;
     if (time < this.latest) this.stepsBack++;
     else this.latest = time;
     return this.latest;
@@ -205,6 +206,14 @@ export class ForeignOperations {
 }
 
 const independenceHint = 'say whether values are pairs: --independent yes, or --independent no';
+
+/** Times are nanoseconds. If the first one looks like a date of this century, its size tells the unit. */
+function clockOf(first: number): { readonly origin: number; readonly nanos: number } {
+  // A whole number of that size is more likely a few seconds in nanoseconds than a date in seconds.
+  const units = Number.isInteger(first) ? [1e6, 1e3] : [1e9, 1e6, 1e3];
+  const nanos = units.find(unit => first * unit > 1.4e18 && first * unit < 4e18) ?? 1;
+  return { origin: first < 0 || first * nanos > 1e12 ? first : 0, nanos };
+}
 
 function notOnEvery(key: 'time' | 'index', isNew: boolean): Malformed {
   const message = isNew

@@ -12,6 +12,9 @@ import { memberOffset } from '../../json/scan.ts';
 import { Malformed } from '../../malformed.ts';
 import type { Block } from '../blocks.ts';
 
+/** The members that are compared. Others may be rounded, such as nanoseconds since 1970. */
+const exact = ['index', 'process', 'key', 'value'];
+
 export class Lines {
   /** The current block, and where the next line begins in it. */
   bytes: Buffer = Buffer.alloc(0);
@@ -71,8 +74,7 @@ export class Lines {
     }
     if (this.isUnterminated && !this.isWholeObject(text)) return null;
     this.refuseOtherEncodings();
-    // No verdict depends on the time, and nanoseconds since 1970 have more digits than a double.
-    const value = parseJson(text, 'time');
+    const value = parseJson(text, exact);
     if (!isJsonObject(value)) throw new Malformed('the line is not a JSON object');
     return value;
   }
@@ -85,7 +87,7 @@ export class Lines {
   /** Returns the place of an error in the last line, which must be JSON. */
   placeOf({ details }: Malformed): { readonly line: number; readonly column: number } {
     const { key, at = key?.split('.')[0], offset } = details;
-    const found = offset ?? (at === undefined ? null : memberOffset(this.text, at, 'time'));
+    const found = offset ?? (at === undefined ? null : memberOffset(this.text, at, exact));
     return { line: this.number, column: (found ?? 0) + 1 };
   }
 

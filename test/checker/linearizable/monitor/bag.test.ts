@@ -139,6 +139,11 @@ describe('the monitor judges', () => {
     expect(said(two)).toEqual({ validity: 'invalid', culprits: [0, 1, 2, 3], until: 6 });
   });
 
+  test('a value that came out after the bag was empty, with the crashed take that cannot have taken it', () => {
+    const back = [put(1, 0, 1), crashedTake(2), take(null, 3, 4), take(1, 5, 6)];
+    expect(said(back)).toEqual({ validity: 'invalid', culprits: [0, 1, 2, 3], until: 6 });
+  });
+
   test('a value that was lost before the crashed take was called', () => {
     const late = [put(1, 0, 1), take(null, 2, 3), crashedTake(4)];
     expect(said(late)).toEqual({ validity: 'invalid', culprits: [0, 1], until: 3 });

@@ -56,7 +56,14 @@ describe('the history of another tool', () => {
     const timed = (...times: string[]) =>
       json(times.map((time, process) => `"process":${process},"type":"invoke","f":"read","time":${time}`));
     expect(readText(timed('1700000000000000001', '1700000002000000001'), optional).duration).toBe(2e9);
-    expect(readText(timed('1700000000.123456789'), optional).operations).toHaveLength(1);
+    const twoSeconds = [
+      ['1700000000.500000001', '1700000002.500000001'],
+      ['1700000000000', '1700000002000,"wall":1700000002000000001'],
+      ['"2026-01-01T00:00:00Z"', '"2026-01-01T00:00:02Z"'],
+      ['-1000000000', '1000000000'],
+    ];
+    for (const times of twoSeconds) expect(readText(timed(...times), optional).duration).toBe(2e9);
+    expect(readText('{:process 0 :type :invoke :f :read :time 1700000000000000001}', optional).duration).toBe(0);
     expect(() => readText(timed('1', '1e400'), optional)).toThrow('a number of nanoseconds');
   });
 

@@ -4,6 +4,7 @@
  *
  * The queues are at the sender, with one class for each receiver. Packets to clients bypass them at full speed.
  */
+import { sum } from '../../../../base/sum.ts';
 import type { NodeName } from '../../../../base/names.ts';
 import type { LinkRule } from '../../../cluster.ts';
 import type { Peer } from './rules.ts';
@@ -54,8 +55,4 @@ function queueOf(rules: readonly LinkRule[], { address, address6 }: Peer, id: st
     ...(address6 === null ? [] : [filter(`protocol ipv6 prio 2 u32 match ip6 dst ${address6}/128`)]),
     ...(delayMs + jitterMs === 0 ? [] : [`tc qdisc add dev ${device} parent 1:${id} ${delay}`]),
   ];
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }

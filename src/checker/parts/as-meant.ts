@@ -1,0 +1,48 @@
+/**
+ * What only the whole history shows about its operations, before they are judged one by one.
+ *
+ * Appends to a log may be answered with their own entry, as in Jepsen. One `append 1 -> 1` may tell an offset just as well, so the
+ * answers are offsets if any of them differs from its entry. And a counter must not grow beyond the numbers that are exact.
+ *
+ * How it can mislead: real offsets that all equal their entries are not judged.
+ */
+import { addsExactly } from '../../base/sum.ts';
+import { absent, ColumnOperations, columnsOf } from '../../history/columns/columns.ts';
+import { allocate } from '../../history/columns/memory.ts';
+import type { History } from '../../history/history.ts';
+import { changeOf, counter } from '../../model/counter.ts';
+import { log, tellsOffset } from '../../model/log.ts';
+import type { Model } from '../../model/model.ts';
+import { UnsupportedOperation } from '../unsupported.ts';
+
+export function asMeant(model: Model, history: History): History {
+  if (model === counter) requireExactSums(history);
+  return model === log ? withoutEchoes(history) : history;
+}
+
+export function requireExactSums({ operations }: History): void {
+  // Most histories have no large number at all, which the table of their values shows at once.
+  const limit = Number.MAX_SAFE_INTEGER / operations.length;
+  if (!columnsOf(operations).values.some(value => typeof value === 'number' && Math.abs(value) > limit)) return;
+  const changes = [...operations].filter(({ f, outcome }) => f !== 'read' && outcome !== 'fail');
+  if (addsExactly(changes.map(changeOf).filter(Number.isInteger))) return;
+  throw new UnsupportedOperation('the changes of the counter together pass 2^53, so their sums are not exact', {
+    event: changes.at(-1)!.call,
+    hint: 'add smaller numbers',
+  });
+}
+
+function withoutEchoes(history: History): History {
+  const echoes: number[] = [];
+  for (const operation of history.operations) {
+    if (!tellsOffset(operation)) continue;
+    if (operation.output !== operation.input) return history;
+    echoes.push(operation.id);
+  }
+  if (echoes.length === 0) return history;
+  const columns = columnsOf(history.operations);
+  const { output } = allocate(history.operations.length);
+  output.set(columns.output);
+  for (const id of echoes) output[id] = absent;
+  return { ...history, operations: new ColumnOperations({ ...columns, output }) };
+}
