@@ -1,6 +1,7 @@
 /**
  * What a run came to, in the words in which somebody repeats it: the first line of every report.
  */
+import { sum } from '../base/sum.ts';
 import { cut, showCount } from '../base/text.ts';
 import { nodeDied } from '../checker/violations.ts';
 import type { Judgement } from '../judge/judging.ts';
@@ -35,7 +36,11 @@ function whatCameInstead({ coverage, diagnosis }: Pick<Judgement, 'coverage' | '
   const failed = asked.flatMap(([name, { ok }]) => (ok === 0 ? [name] : []));
   if (failed.length === 0) return null;
   const what = failed.length === asked.length ? 'operation' : failed.join(' or ');
-  const error = diagnosis.errors.find(({ functions }) => functions.some(name => failed.includes(name)));
+  const total = sum(failed.map(name => coverage.functions[name]!.asked));
+  // An error that other operations had too, or only a few of these, is not the reason.
+  const error = diagnosis.errors.find(
+    ({ functions, count }) => functions.every(name => failed.includes(name)) && 3 * count > total,
+  );
   const came = error ? `: ${showCount(error.count)} × ${cut(error.text, longestError)}` : '';
   return `No ${what} succeeded${came}`;
 }

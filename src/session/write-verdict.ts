@@ -23,12 +23,13 @@ export function writeVerdict(path: string, { facts, ...judged }: JudgedRun): voi
 
 /** What is known of a history, as plain data. */
 export function verdictRecord({ judgement, verdict }: Omit<JudgedRun, 'facts'>): Omit<StoredVerdict, 'facts'> {
-  const { operationCount, duration, header, truncated, notes } = judgement;
+  const { operationCount, duration, phases, header, truncated, notes } = judgement;
+  const begin = phases.find(({ name }) => name === 'main')?.time ?? 0;
   return {
     ...verdict,
     history: {
       operations: operationCount,
-      durationMs: duration / nanosPerMs,
+      durationMs: (duration - begin) / nanosPerMs,
       startedAt: header.startedAt,
       ...(truncated === null ? {} : { truncated }),
       ...(notes.length === 0 ? {} : { notes }),

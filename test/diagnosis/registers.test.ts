@@ -39,7 +39,7 @@ test('a value that all replicas lack in the end is lost, with the partition in w
     "lost-write
     n3 acknowledged write 2 on key x at 0.005 s, during fault #1 (partition n1,n2|n3).
     The majority of the nodes was on the other side.
-    In the end, all 3 replicas return 1, an older value that nothing wrote again."
+    In the end, all 3 replicas return 1, an older value that no operation wrote again."
   `);
 });
 

@@ -3,6 +3,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
+import { headlineOf } from '../../src/gate/headline.ts';
 import { parseThreshold } from '../../src/gate/thresholds.ts';
 import { conclude, gravest } from '../../src/gate/verdict.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
@@ -111,4 +112,18 @@ describe('the exit code of several histories', () => {
     expect(gravest([0, 0])).toBe(0);
     expect(gravest([])).toBe(0);
   });
+});
+
+test('the headline of a vacuous run names only an error that explains it', () => {
+  const headline = (count: number, ...functions: string[]) =>
+    headlineOf('vacuous', {
+      results: [],
+      coverage: { functions: { add: { asked: 96, ok: 0 }, read: { asked: 50, ok: 45 } } },
+      diagnosis: { errors: [{ text: 'no quorum', count, functions }] },
+    } as unknown as Judgement);
+  expect([headline(90, 'add'), headline(19, 'add'), headline(90, 'add', 'read')]).toEqual([
+    'No add succeeded: 90 × no quorum',
+    'No add succeeded',
+    'No add succeeded',
+  ]);
 });

@@ -37,7 +37,7 @@ test('says what went wrong, and shows it by node, with the cut between those tha
   expect(await page.textContent('.banner .word')).toBe('FAIL');
   expect(await page.textContent('h1')).toBe('Acknowledged writes were lost');
   expect(await page.textContent('.banner .sentence')).toContain(
-    'In the end, all 3 replicas return 1, an older value that nothing wrote again.',
+    'In the end, all 3 replicas return 1, an older value that no operation wrote again.',
   );
   const texts = (selector: string): Promise<string[]> => page.locator(`.finding-picture ${selector}`).allTextContents();
   expect(await texts('.node')).toEqual(['n1', 'n2', 'n3']);

@@ -10,7 +10,7 @@ import { includes, type Level, levels } from './levels.ts';
 import { judgeLists } from './lists/judge-lists.ts';
 import { readTransactions } from './read-transactions.ts';
 import { judgeRegisters } from './registers/judge-registers.ts';
-import type { Transactions } from './columns.ts';
+import { fail, type Transactions } from './columns.ts';
 import type { IsolationVerdict, TransactionAnomaly } from './verdict.ts';
 
 /** Valid when the transactions keep to one of the levels that are asked for. */
@@ -38,7 +38,7 @@ function resultOf(transactions: Transactions, verdict: IsolationVerdict, asked: 
   const common = {
     checker: 'isolation',
     levels: judged,
-    summary: summaryOf(judged, transactions.count, asked),
+    summary: summaryOf(judged, transactions.outcome.filter(outcome => outcome !== fail).length, asked),
     stats: { operations: transactions.count, accesses: transactions.kind.length },
   };
   const answers = asked.map(level => verdict.levels[level]);

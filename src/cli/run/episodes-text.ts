@@ -81,7 +81,8 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     ];
   });
   const perHour = showCount(Math.round((runs.length / elapsedMs) * hourMs));
-  const starved = repeated === 0 ? '' : `; ${showCount(repeated)} had to be repeated because this machine was too busy`;
+  const starved =
+    repeated === 0 ? '' : `; ${countOf(repeated, 'attempt')} had to be repeated because this machine was too busy`;
   return [
     '',
     inColumns(rows),

@@ -7,7 +7,8 @@
  *
  * How it can mislead: the leader of a stream answers reads from its own state. One that was cut off does not know yet that
  * another leads, so its reads are stale (`reads=leader`). `reads=confirmed` writes what was read once more, on condition that it
- * is still the last, and so needs a majority. When somebody was faster, it reads again: nothing of that changes a value.
+ * is still the last, and so needs a majority. When somebody was faster, it reads again. That changes no value, unless the server
+ * gets the condition wrong, as 2.9.10 does: then it can overwrite a newer write.
  */
 import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
 import { DefiniteError, withoutEffect } from '../client.ts';

@@ -3,6 +3,7 @@
  * folders that a service may write to.
  */
 
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { isAbsolute, resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
@@ -98,6 +99,10 @@ function shortMount(field: Field, context: VolumeContext): Mount {
   const chosen = mode.split(',');
   if (more.length > 0 || !chosen.every(word => modes.includes(word))) {
     throw invalidValue(field, `${JSON.stringify(text)} is not a volume`, 'write source:/target, or source:/target:ro');
+  }
+  // Docker would make a folder of that name, and leave it there.
+  if (chosen.includes('ro') && /^\..*\/[^/]+\.\w+$/.test(source) && !existsSync(resolvedPath(source, context))) {
+    throw invalidValue(field, `there is no file ${source}`, 'correct the path, which is relative to this file');
   }
   const isPath = /^[./~]/.test(source);
   return {

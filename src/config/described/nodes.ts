@@ -161,7 +161,8 @@ function nodeNames(field: Field, { services, replicas }: Compose): readonly Node
 }
 
 function dataOf(field: Field, nodes: readonly NodeName[]): ReadonlyMap<string, string> {
-  const entries = [...membersOf(field, nodes)];
+  const entries =
+    typeof field.value === 'string' ? nodes.map(name => [name, field] as const) : [...membersOf(field, nodes)];
   return new Map(entries.map(([name, path]) => [name, absoluteOf(path)]));
 }
 

@@ -60,7 +60,7 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
     const isMinority = causes.during === 'promised' && sides.isCutOff(promise);
     const minority = isMinority ? ['The majority of the nodes was on the other side.'] : [];
     const older = clue.version.writer
-      ? 'an older value that nothing wrote again'
+      ? 'an older value that no operation wrote again'
       : 'as if nothing had ever been written';
     const ending = isSettled
       ? `In the end, ${replicas(settled)} ${settled.length === 1 ? 'returns' : 'return'} ${old}, ${older}.`

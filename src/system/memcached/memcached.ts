@@ -19,7 +19,7 @@ export const memcached = {
   summary: 'memcached, a single server that keeps everything in memory',
   expected: {
     keeps: 'linearizable reads and writes, until it is killed',
-    breaks: { finds: 'stale reads', nemesis: 'kill-one' },
+    breaks: { finds: 'lost writes', nemesis: 'kill-one' },
   },
   settings,
   // No kill: it would fail every run.

@@ -5,6 +5,7 @@
  * Nobody promotes the standby: it shows what reads from a copy are like.
  */
 import { z } from 'zod';
+import { OrdealError } from '../../base/errors.ts';
 import { postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { imageSetting } from '../docker/version.ts';
@@ -53,7 +54,7 @@ export const postgres = {
 function pod({
   node,
   nodes,
-  settings: { image, standby, 'synchronous-commit': synchronous },
+  settings: { image, standby, lock, 'synchronous-commit': synchronous },
 }: PodContext<Settings>): NodeSpec {
   const [first] = nodes;
   const expected = standby === 'on' ? 2 : 1;
@@ -61,6 +62,12 @@ function pod({
     throw unsupportedNodes(
       `postgres with standby=${standby} has ${expected} nodes, and ${nodes.length} were asked for`,
     );
+  }
+  if (standby === 'on' && lock !== 'none') {
+    throw new OrdealError('a standby cannot lock rows', {
+      code: 'BAD_SETTING',
+      hint: 'leave out standby=on or lock=for-update',
+    });
   }
   return server({
     image,

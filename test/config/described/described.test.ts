@@ -249,7 +249,7 @@ volumes: {a: , b: , c: }
   const text = `system:
   compose: compose.yml
   nodes: [b, a]
-  data: {a: /data, b: /data}
+  data: /data
   ready: {http: /ready, status: [200, 503], within: 2m}
 ${client}`;
 
@@ -326,6 +326,10 @@ describe('mistakes in a description', () => {
     [
       '{image: a, client: etcd, data: data}',
       'data: "data" is not an absolute path in the container at run.yaml:1:40 (key system.data)',
+    ],
+    [
+      '{image: a, client: etcd, volumes: ["./sever.hcl:/s.hcl:ro"]}',
+      'volumes: there is no file ./sever.hcl at run.yaml:1:44 (key system.volumes[0]); correct the path, which is relative to this file',
     ],
     [
       '{image: a, client: etcd, volumes: [x:/y]}',
