@@ -87,7 +87,9 @@ function check(history: History): CheckResult {
       ...afterMs,
     },
     summary: [
-      nodes.length === 1 ? 'the only replica answered' : `all ${nodes.length} replicas converged${when}`,
+      nodes.length === 1
+        ? 'the only replica answered'
+        : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
       ...notes,
     ].join('; '),
     missing: isCutShort

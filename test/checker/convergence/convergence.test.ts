@@ -7,8 +7,8 @@ import { explanations, shortVerdict, verdictOf } from '../verdicts.ts';
 const nodes = ['n1', 'n2', 'n3'];
 
 /** The phases up to the final reads: healed at 0.1 s. */
-function healed(workload = 'lww-map'): Story {
-  return new Story(workload, nodes).phase('main').phase('heal').phase('settle').phase('final-reads');
+function healed(workload = 'lww-map', names = nodes): Story {
+  return new Story(workload, names).phase('main').phase('heal').phase('settle').phase('final-reads');
 }
 
 function round(story: Story, ...values: readonly unknown[]): Story {
@@ -32,6 +32,12 @@ describe('replicas that agree', () => {
       summary: 'all 3 replicas converged 1.000 s after healing',
       stats: { convergedMs: 1000 },
     });
+  });
+
+  test('are called both when there are two', () => {
+    expect(verdictOf(convergence, round(healed('lww-map', ['n1', 'n2']), 5, 5).history()).summary).toBe(
+      'both replicas converged (first check)',
+    );
   });
 
   test('a missing value and null are the same', () => {
