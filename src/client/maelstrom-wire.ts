@@ -1,7 +1,8 @@
 /**
  * The requests and replies of the Maelstrom protocol for each operation of each workload.
  *
- * Source: Maelstrom, `doc/workloads.md`; `lww-map` was added by ordeal.
+ * Source: Maelstrom, `doc/workloads.md`; `lww-map` was added by ordeal. A list or map that is `null` is empty, because
+ * Go writes them so.
  */
 import { isJsonObject } from '../base/json-object.ts';
 import type { Completion, Invocation } from '../history/event.ts';
@@ -150,13 +151,13 @@ function refusedCas(error: ProtocolError['name'], { value }: Invocation): Comple
 }
 
 function list(reply: Body, field: string): readonly unknown[] {
-  const value = reply[field];
+  const value = reply[field] === null ? [] : reply[field];
   if (!Array.isArray(value)) throw new Malformed(`its "${field}" is not an array`);
   return value;
 }
 
 function record(reply: Body, field: string): Readonly<Record<string, unknown>> {
-  const value = reply[field];
+  const value = reply[field] === null ? {} : reply[field];
   if (!isJsonObject(value)) throw new Malformed(`its "${field}" is not an object`);
   return value;
 }
@@ -173,8 +174,8 @@ function offset(value: unknown, what: string): number {
 
 /** `{"k1": [[0, "a"], [1, "b"]]}`. */
 function logs(reply: Body): Readonly<Record<string, unknown>> {
-  const messages = record(reply, 'msgs');
-  for (const [key, pairs] of Object.entries(messages)) {
+  const messages = Object.entries(record(reply, 'msgs')).map(([key, pairs]) => [key, pairs ?? []] as const);
+  for (const [key, pairs] of messages) {
     if (!Array.isArray(pairs)) throw new Malformed(`its messages of ${JSON.stringify(key)} are not an array`);
     for (const pair of pairs as readonly unknown[]) {
       if (!Array.isArray(pair) || pair.length !== 2) {
@@ -183,5 +184,5 @@ function logs(reply: Body): Readonly<Record<string, unknown>> {
       offset(pair[0], `an offset among the messages of ${JSON.stringify(key)}`);
     }
   }
-  return messages;
+  return Object.fromEntries(messages);
 }

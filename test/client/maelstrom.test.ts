@@ -161,6 +161,24 @@ describe('the Maelstrom protocol', () => {
       'ok [["r",3,1]]',
     ]);
   });
+
+  test('has null for an empty list or map, as Go writes them', async () => {
+    const offsets = { type: 'list_committed_offsets_ok', offsets: null };
+    const cases: Case[] = [
+      { workload: 'broadcast', f: 'read', reply: { type: 'read_ok', messages: null } },
+      { workload: 'g-set', f: 'read', reply: { type: 'read_ok', value: null } },
+      { workload: 'kafka', f: 'poll', value: {}, reply: { type: 'poll_ok', msgs: null } },
+      { workload: 'kafka', f: 'poll', value: {}, reply: { type: 'poll_ok', msgs: { k: null, l: [[0, null]] } } },
+      { workload: 'kafka', f: 'list_committed_offsets', value: ['k'], reply: offsets },
+    ];
+    expect(await Promise.all(cases.map(outcome))).toEqual([
+      'ok []',
+      'ok []',
+      'ok {}',
+      'ok {"k":[],"l":[[0,null]]}',
+      'ok {}',
+    ]);
+  });
 });
 
 describe('errors', () => {
