@@ -1,8 +1,8 @@
 /**
  * Process groups, as the operating system sees them.
  *
- * Every node leads a group of its own. So a signal reaches a wrapper script and the program that it started, and Ctrl-C
- * in the terminal reaches neither.
+ * Every node leads a group and a session of its own. So a signal reaches a wrapper script and the program that it started, and
+ * Ctrl-C in the terminal reaches neither. On Linux, other groups of the session (`timeout` makes one) count as part of the group.
  *
  * How it can mislead: a process that starts its own session (a daemon) leaves the group, and nothing here finds it. A
  * zombie still has its pid and its group, but counts as dead, because only its parent can remove it.
@@ -18,8 +18,14 @@ const hasGroups = process.platform !== 'win32';
 
 /** Returns whether the group exists and was sent the signal. */
 export function signalGroup(leader: number, signal: GroupSignal): boolean {
+  const groups = new Set([leader, ...(onLinux ? groupsOfSession(leader) : [])]);
+  return [...groups].map(group => sendSignal(hasGroups ? -group : group, signal)).includes(true);
+}
+
+/** Returns whether the process exists and was sent the signal. A negative number stands for a group. */
+export function sendSignal(target: number, signal: GroupSignal): boolean {
   try {
-    return process.kill(hasGroups ? -leader : leader, signal);
+    return process.kill(target, signal);
   } catch {
     return false;
   }
@@ -39,14 +45,9 @@ export async function processStatus(pid: number): Promise<ProcessStatus> {
 
 /** Whether all processes of the group have ended. Zombies do not count. */
 export async function isGroupGone(leader: number): Promise<boolean> {
+  if (onLinux) return groupsOfSession(leader).length === 0;
   if (!exists(hasGroups ? -leader : leader)) return true;
   if (!hasGroups) return false;
-  if (onLinux) {
-    return !allPids().some(pid => {
-      const stat = readStat(pid);
-      return stat?.group === leader && statusOf(stat.state) !== 'dead';
-    });
-  }
   const members = (await ps(['-A', '-o', 'pgid=,stat='])).split('\n').map(line => line.trim().split(/\s+/));
   return !members.some(([group, state]) => group === String(leader) && statusOf(state ?? '') !== 'dead');
 }
@@ -59,6 +60,12 @@ export async function processTree(root: number): Promise<readonly number[]> {
     : (await ps(['-A', '-o', 'pid=,ppid='])).split('\n').map(line => line.trim().split(/\s+/).map(Number));
   for (const member of tree) for (const [pid, parent] of all) if (pid && parent === member) tree.add(pid);
   return [...tree];
+}
+
+/** The group of each process of the session that is not dead. */
+function groupsOfSession(leader: number): readonly number[] {
+  const stats = allPids().map(readStat);
+  return stats.flatMap(stat => (stat?.session === leader && statusOf(stat.state) !== 'dead' ? [stat.group] : []));
 }
 
 function allPids(): readonly number[] {
@@ -89,6 +96,7 @@ interface Stat {
   readonly state: string;
   readonly parent: number;
   readonly group: number;
+  readonly session: number;
   readonly startTime: string;
 }
 
@@ -97,7 +105,8 @@ function readStat(pid: number): Stat | null {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    return { state: fields[0] ?? '', parent: Number(fields[1]), group: Number(fields[2]), startTime: fields[19] ?? '' };
+    const [parent = 0, group = 0, session = 0] = fields.slice(1, 4).map(Number);
+    return { state: fields[0] ?? '', parent, group, session, startTime: fields[19] ?? '' };
   } catch {
     return null;
   }

@@ -4,6 +4,8 @@
  *
  * The process writes to the file directly. So nothing is lost when the harness is busy or dies, and the process never waits for
  * the harness. Both append, so they do not overwrite each other's lines.
+ *
+ * How it can mislead: a process that opens the file anew, as `echo > /dev/stderr` does on Linux, empties it.
  */
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -15,8 +17,9 @@ export class ProcessLog implements Disposable {
   readonly path: string;
   /** The open file, for the process to write to. */
   readonly descriptor: number;
-  /** Where the output since the last start begins and, once the process has ended, where it ends. */
-  private begin = 0;
+  /** The line of the harness after which the output since the last start begins. */
+  private begin = '';
+  /** Where that output ends, once the process has ended. */
   private end: number | null = null;
   private closed = false;
 
@@ -32,24 +35,23 @@ export class ProcessLog implements Disposable {
     const size = this.size();
     this.end = kind === 'end' ? size : null;
     const partial = size > 0 && this.read(size - 1, 1) !== '\n';
+    const line = `--- ordeal ${wallTime()} ${text} ---\n`;
     try {
-      writeSync(this.descriptor, `${partial ? '\n' : ''}--- ordeal ${wallTime()} ${text} ---\n`);
+      writeSync(this.descriptor, partial ? `\n${line}` : line);
     } catch {
       // The disk is full. The run will report that where it matters.
     }
-    if (kind === 'begin') this.begin = this.size();
+    if (kind === 'begin') this.begin = line;
   }
 
   /** The last lines that the process has written since it was last started. */
   tail(lines: number): string {
     if (this.closed) return '';
     const end = this.end ?? this.size();
-    const from = Math.max(this.begin, end - tailBytes);
-    return this.read(from, end - from)
-      .trimEnd()
-      .split('\n')
-      .slice(-lines)
-      .join('\n');
+    const from = Math.max(0, end - tailBytes);
+    const text = this.read(from, end - from);
+    const output = text.includes(this.begin) ? text.slice(text.indexOf(this.begin) + this.begin.length) : text;
+    return output.trimEnd().split('\n').slice(-lines).join('\n');
   }
 
   [Symbol.dispose](): void {

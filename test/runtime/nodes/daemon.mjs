@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
 const [where, when, ...rest] = process.argv.slice(2);
-const echo = fileURLToPath(new URL('echo.mjs', import.meta.url));
+const echo = fileURLToPath(new URL('stubborn.mjs', import.meta.url));
 process.on('SIGUSR2', () => process.exit(0));
 spawn(process.execPath, [echo, ...rest], { stdio: 'inherit', detached: where === 'session' });
 if (when === 'early') process.exit(0);

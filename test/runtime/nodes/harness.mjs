@@ -10,10 +10,11 @@ const { Random } = await import(`${build}base/random.js`);
 const { systemClock } = await import(`${build}base/time.js`);
 
 const stubborn = fileURLToPath(new URL('stubborn.mjs', import.meta.url));
-const wrapper = fileURLToPath(new URL('wrapper.mjs', import.meta.url));
+// With job control, the child of the shell gets a process group of its own.
+const wrapper = ['bash', '-c', 'set -m; "$@" & wait', 'bash'];
 const cluster = await StdioCluster.start({
   nodes: ['n1', 'n2', 'n3'],
-  command: node => [process.execPath, ...(node === 'n3' ? [wrapper] : []), stubborn, mark],
+  command: node => [...(node === 'n3' ? wrapper : []), process.execPath, stubborn, mark],
   directory,
   random: Random.fromSeed(1),
   clock: systemClock(),

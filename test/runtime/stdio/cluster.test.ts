@@ -35,6 +35,11 @@ function marksOf(node: NodeName): string[] {
   return lines.filter(line => line.startsWith('--- ordeal')).map(line => line.replace(/ \d{4}-\S+/, ''));
 }
 
+/** A script in which `"$@"` is this node of the tests. */
+function wrapped(script: string, name: string, ...rest: readonly string[]): readonly string[] {
+  return ['bash', '-c', script, 'bash', ...nodeCommand(place, name, ...rest)];
+}
+
 async function refusal(starting: Promise<StdioCluster>): Promise<OrdealError> {
   const error = await starting.then(
     cluster => cluster[Symbol.asyncDispose](),
@@ -96,6 +101,22 @@ describe('a node that does not start is reported:', () => {
     expect(error.place).toEqual({ file: join(place.directory, 'nodes', 'n1.log') });
   });
 
+  test.each(['starting', 'starting '.repeat(100).trim()])('it empties its log by opening it anew (%#)', async line => {
+    const error = await start('bash', '-c', `echo ${line} > /dev/stderr; exit 3`);
+    expect(error.message).toBe(`n1 exited with code 3 before it was ready: ${line}`);
+  });
+
+  test.skipIf(process.platform !== 'linux').each(['< /dev/stdin', '> /dev/stdout'])(
+    'it opens one of its streams by name: %s',
+    async redirection => {
+      const error = await start('bash', '-c', `LC_ALL=C; cat ${redirection}`);
+      expect([error.code, error.hint]).toEqual([
+        'NODE_EXITED',
+        'standard input and output are sockets, which cannot be opened as /dev/stdin or /dev/stdout: use them as they are, or put pipes between: cat | ./node | cat',
+      ]);
+    },
+  );
+
   test('it answers and exits at once, which is reported as a failed start or as a crash', async () => {
     const starting = startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'answers-and-exits') });
     const told = await starting.then(
@@ -114,11 +135,13 @@ describe('a node that does not start is reported:', () => {
     ['group', 'late'],
     ['session', 'early'],
     ['session', 'late'],
+    ['group', 'after a request'],
   ])('it goes into the background (%s, %s), which is always wrong usage', async (where, when) => {
     const starting = startCluster(place, { command: () => nodeCommand(place, 'daemon.mjs', where, when) });
     const ended = starting.then(async cluster => {
       const { pid } = await cluster.processes.inspect('n1');
-      if (when === 'late') process.kill(pid as number, 'SIGUSR2');
+      if (when === 'after a request') await cluster.endpoint().rpc('n1', { type: 'echo' });
+      if (when !== 'early') process.kill(pid as number, 'SIGUSR2');
       await cluster.crashed;
       await cluster[Symbol.asyncDispose]();
     });
@@ -320,6 +343,18 @@ describe('a node', () => {
     expect(await ask({ type: 'exit', code: 0 })).toBe('n1 exited with code 0: panic: it was asked to');
   });
 
+  test.each(['> /dev/null', ''])(
+    'that dies after it has served is reported as dead, although its script leaves a helper behind (%#)',
+    async redirection => {
+      const script = `sleep 1000 ${redirection} & "$@" | cat`;
+      await using cluster = await startCluster(place, { command: () => wrapped(script, 'broken.mjs', 'on-request') });
+      const client = cluster.endpoint();
+      await client.rpc('n1', { type: 'echo' });
+      client.rpc('n1', { type: 'exit', code: 7 }).catch(() => undefined);
+      expect(await cluster.crashed).toBe('n1 exited with code 0: panic: it was asked to');
+    },
+  );
+
   test('that prints a line that is not a message is reported, with the reason', async () => {
     const hint = '(nodes must log to stderr; stdout is for messages, one JSON object per line)';
     const lines = {
@@ -380,10 +415,14 @@ describe('the processes of a node', () => {
     });
   });
 
-  test('are killed, paused and resumed together with the wrapper that started them', async () => {
-    await using cluster = await startCluster(place, {
-      command: () => [process.execPath, nodePath('wrapper.mjs'), nodePath('stubborn.mjs'), place.mark],
-    });
+  test.each([
+    ['its process group', '"$@"; exit'],
+    [
+      'another process group',
+      'python3 -c "import os, sys; os.setpgid(0, 0); os.execv(sys.argv[1], sys.argv[1:])" "$@"; exit',
+    ],
+  ])('are killed, paused and resumed together with the wrapper that started them in %s', async (_, script) => {
+    await using cluster = await startCluster(place, { command: () => wrapped(script, 'stubborn.mjs') });
     const members = (): number[] => processesWith(place.mark).map(({ pid }) => pid);
     const states = (): Promise<string[]> => Promise.all(members().map(processStatus));
     expect(members().length).toBe(2);

@@ -19,6 +19,8 @@ interface Subject {
 const shownLines = 10;
 const shownCharacters = 200;
 const foregroundHint = 'a node must stay in the foreground: no daemon mode, and exec instead of & in a script';
+const socketsHint =
+  'standard input and output are sockets, which cannot be opened as /dev/stdin or /dev/stdout: use them as they are, or put pipes between: cat | ./node | cat';
 
 /** The command could not be run. */
 export function notStarted({ name, command }: Subject, cause: NodeJS.ErrnoException): OrdealError {
@@ -28,9 +30,11 @@ export function notStarted({ name, command }: Subject, cause: NodeJS.ErrnoExcept
 
 /** The node exited before it had answered `init`. */
 export function endedEarly(subject: Subject, ending: Ending): OrdealError {
+  const opensSocket = /^(?=.*\/dev\/std(in|out)).*no such device or address/im.test(subject.log.tail(shownLines));
+  const byHand = `${ending.exitCode === 0 ? `${foregroundHint}; ` : ''}run it by hand: ${subject.command.join(' ')}`;
   return new OrdealError(endedSentence(subject, ending, ' before it was ready'), {
     code: 'NODE_EXITED',
-    hint: `${ending.exitCode === 0 ? `${foregroundHint}; ` : ''}run it by hand: ${subject.command.join(' ')}`,
+    hint: opensSocket ? socketsHint : byHand,
     place: { file: subject.log.path },
   });
 }

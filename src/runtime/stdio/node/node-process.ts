@@ -9,6 +9,7 @@ import type { Writable } from 'node:stream';
 import type { Nanos, NodeName } from '../../../base/names.ts';
 import { type Clock, nanosPerMs, repeatUntil, withDeadline } from '../../../base/time.ts';
 import { startChild } from '../../processes/child.ts';
+import { endDaemons } from '../../processes/leftovers.ts';
 import { isGroupGone, signalGroup } from '../../processes/process-group.ts';
 import type { ReaperLink } from '../../processes/reaper-link.ts';
 import { LineSplitter } from './lines.ts';
@@ -20,6 +21,8 @@ export interface NodeProcessOptions {
   readonly logDescriptor: number;
   readonly clock: Clock;
   readonly reaper: ReaperLink;
+  /** Whether the node has answered a request after it got ready, in this process or an earlier one. */
+  readonly hasServed: () => boolean;
   /** Called with each line of standard output, newline included. */
   readonly onLine: (line: Buffer) => void;
   /** Called with what it printed after its last newline, if it ended by itself. */
@@ -35,7 +38,10 @@ export interface Ending {
   readonly cause: NodeJS.ErrnoException | null;
   /** A process of its group could not be killed in time, because it hangs in the kernel. */
   readonly survivors: boolean;
-  /** It exited with code 0, while another process of its group ran on, or one that had its standard output. */
+  /**
+   * It exited with code 0, while a process ran on that had its standard input. Before the node has served, any process of its
+   * group counts, and any that had its standard output; later these are taken for helpers of a node that died.
+   */
   readonly wentToBackground: boolean;
 }
 
@@ -139,12 +145,18 @@ export class NodeProcess {
         resolve([code, name]);
       });
     });
+    // Writing, even of nothing, fails at once when no process has the other end.
+    this.stdin.write('');
+    const isInputOpen = this.stdin.writable;
     const leftOthers = exitCode === 0 && !(await isGroupGone(pid));
     if (exitCode !== 0) this.stdin.destroy();
-    signalGroup(pid, 'SIGKILL');
-    const { clock, reaper, onRest } = this.options;
+    const { node, clock, reaper, hasServed, onRest } = this.options;
     const wait = { clock, withinMs: groupMs, everyMs: 5 };
-    const groupIsGone = await repeatUntil(wait, () => isGroupGone(pid), Boolean);
+    const killRest = (): Promise<boolean> => {
+      signalGroup(pid, 'SIGKILL');
+      return isGroupGone(pid);
+    };
+    const groupIsGone = await repeatUntil(wait, killRest, Boolean);
     const limit = { clock, deadlineMs: drainMs, what: 'the rest of the output' };
     const isOutputOpen = await withDeadline(limit, () => drained).then(
       () => false,
@@ -156,7 +168,8 @@ export class NodeProcess {
     // A line that a kill has cut off was never sent.
     if (rest && !this.killed) onRest(rest);
     if (groupIsGone) reaper.forget(pid);
-    const wentToBackground = leftOthers || (exitCode === 0 && isOutputOpen);
+    const wentToBackground = exitCode === 0 && (isInputOpen || (!hasServed() && (leftOthers || isOutputOpen)));
+    if (wentToBackground) await endDaemons(node);
     return { exitCode, signal, cause: null, survivors: !groupIsGone, wentToBackground };
   }
 }

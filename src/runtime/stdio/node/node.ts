@@ -46,6 +46,7 @@ export class StdioNode {
   private readonly options: NodeOptions;
   private child: NodeProcess | null = null;
   private ready = false;
+  private hasServed = false;
   /** Messages of other nodes that wait; null when the process has answered `init`. */
   private waiting: (string | Buffer)[] | null = null;
   private closed = false;
@@ -177,6 +178,7 @@ export class StdioNode {
       logDescriptor: this.log.descriptor,
       clock,
       reaper,
+      hasServed: () => this.hasServed,
       onLine: line => this.receive(line),
       onRest: rest => this.receiveRest(rest),
       onOverlong: start => this.broken(start.toString(), 'has more than 64 MB, the most that a message may have'),
@@ -191,6 +193,7 @@ export class StdioNode {
   private receive(line: Buffer): void {
     const text = line.toString();
     const message = parseMessage(text);
+    this.hasServed ||= this.ready && typeof message !== 'string' && 'in_reply_to' in message.body;
     if (typeof message !== 'string') this.options.onMessage(message, line);
     else if (text.trim() !== '') this.broken(text, message);
   }
