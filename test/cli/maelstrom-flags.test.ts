@@ -1,5 +1,8 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { asTest, fromMaelstrom } from '../../src/cli/run/maelstrom-flags.ts';
+import { workplace } from '../runtime/stdio/fixture.ts';
 
 const translated = (line: string): string => fromMaelstrom(line.split(' ')).join(' ');
 
@@ -14,6 +17,10 @@ test('the flags of maelstrom test are understood', () => {
   );
   expect(translated('-w txn-list-append')).toBe('-w list-append');
   expect(translated('--nodes n1,n2 --test-count 3 --rate 0.5 --log-net-send')).toBe('--nodes 2 --runs 3 --rate 1');
+  expect(translated('--nodes a,b --nodes n1 --nodes three --nodes 3,5')).toBe(
+    '--nodes 2 --nodes 1 --nodes three --nodes 3,5',
+  );
+  expect(translated('--node-count 3 --nodes n1')).toBe('--nodes 3 --nodes 3');
   expect(translated('--rate 1/10 --rate 25/2 --rate 1/0')).toBe('--rate 1 --rate 13 --rate 1/0');
   expect(translated('--consistency-models strong-serializable')).toBe('--consistency strict-serializable');
   expect(translated('--consistency-models read-uncommitted')).toBe(
@@ -43,4 +50,28 @@ test('the command "test" has no faults unless they are asked for', () => {
     ['--nemesis', 'partition'],
     ['--nemesis=partition'],
   ]);
+});
+
+test.each([
+  ['--bin ./node', ['--bin', './node']],
+  ['--bin ./node --rate 9', ['--bin', './node', '--rate', '9']],
+  ['--bin package.json', ['--bin', './package.json']],
+  ['--bin src', ['--bin', 'src']],
+  ['--bin=./node a b -w echo --log-stderr c -- -d', ['--bin', './node a b c -d', '-w', 'echo']],
+])('"test %s" has the defaults of Maelstrom, and finds the program and its arguments as it does', (line, flags) => {
+  const defaults = ['--nemesis', 'none', '--rate', '5', '--latency', 'constant:0ms'];
+  expect(fromMaelstrom(asTest(line.split(' ')))).toEqual([...defaults, ...flags]);
+});
+
+test('the command "test" takes the path of a file as one word, and anything else as a command line', () => {
+  using place = workplace();
+  const file = join(place.directory, 'my node');
+  writeFileSync(file, '');
+  const commands = [file, 'python3 node.py'].map(bin => fromMaelstrom(asTest(['--bin', bin])).at(-1));
+  expect(commands).toEqual([`'${file}'`, 'python3 node.py']);
+});
+
+test('the command "test" refuses a rate of 0, which means no requests to Maelstrom and full speed to "run"', () => {
+  expect(() => asTest(['--bin', './node', '--rate=0'])).toThrow('--rate 0 of Maelstrom has no counterpart here');
+  expect(translated('--rate 0')).toBe('--rate 0');
 });

@@ -5,6 +5,7 @@
  *     -w broadcast --bin ./node --node-count 5 --time-limit 20 --nemesis partition --latency 100 -- --verbose
  *     -w broadcast --bin './node --verbose' --nodes 5 --time-limit 20s --nemesis partition-random-halves --latency constant:100ms
  */
+import { existsSync, statSync } from 'node:fs';
 import { conflict } from '../../base/errors.ts';
 import { shellWord } from '../../base/text.ts';
 
@@ -27,7 +28,10 @@ const translations: Readonly<Record<string, (value: string, all: Words) => Words
   '--workload': name => ['--workload', withoutPrefix(name)],
   '--topology': name => ['--topology', name === 'tree' ? 'tree2' : name],
   '--nemesis': name => ['--nemesis', name === 'partition' ? 'partition-random-halves' : name],
-  '--nodes': nodes => ['--nodes', /^[a-z]\w*\d(,[a-z]\w*\d)*$/i.test(nodes) ? String(nodes.split(',').length) : nodes],
+  '--nodes'(nodes, all) {
+    const areNames = /^[a-z][\w.-]*(\d|(,[a-z][\w.-]*)+)$/i.test(nodes);
+    return ['--nodes', valueOf('--node-count', all) ?? (areNames ? String(nodes.split(',').length) : nodes)];
+  },
   '--test-count': count => ['--runs', count],
   '--rate'(rate) {
     const [, count, seconds = 1] = /^(\d*\.?\d+)(?:\/([1-9]\d*))?$/.exec(rate) ?? [];
@@ -55,23 +59,37 @@ const translations: Readonly<Record<string, (value: string, all: Words) => Words
 };
 
 export function fromMaelstrom(words: Words): Words {
-  const all = words.flatMap(word => (/^--[\w-]+=/.test(word) ? splitOnce(word) : [word]));
-  const own = all.includes('--bin') && all.includes('--') ? all.slice(0, all.indexOf('--')) : all;
+  const all = words.flatMap(splitOnce);
+  const own = flagsIn(all);
   const result: string[] = [];
   for (let at = 0; at < own.length; at++) {
     const word = own[at] as string;
     const translate = Object.hasOwn(translations, word) ? translations[word] : undefined;
-    // The logs of the nodes and their messages are always kept.
-    if (/^--log-(stderr|net-send|net-recv)$/.test(word)) continue;
     if (translate && at + 1 < own.length) result.push(...translate(own[++at] as string, all));
     else result.push(word);
   }
-  return result;
+  return own.includes('--bin') || !all.includes('--') ? result : [...result, '--', ...argumentsIn(all)];
 }
 
-/** `ordeal test` is `ordeal run` as Maelstrom does it: without faults unless they are asked for. */
+/** `ordeal test` is `ordeal run` as Maelstrom does it: without faults unless they are asked for, and with its defaults. */
 export function asTest(words: Words): Words {
-  return words.some(word => /^(-n|--nemesis(=.*)?)$/.test(word)) ? words : ['--nemesis', 'none', ...words];
+  const all = words.flatMap(splitOnce);
+  const own = flagsIn(all);
+  const faults = own.includes('-n') || own.includes('--nemesis') ? [] : ['--nemesis', 'none'];
+  if (!own.includes('--bin')) return [...faults, ...words];
+  if (Number(valueOf('--rate', all)) === 0)
+    refuse('--rate 0', 'a run needs requests; for full speed: ordeal run --rate 0');
+  // A word that is neither a flag nor its value is an argument of the program.
+  const isArgument = (word: string, at: number): boolean => !word.startsWith('-') && own[at - 1]?.[0] !== '-' && at > 0;
+  const flags = own.flatMap((word, at) =>
+    isArgument(word, at) ? [] : own[at - 1] === '--bin' ? asCommand(word) : word,
+  );
+  return [...faults, '--rate', '5', '--latency', '0', ...flags, '--', ...own.filter(isArgument), ...argumentsIn(all)];
+}
+
+/** To Maelstrom, `--bin` is the path of a file. What is no file is a command line. */
+function asCommand(bin: string): string {
+  return existsSync(bin) && statSync(bin).isFile() ? shellWord(bin.includes('/') ? bin : `./${bin}`) : bin;
 }
 
 function refuse(what: string, hint: string): never {
@@ -79,12 +97,17 @@ function refuse(what: string, hint: string): never {
 }
 
 function splitOnce(word: string): Words {
-  const at = word.indexOf('=');
-  return [word.slice(0, at), word.slice(at + 1)];
+  return /^(--[\w-]+)=(.*)$/s.exec(word)?.slice(1) ?? [word];
 }
 
 function valueOf(flag: string, all: Words): string | undefined {
-  return all.includes(flag) ? all[all.indexOf(flag) + 1] : undefined;
+  return flagsIn(all).findLast((_, at, own) => own[at - 1] === flag);
+}
+
+/** What stands before `--`, without the flags for logs: those of the nodes and their messages are always kept. */
+function flagsIn(all: Words): Words {
+  const own = all.includes('--') ? all.slice(0, all.indexOf('--')) : all;
+  return own.filter(word => !/^--log-(stderr|net-send|net-recv)$/.test(word));
 }
 
 function argumentsIn(all: Words): Words {
