@@ -7,7 +7,8 @@
  *
  * A value is also found URL-encoded, escaped as in JSON or HTML, in hexadecimal and in base64, each alone or in a longer text.
  *
- * How it can mislead: what a program hashed, compressed or encrypted is not found. A number is never replaced, only text.
+ * How it can mislead: what a program hashed, compressed, encrypted or encoded in another way is not found. A number is never replaced,
+ * only text.
  */
 import { isJsonObject } from '../json-object.ts';
 
@@ -22,6 +23,8 @@ interface Secret {
 interface Search {
   readonly names: readonly string[];
   readonly pattern: RegExp;
+  /** The values in base64. */
+  readonly encoded: readonly Secret[];
 }
 
 let secrets: readonly Secret[] = [];
@@ -61,10 +64,21 @@ export function hideInOwnWords<T>(value: T): T {
 
 function replaced(text: string, search: Search | null): string {
   if (search === null || text.length < shortestSecret) return text;
-  const { names, pattern } = search;
-  return text.replace(pattern, (_, ...groups: readonly unknown[]) => {
-    return `\${${names[groups.findIndex(group => group !== undefined)]}}`;
-  });
+  const { names, pattern, encoded } = search;
+  return text
+    .replace(
+      pattern,
+      (_, ...groups: readonly unknown[]) => `\${${names[groups.findIndex(group => group !== undefined)]}}`,
+    )
+    .replace(/(?<!\\)[\w+/-]{8,}/g, line => encoded.reduce(withoutPart, line));
+}
+
+/** Base64 is often broken into lines. A line may lie within a value, end with its beginning, or begin with its end. */
+function withoutPart(line: string, { name, value }: Secret): string {
+  if (value.includes(line)) return `\${${name}}`;
+  const [begin, end] = [line.indexOf(value.slice(0, 8)), line.lastIndexOf(value.slice(-8)) + 8];
+  const rest = begin >= 0 && value.startsWith(line.slice(begin)) ? `${line.slice(0, begin)}\${${name}}` : line;
+  return end >= 8 && value.endsWith(rest.slice(0, end)) ? `\${${name}}${rest.slice(end)}` : rest;
 }
 
 /** Changes every text in a JSON value. Keys that are plain words stay, because they belong to the form of the value. */
@@ -81,19 +95,26 @@ export function mapTexts(value: unknown, change: (text: string) => string): unkn
 export function replaceSecrets(next: readonly Secret[]): void {
   secrets = next;
   forAll = searchFor(next);
-  forUnusual = searchFor(next.filter(({ value }) => !/^[a-z-]+$/.test(value)));
+  forUnusual = searchFor(next.filter(({ value }) => !/^[a-z-]+$/.test(value.trim())));
 }
 
 function searchFor(wanted: readonly Secret[]): Search | null {
-  // A node may print a certificate line by line.
+  // A node may print a certificate line by line, and without the white space at the ends.
+  const textsOf = (value: string) => new Set([value, ...value.split(/\r?\n/)].flatMap(text => [text, text.trim()]));
   const parts = wanted
-    .flatMap(({ name, value }) => [value, ...value.split(/\r?\n/)].map(text => ({ name, text })))
+    .flatMap(({ name, value }) => Array.from(textsOf(value), text => ({ name, text })))
     .filter(({ text }) => text.length >= shortestSecret)
     .toSorted((left, right) => right.text.length - left.text.length);
   const patterns = parts.map(
     ({ text }) => `(${[...[text, ...base64Of(text)].map(spellingsOf), hexOf(text)].join('|')})`,
   );
-  return parts.length === 0 ? null : { names: parts.map(({ name }) => name), pattern: RegExp(patterns.join('|'), 'g') };
+  const encoded = wanted
+    .flatMap(({ name, value }) =>
+      [...new Set([value, value.trim()])].flatMap(base64Of).map(text => ({ name, value: text })),
+    )
+    .filter(({ value }) => value.length > 8);
+  if (parts.length === 0) return null;
+  return { names: parts.map(({ name }) => name), pattern: RegExp(patterns.join('|'), 'g'), encoded };
 }
 
 /** A pattern for the text, in which every character but letters and digits may be escaped in one of the usual ways. */

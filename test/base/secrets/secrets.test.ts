@@ -35,6 +35,22 @@ describe('a secret', () => {
     }
   });
 
+  test.each([64, 76])('is replaced in base64 that is broken into lines of %i, wherever it begins', width => {
+    const token = Array.from({ length: 60 }, (_, at) => at * 37).join('');
+    using _secret = keepSecret('TOKEN', token);
+    for (let before = 0; before < 60; before++) {
+      const text = Buffer.from(`${'\0'.repeat(before)}${token}`).toString('base64');
+      const lines = (text.match(RegExp(`.{1,${width}}`, 'g')) ?? []).map(hide);
+      // At each end, fewer than eight characters may stay, and one that depends on the neighbour as well.
+      expect(lines.join('')).toMatch(/^A*\w{0,8}(\$\{TOKEN\})+\w{0,8}=*$/);
+    }
+  });
+
+  test.each(['hunter2\r', ' hunter2\t', 'hunter2 \n'])('%j is replaced without the white space at its ends', value => {
+    using _secret = keepSecret('PASSWORD', value);
+    expect(hide('<hunter2>')).toBe('<${PASSWORD}>');
+  });
+
   test('of several lines is replaced line by line as well', () => {
     using _secret = keepSecret('KEY', 'BEGIN KEY\nAbCdEf012345\nEND KEY');
     expect(hide('1 AbCdEf012345\n2 END KEY')).toBe('1 ${KEY}\n2 ${KEY}');
