@@ -5,7 +5,7 @@
  * | --- | --- |
  * | `nil` `true` `5` `5N` `2.5` `2.5M` | `null` `true` `5` `5` `2.5` `2.5` |
  * | `:read` `a/b` `\x` | strings: `"read"` `"a/b"` `"x"` |
- * | `[1 2]` `(1 2)` `#{1 2}` | lists; a set keeps the order in which it is written |
+ * | `[1 2]` `(1 2)` `#{1 2}` | lists; a set is sorted, so that equal sets are equal lists |
  * | `{:a 1}` | an object; a name that is not a string becomes its JSON |
  * | `1/2` `##Inf`, numbers that a double cannot hold | strings, exactly as they are written |
  * | `#inst "..."` and every other tag | the value without the tag |
@@ -16,6 +16,7 @@
  * How it can mislead: `:a`, `a` and `"a"` become the same value. We know of no history that distinguishes them.
  */
 import { isUtf8 } from 'node:buffer';
+import { hashOf } from '../../../json/equality.ts';
 import { maximumDepth } from '../../../json/intern.ts';
 import { losesDigits } from '../../../json/scan.ts';
 import { Malformed } from '../../../malformed.ts';
@@ -52,18 +53,15 @@ export class EdnScanner {
   /** For each keyword, the one that followed it last time. */
   private readonly followers = new Int32Array(mostWords);
   private lastKeyword = 0;
-  /** How many discarded forms the position is in. */
-  private discarding = 0;
 
   /** Continues at this position. */
   seek(bytes: Buffer, at = 0): void {
     this.bytes = bytes;
     this.at = at;
-    this.discarding = 0;
   }
 
   /** Skips white space, comments and discarded forms. Returns the first byte of the next form, or -1 at the end. */
-  skip(): number {
+  skip(depth = 0): number {
     for (;;) {
       if (this.at >= this.bytes.length) return -1;
       const next = this.bytes[this.at] as number;
@@ -71,7 +69,7 @@ export class EdnScanner {
         if (next === newline) this.newlines++;
         this.at++;
       } else if (next === semicolon) this.comment();
-      else if (next === numberSign && this.bytes[this.at + 1] === 95) this.discard();
+      else if (next === numberSign && this.bytes[this.at + 1] === 95) this.discard(depth);
       else return next;
     }
   }
@@ -122,8 +120,8 @@ export class EdnScanner {
   }
 
   /** Moves to the next form in a list or a map. Returns its first byte, or -1 after the bracket `close`. */
-  within(close: number): number {
-    const next = this.skip();
+  within(close: number, depth = 0): number {
+    const next = this.skip(depth);
     if (next < 0) throw new EndOfBytes();
     if (next === close) {
       this.at++;
@@ -144,7 +142,7 @@ export class EdnScanner {
   private list(close: number, depth: number): unknown[] {
     this.open(depth);
     const items: unknown[] = [];
-    while (this.within(close) >= 0) items.push(this.value(depth + 1));
+    while (this.within(close, depth) >= 0) items.push(this.value(depth + 1));
     this.isPair = false;
     return items;
   }
@@ -152,13 +150,14 @@ export class EdnScanner {
   private map(depth: number): Record<string, unknown> {
     this.open(depth);
     const object: Record<string, unknown> = {};
-    while (this.within(closeMap) >= 0) {
+    while (this.within(closeMap, depth) >= 0) {
       const begin = this.at;
       const key = this.value(depth + 1);
       const name = typeof key === 'string' ? key : JSON.stringify(key);
       if (Object.hasOwn(object, name))
         throw new Malformed(`the name ${JSON.stringify(name)} is a duplicate`, { offset: begin });
-      if (this.within(closeMap) < 0) throw new Malformed(`not EDN: ${name} has no value in its map`, { offset: begin });
+      if (this.within(closeMap, depth) < 0)
+        throw new Malformed(`not EDN: ${name} has no value in its map`, { offset: begin });
       const value = this.value(depth + 1);
       if (name !== '__proto__') object[name] = value;
       else Object.defineProperty(object, name, { value, enumerable: true, configurable: true, writable: true });
@@ -264,12 +263,12 @@ export class EdnScanner {
     const next = this.bytes[begin + 1];
     if (next === undefined) throw new EndOfBytes();
     this.at++;
-    if (next === openMap) return this.list(closeMap, depth);
+    if (next === openMap) return inOneOrder(this.list(closeMap, depth));
     if (next === numberSign) return this.text(begin, this.token());
     const tag = this.text(this.at, this.token());
     if (!/^[A-Za-z]/.test(tag)) throw new Malformed(`not EDN: there is no tag #${tag}`, { offset: begin });
     this.afterTag(begin, tag, depth);
-    const value = this.value(depth);
+    const value = this.value(depth + 1);
     if (!pairTag.test(tag)) return value;
     const pair = asPair(value);
     if (pair === null) throw new Malformed(`#${tag} is not a pair of key and value`, { offset: begin });
@@ -281,7 +280,7 @@ export class EdnScanner {
   private afterTag(begin: number, tag: string, depth: number): void {
     if (depth > maximumDepth)
       throw new Malformed(`tags are nested in more than ${maximumDepth} levels`, { offset: begin });
-    const next = this.skip();
+    const next = this.skip(depth);
     if (next < 0) throw new EndOfBytes();
     if (next === closeVector || next === closeMap || next === closeList) {
       throw new Malformed(`not EDN: nothing follows the tag #${tag}`, { offset: begin });
@@ -305,19 +304,17 @@ export class EdnScanner {
     this.at = end < 0 ? this.bytes.length : end;
   }
 
-  private discard(): void {
+  private discard(depth: number): void {
     const begin = this.at;
-    if (this.discarding === maximumDepth)
-      throw new Malformed(`more than ${maximumDepth} forms are discarded at once`, { offset: begin });
-    this.discarding++;
+    if (depth >= maximumDepth)
+      throw new Malformed(`discarded forms are nested in more than ${maximumDepth} levels`, { offset: begin });
     this.at += 2;
-    const next = this.skip();
+    const next = this.skip(depth + 1);
     if (next < 0) throw new EndOfBytes();
     if (next === closeVector || next === closeMap || next === closeList) {
       throw new Malformed('not EDN: nothing follows #_', { offset: begin });
     }
-    this.value(this.discarding);
-    this.discarding--;
+    this.value(depth + 1);
   }
 
   /** Moves to the end of the token, and returns it. */
@@ -343,6 +340,13 @@ export class EdnScanner {
     const shown = String.fromCharCode(this.bytes[this.at] as number);
     throw new Malformed(`not EDN: "${shown}" closes what was never opened`, { offset: this.at });
   }
+}
+
+/** Maps are sorted by their hash, which does not depend on the order of their members. */
+function inOneOrder(set: readonly unknown[]): readonly unknown[] {
+  if (set.every(item => typeof item === 'number')) return set.toSorted((left, right) => left - right);
+  const named = set.map(item => ({ item, name: typeof item === 'object' ? `#${hashOf(item)}` : JSON.stringify(item) }));
+  return named.toSorted((left, right) => (left.name < right.name ? -1 : 1)).map(({ item }) => item);
 }
 
 /** Accepts `[k v]` and records with a key and a value. */

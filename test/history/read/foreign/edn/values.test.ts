@@ -45,7 +45,8 @@ describe('a value in EDN', () => {
       ['[- + ->]', ['-', '+', '->']],
       ['[1 [2, 3] ()]', [1, [2, 3], []]],
       ['(1 2)', [1, 2]],
-      ['#{1 "b" :c}', [1, 'b', 'c']],
+      ['#{1 :c "b"}', ['b', 'c', 1]],
+      ['#{10 2 1}', [1, 2, 10]],
       ['{:a 1, "b" [2], c {}, 4 5, [1 :x] 6}', { a: 1, b: [2], c: {}, 4: 5, '[1,"x"]': 6 }],
       ['#inst "2026-01-02T03:04:05Z"', '2026-01-02T03:04:05Z'],
       ['#some.space/tag [1 #other :b]', [1, 'b']],
@@ -53,6 +54,12 @@ describe('a value in EDN', () => {
       ['[1 ; 2 ]\n 3]', [1, 3]],
     ];
     expect(cases.map(([text]) => [text, read(text)])).toEqual(cases);
+  });
+
+  test('that is a set is the same in whatever order it is written', () => {
+    expect(read('#{{:a 1 :b 2} {:a 2 :b 1} #{1 2} nil "1" 1}')).toEqual(
+      read('#{1 "1" nil #{2 1} {:a 2 :b 1} {:b 2 :a 1}}'),
+    );
   });
 
   test('may have a member called __proto__', () => {
@@ -93,6 +100,8 @@ describe('a value in EDN', () => {
       '#jepsen.independent.Tuple [1 2 3]',
       deep,
       '#_ '.repeat(300),
+      `${'#a '.repeat(30_000)}2`,
+      `${'['.repeat(20)}#_`.repeat(300),
     ];
     expect(cases.map(refused)).toMatchInlineSnapshot(`
       [
@@ -114,7 +123,9 @@ describe('a value in EDN', () => {
         "1: not EDN: a form was expected, not "^"",
         "1: #jepsen.independent.Tuple is not a pair of key and value",
         "201: lists and objects are nested in more than 200 levels",
-        "601: more than 200 forms are discarded at once",
+        "601: discarded forms are nested in more than 200 levels",
+        "601: tags are nested in more than 200 levels",
+        "219: discarded forms are nested in more than 200 levels",
       ]
     `);
   });
