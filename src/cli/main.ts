@@ -10,7 +10,7 @@ import { exitCode } from '../base/errors.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { ifStillRunning } from '../base/time.ts';
 import { printError } from './failure.ts';
-import { hideSecretsIn, outliveOutput } from './output.ts';
+import { makeSafe, outliveOutput } from './output.ts';
 
 interface CommandEntry {
   readonly name: string;
@@ -133,7 +133,7 @@ async function main([name, ...flags]: readonly string[]): Promise<void> {
 // Node 22.1 and newer can keep compiled code from one start to the next.
 (nodeModule as { readonly enableCompileCache?: () => void }).enableCompileCache?.();
 
-for (const stream of [process.stdout, process.stderr]) hideSecretsIn(stream);
+for (const stream of [process.stdout, process.stderr]) makeSafe(stream);
 outliveOutput();
 try {
   await main(process.argv.slice(2));

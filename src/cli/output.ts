@@ -35,11 +35,15 @@ export function outliveOutput(): void {
   });
 }
 
-/** Hides secrets in everything that this process prints, whoever prints it. */
-export function hideSecretsIn(stream: NodeJS.WriteStream): void {
+/**
+ * Hides secrets in everything that this process prints, whoever prints it. Also escapes the control characters that
+ * `JSON.stringify` leaves as they are, and that a terminal would obey.
+ */
+export function makeSafe(stream: NodeJS.WriteStream): void {
   const write = stream.write.bind(stream) as (...parameters: readonly unknown[]) => boolean;
+  const escaped = (control: string): string => `\\u00${control.charCodeAt(0).toString(16)}`;
   stream.write = (chunk: unknown, ...others: readonly unknown[]) =>
-    write(typeof chunk === 'string' ? hideInOwnWords(chunk) : chunk, ...others);
+    write(typeof chunk === 'string' ? hideInOwnWords(chunk).replaceAll(/[\u0080-\u009f]/g, escaped) : chunk, ...others);
 }
 
 /** Whether this error ended standard output. It needs no further attention then. */

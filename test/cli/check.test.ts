@@ -150,3 +150,12 @@ describe('ordeal check --report', () => {
     expect(broken.stderr).not.toContain('ordeal-check-');
   });
 });
+
+test('a control character in a value does not reach the terminal', () => {
+  const input = '{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value "\u009b2J"}\n';
+  const { stdout } = spawnSync(process.execPath, [main, 'check', '-', '--model', 'register'], {
+    encoding: 'utf8',
+    input,
+  });
+  expect([stdout.includes('\u009b'), stdout]).toEqual([false, expect.stringContaining('"\\u009b2J"')]);
+});
