@@ -25,5 +25,5 @@ export function wholeNumber(low: number, high: number): (text: string) => number
 export function durationMs(text: string): number {
   const value = parseDurationMs(text);
   if (value !== null && value > 0) return value;
-  throw new InvalidArgumentError('It must be a number and a unit: 90s, 10m, 2h.');
+  throw new InvalidArgumentError('It must be a number and a unit, and at most 24 days: 90s, 10m, 2h.');
 }

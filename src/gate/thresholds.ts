@@ -27,7 +27,12 @@ interface Unit {
 
 const units: Readonly<Record<Metric['unit'], Unit>> = {
   share: { comparisons: ['>', '>='], example: '> 0.9', parse: parseShare, show: showPercent },
-  duration: { comparisons: ['<', '<='], example: '< 10s', parse: parseDurationMs, show: formatDurationMs },
+  duration: {
+    comparisons: ['<', '<='],
+    example: '< 10s',
+    parse: (text: string) => parseDurationMs(text, Infinity),
+    show: formatDurationMs,
+  },
 };
 
 const comparisons: Readonly<Record<string, (value: number, bound: number) => boolean>> = {

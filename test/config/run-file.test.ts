@@ -157,6 +157,10 @@ consistency: sequential
   });
 
   test.each([
+    [
+      'time-limit: 9999999h\n',
+      'BAD_DURATION: time-limit: "9999999h" is longer than 24 days at mine.yaml:1:13 (key time-limit)',
+    ],
     ['time-limit: 15\n', 'BAD_DURATION: time-limit: "15" is not a duration at mine.yaml:1:13 (key time-limit)'],
     [
       'thresholds: ok_rate > 90\n',

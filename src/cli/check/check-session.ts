@@ -2,7 +2,7 @@
  * What `ordeal check` does: judge and report each history; the gravest verdict is the exit code. A history that cannot be read
  * or judged is an error in its place, and the others are judged all the same.
  */
-import { parseDurationMs } from '../../base/duration.ts';
+import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { decisiveIn } from '../../checker/anomalies.ts';
 import { defaultBudget } from '../../checker/checker.ts';
@@ -45,7 +45,7 @@ export async function checkSession(
 ): Promise<ExitCode> {
   const timeMs = parseDurationMs(flags.budget);
   if (timeMs === null) {
-    throw new OrdealError(`--budget: "${flags.budget}" is not a duration`, {
+    throw new OrdealError(`--budget: "${flags.budget}" ${whyNoDuration(flags.budget)}`, {
       code: 'BAD_DURATION',
       hint: 'write a number and a unit: 500ms, 15s, 2m',
     });

@@ -1,7 +1,7 @@
 /**
  * The client of a described system, its check whether a node is ready, and the workloads that it can run.
  */
-import { parseDurationMs } from '../../base/duration.ts';
+import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { workloadByName, workloads } from '../../generator/workloads/catalogue.ts';
 import type { DescribedClient, DescribedReady } from '../../system/described/described.ts';
@@ -86,7 +86,7 @@ export function readyDeadlineOf(field: Field): number | undefined {
   if (!within) return undefined;
   const durationMs = parseDurationMs(someTextOf(within));
   if (durationMs !== null && durationMs > 0) return durationMs;
-  throw invalidValue(within, `${JSON.stringify(within.value)} is not a duration`, 'write 45s or 2m');
+  throw invalidValue(within, `${JSON.stringify(within.value)} ${whyNoDuration(someTextOf(within))}`, 'write 45s or 2m');
 }
 
 function urlPath(field: Field): string {

@@ -38,6 +38,6 @@ function rangeOf(field: Field, parse: (text: string) => number | null): Range | 
 }
 
 function parseWholeMs(text: string): number | null {
-  const durationMs = parseDurationMs(text);
+  const durationMs = parseDurationMs(text, Infinity);
   return durationMs === null ? null : Math.round(durationMs);
 }

@@ -4,7 +4,7 @@
  * After this, nothing about the run is left to decide.
  */
 import { randomBytes } from 'node:crypto';
-import { parseDurationMs } from '../../base/duration.ts';
+import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { conflict, OrdealError } from '../../base/errors.ts';
 import { type Import, type Importable, importOf } from '../../base/imports.ts';
 import type { NodeName } from '../../base/names.ts';
@@ -206,7 +206,7 @@ function duration(request: RunRequest, choice: keyof typeof durationFlags, usual
   if (text === undefined) return usualMs;
   const value = parseDurationMs(text);
   if (value !== null && value > 0) return value;
-  throw new OrdealError(`${durationFlags[choice]}: "${text}" is not a duration`, {
+  throw new OrdealError(`${durationFlags[choice]}: "${text}" ${whyNoDuration(text)}`, {
     code: 'BAD_DURATION',
     hint: 'write a number and a unit: 500ms, 15s, 2m',
     place: request.places?.[choice],
