@@ -51,9 +51,9 @@ async function record(command: readonly string[], out: string): Promise<number> 
       NODE_OPTIONS: [process.env['NODE_OPTIONS'], '--import', recorder()].filter(Boolean).join(' '),
     });
     if (!existsSync(sealOf(own))) return exitOf(printError(incomplete(out)), status);
-    if (!existsSync(own)) return exitOf(printError(nothingRecorded(status)), status);
+    if (!existsSync(own)) return exitOf(printError(nothingRecorded(status, out)), status);
     const flags = { format: 'guess', independent: 'guess', checker: [], budget: '60s' } as const;
-    const remarks = isInterrupted ? ['interrupted: only what was recorded until then was judged'] : [];
+    const remarks = isInterrupted ? ['interrupted: the command may not have run to its end'] : [];
     return exitOf(await checkSession([out], flags, { keptIn: own, remarks }), status);
   } finally {
     rmSync(sealOf(own), { force: true });
@@ -86,9 +86,10 @@ function incomplete(out: string): OrdealError {
   });
 }
 
-function nothingRecorded(status: number): OrdealError {
+function nothingRecorded(status: number, out: string): OrdealError {
   const ended = status === 0 ? '' : `, and the command ended with exit code ${status}`;
-  return new OrdealError(`no transaction was recorded${ended}`, {
+  const stale = existsSync(out) ? `; ${out} is the recording of an earlier call` : '';
+  return new OrdealError(`no transaction was recorded${ended}${stale}`, {
     code: 'NOTHING_RECORDED',
     hint: 'only what goes through the npm package pg is seen, and not through pg-native',
   });

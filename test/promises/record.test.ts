@@ -73,10 +73,27 @@ test.each(['SIGTERM', 'SIGHUP'] as const)(
     const { exitCode, stdout } = await running;
     expect([exitCode, stdout]).toEqual([
       130,
-      expect.stringContaining('interrupted: only what was recorded until then'),
+      expect.stringContaining('interrupted: the command may not have run to its end'),
     ]);
   },
 );
+
+test.each([
+  ['to both, as from a terminal, and the command ends with 0', `trap 'exit 0' INT; kill -INT $PPID $$`],
+  ['to ordeal alone', 'kill -INT $PPID'],
+])('the exit code is 130 and the verdict says so after SIGINT %s', async (_, script) => {
+  using workplace = new Workplace();
+  const recorded = `echo "$0" > "$ORDEAL_RECORD"; ${script}`;
+  const { exit, stdout } = await workplace.ordeal('record', '--', 'sh', '-c', recorded, withoutStatements);
+  expect([exit, stdout]).toEqual([130, expect.stringContaining('interrupted: ')]);
+});
+
+test('a call that records nothing says that the recording is an earlier one', async () => {
+  using workplace = new Workplace();
+  writeFileSync(join(workplace.out, 'last'), 'kept');
+  const { stderr } = await workplace.ordeal('record', '--out', 'last', '--', 'true');
+  expect(stderr).toContain('no transaction was recorded; last is the recording of an earlier call');
+});
 
 test('a command that was killed does not look interrupted', async () => {
   using workplace = new Workplace();

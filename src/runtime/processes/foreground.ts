@@ -1,9 +1,9 @@
 /**
  * Runs a command of the user in this terminal, as a shell does.
  *
- * Ctrl-C reaches the command too, so this process leaves it to the command how to end. SIGTERM and SIGHUP may be meant for this
- * process alone, and are passed on to the command and all processes below it. It has no process group of its own, which would
- * take the terminal from it.
+ * Ctrl-C reaches the command too, and a second SIGINT might cut its cleaning up short, so that signal is not passed on.
+ * SIGTERM and SIGHUP may be meant for this process alone, and are passed on to the command and all processes below it. It has no
+ * process group of its own, which would take the terminal from it.
  *
  * How it can mislead: a process whose parent has ended before is not found.
  */
@@ -15,9 +15,8 @@ import { repeatUntil, systemClock } from '../../base/time.ts';
 import { processStatus, processTree } from './process-group.ts';
 
 interface ForegroundEnding {
-  /** As in a shell: 128 and its number when a signal ended the command. 130 after a signal that was passed on, however it ended. */
+  /** As in a shell: 128 and its number when a signal ended the command. 130 after a signal to this process, however it ended. */
   readonly status: number;
-  /** Also by Ctrl-C. */
   readonly isInterrupted: boolean;
 }
 
@@ -42,7 +41,7 @@ export async function runInForeground(
     child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...env } });
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
     await Promise.all(passedOn);
-    const status = passedOn.length > 0 ? exitCode.interrupted : (code ?? 128 + constants.signals[signal]);
+    const status = isInterrupted ? exitCode.interrupted : (code ?? 128 + constants.signals[signal]);
     return { status, isInterrupted };
   } catch (cause) {
     const hint = 'write it as in a shell, after two dashes: ordeal record -- npm test';
