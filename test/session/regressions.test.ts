@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
+import { stateInWords } from '../../src/cli/run/regressions.ts';
 import { loadPlan } from '../../src/config/plan/load-plan.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { cleanRunsNeeded, isFixed } from '../../src/gate/fixed.ts';
@@ -129,4 +130,17 @@ test('a kept plan does not name the folder of this checkout', () => {
   const file = keepPlan(workplace.out, plan);
   expect(readFileSync(file, 'utf8')).not.toContain(process.cwd());
   expect(loadPlan({ plan: file })).toEqual(plan);
+});
+
+test.each([
+  [['vacuous'], '? not tested: Lost on memory; vacuous: no read (kept.json)'],
+  [['error'], '? not tested: Lost on memory; error (kept.json)'],
+  [
+    ['vacuous', 'pass'],
+    '✓ still fixed: Lost on memory, after 2 clean runs; it had been found in 18 of 20 runs (kept.json)',
+  ],
+] as const)('a fixed plan is called so only if a run has tested it: %j', async (verdicts, words) => {
+  const [{ planned }, failure] = [await new MemoryStore().planned(), { ...known, clean: 2 }];
+  const runs = verdicts.map(verdict => ({ verdict, reasons: ['no read'] }));
+  expect(stateInWords({ file: 'kept.json', name: 'kept', planned, failure }, failure, runs)).toBe(words);
 });

@@ -56,7 +56,8 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
     const isOpen = (first === 'pass' || first === 'vacuous') && regression.failure.failed === before.failure.failed;
     const { failure } = isOpen && !isFixed(regression.failure) ? await tried(regression, Infinity) : regression;
     done++;
-    if (first !== undefined) return shown.write(`${stateInWords(before, failure)}\n`, stream);
+    const own = runs.filter(({ name }) => name === regression.name);
+    if (first !== undefined) return shown.write(`${stateInWords(before, failure, own)}\n`, stream);
     if (context.signal.aborted) return;
     runs.push(withoutTurn(regression.name, regression.planned.plan, context.out));
     shown.write(`✗ not run, because the time was up: ${shownPath(regression.file)}\n`, stream);
@@ -65,8 +66,17 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
   return excusingVacuous(runs);
 }
 
-function stateInWords({ file, planned, failure: before }: Regression, now: KnownFailure): string {
+/** `runs` are those of this call. Exported for tests. */
+export function stateInWords(
+  { file, planned, failure: before }: Regression,
+  now: KnownFailure,
+  runs: readonly Pick<CallRun, 'verdict' | 'reasons'>[],
+): string {
   const what = `${now.title} on ${describeSystem(planned.plan)}`;
+  if (!runs.some(({ verdict }) => ['pass', 'fail', 'limit'].includes(verdict))) {
+    const { verdict, reasons } = present(runs[0]);
+    return `? not tested: ${what}; ${verdict}${verdict === 'vacuous' ? `: ${reasons[0]}` : ''} (${shownPath(file)})`;
+  }
   const rate = `${now.failed} of ${countOf(now.runs, 'run')}`;
   const state =
     now.failed > before.failed
