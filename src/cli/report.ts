@@ -22,7 +22,7 @@ import {
   titleOf,
   writePage,
 } from '../report/run-report/run-report.ts';
-import { exitOfRun } from '../report/run-exit.ts';
+import { caseResults, exitOfRun, surprisesIn } from '../report/run-exit.ts';
 import { remarksOn } from '../report/terminal/remarks.ts';
 import { textReport } from '../report/terminal/terminal.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
@@ -74,10 +74,17 @@ export function reportCommand(): Command {
       // Another run may become the latest while this one is read.
       const isOne = others.length === 0 && isRun(runDirectory(first));
       const exits = isOne
-        ? [exitOfRun(await reportRun(runDirectory(realpathSync(first)), flags))]
+        ? [exitAndWhy(await reportRun(runDirectory(realpathSync(first)), flags), flags)]
         : await reportMany([first, ...others], flags);
       if (flags.exitCode) process.exitCode = gravest(exits);
     });
+}
+
+/** Names the cases that did not come out as expected, because the verdict of their run may be a pass. */
+function exitAndWhy(directory: RunDirectory, flags: ReportFlags): ExitCode {
+  for (const { sentence } of flags.exitCode ? surprisesIn(caseResults(directory)) : [])
+    process.stderr.write(`✗ ${sentence} (${shownPath(directory.path)})\n`);
+  return exitOfRun(directory);
 }
 
 function isRun({ plan, history }: RunDirectory): boolean {
@@ -114,10 +121,8 @@ function runText(run: RecordedRun): string {
 }
 
 /** Returns the exit codes of the runs, and one for each sentence about missing shards. */
-async function reportMany(
-  paths: readonly [string, ...string[]],
-  { format, out }: ReportFlags,
-): Promise<readonly ExitCode[]> {
+async function reportMany(paths: readonly [string, ...string[]], flags: ReportFlags): Promise<readonly ExitCode[]> {
+  const { format, out } = flags;
   for (const path of paths) refuseFile(path);
   const runs = findRuns(paths).map(runDirectory);
   const path = out ?? join(paths[0], 'index.html');
@@ -133,7 +138,7 @@ async function reportMany(
   const text = indexText(index, { colour: usesColour() });
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);
-  const exits = runsThatCount(index.runs).map(run => exitOfRun(runDirectory(run.path)));
+  const exits = runsThatCount(index.runs).map(run => exitAndWhy(runDirectory(run.path), flags));
   return [...exits, ...index.missingShards.map(() => exitCode.unknown)];
 }
 

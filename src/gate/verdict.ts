@@ -48,8 +48,8 @@ export function conclude(judgement: Judgement, facts: RunFacts | null, threshold
   };
   const found = runVerdicts.find(candidate => reasons[candidate].length > 0) ?? 'pass';
   const isExcused = facts?.starved !== undefined && mayBeForLackOfTime(found, judgement, facts);
-  const verdict = isExcused ? 'unknown' : found;
-  const excuse = isExcused ? [`${facts.starved}, so what depends on time was not judged`] : [];
+  const verdict = isExcused ? (reasons.error.length > 0 ? 'error' : 'unknown') : found;
+  const excuse = isExcused ? [...reasons.error, `${facts.starved}, so what depends on time was not judged`] : [];
   const exit = facts?.interrupted ? exitCode.interrupted : exitOf[verdict];
   const remarks = verdict === 'pass' ? [] : (facts?.traffic?.remarks ?? []);
   return { verdict, exit, title: headlineOf(verdict, judgement), reasons: [...excuse, ...reasons[found], ...remarks] };

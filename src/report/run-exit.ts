@@ -1,9 +1,10 @@
 /**
- * The exit code of a recorded run. Where a case of a configuration expected another verdict than a pass, only the comparison tells
- * how it came out, so that is kept beside the verdict, in `cases.json`.
+ * The exit code of a recorded run. The verdict alone does not tell it: a case may have expected a failure, and a run may have been
+ * tried again. So the call keeps what it knows beside the verdict, in `cases.json`.
  */
 import { z } from 'zod';
 import { type ExitCode, exitCode } from '../base/errors.ts';
+import { runVerdicts } from '../gate/run-verdict.ts';
 import { gravest } from '../gate/verdict.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
 import { readJsonFile } from './many-runs/read-files.ts';
@@ -14,18 +15,31 @@ const casesSchema = z.array(
     name: z.string(),
     /** `fail (lost-write)` */
     expected: z.string(),
+    verdict: z.enum(runVerdicts).optional(),
     exit: exitSchema,
+    /** `short`: an episode or a run of a regression plan, which may test nothing by chance. `retried`: a later run counts instead. */
+    kind: z.enum(['short', 'retried']).optional(),
   }),
 );
-type CaseResult = z.infer<typeof casesSchema>[number];
+export type CaseResult = z.infer<typeof casesSchema>[number];
 
-/** Several cases may judge the same run. Empty where nothing was expected but a pass. */
+/** Several cases may judge the same run. Empty for a single run without cases. */
 export function caseResults(directory: RunDirectory): readonly CaseResult[] {
   return readJsonFile(directory.cases, casesSchema).value ?? [];
 }
 
+/** The cases of a configuration that did not come out as expected. */
+export function surprisesIn(cases: readonly CaseResult[]): readonly (CaseResult & { readonly sentence: string })[] {
+  return cases
+    .filter(({ exit, kind }) => exit !== exitCode.pass && exit !== exitCode.interrupted && kind === undefined)
+    .map(each => ({
+      ...each,
+      sentence: `case ${each.name}: ${each.verdict ?? 'another verdict'}, expected ${each.expected}`,
+    }));
+}
+
 export function exitOfRun(directory: RunDirectory): ExitCode {
-  const cases = caseResults(directory);
+  const cases = caseResults(directory).filter(({ kind }) => kind !== 'retried');
   if (cases.length > 0) return gravest(cases.map(each => each.exit));
   return readJsonFile(directory.verdict, verdictSchema).value?.exit ?? exitCode.software;
 }

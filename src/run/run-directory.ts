@@ -67,7 +67,7 @@ export function runDirectory(path: string) {
     plan: join(path, 'plan.json'),
     history: join(path, 'history.jsonl'),
     verdict: join(path, 'verdict.json'),
-    /** What the cases of a configuration expected of this run, and how they came out. */
+    /** The cases that this run belongs to, what they expected, and how they came out. */
     cases: join(path, 'cases.json'),
     host: join(path, 'host.json'),
     ledger: join(path, 'ledger.jsonl'),

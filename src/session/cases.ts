@@ -19,8 +19,8 @@ import type { Verdict } from '../gate/verdict.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/run.ts';
-import { type RunDirectory, writeJson } from '../run/run-directory.ts';
-import { caseResults } from '../report/run-exit.ts';
+import { type RunDirectory, runDirectory, writeJson } from '../run/run-directory.ts';
+import { type CaseResult, caseResults } from '../report/run-exit.ts';
 import { judgeRun } from './judge-run.ts';
 import type { FinishedRun, SessionOptions } from './session.ts';
 import { writeVerdict } from './write-verdict.ts';
@@ -79,7 +79,7 @@ export async function runCases(
       if (outcome.run) recorded.set(name, outcome.run);
       const properties = outcome.run?.judgement.results.flatMap(result => result.properties ?? []) ?? [];
       if (properties.length > 0) shown.set(name, properties);
-      remember(outcome);
+      if (outcome.run && outcome.expect) remember(outcome);
       outcomes.push(outcome);
       options.onOutcome(outcome);
     }
@@ -87,12 +87,13 @@ export async function runCases(
   return outcomes;
 }
 
-/** Lets `ordeal report --exit-code` know what was expected. */
-function remember({ name, expect, exit, run }: CaseOutcome): void {
-  if (run === null || expect === null) return;
+/** Lets `ordeal report` count the run as this call does. */
+export function remember({ name, expect, exit, run, directory: path }: CaseOutcome, kind?: CaseResult['kind']): void {
+  if (path === null) return;
+  const [directory, expected] = [runDirectory(path), expect ? expectationInWords(expect) : 'pass'];
   try {
-    const result = { name, expected: expectationInWords(expect), exit };
-    writeJson(run.directory.cases, [...caseResults(run.directory), result]);
+    const result: CaseResult = { name, expected, verdict: run?.verdict.verdict, exit, kind };
+    writeJson(directory.cases, [...caseResults(directory), result]);
   } catch {
     // The disk may be full. The call itself ends with the right code.
   }
@@ -102,13 +103,14 @@ function remember({ name, expect, exit, run }: CaseOutcome): void {
 export async function tryCase(
   planned: PlannedCase,
   recorded: ReadonlyMap<string, FinishedRun>,
-  options: Omit<CasesOptions, 'onOutcome'>,
+  { retries = 0, ...options }: Omit<CasesOptions, 'onOutcome'>,
 ): Promise<CaseOutcome> {
-  for (let left = options.retries ?? 0; ; left--) {
-    const outcome = await runCase(planned, recorded, options);
-    const isOurs = outcome.exit === exitCode.software || outcome.exit === exitCode.unavailable;
-    if (!isOurs || left <= 0 || options.signal.aborted) return outcome;
-  }
+  const outcome = await runCase(planned, recorded, options);
+  const isOurs = outcome.exit === exitCode.software || outcome.exit === exitCode.unavailable;
+  if (!isOurs || retries <= 0 || options.signal.aborted) return outcome;
+  const next = await tryCase(planned, recorded, { ...options, retries: retries - 1 });
+  if (next.directory !== null && planned.sameHistoryAs === null) remember(outcome, 'retried');
+  return next;
 }
 
 async function runCase(

@@ -118,6 +118,8 @@ cases:
     const neverReady = ['--bin', 'true', '--workload', 'echo'];
     expect(await exits(...neverReady)).toEqual([64, 64, 64]);
     expect(await exits('cases.yaml')).toEqual([1, 1, 1]);
+    const { stderr } = await workplace.ordeal('report', 'latest', '--exit-code');
+    expect(stderr).toMatch(/^✗ case again: fail, expected pass \(\S+\)$/);
   });
 
   test('explains what is wrong with its arguments', async () => {

@@ -6,6 +6,10 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
 import { OrdealError } from '../../src/base/errors.ts';
+import { systemClock } from '../../src/base/time.ts';
+import { runsThatCount } from '../../src/report/many-runs/cells.ts';
+import { findRuns } from '../../src/report/many-runs/find-runs.ts';
+import { makeIndex } from '../../src/report/many-runs/many-runs.ts';
 import { exitOfRun } from '../../src/report/run-exit.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
 import type { CaseOutcome } from '../../src/session/cases.ts';
@@ -25,6 +29,23 @@ async function runOn(pool: Pool, store: MemoryStore): Promise<CaseOutcome> {
   return present(await pool.run(await store.planned(), signal));
 }
 
+const refuses = { invoke: async () => ({ type: 'fail' }) as const, [Symbol.asyncDispose]: async () => undefined };
+
+/** A store whose clients get nothing done, and whose clusters cannot be removed. */
+function lostStore(isReusable: boolean): MemoryStore {
+  return new MemoryStore({
+    isReusable,
+    open: async options => ({
+      ...(await new MemoryStore().system.open(options)),
+      connect: async () => refuses,
+      [Symbol.asyncDispose]: () => Promise.reject(new OrdealError('it is gone', { code: 'DOCKER_LOST', exit: 69 })),
+    }),
+  });
+}
+
+const unstartable = () =>
+  new MemoryStore({ open: () => Promise.reject(new OrdealError('not ready', { code: 'X', exit: 69 })) });
+
 describe('a warm cluster', () => {
   test('serves runs that pass, although each expects empty keys, and is removed with the pool', async () => {
     using workplace = new Workplace();
@@ -34,6 +55,7 @@ describe('a warm cluster', () => {
       const outcomes = await Promise.all([1, 2, 3].map(() => runOn(pool, store)));
       expect(outcomes.map(({ got }) => got)).toEqual(['pass', 'pass', 'pass']);
       expect(readdirSync(present(outcomes[2]?.directory)).toSorted()).toEqual([
+        'cases.json',
         'host.json',
         'plan.json',
         'verdict.json',
@@ -98,6 +120,36 @@ describe('a starved run', () => {
     await using pool = poolIn(workplace, { meter: meterOf(() => store.clusters.started < 2) });
     expect([(await runOn(pool, store)).got, pool.repeated]).toEqual(['fail', 1]);
     expect(readdirSync(join(workplace.out, 'runs'))).toHaveLength(1);
+  });
+
+  test.each([
+    ['is kept when it broke after its clients began', lostStore(false), 0],
+    ['is repeated when its start failed after a long time', unstartable(), 2],
+  ])('%s', async (_, store, repeated) => {
+    using workplace = new Workplace();
+    let minutes = 0;
+    const clock = { ...systemClock(), now: () => minutes++ * 60e9 };
+    await using pool = poolIn(workplace, { meter: meterOf(() => true), clock });
+    expect([(await runOn(pool, store)).exit, pool.repeated]).toEqual([69, repeated]);
+  });
+
+  test('is kept when it ended in an error, also if its replicas did not converge', async () => {
+    using workplace = new Workplace();
+    const crashes = {
+      name: 'crashes',
+      summary: '',
+      check: () => {
+        throw new Error('a bug');
+      },
+    };
+    await using pool = poolIn(workplace, { meter: meterOf(() => true) });
+    const verdicts = [];
+    for (const bug of [null, 'diverges']) {
+      const each = await Object.assign(new MemoryStore(), { bug }).planned();
+      const planned = { ...each.planned, checkers: [crashes] };
+      verdicts.push((await pool.run({ ...each, planned }, signal))?.got);
+    }
+    expect([verdicts, pool.repeated]).toEqual([['error', 'error'], 0]);
   });
 
   test('is neither a pass nor a failure when the machine stays too busy', async () => {
@@ -173,17 +225,44 @@ test.each([
   ['that is kept warm', true],
 ])('a run that loses a cluster %s leaves the exit code with which it ended', async (_, isReusable) => {
   using workplace = new Workplace();
-  const refuses = { invoke: async () => ({ type: 'fail' }) as const, [Symbol.asyncDispose]: async () => undefined };
-  const store = new MemoryStore({
-    isReusable,
-    open: async options => ({
-      ...(await new MemoryStore().system.open(options)),
-      connect: async () => refuses,
-      [Symbol.asyncDispose]: () => Promise.reject(new OrdealError('it is gone', { code: 'DOCKER_LOST', exit: 69 })),
-    }),
-  });
+  const store = lostStore(isReusable);
   await using pool = poolIn(workplace);
   const { exit, directory } = await runOn(pool, store);
   expect([exit, exitOfRun(runDirectory(present(directory)))]).toEqual([69, 69]);
   expect(workplace.json('verdict.json')).toMatchObject({ verdict: 'error', reasons: ['it is gone'] });
+});
+
+describe('a report counts runs as their call did:', () => {
+  const exitsIn = ({ out }: Workplace) =>
+    runsThatCount(makeIndex({ runs: findRuns([out]).map(runDirectory), path: 'index.html' }).runs).map(({ path }) =>
+      exitOfRun(runDirectory(path)),
+    );
+
+  test.each([
+    ['is excused by a pass of its own case, also in another shard', 'memory', [0]],
+    ['is not excused by another case of the same system', 'other', [3, 0]],
+  ])('a vacuous one %s', async (_, name, exits) => {
+    using workplace = new Workplace();
+    const idle = new MemoryStore({
+      open: async options => ({ ...(await new MemoryStore().system.open(options)), connect: async () => refuses }),
+    });
+    await using first = poolIn(workplace, { out: join(workplace.out, '1') });
+    await using second = poolIn(workplace, { out: join(workplace.out, '2') });
+    await first.run({ ...(await idle.planned()), name }, signal);
+    await runOn(second, new MemoryStore());
+    expect(exitsIn(workplace)).toEqual(exits);
+  });
+
+  test.each([
+    [1, 0],
+    [2, 69],
+  ])('of two attempts of which %i cannot start, only the last', async (failures, exit) => {
+    using workplace = new Workplace();
+    let starts = 0;
+    const store = new MemoryStore({
+      open: options => (starts++ < failures ? unstartable() : new MemoryStore()).system.open(options),
+    });
+    await using pool = poolIn(workplace, { retries: 1 });
+    expect([(await runOn(pool, store)).exit, exitsIn(workplace)]).toEqual([exit, [exit]]);
+  });
 });

@@ -21,7 +21,7 @@ export interface ShownPlan extends PlannedCase {
   readonly request?: RunRequest;
 }
 
-export interface WorkContext extends Required<Omit<PoolOptions, 'meter' | 'onNotice'>> {
+export interface WorkContext extends Required<Omit<PoolOptions, 'meter' | 'clock' | 'onNotice'>> {
   readonly quiet: boolean;
   /** For results. Progress goes to standard error. */
   readonly stream: NodeJS.WriteStream;

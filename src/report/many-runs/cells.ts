@@ -48,11 +48,13 @@ export function lastNightVerdict(data: Runs & Pick<IndexData, 'missingShards'>):
   return (countVerdicts([...unexpected, ...missing])[0] ?? countVerdicts(last)[0])?.verdict ?? 'unfinished';
 }
 
-/** Without episodes that tested nothing, where another run of the same night and combination has passed or failed. */
+/** Without runs that were tried again, and without short runs that tested nothing if another of their case and night passed or failed. */
 export function runsThatCount(runs: readonly IndexRun[]): readonly IndexRun[] {
-  const cellOf = ({ night, combination }: IndexRun): string => `${night} ${combination}`;
+  const cellOf = ({ night, combination, shortRunOf }: IndexRun): string => `${night} ${combination} ${shortRunOf}`;
   const tested = new Set(runs.filter(({ verdict }) => verdict === 'pass' || verdict === 'fail').map(cellOf));
-  return runs.filter(run => !(run.isEpisode && run.verdict === 'vacuous' && tested.has(cellOf(run))));
+  return runs.filter(
+    run => !run.wasRetried && !(run.shortRunOf && run.verdict === 'vacuous' && tested.has(cellOf(run))),
+  );
 }
 
 /** Combinations with a planted bug that was not found last night. */

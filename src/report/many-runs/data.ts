@@ -57,8 +57,10 @@ export interface IndexRun {
   readonly verdict: AnyVerdict;
   /** Missing where the system did not run from an image. */
   readonly version?: Version;
-  /** Whether it is an episode, which is so short that it may test nothing by chance. */
-  readonly isEpisode?: true;
+  /** For an episode or a run of a regression plan, which may test nothing by chance: the name of its case. */
+  readonly shortRunOf?: string;
+  /** Whether `--retry-errors` has put another run in its place. */
+  readonly wasRetried?: true;
   /** The first few reasons for the verdict. */
   readonly reasons: readonly string[];
   /** How many more there are in `verdict.json`. */

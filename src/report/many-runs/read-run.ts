@@ -4,10 +4,12 @@
  */
 import { existsSync } from 'node:fs';
 import { formatDurationMs } from '../../base/duration.ts';
+import { exitCode } from '../../base/errors.ts';
 import { countOf, cut, shellWord } from '../../base/text.ts';
 import { nodeDied } from '../../checker/violations.ts';
 import type { Reach } from '../../run/run.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
+import { caseResults, surprisesIn } from '../run-exit.ts';
 import { runAgain } from '../run-report/run-report.ts';
 import { environmentSchema, planSchema, type ReadPlan, type ReadVerdict, verdictSchema } from '../run-report/stored.ts';
 import type { Combination, IndexRun, SmallPlan, Version } from './data.ts';
@@ -53,11 +55,14 @@ const longestReason = 300;
 export function readRunForIndex(directory: RunDirectory): ReadRun {
   const plan = readJsonFile(directory.plan, planSchema);
   const verdict = readJsonFile(directory.verdict, verdictSchema);
+  const cases = caseResults(directory);
+  const last = cases.at(-1);
   const common = {
     path: directory.path,
     hasReport: existsSync(directory.report),
     about: aboutOf(plan.value),
-    ...(plan.value?.episode === undefined ? {} : { isEpisode: true as const }),
+    ...(last?.kind === 'short' && { shortRunOf: last.name }),
+    ...(last?.kind === 'retried' && { wasRetried: true as const }),
     seed: plan.value?.seed ?? '',
     setup: plan.value === null ? '' : setupOf(plan.value),
     reproduce: plan.value === null ? null : runAgain(directory.plan),
@@ -67,7 +72,7 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
     return { ...common, ...noResult, reasons: [cut(plan.problem ?? verdict.problem ?? '', longestReason)] };
   }
   const [own, result] = [plan.value, resultOf(verdict.value, plan.value)];
-  if (verdict.value.facts.interrupted && result.verdict !== 'fail') {
+  if (verdict.value.exit === exitCode.interrupted && result.verdict !== 'fail') {
     const { reasons, reasonsLeftOut } = result;
     const why = result.verdict === 'error' ? { reasons, reasonsLeftOut } : { reasons: [wasInterrupted] };
     return { ...common, ...noResult, ...why };
@@ -80,9 +85,12 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
   });
   const { reach } = verdict.value.facts;
   const version = versionOf(own, directory);
+  // Another case may have judged the same history more strictly.
+  const stricter = result.verdict === 'pass' ? surprisesIn(cases).find(each => each.verdict !== 'pass') : undefined;
   return {
     ...common,
     ...result,
+    ...(stricter?.verdict && { verdict: stricter.verdict, reasons: [stricter.sentence], reasonsLeftOut: 0 }),
     findings,
     ...(version && { version }),
     ...(reach && { reach: reachOf(own, reach) }),
@@ -144,10 +152,10 @@ const noResult = {
 } as const;
 
 function resultOf(
-  { verdict, reasons: given, facts, results, diagnosis, history }: ReadVerdict,
+  { verdict, exit, reasons: given, facts, results, diagnosis, history }: ReadVerdict,
   plan: ReadPlan,
 ): Omit<ReadRun, 'path' | 'hasReport' | 'about' | 'seed' | 'setup' | 'reproduce' | 'startedAt'> {
-  const reasons = [...given, ...(facts.interrupted ? [wasInterrupted] : [])];
+  const reasons = [...given, ...(exit === exitCode.interrupted ? [wasInterrupted] : [])];
   const found: readonly ReadFinding[] = [
     ...diagnosis.findings.map(withExample),
     ...(facts.crashed

@@ -28,7 +28,6 @@ export const planSchema = z.object({
   timeLimitMs: z.number(),
   operationTimeoutMs: z.number().optional(),
   slower: z.number().optional(),
-  episode: z.number().optional(),
   failure: z.object({ signature: z.string(), failed: z.number(), runs: z.number() }).optional(),
 });
 export type ReadPlan = z.infer<typeof planSchema>;

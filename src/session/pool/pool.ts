@@ -7,10 +7,10 @@
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { OrdealError } from '../../base/errors.ts';
-import { every, systemClock } from '../../base/time.ts';
+import { type Clock, every, systemClock } from '../../base/time.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
-import { type CaseOutcome, type PlannedCase, tryCase } from '../cases.ts';
+import { type CaseOutcome, type PlannedCase, remember, tryCase } from '../cases.ts';
 import { judgeEndedRun } from '../judge-run.ts';
 import { type FinishedRun, runAndJudge, type SessionOptions } from '../session.ts';
 import { adjustEveryMs, jobLimit } from './job-limit.ts';
@@ -27,6 +27,8 @@ export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
   readonly retries?: number;
   /** @default that of this machine */
   readonly meter?: LoadMeter;
+  /** @default that of this machine */
+  readonly clock?: Clock;
 }
 
 /** A run that is decided as late as possible. `planned` only tells on which cluster it would like to run. */
@@ -55,7 +57,7 @@ export class Pool implements AsyncDisposable {
   /** So many runs stand side by side at most. */
   readonly mostJobs: number;
   private readonly options: PoolOptions;
-  private readonly clock = systemClock();
+  private readonly clock: Clock;
   private readonly meter: LoadMeter;
   private readonly busy = new Map<WarmCluster, PlannedRun>();
   private readonly closing: Promise<void>[] = [];
@@ -68,6 +70,7 @@ export class Pool implements AsyncDisposable {
 
   constructor(options: PoolOptions) {
     this.options = options;
+    this.clock = options.clock ?? systemClock();
     this.meter = options.meter ?? loadMeter(this.clock);
     this.mostJobs = options.jobs ?? mostJobsPerProcessor * availableParallelism();
     this.limit = options.jobs ?? Math.ceil(availableParallelism() / 2);
@@ -90,8 +93,9 @@ export class Pool implements AsyncDisposable {
     try {
       for (let attempt = 1; ; attempt++) {
         const { outcome, wasStarved } = await this.attempt(shown, job);
-        // A start that fails at once has not run out of time.
-        const isOpen = outcome.got === 'not run' ? outcome.seconds > 10 : ['unknown', 'error'].includes(outcome.got);
+        // A start that fails at once has not run out of time, nor has a run that breaks after its clients began.
+        const isSlowStart = outcome.got === 'not run' && outcome.seconds > 10 && this.running.get(shown) !== null;
+        const isOpen = isSlowStart || outcome.got === 'unknown';
         if (!wasStarved || !isOpen || attempt === mostAttempts || outcome.directory === null) return outcome;
         rmSync(outcome.directory, { recursive: true, force: true });
         this.repeated++;
@@ -146,6 +150,7 @@ export class Pool implements AsyncDisposable {
       }
     };
     const outcome = await tryCase(each, new Map(), { clock, signal, retries, run });
+    remember(outcome, 'short');
     return { outcome, wasStarved: outcome.run ? outcome.run.facts.starved !== undefined : starvation() !== null };
   }
 

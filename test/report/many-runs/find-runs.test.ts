@@ -183,10 +183,38 @@ test.each([
   ['fail', 'fail', ['one', 'the run was interrupted']],
 ])('an interrupted run whose verdict is %s is listed as %s', (stored, listed, reasons) => {
   const facts = { ...verdict.facts, crashed: null, interrupted: true };
-  const files = { 'plan.json': plan, 'verdict.json': { ...verdict, verdict: stored, reasons: ['one'], facts } };
+  const files = {
+    'plan.json': plan,
+    'verdict.json': { ...verdict, verdict: stored, exit: 130, reasons: ['one'], facts },
+  };
   expect(readRunForIndex(runDirectory(directory(`interrupted/${stored}`, files)))).toMatchObject({
     verdict: listed,
     reasons,
+  });
+});
+
+test('a run that lost its engine is an error, with the time that it tested', () => {
+  const facts = { ...verdict.facts, crashed: null, interrupted: true };
+  const files = {
+    'plan.json': plan,
+    'verdict.json': { ...verdict, verdict: 'error', exit: 69, reasons: ['gone'], facts },
+  };
+  expect(readRunForIndex(runDirectory(directory('lost', files)))).toMatchObject({
+    verdict: 'error',
+    reasons: ['gone'],
+    durationMs: verdict.history.durationMs,
+  });
+});
+
+test('a run that passed is listed as failed when another case has refused its history', () => {
+  const cases = [
+    { name: 'weak', expected: 'pass', verdict: 'pass', exit: 0 },
+    { name: 'strict', expected: 'pass', verdict: 'fail', exit: 1 },
+  ];
+  const files = { 'plan.json': plan, 'verdict.json': { ...verdict, verdict: 'pass', exit: 0 }, 'cases.json': cases };
+  expect(readRunForIndex(runDirectory(directory('stricter', files)))).toMatchObject({
+    verdict: 'fail',
+    reasons: ['case strict: fail, expected pass'],
   });
 });
 

@@ -53,14 +53,15 @@ test('the last run counts once, also where its link has become a copy', () => {
   expect(findRuns([workplace.out])).toEqual([join(workplace.out, 'runs/one')]);
 });
 
-test('an episode that tested nothing counts only if none of its kind tested something', () => {
-  const vacuous = { at, verdict: 'vacuous', isEpisode: true } as const;
+test('an episode that tested nothing counts only if none of its case tested something', () => {
+  const vacuous = { at, verdict: 'vacuous', shortRunOf: 'a' } as const;
   const verdicts = [
-    [told(vacuous), told({ at })],
-    [told(vacuous), told({ at, about: 'etcd, lin-kv, kill-one' })],
+    [told(vacuous), told({ at, shortRunOf: 'a' })],
+    [told(vacuous), told({ at, shortRunOf: 'b' })],
+    [told(vacuous), told({ at, shortRunOf: 'a', about: 'etcd, lin-kv, kill-one' })],
     [told({ at, verdict: 'vacuous' }), told({ at })],
   ].map(runs => lastNightVerdict(indexOf(runs)));
-  expect(verdicts).toEqual(['pass', 'vacuous', 'vacuous']);
+  expect(verdicts).toEqual(['pass', 'vacuous', 'vacuous', 'vacuous']);
 });
 
 test('a finding is fixed when it has stayed away for longer than chance explains', () => {
