@@ -152,8 +152,8 @@ function coreOfCited(
   { defect, recorded }: Sentence,
 ): Core | null {
   const ids = new Set(defect.operations.map(({ id }) => id));
-  if (ids.size > mostCited || known.filter(({ id }) => ids.has(id)).length >= ids.size) return null;
-  const operations = recorded.filter(({ id }) => ids.has(id));
+  const operations = recorded.filter(one => ids.has(one.id) && isJudged(model, one));
+  if (ids.size > mostCited || known.filter(({ id }) => ids.has(id)).length >= operations.length) return null;
   const anywhere = from === 'any' ? startsOf(model, { operations, from }) : null;
   const starts = anywhere ?? [model.initial];
   const core: Core = { operations, from: anywhere === null ? 'initial' : 'any', starts, precedence };

@@ -21,7 +21,7 @@ export interface Claim {
 /** Returns null when the evidence is right; else what is wrong with it. */
 export function evidenceFault(model: Model, core: Core, { evidence, recorded }: Claim): string | null {
   for (const operation of core.operations) {
-    if (!isWeaker(operation, recorded.get(operation.id))) return `#${operation.id} says more than was recorded`;
+    if (!isWeaker(model, operation, recorded.get(operation.id))) return `#${operation.id} says more than was recorded`;
   }
   for (const [index, partial] of evidence.partials.entries()) {
     const starts = core.starts.filter(start => partial.start === null || model.describe.state(start) === partial.start);
@@ -38,7 +38,8 @@ export function evidenceFault(model: Model, core: Core, { evidence, recorded }: 
   return wrong === undefined ? null : `position ${wrong} is not blocked as told`;
 }
 
-function isWeaker(used: Operation, recorded: Operation | undefined): boolean {
+function isWeaker(model: Model, used: Operation, recorded: Operation | undefined): boolean {
+  if (recorded?.outcome === 'fail' && !model.observes?.(recorded)) return false;
   return recorded !== undefined && used.call <= recorded.call && used.return >= recorded.return;
 }
 

@@ -23,6 +23,16 @@ function coreOf(operations: readonly Operation[], starts: readonly unknown[]): C
 }
 
 describe('evidence', () => {
+  test('has no operation that failed, although the sentence names it', () => {
+    const failed: Written = { f: 'append', input: 'b', at: [2, 3], outcome: 'fail' };
+    const found = evidence('log', [
+      { f: 'append', input: 'a', at: [0, 1] },
+      failed,
+      { f: 'read', output: ['a', 'b'], at: [4, 5] },
+    ]);
+    expect(found?.operations.map(({ id }) => id)).toEqual([0, 2]);
+  });
+
   test('has the longest order, and why nothing can come next', () => {
     expect(
       evidence('register', [write(5, 0, 1), write(6, 2, 3), read(6, 4, 5), read(5, 6, 7), write(5, 8, 9)]),
@@ -364,6 +374,11 @@ describe('the replay of the evidence', () => {
   test('refuses an operation that claims more than was recorded', () => {
     const later = new Map(recorded).set(4, { ...(operations[4] as Operation), call: 2 });
     expect(evidenceFault(model, core, { evidence: truth, recorded: later })).toBe('#4 says more than was recorded');
+  });
+
+  test('refuses an operation that failed', () => {
+    const failed = new Map(recorded).set(0, { ...(operations[0] as Operation), outcome: 'fail' });
+    expect(evidenceFault(model, core, { evidence: truth, recorded: failed })).toBe('#0 says more than was recorded');
   });
 
   test('refuses every other order of the steps', () => {
