@@ -5,7 +5,7 @@
  */
 import type { Nanos, NodeName } from '../base/names.ts';
 import { withoutNumbers } from '../checker/measure/frequent-error.ts';
-import { absent, columnsOf, outcomeCodes } from '../history/columns/columns.ts';
+import { absent, columnsOf, isRefused, outcomeCodes } from '../history/columns/columns.ts';
 import type { History } from '../history/history.ts';
 
 export interface ErrorGroup {
@@ -22,7 +22,8 @@ export interface ErrorGroup {
 const mostGroups = 20;
 
 export function errorGroups({ operations, header }: History): readonly ErrorGroup[] {
-  const { error, errors, f, functions, node, nodes, outcome, output, returnTime } = columnsOf(operations);
+  const columns = columnsOf(operations);
+  const { error, errors, f, functions, node, nodes, outcome, returnTime } = columns;
   const groups = new Map<string, Group>();
   const byError = errors.map(text => {
     const name = withoutNumbers(text);
@@ -33,8 +34,7 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
   const silent = emptyGroup('no answer, and no error');
   const failed = emptyGroup('failed, and gave no reason');
   for (let id = 0; id < outcome.length; id++) {
-    // A refused compare-and-set has a result, and is an answer.
-    if (outcome[id] === outcomeCodes.ok || output[id] !== absent) continue;
+    if (outcome[id] === outcomeCodes.ok || isRefused(columns, id)) continue;
     const unexplained = outcome[id] === outcomeCodes.fail ? failed : silent;
     const group = error[id] === absent ? unexplained : (byError[error[id] as number] as Group);
     group.count++;

@@ -8,7 +8,7 @@
 import { countBelow } from '../../base/bisect.ts';
 import type { Nanos } from '../../base/names.ts';
 import { nanosPerMs, nanosPerSecond } from '../../base/time.ts';
-import { absent, columnsOf, outcomeCodes } from '../../history/columns/columns.ts';
+import { columnsOf, isRefused, outcomeCodes } from '../../history/columns/columns.ts';
 import type { Operations } from '../../history/history.ts';
 
 /** Each list is in ascending order. */
@@ -32,18 +32,20 @@ export interface Served {
 }
 
 export function answerTimes(operations: Operations): AnswerTimes {
-  const { outcome, output, returnTime } = columnsOf(operations);
+  const columns = columnsOf(operations);
+  const { outcome, returnTime } = columns;
   const times = new Float64Array(outcome.length);
   const timesWhere = (holds: (id: number) => boolean): Float64Array => {
     let length = 0;
     for (let id = 0; id < outcome.length; id++) if (holds(id)) times[length++] = returnTime[id] as number;
     return times.subarray(0, length).toSorted();
   };
-  const isRefused = (id: number): boolean => outcome[id] === outcomeCodes.fail && output[id] !== absent;
   return {
     ok: timesWhere(id => outcome[id] === outcomeCodes.ok),
-    refused: timesWhere(isRefused),
-    other: timesWhere(id => outcome[id] !== outcomeCodes.ok && !isRefused(id) && Number.isFinite(returnTime[id])),
+    refused: timesWhere(id => isRefused(columns, id)),
+    other: timesWhere(
+      id => outcome[id] !== outcomeCodes.ok && !isRefused(columns, id) && Number.isFinite(returnTime[id]),
+    ),
   };
 }
 

@@ -9,6 +9,7 @@
 import type { Nanos } from '../../base/names.ts';
 import { countOf, showPercent } from '../../base/text.ts';
 import { formatNanos, nanosPerMs, nanosPerSecond } from '../../base/time.ts';
+import { columnsOf, isRefused } from '../../history/columns/columns.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { inMs, type Quantiles, quantiles } from './answer-times.ts';
@@ -72,12 +73,14 @@ function check(history: History): CheckResult {
   const measured = availabilityOf(history);
   const { total, answered, okPerSecond, latency, longestGap, recovery } = measured;
   const operations = sumOf(total);
+  // A history without times has neither a rate nor pauses.
+  const isTimed = history.duration >= leastDuration;
   const stats = {
     operations,
     ...total,
-    'ok/s': Number(okPerSecond.toFixed(1)),
-    ...(latency === null ? {} : { p50Ms: inMs(latency.p50), p99Ms: inMs(latency.p99) }),
-    ...(longestGap === null ? {} : { longestGapMs: inMs(longestGap.to - longestGap.from) }),
+    ...(isTimed ? { 'ok/s': Number(okPerSecond.toFixed(1)) } : {}),
+    ...(latency === null || !isTimed ? {} : { p50Ms: inMs(latency.p50), p99Ms: inMs(latency.p99) }),
+    ...(longestGap === null || !isTimed ? {} : { longestGapMs: inMs(longestGap.to - longestGap.from) }),
     ...(recovery === null ? {} : { recoveryMs: inMs(recovery.time) }),
   };
   if (history.operations.length === 0) {
@@ -86,8 +89,7 @@ function check(history: History): CheckResult {
   }
   const sentences = [
     `${showPercent(answered)} of ${countOf(operations, 'operation')} answered`,
-    // A history without times has neither a rate nor pauses.
-    ...(history.duration < leastDuration ? [] : [`${okPerSecond.toFixed(1)} ok a second`, ...standstills(measured)]),
+    ...(isTimed ? [`${okPerSecond.toFixed(1)} ok a second`, ...standstills(measured)] : []),
   ];
   return { checker: 'availability', validity: 'valid', isMeasure: true, summary: sentences.join(', '), stats };
 }
@@ -122,8 +124,9 @@ function measure(history: History): Availability {
   const latencies: Nanos[] = [];
   let hasCalls = false;
   const finalReads = phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
-  for (const { f, outcome, output, call, callTime, returnTime } of history.operations) {
-    const column = outcome === 'fail' && output !== undefined ? 'refused' : outcome;
+  const columns = columnsOf(history.operations);
+  for (const { id, f, outcome, call, callTime, returnTime } of history.operations) {
+    const column = isRefused(columns, id) ? 'refused' : outcome;
     let tally = functions.get(f);
     if (!tally) functions.set(f, (tally = newTally()));
     tally[column]++;

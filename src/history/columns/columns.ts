@@ -117,3 +117,9 @@ function groupByKey(columns: OperationColumns): ReadonlyMap<Key | null, Int32Arr
   }
   return new Map(groups.map((group, key) => [columns.keys[key] as Key | null, group]));
 }
+
+/** Whether a `fail` has a result, like a refused compare-and-set. Null is none, and neither is its own argument. */
+export function isRefused({ outcome, input, output, values }: OperationColumns, id: number): boolean {
+  const result = output[id] as number;
+  return outcome[id] === outcomeCodes.fail && result !== absent && result !== input[id] && values[result] !== null;
+}

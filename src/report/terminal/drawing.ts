@@ -100,7 +100,7 @@ function wordsOf({ f, input, output, outcome }: Operation): string {
     return `${showTransaction(outcome === 'ok' ? output : input, outcome === 'ok')}${outcome === 'fail' ? ' -> failed' : ''}`;
   const given = input === null || input === undefined ? null : showInput(f, input);
   const call = given === null ? f : `${f} ${given}`;
-  if (outcome === 'fail') return `${call} -> ${typeof output === 'string' ? output : 'failed'}`;
+  if (outcome === 'fail') return `${call} -> ${typeof output === 'string' && output !== input ? output : 'failed'}`;
   // Some tools record the input again as the output.
   const hasAnswer = outcome === 'ok' && output !== undefined && showValue(output) !== given;
   return hasAnswer ? `${call} -> ${showValue(output)}` : call;

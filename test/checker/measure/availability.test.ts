@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { availability, availabilityOf } from '../../../src/checker/measure/availability.ts';
+import { errorGroups } from '../../../src/diagnosis/errors.ts';
+import { history } from '../../history/build.ts';
 import { Story } from '../story.ts';
 import { explanations, verdictOf } from '../verdicts.ts';
 
@@ -19,6 +21,19 @@ describe('availability', () => {
       },
       answered: 0.4,
     });
+  });
+
+  test.each([[null], [[1, 2]]])('a failure with the value %j is no answer, and its error is listed', output => {
+    const seen = new Story('lin-kv')
+      .run('n1', 'cas', { input: [1, 2], outcome: 'fail', output, error: 'no leader' })
+      .history();
+    expect(availabilityOf(seen).total).toEqual({ ok: 0, refused: 0, fail: 1, info: 0 });
+    expect(errorGroups(seen).map(({ text }) => text)).toEqual(['no leader']);
+  });
+
+  test('a history without times has no rate', () => {
+    const untimed = history('0ms p0 invoke write x 1\n0ms p0 ok');
+    expect(verdictOf(availability, untimed).stats).toEqual({ operations: 1, ok: 1, refused: 0, fail: 0, info: 0 });
   });
 
   test('is not raised by final reads', () => {

@@ -31,7 +31,7 @@ export function operationWords(operations: ReportOperations, id: number, longest
   const hasInput = input !== null && input !== 'null';
   const call = hasInput ? `${f} ${f === 'cas' ? pairWords(input) : input}` : f;
   const outcome = outcomeOf(operations, id);
-  if (outcome === 'fail') return `${call} → ${output ?? 'failed'}`;
+  if (outcome === 'fail') return `${call} → ${[null, 'null', input].includes(output) ? 'failed' : output}`;
   // Some tools record the input again as the output.
   const isRepeated = hasInput && output === input;
   return outcome === 'ok' && output !== null && !isRepeated ? `${call} → ${output}` : call;
