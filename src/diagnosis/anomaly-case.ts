@@ -15,7 +15,7 @@ import type { CitedOperation, FoundCase } from './finding.ts';
 import { rivalLeaders } from './leaders.ts';
 import { doubtsAbout } from './missed-writes.ts';
 
-export function anomalyCase(history: History, anomaly: Anomaly): FoundCase {
+export function anomalyCase(history: History, anomaly: Anomaly, initial: unknown): FoundCase {
   const { violation = 'wrong-answer', key, explanation } = anomaly;
   const operations = anomaly.operations
     .map(id => history.operations.get(id))
@@ -24,7 +24,8 @@ export function anomalyCase(history: History, anomaly: Anomaly): FoundCase {
     .toSorted((one, other) => one.id - other.id);
   const [first, last] = [operations[0], operations.at(-1)];
   const causes = first && last ? causesOf(history, { promised: first, broken: last }) : { faults: [], during: null };
-  const doubt = doubtIn(history, anomaly, operations);
+  const doubt =
+    violation === 'stale-read' ? mayBeLost(doubtsAbout(history, operations, initial)) : mayBeKept(history, anomaly);
   return {
     violation,
     shownAs: doubt?.title,
@@ -44,17 +45,17 @@ export function anomalyCase(history: History, anomaly: Anomaly): FoundCase {
   };
 }
 
+/** What the history leaves open, although the usual title would claim it. */
 interface Doubt {
   readonly title: string;
   readonly sentences: readonly string[];
 }
 
-/** What the history leaves open, although the usual title would claim it. */
-function doubtIn(history: History, { violation, kind }: Anomaly, operations: readonly Operation[]): Doubt | null {
-  if (violation === 'stale-read') {
-    const sentences = doubtsAbout(history, operations);
-    return sentences.length === 0 ? null : { title: staleOrLost, sentences };
-  }
+function mayBeLost(sentences: readonly string[]): Doubt | null {
+  return sentences.length === 0 ? null : { title: staleOrLost, sentences };
+}
+
+function mayBeKept(history: History, { kind }: Anomaly): Doubt | null {
   if (kind !== 'lost-element') return null;
   const answered = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ node }) => node));
   const silent = history.header.nodes.filter(name => !answered.has(name));

@@ -131,5 +131,5 @@ function casesIn(history: History, { anomalies, refuted }: Refusal): readonly Fo
   const explained = new Set(ofValues.map(({ key }) => key));
   const others = anomalies.filter(anomaly => !explained.has(anomaly.key));
   const hidden = refuted?.holds === 'elements' ? phantomCases(history, refuted, anomalies) : [];
-  return [...ofValues, ...others.map(anomaly => anomalyCase(history, anomaly)), ...hidden];
+  return [...ofValues, ...others.map(anomaly => anomalyCase(history, anomaly, refuted?.initial)), ...hidden];
 }

@@ -19,9 +19,13 @@ import { adding, holder, isAnswer, isEmpty, isWrite, type Step, stepsOf, stepsOn
 import { at, duringFault, faultAfter, node, notFoundLater } from './words.ts';
 
 /** Of the stale read that an anomaly cites: why something may be lost all the same. Nothing if it was only late. */
-export function doubtsAbout(history: History, operations: readonly Operation[]): readonly string[] {
+export function doubtsAbout(history: History, operations: readonly Operation[], initial: unknown): readonly string[] {
   const cited = operations.flatMap(stepsOf);
-  const late = cited.find(change => isFoundLater(history, change, cited));
+  // An answer that is cited alone lacks what was there at first, which counts as added before all else.
+  const first = (cited.length === 1 && Array.isArray(initial) ? initial : []).flatMap((value: unknown) =>
+    cited.map(({ operation, key }) => ({ operation: { ...operation, id: -1, call: -1 }, key, f: 'add', value })),
+  );
+  const late = [...cited, ...first].find(change => isFoundLater(history, change, cited));
   if (!late) return [cited.some(({ f }) => f === 'remove') ? notFoundLater('the removal') : notFoundLater()];
   const steps = stepsOn(history, late);
   const last = plainReads(steps).at(-1);
@@ -37,7 +41,10 @@ function isFoundLater(history: History, change: Step, cited: readonly Step[]): b
   if (!isWrite(change) && change.f !== 'remove') return false;
   const { operation, key, f, value } = change;
   const lacking = cited.findLast(
-    step => step.key === key && step.operation !== operation && shows(step, change) === false,
+    (step, place) =>
+      step.key === key &&
+      (step.operation !== operation || place > cited.indexOf(change)) &&
+      shows(step, change) === false,
   );
   if (!lacking || lacking.operation.return < operation.call) return false;
   // An answer does not lack what its own value has replaced.
@@ -46,7 +53,10 @@ function isFoundLater(history: History, change: Step, cited: readonly Step[]): b
   if (isReplaced && ['r', 'read', 'get'].includes(lacking.f)) return false;
   const steps = stepsOn(history, change);
   const same = steps.filter(step => (f === 'remove' ? step.f === f : isWrite(step)) && sameValue(step.value, value));
-  return same.length === 1 && steps.some(step => step.operation.call > lacking.operation.call && shows(step, change));
+  return (
+    same.every(step => step.operation.id === operation.id) &&
+    steps.some(step => step.operation.call > lacking.operation.call && shows(step, change))
+  );
 }
 
 /** Whether an answer shows the effect of a write or a removal; null if it says nothing about it. */

@@ -72,6 +72,26 @@ test('of an element that is still there, it is the removal that may be lost', ()
   );
 });
 
+test.each([
+  ['cas-register', 'write 1; p0 invoke cas x [1,2]; p0 fail; read -> 2', 'Its cas (#1) had failed.'],
+  ['kv', 'append "a"; p0 invoke append x "b"; p0 fail; get -> "ab"', 'append "b" (#1, by process 0) failed.'],
+])('%s: a read of what failed names that operation', (model, steps, words) => {
+  const { title, sentences } = worst(model, steps);
+  expect([title, sentences?.at(-1)?.slice(-words.length)]).toEqual([
+    'A read returned a write that never took hold',
+    words,
+  ]);
+});
+
+test('a list that two reads disagree on has its entries counted in one way', () => {
+  const read = (list: string): string => `txn [["r","x",null]] -> [["r","x",${list}]]`;
+  const appends = 'txn [["append","x",1]]; txn [["append","x",2]]; txn [["append","x",3]]';
+  expect(worst('list-append', `${appends}; ${read('[1,2,3]')}; ${read('[1,3,2]')}`).sentences?.[0]).toBe(
+    'Entry 1 of the list at key x was 2 for #3 and 3 for #4, so neither list is the beginning of the other.',
+  );
+});
+
+const ownWriteMissed = 'txn [["append","x",1],["r","x",null]] -> [["append","x",1],["r","x",[]]]';
 const overwriting =
   'txn [["r","x",null],["w","x",3]] -> [["r","x",1],["w","x",3]]; txn [["r","x",null]] -> [["r","x",3]]';
 
@@ -83,6 +103,8 @@ test.each([
   ['register', 'write 1; write 2; read -> 1; read -> 2; write 3; read -> 2', unclear],
   ['cas-register', 'p0 invoke write x 1; cas [1,2]; p0 ok; read -> 1; read -> 2', stale],
   ['rw-register', `txn [["w","x",1]]; txn [["w","x",2]]; ${overwriting}`, unclear],
+  ['list-append', ownWriteMissed, unclear],
+  ['list-append', `${ownWriteMissed}; txn [["r","x",null]] -> [["r","x",[1]]]`, stale],
   ['log', 'append 1 -> 0; append 2 -> 0; read -> [2]', lost],
   ['log', 'p0 invoke append x 1; append 2; p0 ok; read -> [1]; read -> [2]', lost],
   ['log', 'append 1; read -> []; read -> [1]; append 2; append 3; read -> [1,3]', unclear],
@@ -117,6 +139,11 @@ test.each([
   ['queue', [9], 'dequeue -> 9; dequeue -> 9', 'Duplicates'],
   ['queue', [9], 'enqueue 1; dequeue -> 1', order],
   ['queue', [9], 'dequeue -> null', unclear],
+  ['queue', [8, 9], 'dequeue -> null; dequeue -> 8; dequeue -> 9', stale],
+  ['queue', [9], 'dequeue -> null; enqueue 9; dequeue -> 9', unclear],
+  ['set', [8, 9], 'read -> [8,9]; add 1; read -> [9,1]', unclear],
+  ['set', [8, 9], 'read -> [9]; read -> [8,9]', stale],
+  ['set', [8, 9], 'remove 8; read -> [9]; read -> [8,9]', unclear],
   ['stack', [8, 9], 'pop -> 8', order],
   ['stack', [9], 'push 1; pop -> 9', order],
   ['bag', [9], 'put 1; take -> 9; take -> null; take -> 1', stale],

@@ -117,9 +117,9 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
     const { version, newer, operation } = clue;
     const dirty = newer ?? version;
     const seen = dirty.seen ?? operation;
-    const write = dirty.failed ?? dirty.writer;
+    const write = dirty.writer ?? dirty.failed;
     const shown = showValue(dirty.value);
-    const why = dirty.failed
+    const why = !dirty.writer
       ? 'had failed'
       : dirty.acknowledged
         ? 'was not acknowledged yet'

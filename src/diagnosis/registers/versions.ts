@@ -11,7 +11,7 @@
  */
 import { countWhile } from '../../base/bisect.ts';
 import type { Operation } from '../../history/operation.ts';
-import { isRefusedCas, isValueRead, leftBy, neededBy } from '../../model/register.ts';
+import { isValueRead, leftBy, neededBy } from '../../model/register.ts';
 import { valueKey } from '../../model/value.ts';
 
 export interface Version {
@@ -60,7 +60,8 @@ export function versionsOf(operations: readonly Operation[], initial: unknown): 
   const [written, early] = [new Map<string | number, Version>(), new Map<string | number, Version>()];
   Object.assign(versionIn(written, initial), { writers: 1, from: -1 });
   for (const operation of operations) {
-    if (!isValueRead(operation) || isRefusedCas(operation)) noteWrite(versionIn(written, leftBy(operation)), operation);
+    const writes = operation.outcome === 'fail' ? operation.f !== 'read' : !isValueRead(operation);
+    if (writes) noteWrite(versionIn(written, leftBy(operation)), operation);
   }
   const foundBy = (operation: Operation): Version => {
     const version = versionIn(written, neededBy(operation));

@@ -32,14 +32,21 @@ interface Changes {
 
 type ByElement = ReadonlyMap<string | number, Changes>;
 
-/** Its addition was acknowledged before the read began, and nobody asked to remove it before the read ended. */
-function missing({ late, words }: Question, changes: ByElement): Defect | null {
+/** It was there at first or acknowledged before the read began, and nobody asked to remove it before the read ended. */
+function missing(question: Question, changes: ByElement): Defect | null {
+  const { late, words } = question;
   const shown = new Set(shownBy(late).map(valueKey));
   for (const [key, { adds, removals }] of changes) {
     const add = adds.find(one => one.outcome === 'ok' && one.return < late.call);
     if (!add || removals.length > 0 || shown.has(key) || !wouldShow(late, key)) continue;
     const text = `${words.impossible(late)}${words.before(add, late)}, and nobody had asked to remove ${showValue(add.input)}.`;
     return { shape: 'lost-element', violation: 'stale-read', text, operations: [add, late] };
+  }
+  for (const element of firstElements(question)) {
+    const key = valueKey(element);
+    if (changes.get(key)?.removals.length || shown.has(key) || !wouldShow(late, key)) continue;
+    const text = `${words.impossible(late)}${showValue(element)} was there at first, and nobody had asked to remove it.`;
+    return { shape: 'lost-element', violation: 'stale-read', text, operations: [late] };
   }
   return null;
 }
@@ -50,18 +57,17 @@ function shownWrongly(question: Question, changes: ByElement): Defect | null {
   for (const element of shownBy(late)) {
     const { adds = [], removals = [], failed: [failed] = [] } = changes.get(valueKey(element)) ?? {};
     const last = latest(adds);
-    if (!last) {
-      if (first.has(valueKey(element))) continue;
-      return fromNowhere(
-        question,
-        { noun: 'element', sentence: `nobody had added ${showValue(element)} by then` },
-        failed,
-      );
+    if (!last && !first.has(valueKey(element))) {
+      const sentence = `nobody had added ${showValue(element)} by then`;
+      return fromNowhere(question, { noun: 'element', sentence }, failed);
     }
-    const removal = removals.find(one => one.outcome === 'ok' && one.return < late.call && one.call > last.return);
+    const added = last?.return ?? -Infinity;
+    const removal = removals.find(one => one.outcome === 'ok' && one.return < late.call && one.call > added);
     if (!removal) continue;
-    const text = `${words.impossible(late)}${words.before(removal, late)}, and nobody added ${showValue(element)} again: the last addition, ${words.named(last)}, had ended before that.`;
-    return { shape: 'resurrected-element', violation: 'stale-read', text, operations: [last, removal, late] };
+    const why = last ? `: the last addition, ${words.named(last)}, had ended before that` : '';
+    const text = `${words.impossible(late)}${words.before(removal, late)}, and nobody added ${showValue(element)} again${why}.`;
+    const operations = last ? [last, removal, late] : [removal, late];
+    return { shape: 'resurrected-element', violation: 'stale-read', text, operations };
   }
   return null;
 }

@@ -5,7 +5,7 @@
 import { countEach } from '../../../base/group-by.ts';
 import { countOf, showValue } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { type Defect, mayHaveHappened, type Question } from './defect.ts';
+import { type Defect, fromNowhere, mayHaveHappened, type Question } from './defect.ts';
 
 export function textDefect(question: Question): Defect | null {
   const { late, part, words, initial = '' } = question;
@@ -49,7 +49,9 @@ function replaced({ late, words }: Question, written: readonly Operation[]): Def
 }
 
 /** A letter occurs more often than in all that may have been written. */
-function unwritten({ late, words, initial = '' }: Question, written: readonly Operation[]): Defect | null {
+function unwritten(question: Question, written: readonly Operation[]): Defect | null {
+  const { late, part, initial = '' } = question;
+  const failed = part.filter(one => !mayHaveHappened(one) && one.f !== 'get' && one.call < late.return);
   const available = countEach(
     [initial, ...written.map(({ input }) => input)].flatMap(text => Array.from(String(text))),
   );
@@ -58,13 +60,12 @@ function unwritten({ late, words, initial = '' }: Question, written: readonly Op
     if (count <= most) continue;
     const often =
       most === 0 ? ', and in nothing' : ` ${countOf(count, 'time')}, and only ${countOf(most, 'time')} in all`;
-    const text = `${words.impossible(late)}${showValue(letter)} is in it${often} that ${initial === '' ? '' : 'was there at first or '}had been put or appended by then.`;
-    return {
-      shape: 'phantom-text',
-      violation: 'phantom',
-      text,
-      operations: [...(most > 0 ? written.slice(-fewCited) : []), late],
-    };
+    const sentence = `${showValue(letter)} is in it${often} that ${initial === '' ? '' : 'was there at first or '}had been put or appended by then`;
+    const source = failed.find(
+      ({ input }) => String(input).includes(letter) && String(late.output).includes(String(input)),
+    );
+    const defect = fromNowhere(question, { noun: 'text', sentence }, source);
+    return { ...defect, operations: [...(most > 0 ? written.slice(-fewCited) : []), ...defect.operations] };
   }
   return null;
 }

@@ -111,6 +111,6 @@ function disagreement(
     key: key[reads[0]]!,
     violation: isSwapped ? 'wrong-order' : isMissed ? 'stale-read' : 'wrong-answer',
     transactions: reads.map(access => owners[access]!),
-    explanation: `Element ${at + 1} of the list at key ${keyName(transactions, key[reads[0]]!)} was ${said.join(' and ')}, so neither list is the beginning of the other.`,
+    explanation: `Entry ${at} of the list at key ${keyName(transactions, key[reads[0]]!)} was ${said.join(' and ')}, so neither list is the beginning of the other.`,
   };
 }
