@@ -62,11 +62,11 @@ function reportWith(divergence: Divergence | null): Report {
   return { ...report, data: { ...report.data, divergence } };
 }
 
-test('says on how many subjects the replicas still differ, and lists the answers of each node', async () => {
+test('says that the replicas still differ, and lists the answers of each node', async () => {
   await using opened = await openReport(reportWith(diverged));
   const panel = opened.page.locator('#convergence');
   expect(await panel.locator('.answer').textContent()).toBe(
-    '✗The replicas did not converge: at the end of the run they differ on 3 subjects.',
+    '✗The replicas did not converge: at the end of the run they still differ.',
   );
   const rows = panel.locator('tbody tr');
   expect(await rows.nth(0).innerText()).toMatch(

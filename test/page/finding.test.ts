@@ -42,6 +42,7 @@ test('says what went wrong, and shows it by node, with the cut between those tha
   const texts = (selector: string): Promise<string[]> => page.locator(`.finding-picture ${selector}`).allTextContents();
   expect(await texts('.node')).toEqual(['n1', 'n2', 'n3']);
   expect(await texts('.role')).toEqual(['leads, term 4', 'leads, term 3']);
+  expect(await texts('.healed-name')).toEqual([expect.stringMatching(/^final healing at /)]);
   expect(await texts('.lost .remark')).toEqual(['acknowledged, then lost']);
   expect(await texts('.wrong .remark')).toEqual(['expected 2', 'expected 2', 'expected 2']);
   expect(await page.locator('#neighbours .bar .words').allTextContents()).toContain('write 2#1');
@@ -71,6 +72,15 @@ test('the keyboard keeps its place among the keys, and a narrow window shows the
     .toBeLessThan(390);
   await page.locator('.others [aria-current="false"]').first().press('Enter');
   await expect.poll(() => page.locator('.others [aria-current="true"]:focus').count()).toBe(1);
+});
+
+test('the operations around it open where the wrong one is', async () => {
+  const reads = 'p1@n1 invoke read x\np1 ok 1\n'.repeat(20);
+  const report = reportOfStory(`p0@n1 invoke write x 1\np0 ok\n${reads}p1@n1 invoke read x\np1 ok 7`);
+  await using opened = await openReport(report, { width: 600 });
+  const wrong = await opened.page.locator('#neighbours .bar[data-operation="21"]').boundingBox();
+  expect(wrong?.x).toBeGreaterThan(0);
+  expect(wrong && wrong.x + wrong.width).toBeLessThan(600);
 });
 
 test('examples without a key are counted within their finding', async () => {

@@ -31,3 +31,16 @@ test('paper has the verdict in its colour, and no logs, messages or single opera
   const word = page.locator('#verdict .word');
   expect(await word.evaluate(node => getComputedStyle(node).getPropertyValue('print-color-adjust'))).toBe('exact');
 });
+
+test('the picture of the finding and the table of faults fit on paper, although the window was wider', async () => {
+  await using opened = await openReport(reportOfStory(staleRead));
+  const { page } = opened;
+  await page.emulateMedia({ media: 'print' });
+  await settled(page);
+  // As in printing, the page becomes narrower and no script draws it again.
+  const cutOff = await page.locator('#verdict .scroll, #faults .wide').evaluateAll(frames => {
+    document.body.style.width = '700px';
+    return frames.map(frame => frame.scrollWidth - frame.clientWidth);
+  });
+  expect(cutOff).toEqual([0, 0]);
+});

@@ -22,17 +22,7 @@ test.each<[string, Partial<Divergence>, string]>([
   [
     'still differ',
     { agreedAt: null, subjects: [subject] },
-    'The replicas did not converge: at the end of the run they differ on 1 subject.',
-  ],
-  [
-    'differ on more subjects than the report has',
-    { agreedAt: null, subjects: [subject], leftOut: 7 },
-    'The replicas did not converge: at the end of the run they differ on at least 1 subject.',
-  ],
-  [
-    'differ on all of them',
-    { agreedAt: null, subjects: [subject], leftOut: 7, points: [{ time: 8e9, distances: [0, 8] }] },
-    'The replicas did not converge: at the end of the run they differ on 8 subjects.',
+    'The replicas did not converge: at the end of the run they still differ.',
   ],
 ])('replicas that %s', (_, given, words) => {
   const phase = { from: 5e9, to: 9e9, since: 'healing', hasTimes: true };

@@ -36,18 +36,9 @@ export function showSince({ from, hasTimes }: FinalPhase, time: number): string 
   return showElapsed(time - from, hasTimes);
 }
 
-export function convergenceSentence({ subjects, points, agreedAt, leftOut }: Divergence, phase: FinalPhase): string {
+export function convergenceSentence({ subjects, agreedAt, leftOut }: Divergence, phase: FinalPhase): string {
   const ever = subjects.length + leftOut;
-  if (agreedAt === null) {
-    const listed = subjects.filter(subject => subject.agreedAt === null).length;
-    // Subjects that still differ are listed first. If all that are listed do, there may be as many more as a node differs on.
-    const isKnown = leftOut === 0 || listed < subjects.length;
-    const open = isKnown
-      ? listed
-      : Math.max(listed, ...(points.at(-1)?.distances ?? []).map(distance => distance ?? 0));
-    const atLeast = isKnown || open === ever ? '' : 'at least ';
-    return `The replicas did not converge: at the end of the run they differ on ${atLeast}${countOf(open, 'subject')}.`;
-  }
+  if (agreedAt === null) return 'The replicas did not converge: at the end of the run they still differ.';
   if (ever === 0) return `All replicas agreed from ${phase.since} on.`;
   return `All replicas converged ${showSince(phase, agreedAt)} after ${phase.since}. Before that they differed on ${countOf(ever, 'subject')}.`;
 }

@@ -65,7 +65,7 @@ function standstills({ availability: { longestGap, recovery }, faults: all }: Re
   const place = during.length === 0 ? 'without a fault' : `during ${faultNumbers(during)}`;
   return [
     `The longest time without an ok was ${showDuration(longest)}, from ${showTime(from, true)} on, ${place}.`,
-    ...(after ? [`Once no fault was in force, it was ${after}.`] : []),
+    ...(after ? [`Counting only the time just after faults, it was ${after}.`] : []),
   ];
 }
 

@@ -47,7 +47,7 @@ export function finding(context: Context): HTMLElement {
     const hadFocus = place.querySelector('.others :focus') !== null;
     fill(place, ...contentOf(context, width));
     markSelected();
-    showWrongAnswer(place);
+    showWrongAnswer(place, '.finding-picture .wrong');
     const current = place.querySelector<HTMLElement>('.others [aria-current="true"]');
     current?.closest('details')?.setAttribute('open', '');
     if (hadFocus) current?.focus();
@@ -71,8 +71,8 @@ function complaint(text: string): readonly HTMLElement[] {
 }
 
 /** A picture that is wider than the window is scrolled to what went wrong. */
-function showWrongAnswer(place: HTMLElement): void {
-  const [frame, wrong] = [place.querySelector('.scroll'), place.querySelector('.finding-picture .wrong')];
+export function showWrongAnswer(place: HTMLElement, selector: string): void {
+  const [frame, wrong] = [place.querySelector('.scroll'), place.querySelector(selector)];
   if (frame && wrong) frame.scrollLeft += wrong.getBoundingClientRect().right + 8 - frame.getBoundingClientRect().right;
 }
 

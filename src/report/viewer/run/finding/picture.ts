@@ -9,7 +9,7 @@ import { barHeight, type FindingScene, labelRow } from './scene.ts';
 
 export interface Labels {
   readonly hasTimes: boolean;
-  /** When everything was healed. */
+  /** When the phase `heal` began. The last fault may have ended earlier. */
   readonly healTime: number;
   /** Whether a node believed that it led, before the faults ended; "" if not. */
   readonly roleOf: (node: string) => string;
@@ -83,6 +83,6 @@ function healMark(x: number, { height, faults }: FindingScene, { healTime, hasTi
   const y = faults.length * labelRow;
   return [
     svg('line', { class: 'healed', x1: x, x2: x, y1: y, y2: height }),
-    svg('text', { class: 'healed-name', x: x + 6, y: y + 14 }, `all faults over at ${showTime(healTime, hasTimes)}`),
+    svg('text', { class: 'healed-name', x: x + 6, y: y + 14 }, `final healing at ${showTime(healTime, hasTimes)}`),
   ];
 }

@@ -6,6 +6,7 @@ import { frame } from '../../parts/frame.ts';
 import { anomalyPicture } from '../counterexample/anomaly-picture.ts';
 import { barsOf } from '../counterexample/bars.ts';
 import { shownCase } from '../finding/cases.ts';
+import { showWrongAnswer } from '../finding/finding.ts';
 import { bindOperations } from '../operations/point.ts';
 import type { Context } from '../panel.ts';
 import { idsAround } from './ids-around.ts';
@@ -32,16 +33,21 @@ export function neighbours(context: Context): HTMLElement | null {
   };
   let picture = pictureNow();
   fill(place, picture.element);
+  const draw = (): void => {
+    picture.draw();
+    const wrong = shownCase(context)?.operations.find(({ part }) => part === 'wrong');
+    if (wrong) showWrongAnswer(place, `[data-operation="${wrong.id}"]`);
+  };
   state.subscribe((_, changed) => {
     if (changed.has('case')) {
       picture = pictureNow();
       fill(place, picture.element);
     }
-    if (changed.has('case') || changed.has('axis')) picture.draw();
+    if (changed.has('case') || changed.has('axis')) draw();
     markSelected();
   });
   new ResizeObserver(() => {
-    picture.draw();
+    draw();
     markSelected();
   }).observe(section);
   return section;
