@@ -18,7 +18,7 @@ const info = { firstMs: 10, mostMs: 200 };
 
 /** A `fail` with a value is an answer, such as a refused compare-and-set, and no sign of trouble. */
 export function isFailure(completion: Completion): boolean {
-  return completion.type === 'info' || (completion.type === 'fail' && completion.value === undefined);
+  return completion.type === 'info' || (completion.type === 'fail' && (completion.value ?? null) === null);
 }
 
 /** The time from the begin of the last failed operation to the earliest begin of the next one. */

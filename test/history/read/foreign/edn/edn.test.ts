@@ -160,7 +160,7 @@ describe('a damaged file in EDN', () => {
       '{:process 0, :type :invoke, :f :read, :key [1]}',
       '{:process 0, :process 1}',
       '{:process 0, :type}',
-      '{:process 0, :type :invoke, :f :read, :time -5}',
+      '{:process 0, :type :invoke, :f :read, :time :now}',
       '{:process 0, :type :invoke, :f :read, :time 5} {:process 1, :type :invoke, :f :read}',
       '{:process 0, :type :invoke, :f :read, :index 5}\n{:process 1, :type :invoke, :f :read, :index 5}',
       '[{:process 0, :type :invoke, :f :read}] 5',
