@@ -62,7 +62,7 @@ export function check(
   model: Model,
   { initial, timeMs = defaultBudget.timeMs, states = defaultBudget.states, ...options }: CheckOptions = {},
 ): CheckResult {
-  const whole = asMeant(model, wholeHistory(history));
+  const whole = asMeant(model, wholeHistory(history), initial);
   const begun = initial === undefined ? model : beginningWith(model, initial);
   const holding = holdingOf(begun);
   const budget = { timeMs, states };

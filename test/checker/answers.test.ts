@@ -117,6 +117,8 @@ test('a counter whose sums are not exact is refused', () => {
   expect(verdict('counter', ['add', Number.MAX_SAFE_INTEGER, null], ['add', 2, null])).toBe(
     'UNSUPPORTED_OPERATION: the changes of the counter together pass 2^53, so their sums are not exact',
   );
+  const [history, initial] = [inTurn([['add', 2, null]]), Number.MAX_SAFE_INTEGER];
+  expect(() => check(history, modelByName('counter'), { initial })).toThrow('2^53');
 });
 
 /** The completion as another tool may record it: a refusal as `false`, and `true` or the argument where nothing was answered. */

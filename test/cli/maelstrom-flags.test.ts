@@ -57,7 +57,7 @@ test.each([
   ['--bin ./node --rate 9', ['--bin', './node', '--rate', '9']],
   ['--bin package.json', ['--bin', './package.json']],
   ['--bin src', ['--bin', 'src']],
-  ['--bin=./node a b -w echo --log-stderr c -- -d', ['--bin', './node a b c -d', '-w', 'echo']],
+  ['--bin=./node a b -w echo --log-stderr c -- --d=e', ['--bin', './node a b c --d=e', '-w', 'echo']],
 ])('"test %s" has the defaults of Maelstrom, and finds the program and its arguments as it does', (line, flags) => {
   const defaults = ['--nemesis', 'none', '--rate', '5', '--latency', 'constant:0ms'];
   expect(fromMaelstrom(asTest(line.split(' ')))).toEqual([...defaults, ...flags]);

@@ -74,6 +74,7 @@ test('of an element that is still there, it is the removal that may be lost', ()
 
 test.each([
   ['cas-register', 'write 1; p0 invoke cas x [1,2]; p0 fail; read -> 2', 'Its cas (#1) had failed.'],
+  ['kv', 'put "ab"; p0 invoke put x "ba"; p0 fail; get -> "ba"', 'put "ba" (#1, by process 0) failed.'],
   ['kv', 'append "a"; p0 invoke append x "b"; p0 fail; get -> "ab"', 'append "b" (#1, by process 0) failed.'],
 ])('%s: a read of what failed names that operation', (model, steps, words) => {
   const { title, sentences } = worst(model, steps);

@@ -56,7 +56,7 @@ export function consistent(
           if (isGuarantee(name)) return guarantee(name, data, beginning);
           return name === 'linearizable' ? linearizable(beginning, { crew, bail }) : sequential(beginning);
         });
-      return strongest(checkers, asMeant(data, history), budget);
+      return strongest(checkers, asMeant(data, history, beginning.initial), budget);
     },
   };
 }

@@ -15,17 +15,18 @@ import { log, tellsOffset } from '../../model/log.ts';
 import type { Model } from '../../model/model.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 
-export function asMeant(model: Model, history: History): History {
-  if (model === counter) requireExactSums(history);
+export function asMeant(model: Model, history: History, initial?: unknown): History {
+  if (model === counter) requireExactSums(history, Number(initial ?? 0));
   return model === log ? withoutEchoes(history) : history;
 }
 
-export function requireExactSums({ operations }: History): void {
+export function requireExactSums({ operations }: History, initial = 0): void {
   // Most histories have no large number at all, which the table of their values shows at once.
-  const limit = Number.MAX_SAFE_INTEGER / operations.length;
-  if (!columnsOf(operations).values.some(value => typeof value === 'number' && Math.abs(value) > limit)) return;
+  const limit = (Number.MAX_SAFE_INTEGER - Math.abs(initial)) / operations.length;
+  const isLarge = (value: unknown): boolean => typeof value === 'number' && Math.abs(value) > limit;
+  if (!isLarge(1) && !columnsOf(operations).values.some(isLarge)) return;
   const changes = [...operations].filter(({ f, outcome }) => f !== 'read' && outcome !== 'fail');
-  if (addsExactly(changes.map(changeOf).filter(Number.isInteger))) return;
+  if (addsExactly([initial, ...changes.map(changeOf)].filter(Number.isInteger))) return;
   throw new UnsupportedOperation('the changes of the counter together pass 2^53, so their sums are not exact', {
     event: changes.at(-1)!.call,
     hint: 'add smaller numbers',

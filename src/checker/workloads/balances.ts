@@ -6,7 +6,7 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
-import { sum } from '../../base/sum.ts';
+import { addsExactly, sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { sameValue, valueKey } from '../../model/value.ts';
@@ -28,7 +28,7 @@ export type Bookings = ReadonlyMap<string | number, readonly Booking[]>;
 const citedTransfers = 20;
 const stepsPerAccount = 1_000_000;
 
-/** Null unless each transfer is `[from, to, amount]`, or has members of these names. */
+/** Null unless each transfer is `[from, to, amount]`, or has members of these names, and their sums are exact. */
 export function bookingsOf(transfers: readonly Operation[]): Bookings | null {
   const bookings: Booking[] = [];
   for (const transfer of transfers) {
@@ -38,6 +38,7 @@ export function bookingsOf(transfers: readonly Operation[]): Bookings | null {
     if (typeof amount !== 'number' || from === undefined || to === undefined) return null;
     bookings.push({ transfer, account: from, amount: -amount }, { transfer, account: to, amount });
   }
+  if (!addsExactly(bookings.map(({ amount }) => amount))) return null;
   return groupBy(bookings, ({ account }) => valueKey(account));
 }
 

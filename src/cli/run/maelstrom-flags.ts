@@ -41,7 +41,7 @@ const translations: Readonly<Record<string, (value: string, all: Words) => Words
     if (model.includes(',')) refuse('--consistency-models with several models', 'name the strongest of them');
     const level = model.replace(/^strong-session-/, 'session-').replace(/^strong-/, 'strict-');
     // Only the order of real time promises that a final read sees what was written.
-    return ['--consistency', level, ...(level.startsWith('strict-') ? [] : ['--converge-within', 'never'])];
+    return ['--consistency', level, ...(/^(strict-|linearizable)/.test(level) ? [] : ['--converge-within', 'never'])];
   },
   '--nemesis-interval': () =>
     refuse(
@@ -59,7 +59,7 @@ const translations: Readonly<Record<string, (value: string, all: Words) => Words
 };
 
 export function fromMaelstrom(words: Words): Words {
-  const all = words.flatMap(splitOnce);
+  const all = splitFlags(words);
   const own = flagsIn(all);
   const result: string[] = [];
   for (let at = 0; at < own.length; at++) {
@@ -73,7 +73,7 @@ export function fromMaelstrom(words: Words): Words {
 
 /** `ordeal test` is `ordeal run` as Maelstrom does it: without faults unless they are asked for, and with its defaults. */
 export function asTest(words: Words): Words {
-  const all = words.flatMap(splitOnce);
+  const all = splitFlags(words);
   const own = flagsIn(all);
   const faults = own.includes('-n') || own.includes('--nemesis') ? [] : ['--nemesis', 'none'];
   if (!own.includes('--bin')) return [...faults, ...words];
@@ -96,8 +96,10 @@ function refuse(what: string, hint: string): never {
   throw conflict(`${what} of Maelstrom has no counterpart here`, hint);
 }
 
-function splitOnce(word: string): Words {
-  return /^(--[\w-]+)=(.*)$/s.exec(word)?.slice(1) ?? [word];
+/** `--rate=5` becomes two words. The arguments of the program stay as they are. */
+function splitFlags(words: Words): Words {
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  return words.flatMap((word, at) => (at < end ? /^(--[\w-]+)=(.*)$/s.exec(word)?.slice(1) : null) ?? [word]);
 }
 
 function valueOf(flag: string, all: Words): string | undefined {

@@ -38,6 +38,7 @@ class Scanner {
   readonly members = new Map<string, number>();
   private readonly text: string;
   private readonly exact: readonly string[] | undefined;
+  private mayRound = false;
   private offset = 0;
 
   constructor(text: string, exact?: readonly string[]) {
@@ -75,7 +76,8 @@ class Scanner {
       this.expect(':');
       this.peek();
       if (depth === 0) this.members.set(name, this.offset);
-      if (depth > 0 || this.exact?.includes(name) !== false || this.take(numberToken) === null) this.value(depth + 1);
+      if (depth === 0) this.mayRound = this.exact?.includes(name) === false;
+      this.value(depth + 1);
     } while (this.accept(','));
     this.expect('}', '"," or "}"');
   }
@@ -105,6 +107,7 @@ class Scanner {
     const begin = this.offset;
     const token = this.take(numberToken);
     if (token === null) this.fail('a number');
+    if (this.mayRound) return;
     if (Math.abs(Number(token)) > Number.MAX_SAFE_INTEGER) {
       this.refuse(begin, `the number ${token} is too large to be held exactly; write it as text, in quotes`);
     }

@@ -2,9 +2,9 @@
  * Process groups, as the operating system sees them.
  *
  * Every node leads a group and a session of its own. So a signal reaches a wrapper script and the program that it started, and
- * Ctrl-C in the terminal reaches neither. On Linux, other groups of the session (`timeout` makes one) count as part of the group.
+ * Ctrl-C in the terminal reaches neither. On Linux, the whole session and all its descendants count as part of the group.
  *
- * How it can mislead: a process that starts its own session (a daemon) leaves the group, and nothing here finds it. A
+ * How it can mislead: a process in a session of its own whose parent has ended (a daemon) is not found here. A
  * zombie still has its pid and its group, but counts as dead, because only its parent can remove it.
  */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -18,7 +18,10 @@ const hasGroups = process.platform !== 'win32';
 
 /** Returns whether the group exists and was sent the signal. */
 export function signalGroup(leader: number, signal: GroupSignal): boolean {
-  const groups = new Set([leader, ...(onLinux ? groupsOfSession(leader) : [])]);
+  const members = onLinux ? membersOf(leader) : [];
+  // Children go on first, because a parent that finds its child stopped may stop itself or give up.
+  if (signal === 'SIGCONT') for (const { pid } of members.toReversed()) sendSignal(pid, signal);
+  const groups = new Set([leader, ...members.map(({ group }) => group)]);
   return [...groups].map(group => sendSignal(hasGroups ? -group : group, signal)).includes(true);
 }
 
@@ -45,7 +48,7 @@ export async function processStatus(pid: number): Promise<ProcessStatus> {
 
 /** Whether all processes of the group have ended. Zombies do not count. */
 export async function isGroupGone(leader: number): Promise<boolean> {
-  if (onLinux) return groupsOfSession(leader).length === 0;
+  if (onLinux) return membersOf(leader).length === 0;
   if (!exists(hasGroups ? -leader : leader)) return true;
   if (!hasGroups) return false;
   const members = (await ps(['-A', '-o', 'pgid=,stat='])).split('\n').map(line => line.trim().split(/\s+/));
@@ -62,10 +65,13 @@ export async function processTree(root: number): Promise<readonly number[]> {
   return [...tree];
 }
 
-/** The group of each process of the session that is not dead. */
-function groupsOfSession(leader: number): readonly number[] {
-  const stats = allPids().map(readStat);
-  return stats.flatMap(stat => (stat?.session === leader && statusOf(stat.state) !== 'dead' ? [stat.group] : []));
+/** The living processes of the session and their descendants, each after its parent. */
+function membersOf(leader: number): readonly Stat[] {
+  const all = allPids().flatMap(pid => readStat(pid) ?? []);
+  const own = all.filter(({ session }) => session === leader);
+  const members = new Set(own.filter(({ parent }) => own.every(({ pid }) => pid !== parent)));
+  for (const { pid } of members) for (const stat of all) if (stat.parent === pid) members.add(stat);
+  return [...members].filter(({ state }) => statusOf(state) !== 'dead');
 }
 
 function allPids(): readonly number[] {
@@ -93,6 +99,7 @@ function statusOf(state: string): ProcessStatus {
 }
 
 interface Stat {
+  readonly pid: number;
   readonly state: string;
   readonly parent: number;
   readonly group: number;
@@ -106,7 +113,7 @@ function readStat(pid: number): Stat | null {
     const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
     const [parent = 0, group = 0, session = 0] = fields.slice(1, 4).map(Number);
-    return { state: fields[0] ?? '', parent, group, session, startTime: fields[19] ?? '' };
+    return { pid, state: fields[0] ?? '', parent, group, session, startTime: fields[19] ?? '' };
   } catch {
     return null;
   }

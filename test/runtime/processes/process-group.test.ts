@@ -21,6 +21,21 @@ async function startGroup(): Promise<{ readonly leader: number; readonly exited:
 }
 
 describe('a process group', () => {
+  test.each(['set -m;', 'setsid'])('is paused and goes on as a whole, also behind `%s`', async prefix => {
+    const script = `${prefix} sh -c 'echo $$; exec sleep 1000'; exit`;
+    const child = spawn('bash', ['-c', script], { detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
+    spawned.push(child);
+    const pids = [present(child.pid), Number(await new Promise(resolve => child.stdout.once('data', resolve)))];
+    for (const [signal, status] of [
+      ['SIGSTOP', 'paused'],
+      ['SIGCONT', 'running'],
+      ['SIGKILL', 'dead'],
+    ] as const) {
+      signalGroup(present(child.pid), signal);
+      await expect.poll(() => Promise.all(pids.map(processStatus)), patience).toEqual([status, status]);
+    }
+  });
+
   test('is running, paused and running again, according to the operating system', async () => {
     const { leader } = await startGroup();
     expect(await processStatus(leader)).toBe('running');

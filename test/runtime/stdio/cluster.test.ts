@@ -112,7 +112,7 @@ describe('a node that does not start is reported:', () => {
       const error = await start('bash', '-c', `LC_ALL=C; cat ${redirection}`);
       expect([error.code, error.hint]).toEqual([
         'NODE_EXITED',
-        'standard input and output are sockets, which cannot be opened as /dev/stdin or /dev/stdout: use them as they are, or put pipes between: cat | ./node | cat',
+        'standard input and output are sockets, which cannot be opened as /dev/stdin or /dev/stdout: use them as they are, or put pipes between, in a script: cat | ./node | cat',
       ]);
     },
   );

@@ -15,7 +15,25 @@ export function textDefect(question: Question): Defect | null {
     return { shape: 'not-a-text', violation: 'malformed-answer', text, operations: [late] };
   }
   const written = part.filter(one => one.f !== 'get' && mayHaveHappened(one) && one.call < late.return);
-  return missing(question, written) ?? replaced(question, written) ?? unwritten(question, written);
+  return (
+    neverPut(question, written) ??
+    unwritten(question, written) ??
+    missing(question, written) ??
+    replaced(question, written)
+  );
+}
+
+/** Where nothing is appended, a text is that of one put. */
+function neverPut(question: Question, written: readonly Operation[]): Defect | null {
+  const { late, part, initial = '' } = question;
+  if (
+    written.length === 0 ||
+    late.output === initial ||
+    written.some(({ f, input }) => f !== 'put' || input === late.output)
+  )
+    return null;
+  const failed = part.find(({ f, input, call }) => f !== 'get' && input === late.output && call < late.return);
+  return fromNowhere(question, { noun: 'text', sentence: 'nobody had put that there by then' }, failed);
 }
 
 /** Acknowledged before the get began, and no put may have wiped it out since. */

@@ -106,7 +106,7 @@ export class ForeignOperations {
     if (isTimed !== this.isTimed) throw notOnEvery('time', isTimed);
     if (isIndexed !== this.isIndexed) throw notOnEvery('index', isIndexed);
     // EDN keeps a number with many digits as text.
-    const time = typeof raw.time === 'string' ? Number(raw.time) || Date.parse(raw.time) : raw.time;
+    const time = typeof raw.time === 'string' ? (/^\d+-/.test(raw.time) ? Date.parse : parseFloat)(raw.time) : raw.time;
     if (!isTimed) raw.time = this.lines;
     else if (Number.isFinite(time)) raw.time = this.inOrder(time as number);
     if (!isIndexed) raw.index = this.lines;
@@ -127,6 +127,7 @@ export class ForeignOperations {
     const { nemesisLines, stepsBack, nemesis } = this;
     const faults = countOf(nemesis.windows.length, 'fault');
     const keys = this.columns.keys.values;
+    const unit = { 1e3: 'microseconds', 1e6: 'milliseconds', 1e9: 'seconds' }[this.clock?.nanos ?? 1];
     return [
       ...(keys.length > 1 && keys.includes(null) && this.header === null
         ? ['some operations have a key and others have none; those without are judged by themselves']
@@ -134,6 +135,7 @@ export class ForeignOperations {
       ...(nemesisLines === 0
         ? []
         : [`passed over: ${countOf(nemesisLines, 'line')} of the nemesis, which show ${faults}`]),
+      ...(unit ? [`the first time looks like a date, so times are taken for ${unit} since 1970`] : []),
       ...(stepsBack === 0 ? [] : [`time goes back ${times(stepsBack)}; the order of the lines counts, not the time`]),
     ];
   }

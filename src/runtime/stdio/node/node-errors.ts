@@ -20,7 +20,7 @@ const shownLines = 10;
 const shownCharacters = 200;
 const foregroundHint = 'a node must stay in the foreground: no daemon mode, and exec instead of & in a script';
 const socketsHint =
-  'standard input and output are sockets, which cannot be opened as /dev/stdin or /dev/stdout: use them as they are, or put pipes between: cat | ./node | cat';
+  'standard input and output are sockets, which cannot be opened as /dev/stdin or /dev/stdout: use them as they are, or put pipes between, in a script: cat | ./node | cat';
 
 /** The command could not be run. */
 export function notStarted({ name, command }: Subject, cause: NodeJS.ErrnoException): OrdealError {

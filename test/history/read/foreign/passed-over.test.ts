@@ -60,7 +60,8 @@ describe('the history of another tool', () => {
       ['1700000000.500000001', '1700000002.500000001'],
       ['1700000000000', '1700000002000,"wall":1700000002000000001'],
       ['"2026-01-01T00:00:00Z"', '"2026-01-01T00:00:02Z"'],
-      ['-1000000000', '1000000000'],
+      ['-1000000000', '1000000000,"meta":{"span":[1e30]}'],
+      ['"0"', '"2000000000"'],
     ];
     for (const times of twoSeconds) expect(readText(timed(...times), optional).duration).toBe(2e9);
     expect(readText('{:process 0 :type :invoke :f :read :time 1700000000000000001}', optional).duration).toBe(0);

@@ -16,7 +16,7 @@
  * How it can mislead: `:a`, `a` and `"a"` become the same value. We know of no history that distinguishes them.
  */
 import { isUtf8 } from 'node:buffer';
-import { hashOf } from '../../../json/equality.ts';
+import { isJsonObject } from '../../../../base/json-object.ts';
 import { maximumDepth } from '../../../json/intern.ts';
 import { losesDigits } from '../../../json/scan.ts';
 import { Malformed } from '../../../malformed.ts';
@@ -153,7 +153,7 @@ export class EdnScanner {
     while (this.within(closeMap, depth) >= 0) {
       const begin = this.at;
       const key = this.value(depth + 1);
-      const name = typeof key === 'string' ? key : JSON.stringify(key);
+      const name = typeof key === 'string' ? key : textOf(key);
       if (Object.hasOwn(object, name))
         throw new Malformed(`the name ${JSON.stringify(name)} is a duplicate`, { offset: begin });
       if (this.within(closeMap, depth) < 0)
@@ -342,11 +342,21 @@ export class EdnScanner {
   }
 }
 
-/** Maps are sorted by their hash, which does not depend on the order of their members. */
 function inOneOrder(set: readonly unknown[]): readonly unknown[] {
   if (set.every(item => typeof item === 'number')) return set.toSorted((left, right) => left - right);
-  const named = set.map(item => ({ item, name: typeof item === 'object' ? `#${hashOf(item)}` : JSON.stringify(item) }));
-  return named.toSorted((left, right) => (left.name < right.name ? -1 : 1)).map(({ item }) => item);
+  const named = set.map(item => [typeof item === 'string' ? `"${item}` : textOf(item), item] as const);
+  return named.toSorted(byName).map(([, item]) => item);
+}
+
+/** JSON that does not depend on the order of the members of a map. */
+function textOf(value: unknown): string {
+  return JSON.stringify(value, (_, part: unknown) =>
+    isJsonObject(part) ? Object.fromEntries(Object.entries(part).toSorted(byName)) : part,
+  );
+}
+
+function byName([left]: readonly [string, unknown], [right]: readonly [string, unknown]): number {
+  return left < right ? -1 : 1;
 }
 
 /** Accepts `[k v]` and records with a key and a value. */
