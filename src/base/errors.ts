@@ -53,6 +53,12 @@ export class OrdealError extends Error {
     this.place = options.place ?? null;
     this.exit = options.exit ?? exitCode.usage;
   }
+
+  /** A copy with another message, hint or place. */
+  with(changes: Pick<OrdealErrorOptions, 'hint' | 'place'> & { readonly message?: string }): OrdealError {
+    const { message, code, hint, place, exit, cause } = this;
+    return new OrdealError(changes.message ?? message, { code, hint, place, exit, cause, ...changes });
+  }
 }
 
 /** The error for choices that do not go together. */
@@ -63,8 +69,7 @@ export function conflict(message: string, hint: string, place?: Place): OrdealEr
 /** The error with its hint in the message: test runners show nothing else. Anything but an `OrdealError` is returned as it is. */
 export function withHintInMessage(error: unknown): unknown {
   if (!(error instanceof OrdealError) || error.hint === null) return error;
-  const { message, hint, code, place, exit } = error;
-  return new OrdealError(`${message}\n\n${hint}`, { code, place, exit, cause: error.cause });
+  return error.with({ message: `${error.message}\n\n${error.hint}`, hint: null });
 }
 
 /** `file:line:column (key a.b)`, without the parts that are unknown. */

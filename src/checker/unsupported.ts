@@ -16,7 +16,6 @@ export class UnsupportedOperation extends OrdealError {
 
   /** The same error with its place in the file that the history was read from. */
   in(file: string, { lines }: History): OrdealError {
-    const { message, code, hint } = this;
-    return new OrdealError(message, { code, hint, place: { file, ...(lines ? { line: lines.of(this.event) } : {}) } });
+    return this.with({ place: lines ? { file, line: lines.of(this.event) } : { file } });
   }
 }

@@ -95,8 +95,7 @@ export async function checkSession(
 /** The error without the name of a file of ours, which says nothing to the user. */
 function renamed(error: unknown, { file, name }: { readonly file: string; readonly name: string }): unknown {
   if (!(error instanceof OrdealError)) return error;
-  const { message, code, hint, exit } = error;
-  return new OrdealError(message.replaceAll(file, name), { code, hint, exit, place: { ...error.place, file: name } });
+  return error.with({ message: error.message.replaceAll(file, name), place: { ...error.place, file: name } });
 }
 
 const beginningHint = 'did the data hold this before the first operation? Then say so: --initial VALUE';

@@ -50,7 +50,6 @@ export async function planCase({
     return { name: name || `${planned.plan.system.name} ${planned.plan.workload}`, planned };
   } catch (error) {
     if (name === '' || !(error instanceof OrdealError)) throw error;
-    const { message, code, hint, place, exit } = error;
-    throw new OrdealError(`in the case ${name}: ${message}`, { code, hint, place, exit, cause: error });
+    throw error.with({ message: `in the case ${name}: ${error.message}` });
   }
 }

@@ -161,7 +161,6 @@ export function withPlace<T>(place: Place | undefined, task: () => T): T {
     return task();
   } catch (error) {
     if (!(error instanceof OrdealError) || error.place !== null || place === undefined) throw error;
-    const { message, code, hint, exit } = error;
-    throw new OrdealError(message, { code, place, exit, hint, cause: error });
+    throw error.with({ place });
   }
 }

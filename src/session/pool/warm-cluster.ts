@@ -120,8 +120,7 @@ export class WarmCluster implements AsyncDisposable {
 /** An error may name the log of a node. */
 function movedTo(error: unknown, { from, to }: { readonly from: string; readonly to: string }): unknown {
   if (!(error instanceof OrdealError) || error.place === null) return error;
-  const { message, code, hint, exit, place } = error;
-  return new OrdealError(message, { code, hint, exit, place: { ...place, file: place.file.replace(from, to) } });
+  return error.with({ place: { ...error.place, file: error.place.file.replace(from, to) } });
 }
 
 function shareOf(started: Started, directory: string): OpenSystem {
