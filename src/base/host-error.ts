@@ -43,7 +43,7 @@ export function hostLimit(error: unknown): OrdealError | null {
   return new OrdealError(limit.reason, {
     code: 'HOST_LIMIT',
     hint: limit.hint,
-    ...(path === undefined ? {} : { place: { file: path } }),
+    place: path === undefined ? null : { file: path },
     exit: exitCode.unavailable,
     cause: error,
   });

@@ -84,7 +84,7 @@ export interface Repetition {
   readonly clock: Clock;
   readonly withinMs: number;
   readonly everyMs: number;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Repeats `look` until `isDone` accepts its result or the time is up. Returns the last result. */
@@ -123,7 +123,7 @@ export interface Deadline {
   /** Names the task in the error. */
   readonly what: string;
   /** Ends the waiting earlier. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**

@@ -13,7 +13,7 @@ interface Details {
   readonly offset?: number;
   /** The number of the line, when it is an earlier one than the reader has just read. */
   readonly line?: number;
-  readonly hint?: string;
+  readonly hint?: string | undefined;
 }
 
 export class Malformed extends Error {

@@ -34,11 +34,11 @@ export interface JudgeRequest {
   /** How the file is to be read. @default guessed */
   readonly reading?: Reading;
   /** The model of linearizability, or its name. With a model, linearizability is judged even if the workload does not ask for it. */
-  readonly model?: string | Model;
+  readonly model?: string | Model | undefined;
   /** What each key of the model holds before the first operation. @default as the model begins by itself */
   readonly initial?: unknown;
   /** Consistency models or isolation levels, of which the history must keep to one: `linearizable,sequential`. @default 'linearizable' */
-  readonly consistency?: string;
+  readonly consistency?: string | undefined;
   /** Checkers, or their names. @default those of the workload that the history names */
   readonly checkers?: readonly (string | Checker)[];
   /** For each checker. @default defaultBudget */

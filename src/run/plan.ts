@@ -86,7 +86,7 @@ export interface PlannedRun {
   /** What other runs of the same call have shown, for tests that the system brings along. */
   readonly otherRuns?: OtherRuns;
   /** A file that lists findings which do not fail the run. */
-  readonly quarantine?: string;
+  readonly quarantine?: string | undefined;
   /** What the user should know before the run begins, in sentences. */
   readonly notices?: readonly string[];
 }

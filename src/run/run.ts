@@ -42,7 +42,7 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   /** Called with every event that was recorded, for live progress. */
   readonly onEvent?: (event: HistoryEvent) => void;
   /** See `RecorderOptions`. */
-  readonly onLines?: (lines: string) => void;
+  readonly onLines?: ((lines: string) => void) | undefined;
   /** Called with what takes long before the first event, such as building an image. */
   readonly onProgress?: (sentence: string) => void;
   /** Called with what a user should not miss. */
@@ -115,7 +115,7 @@ async function record(options: RunOptions): Promise<RecordedRun> {
       hits.see(event);
       options.onEvent?.(event);
     },
-    ...(options.onLines ? { onLines: options.onLines } : {}),
+    onLines: options.onLines,
     header: {
       ordeal: 1,
       system: describeSystem(plan),
@@ -164,9 +164,9 @@ async function openSystem(options: RunOptions, random: Random): Promise<OpenSyst
       clock,
       directory: options.directory.path,
       latency: plan.latency,
-      ...(plan.network ? { network: plan.network } : {}),
-      ...(plan.attach === undefined ? {} : { attach: plan.attach }),
-      ...(plan.topology ? { topology: plan.topology } : {}),
+      network: plan.network,
+      attach: plan.attach,
+      topology: plan.topology,
       ...(options.onProgress ? { onProgress: options.onProgress } : {}),
       needs: capabilitiesFor(plan.schedule, options.faults),
       onCapabilities: available => requireCapabilities(plan.schedule, available, options.faults),

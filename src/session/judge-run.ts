@@ -38,13 +38,13 @@ export async function judgeRun({ directory, facts: found, ...planned }: EndedRun
   const { plan, workload } = planned;
   const judged = await judge({
     file: directory.history,
-    ...(workload.model ? { model: workload.model } : {}),
+    model: workload.model ?? undefined,
     checkers: checkersFor(planned, found),
     expectation: {
       functions: workload.functions,
       plannedFaults: plan.schedule.length,
       skippedFaults: found.skipped.map(whySkipped),
-      ...(planned.otherRuns && { otherRuns: planned.otherRuns }),
+      otherRuns: planned.otherRuns,
     },
   });
   // The history of another case has them already.

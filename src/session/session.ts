@@ -111,6 +111,6 @@ async function runWatched(planned: PlannedRun, options: RunningOptions): Promise
     clock,
     onNotice,
     enough: enough.signal,
-    ...(watch ? { onLines: lines => watch.add(lines) } : {}),
+    onLines: watch ? lines => watch.add(lines) : undefined,
   });
 }

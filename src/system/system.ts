@@ -61,11 +61,11 @@ export interface OpenOptions {
   /**
    * How nodes in Docker reach each other: directly, or through the overlay network of the harness. @default 'direct'
    */
-  readonly network?: NetworkKind;
+  readonly network?: NetworkKind | undefined;
   /** The compose project whose running containers are the nodes. Left out when the system is started. */
-  readonly attach?: string;
+  readonly attach?: string | undefined;
   /** The neighbours that nodes which broadcast are told. @default 'grid' */
-  readonly topology?: TopologyName;
+  readonly topology?: TopologyName | undefined;
   readonly signal: AbortSignal;
   /** What the faults of the run need: some of it is there only if it was prepared. @default nothing */
   readonly needs?: ReadonlySet<Capability>;

@@ -39,7 +39,7 @@ export interface Consistency<R> extends Rules {
   /** Where a counterexample begins. */
   readonly beginnings: (refuted: R) => Refuted['beginnings'];
   /** Shares the keys out among threads. Null when that is not worth it. */
-  readonly crew?: (history: History, work: DecideOptions<KeySearch & R>) => Decided<R> | null;
+  readonly crew?: ((history: History, work: DecideOptions<KeySearch & R>) => Decided<R> | null) | undefined;
   /** What a key of the model holds. */
   readonly holds: RefutedKeys['holds'];
   readonly initial?: unknown;

@@ -41,7 +41,7 @@ export function linearizable(model: Model, options: LinearizableOptions = {}): C
   const { clock = systemClock(), bail = false, explain = true, crew } = options;
   const consistency: Consistency<Refuted> = {
     ...linearizability(model),
-    ...(crew ? { crew: (history, work) => crew(model, history, work) } : {}),
+    crew: crew && ((history, work) => crew(model, history, work)),
     ...(explain ? {} : { briefly: (part, refuted) => briefly(model, part, refuted) }),
   };
   return {

@@ -33,7 +33,7 @@ export interface Expectation {
   /** Planned faults that never began, and why. */
   readonly skippedFaults?: readonly string[];
   /** For tests that the system brings along, which are judged over all runs of a call. */
-  readonly otherRuns?: OtherRuns;
+  readonly otherRuns?: OtherRuns | undefined;
 }
 
 export interface Coverage {

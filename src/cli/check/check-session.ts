@@ -63,8 +63,8 @@ export async function checkSession(
       budget: { ...defaultBudget, timeMs },
       bail: flags.bail ?? false,
       initial,
-      ...(flags.model === undefined ? {} : { model: flags.model }),
-      ...(flags.consistency === undefined ? {} : { consistency: flags.consistency }),
+      model: flags.model,
+      consistency: flags.consistency,
       ...(flags.checker.length === 0 ? {} : { checkers: flags.checker }),
     };
     const judgement = await judgeFile(request, { signal: interrupt.signal }).catch((error: unknown) => {

@@ -111,7 +111,7 @@ async function trial(
       clock,
       directory: folder.path,
       latency: { distribution: 'constant', meanMs: 0 },
-      ...(network ? { network } : {}),
+      network,
       signal,
       onProgress: sentence => process.stderr.write(`${sentence}\n`),
     });

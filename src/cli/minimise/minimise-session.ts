@@ -66,8 +66,8 @@ async function minimiseFile(file: string, flags: MinimiseFlags, { signal, budget
   const request = {
     file,
     reading: readingOf(flags),
-    ...(model === undefined ? {} : { model }),
-    ...(consistency === undefined ? {} : { consistency: consistencyOf(consistency) }),
+    model,
+    consistency: consistency === undefined ? undefined : consistencyOf(consistency),
     ...(checker && { checkers: await Promise.all(checker.map(name => imported<Checker>('checker', name))) }),
   };
   process.stdout.write(await smallestHistory(request, { out: writable(out), signal, budget, reproduce: null }));
@@ -110,7 +110,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const request = {
     file: (example?.run?.directory ?? directory).history,
     checkers: plannedCheckers(planned),
-    ...(planned.workload.model && { model: planned.workload.model }),
+    model: planned.workload.model ?? undefined,
   };
   using time = signalAfter(systemClock(), historyBudgetMs);
   const reproduce = runAgain(shownPath(file));

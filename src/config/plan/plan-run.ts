@@ -44,7 +44,7 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
     system: find<System>('open', plan.system.name) ?? atPlace(request, 'system', () => systemFor(choice)),
     faults: own.filter((object): object is FaultKind => typeof object === 'object' && 'prepare' in object),
     checkers: (plan.checkers ?? []).map(name => find<Checker>('check', name) ?? name),
-    ...(quarantine === undefined ? {} : { quarantine }),
+    quarantine,
     notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan)],
   };
 }

@@ -101,7 +101,7 @@ export class Members {
   }
 
   fail(name: string, message: string, hint?: string): never {
-    throw new Malformed(message, { key: this.prefix + name, ...(hint === undefined ? {} : { hint }) });
+    throw new Malformed(message, { key: this.prefix + name, hint });
   }
 }
 

@@ -49,7 +49,7 @@ export interface RecorderOptions {
   /** Called with each event after it was recorded. */
   readonly onEvent?: (event: HistoryEvent) => void;
   /** Called with whole lines after they were written: the header and the events, but not the closing line. */
-  readonly onLines?: (lines: string) => void;
+  readonly onLines?: ((lines: string) => void) | undefined;
 }
 
 /** Events are written after this time at the latest, */
@@ -288,7 +288,7 @@ function unwritable(path: string, cause: unknown, events = 0): OrdealError {
     code: 'CANNOT_WRITE_HISTORY',
     place: { file: path },
     exit: exitCode.unavailable,
-    ...(events <= 0 ? {} : { hint: `the first ${events} events were written and can be read` }),
+    hint: events <= 0 ? null : `the first ${events} events were written and can be read`,
     cause,
   });
 }

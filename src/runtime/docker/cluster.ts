@@ -57,20 +57,20 @@ import { type Startable, startInOrder } from './start-order.ts';
 export interface DockerClusterOptions extends NetworkWishes, Pick<AssemblyOptions, 'nodes' | 'pod' | 'clock'> {
   readonly support?: SupportSpec;
   /** The compose project whose running containers are the nodes. Then nothing is created from `pod` and `support`. */
-  readonly attach?: string;
+  readonly attach?: string | undefined;
   /**
    * Null when clients may use the node; otherwise what is missing. Called after every start, again and again until the
    * node is ready.
    */
   readonly ready: (node: NodeName, cluster: DockerCluster, signal: AbortSignal) => Promise<string | null>;
   /** @default 'direct' */
-  readonly network?: NetworkKind;
+  readonly network?: NetworkKind | undefined;
   /** What the faults of the run need: some of it is there only if it was prepared. @default nothing */
   readonly needs?: ReadonlySet<Capability>;
   /** Faults that are not offered for this store, each with the reason. */
   readonly without?: Readonly<Partial<Record<Capability, string>>>;
   /** How parts of the data are moved from node to node. Left out when the store cannot do that. */
-  readonly shards?: (cluster: DockerCluster) => ShardControl;
+  readonly shards?: ((cluster: DockerCluster) => ShardControl) | undefined;
   /** The output of the containers is written to `nodes/<name>.log` in this directory, that of clients to `clients/`. */
   readonly directory: string;
   readonly random: Random;
@@ -80,11 +80,11 @@ export interface DockerClusterOptions extends NetworkWishes, Pick<AssemblyOption
   /** Called before the nodes start. May throw, which ends the start. */
   readonly onCapabilities?: (available: Pick<Cluster, 'capabilities' | 'missing'>) => void;
   /** How nodes leave the store and join it. Left out when that is not known. */
-  readonly membership?: (cluster: DockerCluster) => MemberControl;
+  readonly membership?: ((cluster: DockerCluster) => MemberControl) | undefined;
   /** Called when all containers exist and none has started. */
   readonly onCreated?: (cluster: DockerCluster) => Promise<void>;
   /** How long a node may take to get ready, at first and after each fault. @default 60_000 */
-  readonly readyDeadlineMs?: number;
+  readonly readyDeadlineMs?: number | undefined;
   /**
    * How clients reach the nodes. `auto`: by the containers' own addresses if this machine can reach them. @default
    * 'auto'

@@ -128,8 +128,8 @@ export function describedSystem(
     ...(typeof primary === 'object' && { role: context => roleOverHttp(primary, context) }),
     ...(support ? { support: () => support } : {}),
     networkWishes,
-    ...(setup ? { setup } : {}),
-    ...(readyDeadlineMs === undefined ? {} : { readyDeadlineMs }),
+    setup,
+    readyDeadlineMs,
   };
 }
 

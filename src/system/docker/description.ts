@@ -22,14 +22,14 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   /** How one node is made. Pure. */
   pod(context: PodContext<z.output<S>>): NodeSpec;
   /** Commands that run once, in the first node, when all nodes are ready and before `formed` is asked. */
-  readonly setup?: readonly string[];
+  readonly setup?: readonly string[] | undefined;
   /** Containers that the nodes need, and that faults never touch. */
   support?(settings: z.output<S>, random: Random): SupportSpec;
   readonly networkWishes?: NetworkWishes;
   /** Faults that do not concern this store, or that it cannot recover from by design, each with the reason. They are not offered for it. */
   readonly without?: Readonly<Partial<Record<Capability, string>>>;
   /** How long a node may take to get ready, at first and after each fault. @default 60_000 */
-  readonly readyDeadlineMs?: number;
+  readonly readyDeadlineMs?: number | undefined;
   /** Like `ready`, for the cluster as a whole: it has a leader, the replicas are connected. */
   formed?(context: ClusterContext<z.output<S>>): Promise<string | null>;
   /** How an operator lets a node leave and join. Left out: the fault `replace-member` is not available. */

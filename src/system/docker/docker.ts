@@ -64,10 +64,10 @@ async function open(description: DockerDescription, settings: Settings, options:
     ...options,
     support: description.support?.(settings, random.fork('support')) ?? {},
     without: { ...without, ...(noMembers && { members: noMembers }) },
-    ...(readyDeadlineMs === undefined ? {} : { readyDeadlineMs }),
+    readyDeadlineMs,
     ...description.networkWishes,
     ...membersOf(description, { settings, options, contextOf }),
-    ...(description.shards && { shards: of => present(description.shards?.(contextOf(of, neverAborted))) }),
+    shards: description.shards && (of => present(description.shards?.(contextOf(of, neverAborted)))),
     ready: (node, of, signal) =>
       description.hasOwnTests ? missingHealth(of, node) : description.ready({ ...contextOf(of, signal), node }),
     onCreated: async created => {
@@ -135,9 +135,8 @@ function membersOf(
       pods.set(node.name, context);
       return { ...description.pod(context), ports: description.ports };
     },
-    ...(membership && {
-      membership: of => memberControl({ membership, cluster: of, pods, context: signal => contextOf(of, signal) }),
-    }),
+    membership:
+      membership && (of => memberControl({ membership, cluster: of, pods, context: signal => contextOf(of, signal) })),
   };
 }
 

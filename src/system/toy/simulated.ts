@@ -92,7 +92,7 @@ function programOf(machine: Machine, options: ToyNodeOptions, surroundings: Surr
   switch (workload) {
     case 'lin-kv':
     case 'rw-kv':
-      return new RaftStore({ ...surroundings, journal: journalOn(machine), random, bugs, ...(observe && { observe }) });
+      return new RaftStore({ ...surroundings, journal: journalOn(machine), random, bugs, observe });
     case 'lww-map':
       return replicate(lwwMap({ id, bugs, wallMs: machine.wallClock }));
     case 'g-set':

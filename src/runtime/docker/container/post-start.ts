@@ -28,15 +28,14 @@ export async function runPostStart({ clock, name, container, spec, signal }: Pos
       AttachStdout: true,
       AttachStderr: true,
       Env: variablesOf(environment),
-      ...(user === undefined ? {} : { User: user }),
-      ...(workingDirectory === undefined ? {} : { WorkingDir: workingDirectory }),
+      User: user,
+      WorkingDir: workingDirectory,
     });
     const stream = await exec.start({});
     const printed: Buffer[] = [];
     const output = new Writable({ write: (chunk: Buffer, _, done) => (printed.push(chunk), done()) });
     container.modem.demuxStream(stream, output, output);
-    const limit = { clock, deadlineMs, what: 'post_start', ...(signal && { signal }) };
-    await withDeadline(limit, () => finished(stream))
+    await withDeadline({ clock, deadlineMs, what: 'post_start', signal }, () => finished(stream))
       .catch((error: unknown) => {
         if (!(error instanceof DeadlineError)) throw error;
       })

@@ -105,7 +105,7 @@ async function build(name: string, { directory, ...rest }: Build, options: Image
   throw new OrdealError(`the image ${name} could not be built: ${failure ?? noReason}`, {
     code: 'IMAGE_BUILD_FAILED',
     place: { file: join(directory, rest.dockerfile ?? 'Dockerfile') },
-    ...(lines.length === 0 ? {} : { hint: `its last lines: ${lines.slice(-3).join(' / ')}` }),
+    hint: lines.length === 0 ? null : `its last lines: ${lines.slice(-3).join(' / ')}`,
     exit: exitCode.unavailable,
   });
 }

@@ -46,7 +46,7 @@ export class Commands implements CommandControl, Disposable {
     const shell = await start(container, command, environment);
     this.open.add(shell);
     try {
-      await withDeadline({ clock, deadlineMs, what: command, ...(signal && { signal }) }, () => shell.ended);
+      await withDeadline({ clock, deadlineMs, what: command, signal }, () => shell.ended);
       const code = await exitCodeOf(shell.exec, clock);
       return { code, output: shell.printed() };
     } catch (error) {

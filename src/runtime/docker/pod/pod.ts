@@ -249,7 +249,7 @@ export class Pod implements Disposable {
     );
     const wait = (withinMs: number): Promise<string | null> =>
       repeatUntil(
-        { clock, withinMs, everyMs: askEveryMs, ...(signal && { signal }) },
+        { clock, withinMs, everyMs: askEveryMs, signal },
         () =>
           withDeadline({ clock, deadlineMs: oneAnswerMs, what: this.name }, ready).catch(
             (error: Error) => error.message || error.name,

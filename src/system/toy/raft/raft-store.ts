@@ -32,7 +32,7 @@ export interface RaftStoreOptions extends Surroundings {
   readonly random: Random;
   readonly bugs: ReadonlySet<BugName>;
   /** Called with every entry that this node applies. For tests. */
-  readonly observe?: (entry: Entry<Command>, index: number) => void;
+  readonly observe?: ((entry: Entry<Command>, index: number) => void) | undefined;
 }
 
 /** How long a request waits for a leader before it fails. Less than the second that clients wait. */

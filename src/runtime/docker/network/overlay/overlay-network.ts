@@ -57,7 +57,7 @@ export class OverlayNetwork implements Network {
   static async start(options: OverlayOptions): Promise<OverlayNetwork> {
     const { members, gateway, clock, random, entry } = options;
     const seed = random.fork('overlay').integer(0, 0x7fff_ffff);
-    const thread = await HubThread.start({ task: { members, gateway, seed }, clock, ...(entry && { entry }) });
+    const thread = await HubThread.start({ task: { members, gateway, seed }, clock, entry });
     return new OverlayNetwork(options, thread);
   }
 

@@ -17,7 +17,7 @@ export interface HubThreadOptions {
   readonly task: HubTask;
   readonly clock: Clock;
   /** The compiled module that the thread starts with. @default ours */
-  readonly entry?: string;
+  readonly entry?: string | undefined;
 }
 
 interface Waiting {
