@@ -4,6 +4,7 @@
  * What such a node acknowledges may be unknown to all others. With two halves of the same size there is no majority, and no node
  * counts as cut off. Nor does any in a bridge or a ring, where each node belongs to some majority.
  */
+import { addTo } from '../base/group-by.ts';
 import type { NodeName } from '../base/names.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
@@ -25,12 +26,12 @@ interface Cut {
 
 export function sidesIn({ faults, header: { nodes } }: History): Sides {
   const real = faults.filter(({ fault }) => fault.tookEffect !== false);
-  const cuts = new Map<NodeName | null, readonly Cut[]>();
+  const cuts = new Map<NodeName | null, Cut[]>();
   for (const { fault, beginTime, endTime } of real) {
     const connected = (fault.groups ?? []).filter(group => group.length > nodes.length / 2).flat();
     if (connected.length === 0) continue;
     const cut = { from: fault.cutFrom ?? beginTime, until: fault.cutUntil ?? endTime };
-    for (const node of nodes) if (!connected.includes(node)) cuts.set(node, [...(cuts.get(node) ?? []), cut]);
+    for (const node of nodes) if (!connected.includes(node)) addTo(cuts, node, cut);
   }
   return {
     isCutOff: ({ node, callTime, returnTime }, answer) => {

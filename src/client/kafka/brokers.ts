@@ -4,6 +4,7 @@
  * It asks before each operation. So the client of a broker that was cut off goes on writing to a leader that the others have
  * replaced, and the clients of the others follow the new one at once.
  */
+import { addTo } from '../../base/group-by.ts';
 import { withoutEffect } from '../client.ts';
 import type { KafkaConnection } from './connection.ts';
 import { coordinator, metadata } from './requests.ts';
@@ -43,12 +44,11 @@ export class Brokers implements Disposable {
 
   private async findLeaders(wanted: readonly number[]): Promise<ReadonlyMap<KafkaConnection, readonly number[]>> {
     const { brokers, partitions } = await metadata(this.own);
-    const led = new Map<KafkaConnection, readonly number[]>();
+    const led = new Map<KafkaConnection, number[]>();
     for (const partition of wanted) {
       const address = brokers.get(partitions.get(partition)?.leader ?? -1);
       if (address === undefined) throw new Error(`partition ${partition} has no leader`);
-      const leader = await this.connectionTo(address);
-      led.set(leader, [...(led.get(leader) ?? []), partition]);
+      addTo(led, await this.connectionTo(address), partition);
     }
     return led;
   }

@@ -1,4 +1,5 @@
 /** What a reader must know about the faults of a run, in sentences: its verdict shows them. */
+import { countEach } from '../../base/group-by.ts';
 import { countOf } from '../../base/text.ts';
 import { asksPrimaries } from '../../fault/target.ts';
 import type { SkippedFault } from '../../history/skipped-fault.ts';
@@ -24,8 +25,7 @@ export function noLeaderNote({ schedule }: Pick<Plan, 'schedule'>, hasLed: boole
 export function skippedNote(skipped: readonly SkippedFault[], planned: number): string[] {
   // When none began, the checker `coverage` says so, with the reasons.
   if (skipped.length === 0 || skipped.length === planned) return [];
-  const counts = new Map<string, number>();
-  for (const { reason } of skipped) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+  const counts = countEach(skipped.map(({ reason }) => reason));
   const reasons = [...counts].map(([reason, count]) =>
     count === 1 || counts.size === 1 ? reason : `${reason} (${count})`,
   );

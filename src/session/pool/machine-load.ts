@@ -7,6 +7,7 @@
  * How it can mislead: a Docker Engine on another machine, or in a virtual one, may be starved while this machine idles.
  */
 import { cpus } from 'node:os';
+import { sum } from '../../base/sum.ts';
 import { type Clock, every, nanosPerMs } from '../../base/time.ts';
 
 /** Sums since some moment, in milliseconds. */
@@ -48,8 +49,8 @@ export function loadMeter(clock: Clock): LoadMeter {
   return {
     sample() {
       const times = cpus().map(each => each.times);
-      const busyMs = times.reduce((sum, { user, nice, sys, irq }) => sum + user + nice + sys + irq, 0);
-      const idleMs = times.reduce((sum, { idle }) => sum + idle, 0);
+      const busyMs = sum(times.map(({ user, nice, sys, irq }) => user + nice + sys + irq));
+      const idleMs = sum(times.map(({ idle }) => idle));
       return { timeMs: nowMs(), busyMs, idleMs, lateMs, standstills, availableBytes: process.availableMemory() };
     },
     [Symbol.dispose]: stop,

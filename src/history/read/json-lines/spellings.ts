@@ -4,6 +4,7 @@
  *
  * How it can mislead: this is a cache. When it is full, it forgets everything.
  */
+import { grown } from '../../../base/grown.ts';
 
 const slotCount = 8192;
 const mostEntries = 4096;
@@ -68,10 +69,7 @@ export class Spellings {
   }
 
   private reserve(length: number): void {
-    if (length <= this.bytes.length) return;
-    const larger = new Uint8Array(Math.max(length, this.bytes.length * 2));
-    larger.set(this.bytes);
-    this.bytes = larger;
+    if (length > this.bytes.length) this.bytes = grown(this.bytes, Math.max(length, this.bytes.length * 2));
   }
 }
 

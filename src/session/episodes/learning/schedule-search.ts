@@ -8,6 +8,7 @@
  */
 import { present } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
+import { sum } from '../../../base/sum.ts';
 import { type Schedule, Spacing } from './spacing.ts';
 import { variationOf } from './variation.ts';
 
@@ -51,8 +52,8 @@ export class ScheduleSearch {
   /** The faults of the next episode; null when it is to be drawn blindly. `fresh` is a schedule that the nemesis has just drawn. */
   next(fresh: Schedule, random: Random): Schedule | null {
     if (this.episodes < firstBlind || this.kept.length === 0 || random.chance(blindShare)) return null;
-    const weights = this.kept.map(({ counts }) => counts.reduce((sum, { episodes }) => sum + episodes ** -2, 0));
-    const total = weights.reduce((sum, weight) => sum + weight, 0);
+    const weights = this.kept.map(({ counts }) => sum(counts.map(({ episodes }) => episodes ** -2)));
+    const total = sum(weights);
     const pick = (): Schedule => {
       let left = random.fraction() * total;
       return present(this.kept[weights.findIndex(weight => (left -= weight) < 0)] ?? this.kept.at(-1)).schedule;

@@ -5,6 +5,7 @@
  * enough to number the arguments. Otherwise elements are compared by value, and each different list is looked through
  * only once.
  */
+import { grown } from '../../../../base/grown.ts';
 import { valueKey } from '../../../../model/value.ts';
 import type { Subhistory } from '../../../parts/subhistory.ts';
 import { dense, none } from '../dense.ts';
@@ -112,8 +113,7 @@ class ElementNumbers {
   }
 
   private grow(value: number): void {
-    const larger = new Int32Array(Math.max(value + 1, this.table.length * 2)).fill(none);
-    larger.set(this.table);
-    this.table = larger;
+    const { length } = this.table;
+    this.table = grown(this.table, Math.max(value + 1, length * 2)).fill(none, length);
   }
 }

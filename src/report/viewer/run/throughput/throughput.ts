@@ -5,6 +5,7 @@
  * slow store gets fewer operations rather than more failures.
  */
 import { countBelow } from '../../../../base/bisect.ts';
+import { sum } from '../../../../base/sum.ts';
 import { countOf, showCount } from '../../../../base/text.ts';
 import { nanosPerSecond } from '../../../../base/time.ts';
 import { showRoundDuration } from '../../../format.ts';
@@ -77,7 +78,7 @@ export function throughput(context: Context): HTMLElement | null {
  * Bins are some pixels wide, and wide enough for a few operations: one in a millisecond is not a thousand per second.
  */
 function binStep({ from, to }: Span, ends: EndTimes, width: number): number {
-  const visible = outcomes.reduce((sum, name) => sum + countBelow(ends[name], to) - countBelow(ends[name], from), 0);
+  const visible = sum(outcomes.map(name => countBelow(ends[name], to) - countBelow(ends[name], from)));
   const forPixels = ((to - from) / width) * 3;
   const forCount = ((to - from) / Math.max(visible, 1)) * 5;
   return roundStep(Math.max(1e3, Math.min(Math.max(forPixels, forCount), (to - from) / 8)));
@@ -87,7 +88,7 @@ function binStep({ from, to }: Span, ends: EndTimes, width: number): number {
 function ratesAt(ends: EndTimes, time: number, step: number): readonly HTMLElement[] {
   const bins = binsOver({ from: time, to: time, step });
   const counts = outcomes.map(name => countInBins(ends[name], bins)[0] as number);
-  const total = counts.reduce((sum, count) => sum + count, 0);
+  const total = sum(counts);
   const rates = counts.map((count, at) => `${showRate((count / step) * nanosPerSecond)} ${outcomes[at]}/s`);
   return [rates.join(', '), `${countOf(total, 'operation')} in ${showRoundDuration(step)}`].map(words =>
     element('p', {}, words),

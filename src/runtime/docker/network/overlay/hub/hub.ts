@@ -18,6 +18,7 @@
  * busy. And the seed repeats the draws, not which packet of a link is the seventh.
  */
 import { present } from '../../../../../base/assert.ts';
+import { groupBy } from '../../../../../base/group-by.ts';
 import type { NodeName } from '../../../../../base/names.ts';
 import type { Random } from '../../../../../base/random.ts';
 import { type Clock, nanosPerMs } from '../../../../../base/time.ts';
@@ -82,11 +83,7 @@ export class Hub {
 
   /** Replaces all rules. Each link must be between two different members. */
   apply(rules: readonly LinkRule[]): void {
-    const byLink = new Map<OverlayLink, LinkRule[]>();
-    for (const rule of rules) {
-      const link = this.stations.link(rule);
-      byLink.set(link, [...(byLink.get(link) ?? []), rule]);
-    }
+    const byLink = groupBy(rules, rule => this.stations.link(rule));
     for (const { links } of this.stations.all) for (const link of links) link?.rule(byLink.get(link) ?? []);
     this.transit.removeIf(({ link, packet }) => {
       if (!link.state.effect?.cut) return false;
