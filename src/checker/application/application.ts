@@ -8,11 +8,11 @@
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, times } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
+import type { RecordedStatement } from '../../history/recorded-transaction.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { createFindings, type Finding } from '../findings/findings.ts';
 import { type LostUpdate, lostUpdates } from './lost-updates.ts';
-import { type PlaceOf, placesIn } from './places.ts';
-import { concurrentWriters, unitsOf } from './units.ts';
+import { concurrentWriters, type Unit, unitsOf } from './units.ts';
 import { versionsOf } from './versions.ts';
 import { type WriteSkew, writeSkews } from './write-skews.ts';
 
@@ -102,4 +102,27 @@ function wordsOf(skew: WriteSkew, placeOf: PlaceOf): readonly string[] {
 
 function again({ length }: readonly unknown[]): readonly string[] {
   return length === 1 ? [] : [`This happened ${times(length)}.`];
+}
+
+type PlaceOf = (statement: RecordedStatement) => string;
+
+/**
+ * The line of the application that a person wants to see for a statement.
+ *
+ * Many applications send all statements from one function. That line says nothing, so its caller is taken: the first line from which only
+ * one table is used.
+ */
+function placesIn(units: readonly Unit[]): PlaceOf {
+  const tables = new Map<string, Set<string>>();
+  for (const { statement } of units.flatMap(({ steps }) => steps)) {
+    for (const place of statement.at) {
+      const known = tables.get(place) ?? new Set();
+      tables.set(place, known.add(tableOf(statement)));
+    }
+  }
+  return ({ at }) => at.find(place => tables.get(place)?.size === 1) ?? at[0] ?? 'an unknown place';
+}
+
+function tableOf({ change, conditions: [condition], reads: [read] }: RecordedStatement): string {
+  return change?.where.table ?? condition?.table ?? read?.[0].split(' ')[0] ?? '*';
 }

@@ -4,21 +4,39 @@
  */
 import { decodeIndex } from '../../page/decode.ts';
 import { openPage } from '../parts/open-page.ts';
-import { bindShortcuts } from '../parts/shortcuts.ts';
+import { bindShortcuts, type Shortcut } from '../parts/shortcuts.ts';
+import { toggleTheme } from '../parts/theme.ts';
 import { banner } from './banner/banner.ts';
 import { filterBar } from './filter-bar/filter-bar.ts';
 import { findings } from './findings/findings.ts';
 import { gaps } from './gaps/gaps.ts';
 import { grid } from './grid/grid.ts';
-import { shortcuts } from './keys.ts';
 import type { Context, CreatePanel } from './panel.ts';
 import { shownRuns } from './shown.ts';
-import { createState } from './state.ts';
+import { createState, unfiltered } from './state.ts';
 import { table } from './table/table.ts';
 import { trends } from './trends/trends.ts';
 import { versions } from './versions/versions.ts';
 
 const panels: readonly CreatePanel[] = [banner, findings, filterBar, grid, trends, versions, gaps, table];
+
+/** Everything that the mouse can do has a key; `?` lists them. */
+const shortcuts: readonly Shortcut<Context>[] = [
+  { keys: ['1'], does: 'findings', act: ({ state }) => state.set({ at: 'findings' }) },
+  { keys: ['2'], does: 'results by night', act: ({ state }) => state.set({ at: 'grid' }) },
+  { keys: ['3'], does: 'trends', act: ({ state }) => state.set({ at: 'trends' }) },
+  { keys: ['4'], does: 'all runs', act: ({ state }) => state.set({ at: 'runs' }) },
+  {
+    keys: ['g'],
+    does: 'into the grid of results',
+    act: () => document.querySelector<HTMLElement>('.cell[tabindex="0"]')?.focus(),
+  },
+  { keys: ['←', '↑', '→', '↓'], does: 'to the next cell of the grid; Enter opens it' },
+  { keys: ['/'], does: 'search the runs', act: () => document.querySelector<HTMLElement>('#filter-text')?.focus() },
+  { keys: ['x'], does: 'clear all filters', act: ({ state }) => state.set(unfiltered) },
+  { keys: ['d'], does: 'dark or light colours', act: toggleTheme },
+  { keys: ['Escape'], does: 'close the open run or cell', act: ({ state }) => state.set({ cell: '', run: '' }) },
+];
 
 openPage(async (payload, main) => {
   const data = await decodeIndex(payload);

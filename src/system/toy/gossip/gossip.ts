@@ -8,10 +8,10 @@
 import { join } from 'node:path';
 import { Random } from '../../../base/random.ts';
 import { wallMs } from '../../../base/time.ts';
+import type { Body } from '../../../runtime/stdio/message.ts';
 import { parseFlags } from '../flags.ts';
-import { openJournal } from '../journal.ts';
-import { type NodeProgram, type Surroundings, serve } from '../program.ts';
-import { answering, echo, uniqueIds } from './answering.ts';
+import { type Journal, openJournal } from '../journal.ts';
+import { answer, type NodeProgram, type Surroundings, serve } from '../program.ts';
 import { counter } from './counter.ts';
 import type { DataType } from './data-type.ts';
 import { GossipNode } from './gossip-node.ts';
@@ -49,4 +49,28 @@ function makeNode(surroundings: Surroundings): NodeProgram {
   function path(): string {
     return join(flags.data, `${id}.${workload}.jsonl`);
   }
+}
+
+/** A node that only answers requests, and sends nothing to other nodes. `reply` returns null for an unknown one. */
+function answering({ send }: Surroundings, reply: (body: Body) => Body | null): NodeProgram {
+  return {
+    receive: message => answer(send, message, reply(message.body)),
+    tick: () => undefined,
+    settle: () => undefined,
+  };
+}
+
+function echo(body: Body): Body | null {
+  return body.type === 'echo' ? { type: 'echo_ok', echo: body['echo'] } : null;
+}
+
+/**
+ * Ids like `n1-2-17`: the node, the number of its start, and a count. The start is on disk before its first id leaves.
+ */
+function uniqueIds(id: string, journal: Journal<{ readonly life: number }>): (body: Body) => Body | null {
+  const life = (journal.found.at(-1)?.life ?? 0) + 1;
+  journal.append({ life });
+  journal.flush();
+  let count = 0;
+  return body => (body.type === 'generate' ? { type: 'generate_ok', id: `${id}-${life}-${++count}` } : null);
 }
