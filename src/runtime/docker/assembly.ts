@@ -155,11 +155,6 @@ interface PlannedNode {
   readonly volumes: readonly Volume[];
 }
 
-interface Started {
-  readonly holders: readonly Holder[];
-  readonly direct: boolean;
-}
-
 /**
  * Clients connect to the containers' own addresses if this machine has an address in their network and gets an answer
  * there. Otherwise the ports are published.
@@ -167,7 +162,7 @@ interface Started {
 async function startHolders(
   planned: readonly PlannedNode[],
   options: AssemblyOptions & { readonly network: RunNetwork; readonly image: string },
-): Promise<Started> {
+): Promise<{ readonly holders: readonly Holder[]; readonly direct: boolean }> {
   const { engine, clock, network, reach, overlay } = options;
   const start = (publishOn: string | null): Promise<readonly Holder[]> =>
     Promise.all(

@@ -13,14 +13,9 @@ const readyDeadlineMs = 180_000;
 /** Drivers may hang for more than a minute while a node is away. */
 const operationTimeoutMs = 120_000;
 
-export interface OwnTestsSystem {
-  readonly name: string;
-  readonly support?: SupportSpec | undefined;
-}
-
 export function ownTestsDescription(
   pods: Readonly<Record<NodeName, PodSpec>>,
-  { name, support = {} }: OwnTestsSystem,
+  { name, support = {} }: { readonly name: string; readonly support?: SupportSpec | undefined },
 ): DockerDescription {
   const nodes = Object.keys(pods).length;
   const defaults: SystemDefaults = {
