@@ -41,6 +41,8 @@ function whatCameInstead({ coverage, diagnosis }: Pick<Judgement, 'coverage' | '
   const error = diagnosis.errors.find(
     ({ functions, count }) => functions.every(name => failed.includes(name)) && 3 * count > total,
   );
-  const came = error ? `: ${showCount(error.count)} × ${cut(error.text, longestError)}` : '';
+  const came = error
+    ? `: ${showCount(error.count)} × ${cut(error.text.replaceAll(/\p{Control}/gu, ' '), longestError)}`
+    : '';
   return `No ${what} succeeded${came}`;
 }

@@ -172,7 +172,8 @@ function factsOf(history: History, expectation: Expectation): HistoryFacts {
 
 function resultOf(checker: Checker, history: History, { file, budget }: JudgeTask): CheckResult {
   try {
-    return checker.check(history, budget);
+    // A checker of the user may leave its name out.
+    return Object.assign({ checker: checker.name }, checker.check(history, budget));
   } catch (error) {
     if (error instanceof UnsupportedOperation) throw error.in(fileName(file), history);
     if (error instanceof OrdealError) throw error;

@@ -40,6 +40,7 @@ export function surprisesIn(cases: readonly CaseResult[]): readonly (CaseResult 
 
 export function exitOfRun(directory: RunDirectory): ExitCode {
   const cases = caseResults(directory).filter(({ kind }) => kind !== 'retried');
-  if (cases.length > 0) return gravest(cases.map(each => each.exit));
-  return readJsonFile(directory.verdict, verdictSchema).value?.exit ?? exitCode.software;
+  const exit = readJsonFile(directory.verdict, verdictSchema).value?.exit;
+  if (exit === undefined) return gravest([exitCode.software, ...cases.map(each => each.exit)]);
+  return cases.length > 0 ? gravest(cases.map(each => each.exit)) : exit;
 }

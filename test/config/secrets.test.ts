@@ -72,6 +72,14 @@ describe('a plan', () => {
     headers: { authorization: 'Bearer tok-en-1', 'x-price': '5$' },
   };
 
+  test('is refused if a command would split a secret into words', () => {
+    const split = `system:\n  compose: split.yml\n  nodes: [a]${client}`;
+    save('split.yml', 'services: {a: {image: store, command: "store --password $PHRASE"}}');
+    expect(() => planned(split, { ...environment, PHRASE: 'Tr0ub4dor Xk29fjQp77' })).toThrow(
+      'the value of PHRASE is split',
+    );
+  });
+
   test('has names instead of values, except of what is short, public, or in clear in the files', () => {
     const choice = planned(text, environment);
     expect(textsOf(choice)).toEqual({

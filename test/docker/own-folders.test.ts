@@ -33,6 +33,7 @@ test('every run begins with the content of the host, shares it among its contain
     `${path('data')}:/same:ro`,
     `${path('conf')}:/etc/conf`,
     `${path('gone')}:/etc/gone`,
+    `${path('misspelt')}:/etc/misspelt:ro`,
   ];
   const readOnly = `${path('conf')}:/mnt/conf:ro`;
   const look = 'stat -c "%a %u" /d; ls -1A /d; cat /same/.seed /etc/conf; ls -A /etc/gone';
@@ -58,7 +59,7 @@ test('every run begins with the content of the host, shares it among its contain
   }
   expect(readdirSync(path('data'))).toEqual(['.seed', 'sub']);
   expect(readFileSync(path('conf'), 'utf8')).toBe('conf');
-  expect(existsSync(path('gone'))).toBe(false);
+  expect(['gone', 'misspelt'].map(path).filter(existsSync)).toEqual([]);
 });
 
 test('what cannot be copied is refused, with a way out', async () => {

@@ -119,7 +119,7 @@ test('the headline of a vacuous run names only an error that explains it', () =>
     headlineOf('vacuous', {
       results: [],
       coverage: { functions: { add: { asked: 96, ok: 0 }, read: { asked: 50, ok: 45 } } },
-      diagnosis: { errors: [{ text: 'no quorum', count, functions }] },
+      diagnosis: { errors: [{ text: 'no\nquorum', count, functions }] },
     } as unknown as Judgement);
   expect([headline(90, 'add'), headline(19, 'add'), headline(90, 'add', 'read')]).toEqual([
     'No add succeeded: 90 × no quorum',

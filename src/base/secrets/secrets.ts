@@ -44,6 +44,11 @@ export function hasSecrets(): boolean {
   return forAll !== null;
 }
 
+/** The name of a secret that is whole in the text and in none of its parts, where it could not be found any more. */
+export function splitSecret(text: string, parts: readonly string[]): string | undefined {
+  return secrets.find(({ value }) => text.includes(value) && !parts.some(part => part.includes(value)))?.name;
+}
+
 /** The text with `${NAME}` in place of each secret. For everything that others may have said. */
 export function hide(text: string): string {
   return replaced(text, forAll);

@@ -8,6 +8,7 @@ import { resolve } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import type { ContainerSpec, HealthCheck, ImageSpec, PostStart } from '../../runtime/docker/spec.ts';
+import { splitSecret } from '../../base/secrets/secrets.ts';
 import { splitCommand } from '../command.ts';
 import {
   booleanOf,
@@ -243,9 +244,15 @@ export function wordsOf(field: Field): readonly string[] {
   const text = textOf(field);
   if (text.trim() === '') return [];
   try {
-    return splitCommand(text);
+    const words = splitCommand(text);
+    const name = splitSecret(text, words);
+    if (name === undefined) return words;
+    throw new OrdealError(`the value of ${name} is split into words here, so it could not be kept secret`, {
+      code: 'SPLIT_SECRET',
+      hint: `write the command as a list, or say in the configuration that it is no secret: public: [${name}]`,
+    });
   } catch (error) {
-    if (error instanceof OrdealError) throw invalidValue(field, error.message);
+    if (error instanceof OrdealError) throw invalidValue(field, error.message, error.hint);
     throw error;
   }
 }

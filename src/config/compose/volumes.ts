@@ -3,7 +3,6 @@
  * folders that a service may write to.
  */
 
-import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { isAbsolute, resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
@@ -100,10 +99,6 @@ function shortMount(field: Field, context: VolumeContext): Mount {
   if (more.length > 0 || !chosen.every(word => modes.includes(word))) {
     throw invalidValue(field, `${JSON.stringify(text)} is not a volume`, 'write source:/target, or source:/target:ro');
   }
-  // Docker would make a folder of that name, and leave it there.
-  if (chosen.includes('ro') && /^\..*\/[^/]+\.\w+$/.test(source) && !existsSync(resolvedPath(source, context))) {
-    throw invalidValue(field, `there is no file ${source}`, 'correct the path, which is relative to this file');
-  }
   const isPath = /^[./~]/.test(source);
   return {
     source: isPath ? resolvedPath(source, context) : namedVolume(field, source, context),
@@ -139,6 +134,6 @@ function resolvedPath(path: string, { directory }: VolumeContext): string {
 }
 
 function absolute(field: Field, path: string): string {
-  if (path.startsWith('/')) return path;
+  if (path.startsWith('/')) return path.replace(/(?<=.)\/+$/, '');
   throw invalidValue(field, `${JSON.stringify(path)} is not an absolute path in the container`);
 }

@@ -5,7 +5,7 @@
  */
 import { countOf, showCount } from '../../base/text.ts';
 import { verdicts } from '../verdicts.ts';
-import { countVerdicts, lastNightRuns, type VerdictCount } from './cells.ts';
+import { countVerdicts, isJudged, lastNightRuns, type VerdictCount } from './cells.ts';
 import { type Combination, type IndexData, undated } from './data.ts';
 import { dayMs, nightLabel, nightOf } from './night.ts';
 import { showHours } from './show.ts';
@@ -16,7 +16,7 @@ export type IndexFacts = Omit<IndexData, 'markdown'>;
 export function headline({ runs, nights }: IndexFacts): string {
   const dated = nights.filter(night => night !== undated).length;
   const when = dated === 0 ? '' : ` in ${countOf(dated, 'night')}`;
-  const testedMs = runs.reduce((sum, { durationMs }) => sum + (durationMs ?? 0), 0);
+  const testedMs = runs.filter(isJudged).reduce((sum, { durationMs }) => sum + (durationMs ?? 0), 0);
   return `${countOf(runs.length, 'run')}${when}, ${showHours(testedMs)} tested`;
 }
 

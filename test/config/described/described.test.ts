@@ -328,10 +328,6 @@ describe('mistakes in a description', () => {
       'data: "data" is not an absolute path in the container at run.yaml:1:40 (key system.data)',
     ],
     [
-      '{image: a, client: etcd, volumes: ["./sever.hcl:/s.hcl:ro"]}',
-      'volumes: there is no file ./sever.hcl at run.yaml:1:44 (key system.volumes[0]); correct the path, which is relative to this file',
-    ],
-    [
       '{image: a, client: etcd, volumes: [x:/y]}',
       'volumes: there is no volume "x" at run.yaml:1:44 (key system.volumes[0]); all nodes would share it; use data: /path for a volume of each node, or ./ for a folder of the host',
     ],

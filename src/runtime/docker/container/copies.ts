@@ -5,6 +5,7 @@
  *
  * A container of the engine copies, because the engine may be on another machine.
  */
+import { existsSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import { labelsOf } from '../labels.ts';
@@ -29,8 +30,9 @@ export async function copyForRun(specs: readonly ContainerSpec[], options: CopyO
     const danger = (spec.volumes ?? []).map(dangerOf).find(found => found !== null);
     if (danger) throw danger;
   }
-  const writable = volumes.filter(({ source, isReadOnly }) => source.startsWith('/') && !isReadOnly);
-  const sources = [...new Set(writable.map(({ source }) => source))];
+  // Docker would make a folder in place of a missing path, and leave it there.
+  const own = volumes.filter(({ source, isReadOnly }) => source.startsWith('/') && !(isReadOnly && existsSync(source)));
+  const sources = [...new Set(own.map(({ source }) => source))];
   const copied = sources.map(async (source, index) => {
     const volume = `ordeal-${options.run}-copy-${index + 1}`;
     return [source, await copy(source, volume, options)] as const;
@@ -90,9 +92,9 @@ async function copy(source: string, volume: string, options: CopyOptions): Promi
       },
     });
   } catch (error) {
-    // Docker makes an empty folder for a bind without a source.
-    if (/source path does not exist/.test((error as Error).message)) return volume;
-    throw error;
+    if (!/source path does not exist/.test((error as Error).message)) throw error;
+    onProgress(`${source} does not exist, so an empty folder takes its place`);
+    return volume;
   }
   await container.start();
   const { StatusCode: status } = (await container.wait({ abortSignal: signal })) as { readonly StatusCode: number };
