@@ -62,10 +62,11 @@ describe('a run of nodes on this machine leaves', () => {
   });
 
   test('a verdict that says how large the history is', () => {
-    const { operations, duration, header } = readHistory(finished.directory.history);
+    const { operations, duration, phases, header } = readHistory(finished.directory.history);
+    const tested = duration - phases.find(({ name }) => name === 'main')!.time;
     expect(json(finished.directory.verdict)).toMatchObject({
       verdict: 'pass',
-      history: { operations: operations.length, durationMs: duration / 1e6, startedAt: header.startedAt },
+      history: { operations: operations.length, durationMs: tested / 1e6, startedAt: header.startedAt },
     });
   });
 });

@@ -252,7 +252,7 @@ export function wordsOf(field: Field): readonly string[] {
       hint: `write the command as a list, or say in the configuration that it is no secret: public: [${name}]`,
     });
   } catch (error) {
-    if (error instanceof OrdealError) throw invalidValue(field, error.message, error.hint);
+    if (error instanceof OrdealError) throw invalidValue(field, error.message, error.hint ?? undefined);
     throw error;
   }
 }

@@ -72,6 +72,7 @@ export const verdictSchema = z.object({
       }),
     ),
   }),
+  /** The duration counts from when the clients began. */
   history: z.object({ operations: z.number(), durationMs: z.number(), startedAt: time.nullable().catch(null) }),
 });
 export type ReadVerdict = z.infer<typeof verdictSchema>;

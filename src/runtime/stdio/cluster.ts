@@ -24,7 +24,8 @@ import {
 } from '../cluster.ts';
 import type { Latency } from '../link/link-state.ts';
 import { ReaperLink } from '../processes/reaper-link.ts';
-import { type Body, type Message, type Parcel, toJson } from './message.ts';
+import { type Body, type Message, toJson } from './message.ts';
+import type { Parcel } from './parcel.ts';
 import { controlName, type Endpoint, Endpoints } from './network/endpoint.ts';
 import { MessageLog } from './network/message-log.ts';
 import { MessageNetwork } from './network/network.ts';

@@ -26,13 +26,6 @@ export interface Message {
   readonly body: Body;
 }
 
-/** A message with its text, so that it can be passed on as it was printed. */
-export interface Parcel {
-  readonly message: Message;
-  /** The line that the sender printed, newline included; null for a message of the harness. */
-  readonly line: Buffer | null;
-}
-
 /** Returns the message, or what is wrong with the line: `is not JSON`. */
 export function parseMessage(line: string): Message | string {
   let value: unknown;

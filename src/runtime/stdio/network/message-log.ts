@@ -22,7 +22,8 @@
 import { appendFileSync, closeSync, openSync } from 'node:fs';
 import type { Nanos, NodeName } from '../../../base/names.ts';
 import { hide, hideIn } from '../../../base/secrets/secrets.ts';
-import { type Parcel, toJson } from '../message.ts';
+import { toJson } from '../message.ts';
+import type { Parcel } from '../parcel.ts';
 
 /** A message with its link and the time when it was sent. */
 export interface SentMessage {

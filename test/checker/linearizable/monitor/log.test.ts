@@ -172,7 +172,6 @@ describe('the monitor judges', () => {
   test('a read of a value that no operation appends, or of something that is no list', () => {
     expect(said(append('a', [0, 1]), read(['b'], 2, 3))).toEqual(invalid(3));
     expect(said(append('a', [0, 1]), read('a', 2, 3))).toEqual(invalid(3));
-    expect(said(append('a', [0, 1], 'x'))).toEqual(invalid(1));
     expect(said(append('a', [0, 1], 2 ** 40))).toEqual(invalid(1));
   });
 

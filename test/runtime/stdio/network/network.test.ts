@@ -4,7 +4,7 @@ import { Random } from '../../../../src/base/random.ts';
 import { nanosPerMs } from '../../../../src/base/time.ts';
 import type { Link } from '../../../../src/runtime/cluster.ts';
 import type { Latency } from '../../../../src/runtime/link/link-state.ts';
-import type { Parcel } from '../../../../src/runtime/stdio/message.ts';
+import type { Parcel } from '../../../../src/runtime/stdio/parcel.ts';
 import { MessageNetwork } from '../../../../src/runtime/stdio/network/network.ts';
 import { FakeClock } from '../../../fake-clock.ts';
 

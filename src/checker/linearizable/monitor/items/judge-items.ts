@@ -52,7 +52,7 @@ export function judgeItems(
  * Names the culprits, and when the history became impossible. An answer is impossible only once it is known for enough
  * removals what they did not take. Any removal that is still open could have taken an item in the way that never came
  * out. So all removals that were called in time must have returned. For an item that came out too late, its own removal
- * may show it earlier. Removals of unknown outcome that were called in time are culprits too.
+ * may show it earlier. Removals of unknown outcome that may seem to have taken an item in the way are culprits too.
  */
 export function refute(
   { call, return: ends }: Subhistory,
@@ -72,7 +72,8 @@ export function refute(
   else until = Math.max(until, isAnyLeft ? answered : Math.min(known, answered));
   const culprits = [...members.map(item => insertion[item]!), ...taken.map(item => removal[item]!)];
   if (empty !== null) culprits.push(empty);
-  for (const position of unknown) if (call[position]! < deadline) culprits.push(position);
+  if (isAnyLeft || empty !== null)
+    for (const position of unknown) if (call[position]! < deadline) culprits.push(position);
   return { validity: 'invalid', culprits: culprits.toSorted((one, other) => one - other), until };
 }
 
