@@ -62,8 +62,8 @@ export function check(
   model: Model,
   { initial, timeMs = defaultBudget.timeMs, states = defaultBudget.states, ...options }: CheckOptions = {},
 ): CheckResult {
-  const whole = asMeant(model, wholeHistory(history), initial);
   const begun = initial === undefined ? model : beginningWith(model, initial);
+  const whole = asMeant(model, wholeHistory(history), initial);
   const holding = holdingOf(begun);
   const budget = { timeMs, states };
   const levels = holding && isolation(holding, ['strict-serializable']).check(whole, budget);

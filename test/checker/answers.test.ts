@@ -115,7 +115,7 @@ describe('an answer', () => {
 
 test('a counter whose sums are not exact is refused', () => {
   expect(verdict('counter', ['add', Number.MAX_SAFE_INTEGER, null], ['add', 2, null])).toBe(
-    'UNSUPPORTED_OPERATION: the changes of the counter together pass 2^53, so their sums are not exact',
+    'UNSUPPORTED_OPERATION: the initial value and the changes of the counter together pass 2^53, so their sums may not be exact',
   );
   const [history, initial] = [inTurn([['add', 2, null]]), Number.MAX_SAFE_INTEGER];
   expect(() => check(history, modelByName('counter'), { initial })).toThrow('2^53');

@@ -74,7 +74,7 @@ describe('a plan', () => {
 
   test('is refused if a command would split a secret into words', () => {
     const split = `system:\n  compose: split.yml\n  nodes: [a]${client}`;
-    save('split.yml', 'services: {a: {image: store, command: "store --password $PHRASE"}}');
+    save('split.yml', 'services: {a: {image: store, command: store "$PHRASE" $PHRASE}}');
     expect(() => planned(split, { ...environment, PHRASE: 'Tr0ub4dor Xk29fjQp77' })).toThrow(
       'the value of PHRASE is split',
     );

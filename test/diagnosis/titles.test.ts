@@ -75,6 +75,8 @@ test('of an element that is still there, it is the removal that may be lost', ()
 test.each([
   ['cas-register', 'write 1; p0 invoke cas x [1,2]; p0 fail; read -> 2', 'Its cas (#1) had failed.'],
   ['kv', 'put "ab"; p0 invoke put x "ba"; p0 fail; get -> "ba"', 'put "ba" (#1, by process 0) failed.'],
+  ['kv', 'put "a"; p0 invoke append x "b"; p0 fail; get -> "ab"', 'append "b" (#1, by process 0) failed.'],
+  ['kv', 'put "ab"; append "c"; p0 invoke put x "ba"; p0 fail; get -> "ba"', 'put "ba" (#2, by process 0) failed.'],
   ['kv', 'append "a"; p0 invoke append x "b"; p0 fail; get -> "ab"', 'append "b" (#1, by process 0) failed.'],
 ])('%s: a read of what failed names that operation', (model, steps, words) => {
   const { title, sentences } = worst(model, steps);
@@ -136,6 +138,8 @@ test.each([
   ['counter', 5, 'add 1; read -> 1', 'Wrong count'],
   ['kv', 'a', 'append "b"; get -> "a"; get -> "ab"', stale],
   ['kv', 'a', 'get -> "ax"', phantom],
+  ['kv', 'a', 'append "b"; get -> "ba"', phantom],
+  ['kv', 'a', 'put "10"; put "1"; get -> "10"; get -> "1"', stale],
   ['queue', [9], 'dequeue -> 8', phantom],
   ['queue', [9], 'dequeue -> 9; dequeue -> 9', 'Duplicates'],
   ['queue', [9], 'enqueue 1; dequeue -> 1', order],

@@ -44,9 +44,9 @@ export function hasSecrets(): boolean {
   return forAll !== null;
 }
 
-/** The name of a secret that is whole in the text and in none of its parts, where it could not be found any more. */
+/** The name of a secret that the text has more often than its parts do, where it could not be found any more. */
 export function splitSecret(text: string, parts: readonly string[]): string | undefined {
-  return secrets.find(({ value }) => text.includes(value) && !parts.some(part => part.includes(value)))?.name;
+  return secrets.find(({ value }) => text.split(value).length > parts.join('\0').split(value).length)?.name;
 }
 
 /** The text with `${NAME}` in place of each secret. For everything that others may have said. */

@@ -27,10 +27,13 @@ export function requireExactSums({ operations }: History, initial = 0): void {
   if (!isLarge(1) && !columnsOf(operations).values.some(isLarge)) return;
   const changes = [...operations].filter(({ f, outcome }) => f !== 'read' && outcome !== 'fail');
   if (addsExactly([initial, ...changes.map(changeOf)].filter(Number.isInteger))) return;
-  throw new UnsupportedOperation('the changes of the counter together pass 2^53, so their sums are not exact', {
-    event: changes.at(-1)!.call,
-    hint: 'add smaller numbers',
-  });
+  throw new UnsupportedOperation(
+    'the initial value and the changes of the counter together pass 2^53, so their sums may not be exact',
+    {
+      event: changes.at(-1)!.call,
+      hint: 'use smaller numbers',
+    },
+  );
 }
 
 function withoutEchoes(history: History): History {

@@ -13,6 +13,7 @@ import { sameValue, valueKey } from '../../model/value.ts';
 import type { Finding } from '../findings/findings.ts';
 import { atNode, leftOut } from '../findings/words.ts';
 import { subsetSums } from './counter/subset-sums.ts';
+import { UnsupportedOperation } from '../unsupported.ts';
 
 /** One half of a transfer. */
 interface Booking {
@@ -28,7 +29,7 @@ export type Bookings = ReadonlyMap<string | number, readonly Booking[]>;
 const citedTransfers = 20;
 const stepsPerAccount = 1_000_000;
 
-/** Null unless each transfer is `[from, to, amount]`, or has members of these names, and their sums are exact. */
+/** Null unless each transfer is `[from, to, amount]`, or has members of these names. */
 export function bookingsOf(transfers: readonly Operation[]): Bookings | null {
   const bookings: Booking[] = [];
   for (const transfer of transfers) {
@@ -38,8 +39,16 @@ export function bookingsOf(transfers: readonly Operation[]): Bookings | null {
     if (typeof amount !== 'number' || from === undefined || to === undefined) return null;
     bookings.push({ transfer, account: from, amount: -amount }, { transfer, account: to, amount });
   }
-  if (!addsExactly(bookings.map(({ amount }) => amount))) return null;
-  return groupBy(bookings, ({ account }) => valueKey(account));
+  const byAccount = groupBy(bookings, ({ account }) => valueKey(account));
+  const huge = [...byAccount.values()].find(own => !addsExactly(own.map(({ amount }) => amount)))?.at(-1);
+  if (!huge) return byAccount;
+  throw new UnsupportedOperation(
+    `the transfers of account ${showValue(huge.account)} together pass 2^53, so their sums are not exact`,
+    {
+      event: huge.transfer.call,
+      hint: 'transfer smaller amounts',
+    },
+  );
 }
 
 /** Whether the acknowledged transfers together leave every account as it was. */

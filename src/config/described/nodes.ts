@@ -168,7 +168,7 @@ function dataOf(field: Field, nodes: readonly NodeName[]): ReadonlyMap<string, s
 
 function absoluteOf(field: Field): string {
   const path = someTextOf(field);
-  if (path.startsWith('/') && path !== '/') return path;
+  if (/^\/+[^/]/.test(path)) return path.replace(/\/+$/, '');
   throw invalidValue(field, `${JSON.stringify(path)} is not an absolute path in the container`);
 }
 

@@ -19,10 +19,20 @@ const hasGroups = process.platform !== 'win32';
 /** Returns whether the group exists and was sent the signal. */
 export function signalGroup(leader: number, signal: GroupSignal): boolean {
   const members = onLinux ? membersOf(leader) : [];
-  // Children go on first, because a parent that finds its child stopped may stop itself or give up.
+  // Parents stop first and go on last, because one that finds its child stopped may stop itself or give up.
+  if (signal === 'SIGSTOP')
+    for (const { pid } of members) if (members.some(({ parent }) => parent === pid)) stopNow(pid);
   if (signal === 'SIGCONT') for (const { pid } of members.toReversed()) sendSignal(pid, signal);
   const groups = new Set([leader, ...members.map(({ group }) => group)]);
   return [...groups].map(group => sendSignal(hasGroups ? -group : group, signal)).includes(true);
+}
+
+/** Blocks until the process has stopped, which usually takes microseconds, but for at most 100 ms. */
+function stopNow(pid: number): void {
+  sendSignal(pid, 'SIGSTOP');
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  for (let looks = 0; looks < 500 && statusOf(readStat(pid)?.state ?? '') === 'running'; looks++)
+    Atomics.wait(never, 0, 0, 0.2);
 }
 
 /** Returns whether the process exists and was sent the signal. A negative number stands for a group. */

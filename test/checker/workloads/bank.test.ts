@@ -69,6 +69,16 @@ test('transfers that name their accounts in an unknown way do not cancel out', (
   expect(bank.check(story.foreign(), defaultBudget).validity).toBe('unknown');
 });
 
+test('huge transfers are judged as long as the sums of each account are exact, and refused otherwise', () => {
+  const judge = (amount: number) =>
+    bank.check(
+      bankOf(`ok [0,1,${amount}]; ok [1,0,${amount}]; ok [0,1,5]; ok [0,1,7]; final; n1 [-5,5]; n2 [-5,5]`).history(),
+      defaultBudget,
+    );
+  expect(judge(3e15).validity).toBe('invalid');
+  expect(() => judge(6e15)).toThrow('together pass 2^53');
+});
+
 /** A step is `final`, a transfer with its outcome, or a node with the balances that it returns. */
 function bankOf(steps: string): Story {
   const story = new Story('bank', ['n1', 'n2']);

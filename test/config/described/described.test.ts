@@ -249,7 +249,7 @@ volumes: {a: , b: , c: }
   const text = `system:
   compose: compose.yml
   nodes: [b, a]
-  data: /data
+  data: /data/
   ready: {http: /ready, status: [200, 503], within: 2m}
 ${client}`;
 

@@ -16,24 +16,39 @@ export function textDefect(question: Question): Defect | null {
   }
   const written = part.filter(one => one.f !== 'get' && mayHaveHappened(one) && one.call < late.return);
   return (
-    neverPut(question, written) ??
     unwritten(question, written) ??
+    neverMade(question, written) ??
     missing(question, written) ??
     replaced(question, written)
   );
 }
 
-/** Where nothing is appended, a text is that of one put. */
-function neverPut(question: Question, written: readonly Operation[]): Defect | null {
+/** No put with any appends after it spells the text, in whichever order. */
+function neverMade(question: Question, written: readonly Operation[]): Defect | null {
   const { late, part, initial = '' } = question;
-  if (
-    written.length === 0 ||
-    late.output === initial ||
-    written.some(({ f, input }) => f !== 'put' || input === late.output)
-  )
-    return null;
-  const failed = part.find(({ f, input, call }) => f !== 'get' && input === late.output && call < late.return);
-  return fromNowhere(question, { noun: 'text', sentence: 'nobody had put that there by then' }, failed);
+  const text = String(late.output);
+  const spells = (writes: readonly Operation[]): boolean => {
+    const textsOf = (f: string) => writes.flatMap(one => (one.f === f ? [String(one.input)] : []));
+    const appended = new Set(textsOf('append'));
+    const lengths = new Set(Array.from(appended, ({ length }) => length));
+    const ends = new Set(
+      [String(initial), ...textsOf('put')].flatMap(put => (text.startsWith(put) ? [put.length] : [])),
+    );
+    for (const end of ends)
+      for (const length of lengths)
+        if (end + length <= text.length && appended.has(text.slice(end, end + length))) ends.add(end + length);
+    return ends.has(text.length);
+  };
+  if (spells(written)) return null;
+  const failed = part.filter(
+    one => !mayHaveHappened(one) && one.call < late.return && text.includes(String(one.input)),
+  );
+  const source = failed.slice(-fewCited).find(one => spells([...written, one]));
+  return fromNowhere(
+    question,
+    { noun: 'text', sentence: 'nothing that had been put or appended by then makes that text' },
+    source,
+  );
 }
 
 /** Acknowledged before the get began, and no put may have wiped it out since. */
@@ -59,10 +74,12 @@ function replaced({ late, words }: Question, written: readonly Operation[]): Def
   const [newest] = certain.toSorted((one, other) => other.call - one.call);
   if (!newest) return null;
   const since = puts.filter(put => put.return >= newest.call);
-  if (since.some(put => String(late.output).startsWith(String(put.input)))) return null;
+  const grows = written.length > puts.length;
+  if (since.some(({ input }) => (grows ? String(late.output).startsWith(String(input)) : late.output === input)))
+    return null;
   const beginnings = [...new Set(since.map(put => showValue(put.input)))];
   const one = beginnings.length > fewNamed ? `one of ${beginnings.length} texts` : beginnings.join(' or ');
-  const text = `${words.impossible(late)}${words.before(newest, late)}, and from then on every text begins with ${one}.`;
+  const text = `${words.impossible(late)}${words.before(newest, late)}, and from then on every text ${grows ? 'begins with' : 'is'} ${one}.`;
   return { shape: 'stale-text', violation: 'stale-read', text, operations: [...since.slice(0, fewCited), late] };
 }
 

@@ -76,7 +76,6 @@ async function copy(source: string, volume: string, options: CopyOptions): Promi
   const { docker, run, image, signal, onProgress } = options;
   const labels = labelsOf({ run, role: 'data' });
   await docker.createVolume({ Name: volume, Labels: labels });
-  onProgress(`copying ${source}, so that the run does not change it`);
   let container: Docker.Container;
   try {
     container = await docker.createContainer({
@@ -96,6 +95,7 @@ async function copy(source: string, volume: string, options: CopyOptions): Promi
     onProgress(`${source} does not exist, so an empty folder takes its place`);
     return volume;
   }
+  onProgress(`copying ${source}, so that the run does not change it`);
   await container.start();
   const { StatusCode: status } = (await container.wait({ abortSignal: signal })) as { readonly StatusCode: number };
   if (status === 0 || status === 3) {

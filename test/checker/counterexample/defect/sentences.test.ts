@@ -234,7 +234,7 @@ describe('a text', () => {
     expect(said('kv', [...puts, get('a', 6, 7)])).toMatchInlineSnapshot(`
       "
       stale-text [1 2 3]
-      Process 3: get -> "a" (#3, 0.060 s to 0.070 s). That is impossible: put "b" (#1, by process 1) had been acknowledged at 0.030 s, before this get began, and from then on every text begins with "b" or "c".
+      Process 3: get -> "a" (#3, 0.060 s to 0.070 s). That is impossible: put "b" (#1, by process 1) had been acknowledged at 0.030 s, before this get began, and from then on every text is "b" or "c".
       "
     `);
   });

@@ -59,13 +59,14 @@ describe('the history of another tool', () => {
     const twoSeconds = [
       ['1700000000.500000001', '1700000002.500000001'],
       ['1700000000000', '1700000002000,"wall":1700000002000000001'],
-      ['"2026-01-01T00:00:00Z"', '"2026-01-01T00:00:02Z"'],
+      ['"2013-01-01T00:00:00Z"', '"2013-01-01T00:00:02Z"'],
       ['-1000000000', '1000000000,"meta":{"span":[1e30]}'],
       ['"0"', '"2000000000"'],
     ];
     for (const times of twoSeconds) expect(readText(timed(...times), optional).duration).toBe(2e9);
     expect(readText('{:process 0 :type :invoke :f :read :time 1700000000000000001}', optional).duration).toBe(0);
-    expect(() => readText(timed('1', '1e400'), optional)).toThrow('a number of nanoseconds');
+    for (const time of ['1e400', '"10:00:00"'])
+      expect(() => readText(timed('1', time), optional)).toThrow('a number of nanoseconds');
   });
 
   test('may have a key on some lines only; then the reader says that those without are judged by themselves', () => {

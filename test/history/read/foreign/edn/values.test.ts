@@ -59,6 +59,7 @@ describe('a value in EDN', () => {
   });
 
   test('that is a set is the same in whatever order it is written', () => {
+    expect(() => read(`${'{'.repeat(30)}:a${' 1}'.repeat(30)}`)).toThrow('the key of a map is too large');
     expect(read('#{{:a 1 :b 2} {:a 2 :b 1} #{1 2} nil "1" 1}')).toEqual(
       read('#{1 "1" nil #{2 1} {:a 2 :b 1} {:b 2 :a 1}}'),
     );
