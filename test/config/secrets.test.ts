@@ -72,6 +72,12 @@ describe('a plan', () => {
     headers: { authorization: 'Bearer tok-en-1', 'x-price': '5$' },
   };
 
+  test('takes nothing for a variable that is named like a member of every object', () => {
+    save('odd.yml', 'services: {a: {image: store, environment: [__proto__, constructor]}}');
+    const odd = planned(`system:\n  compose: odd.yml\n  nodes: [a]${client}`, environment);
+    expect(odd.secrets).toEqual([{ name: 'TOKEN' }]);
+  });
+
   test('is refused if a command would split a secret into words', () => {
     const split = `system:\n  compose: split.yml\n  nodes: [a]${client}`;
     save('split.yml', 'services: {a: {image: store, command: store "$PHRASE" $PHRASE}}');

@@ -77,6 +77,11 @@ test.each([
   ['kv', 'put "ab"; p0 invoke put x "ba"; p0 fail; get -> "ba"', 'put "ba" (#1, by process 0) failed.'],
   ['kv', 'put "a"; p0 invoke append x "b"; p0 fail; get -> "ab"', 'append "b" (#1, by process 0) failed.'],
   ['kv', 'put "ab"; append "c"; p0 invoke put x "ba"; p0 fail; get -> "ba"', 'put "ba" (#2, by process 0) failed.'],
+  [
+    'kv',
+    'p0 invoke put x "1"; p0 fail; p0 invoke put x "12"; p0 fail; get -> "12"',
+    'put "12" (#1, by process 0) failed.',
+  ],
   ['kv', 'append "a"; p0 invoke append x "b"; p0 fail; get -> "ab"', 'append "b" (#1, by process 0) failed.'],
 ])('%s: a read of what failed names that operation', (model, steps, words) => {
   const { title, sentences } = worst(model, steps);
@@ -138,6 +143,7 @@ test.each([
   ['counter', 5, 'add 1; read -> 1', 'Wrong count'],
   ['kv', 'a', 'append "b"; get -> "a"; get -> "ab"', stale],
   ['kv', 'a', 'get -> "ax"', phantom],
+  ['kv', 'a', 'p0 invoke put x "2"; p0 fail; get -> "23"', phantom],
   ['kv', 'a', 'append "b"; get -> "ba"', phantom],
   ['kv', 'a', 'put "10"; put "1"; get -> "10"; get -> "1"', stale],
   ['queue', [9], 'dequeue -> 8', phantom],

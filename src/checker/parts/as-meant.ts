@@ -6,6 +6,7 @@
  *
  * How it can mislead: real offsets that all equal their entries are not judged.
  */
+import { groupBy } from '../../base/group-by.ts';
 import { addsExactly } from '../../base/sum.ts';
 import { absent, ColumnOperations, columnsOf } from '../../history/columns/columns.ts';
 import { allocate } from '../../history/columns/memory.ts';
@@ -26,11 +27,14 @@ export function requireExactSums({ operations }: History, initial = 0): void {
   const isLarge = (value: unknown): boolean => typeof value === 'number' && Math.abs(value) > limit;
   if (!isLarge(1) && !columnsOf(operations).values.some(isLarge)) return;
   const changes = [...operations].filter(({ f, outcome }) => f !== 'read' && outcome !== 'fail');
-  if (addsExactly([initial, ...changes.map(changeOf)].filter(Number.isInteger))) return;
+  const huge = [...groupBy(changes, ({ key }) => key).values()].find(
+    own => !addsExactly([initial, ...own.map(changeOf)].filter(Number.isInteger)),
+  );
+  if (!huge) return;
   throw new UnsupportedOperation(
     'the initial value and the changes of the counter together pass 2^53, so their sums may not be exact',
     {
-      event: changes.at(-1)!.call,
+      event: huge.at(-1)!.call,
       hint: 'use smaller numbers',
     },
   );

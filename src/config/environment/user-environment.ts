@@ -26,7 +26,8 @@ export class UserEnvironment {
   private readonly taken: Taken[] = [];
 
   constructor(variables: Variables, publicNames: readonly string[] = []) {
-    this.variables = variables;
+    // Without a prototype, so that `constructor` is a name like any other.
+    this.variables = Object.assign(Object.create(null) as Variables, variables);
     this.publicNames = publicNames;
   }
 

@@ -71,6 +71,11 @@ test('a level fails if each order of the appends that nobody read contradicts it
   });
 });
 
+test('the proof of a weak level has no cycle that the level allows', () => {
+  const history = told(['p1 ry ay1', 'p1 ax2', 'p1 ax3 ry', 'p1 ry', 'p1 rx ry1'], { oneByOne: true });
+  expect(compareLists(history).faults).toEqual([]);
+});
+
 test('whoever shows the order of two appends in a cycle is cited too', () => {
   const { serializable } = judgeLists(recorded(told(['ay1 ax1', 'ry ax2', 'rx1']), 'lists')).levels;
   expect(serializable).toMatchObject({ anomaly: { transactions: [0, 1, 2] } });

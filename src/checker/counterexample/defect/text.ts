@@ -23,32 +23,38 @@ export function textDefect(question: Question): Defect | null {
   );
 }
 
-/** No put with any appends after it spells the text, in whichever order. */
-function neverMade(question: Question, written: readonly Operation[]): Defect | null {
-  const { late, part, initial = '' } = question;
+/** Whether a put with any appends after it, in whichever order and however often, makes the text that was read. */
+function spells({ late, initial = '' }: Question, writes: readonly Operation[]): boolean {
   const text = String(late.output);
-  const spells = (writes: readonly Operation[]): boolean => {
-    const textsOf = (f: string) => writes.flatMap(one => (one.f === f ? [String(one.input)] : []));
-    const appended = new Set(textsOf('append'));
-    const lengths = new Set(Array.from(appended, ({ length }) => length));
-    const ends = new Set(
-      [String(initial), ...textsOf('put')].flatMap(put => (text.startsWith(put) ? [put.length] : [])),
-    );
-    for (const end of ends)
-      for (const length of lengths)
-        if (end + length <= text.length && appended.has(text.slice(end, end + length))) ends.add(end + length);
-    return ends.has(text.length);
-  };
-  if (spells(written)) return null;
+  const textsOf = (f: string) => writes.flatMap(one => (one.f === f ? [String(one.input)] : []));
+  const appended = new Set(textsOf('append'));
+  const lengths = new Set(Array.from(appended, ({ length }) => length));
+  const ends = new Set([String(initial), ...textsOf('put')].flatMap(put => (text.startsWith(put) ? [put.length] : [])));
+  for (const end of ends) {
+    for (const length of lengths)
+      if (end + length <= text.length && appended.has(text.slice(end, end + length))) ends.add(end + length);
+  }
+  return ends.has(text.length);
+}
+
+/** The failed writes that would make the text that was read: each alone, or else only together. */
+function failedSources(question: Question, written: readonly Operation[]): readonly Operation[] {
+  const { late, part } = question;
   const failed = part.filter(
-    one => !mayHaveHappened(one) && one.call < late.return && text.includes(String(one.input)),
+    one =>
+      !mayHaveHappened(one) &&
+      one.f !== 'get' &&
+      one.call < late.return &&
+      String(late.output).includes(String(one.input)),
   );
-  const source = failed.slice(-fewCited).find(one => spells([...written, one]));
-  return fromNowhere(
-    question,
-    { noun: 'text', sentence: 'nothing that had been put or appended by then makes that text' },
-    source,
-  );
+  const alone = failed.slice(-fewCited).filter(one => spells(question, [...written, one]));
+  return alone.length > 0 || !spells(question, [...written, ...failed]) ? alone : failed;
+}
+
+function neverMade(question: Question, written: readonly Operation[]): Defect | null {
+  if (spells(question, written)) return null;
+  const sentence = 'nothing that had been put or appended by then makes that text';
+  return fromNowhere(question, { noun: 'text', sentence }, failedSources(question, written).at(-1));
 }
 
 /** Acknowledged before the get began, and no put may have wiped it out since. */
@@ -85,8 +91,7 @@ function replaced({ late, words }: Question, written: readonly Operation[]): Def
 
 /** A letter occurs more often than in all that may have been written. */
 function unwritten(question: Question, written: readonly Operation[]): Defect | null {
-  const { late, part, initial = '' } = question;
-  const failed = part.filter(one => !mayHaveHappened(one) && one.f !== 'get' && one.call < late.return);
+  const { late, initial = '' } = question;
   const available = countEach(
     [initial, ...written.map(({ input }) => input)].flatMap(text => Array.from(String(text))),
   );
@@ -96,9 +101,7 @@ function unwritten(question: Question, written: readonly Operation[]): Defect | 
     const often =
       most === 0 ? ', and in nothing' : ` ${countOf(count, 'time')}, and only ${countOf(most, 'time')} in all`;
     const sentence = `${showValue(letter)} is in it${often} that ${initial === '' ? '' : 'was there at first or '}had been put or appended by then`;
-    const source = failed.find(
-      ({ input }) => String(input).includes(letter) && String(late.output).includes(String(input)),
-    );
+    const source = failedSources(question, written).findLast(({ input }) => String(input).includes(letter));
     const defect = fromNowhere(question, { noun: 'text', sentence }, source);
     return { ...defect, operations: [...(most > 0 ? written.slice(-fewCited) : []), ...defect.operations] };
   }

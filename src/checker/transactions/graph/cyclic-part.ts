@@ -28,10 +28,13 @@ export function cyclicPart(whole: Graph, { of, sizes }: Components): CyclicPart 
   return { graph: graphOf(names.length, edges), names };
 }
 
-/** The shortest cycle of edges whose reason is in `mask`, looked for in the cyclic part; null if there is none. */
-export function cycleIn(whole: Graph, mask: number): readonly CycleStep[] | null {
-  const components = componentsOf(whole, mask);
+/**
+ * The shortest cycle of edges whose reason is in `mask`, looked for in the cyclic part; null if there is none. One of its edges
+ * may have a reason in `once` instead.
+ */
+export function cycleIn(whole: Graph, mask: number, once = 0): readonly CycleStep[] | null {
+  const components = componentsOf(whole, mask | once);
   if (!components.isCyclic) return null;
   const { graph, names } = cyclicPart(whole, components);
-  return shortestCycle(graph, { mask })!.map(step => ({ ...step, node: names[step.node]! }));
+  return shortestCycle(graph, { mask, once: mask | once })?.map(step => ({ ...step, node: names[step.node]! })) ?? null;
 }

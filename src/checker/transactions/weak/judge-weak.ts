@@ -71,7 +71,8 @@ function contradiction(
   { level, nodes, known, conclusions }: Concluded,
   inference: Inference,
 ): TransactionAnomaly | null {
-  const steps = cycleIn(graphOf(nodes, known, conclusions.edges), ww | wr | rw | forced | session);
+  // Each rw misses what its reader must have seen, and so closes a cycle by itself. These levels allow a cycle with two.
+  const steps = cycleIn(graphOf(nodes, known, conclusions.edges), ww | wr | forced | session, rw);
   if (!steps) return null;
   const anomaly = cycleAnomaly(transactions, steps, {
     prove: (from, to, why) => ((why & (rw | forced)) === 0 ? inference : conclusions).prove(from, to, why),

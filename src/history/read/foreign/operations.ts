@@ -105,7 +105,11 @@ export class ForeignOperations {
     this.isIndexed ??= isIndexed;
     if (isTimed !== this.isTimed) throw notOnEvery('time', isTimed);
     if (isIndexed !== this.isIndexed) throw notOnEvery('index', isIndexed);
-    const time = typeof raw.time === 'string' ? timeIn(raw.time) : raw.time;
+    const date =
+      typeof raw.time === 'string' && /^\d{4}-\d\d-\d\d[T ]/.test(raw.time) ? Date.parse(raw.time) * 1e6 : null;
+    if (date !== null) this.clock ??= { origin: date, nanos: 1 };
+    // EDN keeps a number with many digits as text.
+    const time = date ?? (typeof raw.time === 'string' && raw.time !== '' ? Number(raw.time) : raw.time);
     if (!isTimed) raw.time = this.lines;
     else if (Number.isFinite(time)) raw.time = this.inOrder(time as number);
     if (!isIndexed) raw.index = this.lines;
@@ -207,12 +211,6 @@ export class ForeignOperations {
 }
 
 const independenceHint = 'say whether values are pairs: --independent yes, or --independent no';
-
-/** A number, as EDN keeps one with many digits, or a date in nanoseconds. NaN for any other text. */
-function timeIn(text: string): number {
-  if (/^-?[\d.]+$/.test(text)) return Number(text);
-  return /^\d{4}-\d\d-\d\d[T ]/.test(text) ? Date.parse(text) * 1e6 : Number.NaN;
-}
 
 /** Times are nanoseconds. If the first one looks like a date of this century, its size tells the unit. */
 function clockOf(first: number): { readonly origin: number; readonly nanos: number } {

@@ -155,8 +155,7 @@ export class EdnScanner {
       const key = this.value(depth + 1);
       const name = typeof key === 'string' ? key : textOf(key);
       // Maps as keys of maps as keys double in length at each level.
-      if (name !== key && name.length > 100_000)
-        throw new Malformed('the key of a map is too large', { offset: begin });
+      if (name.length > 8 * (this.at - begin)) throw new Malformed('the key of a map is too large', { offset: begin });
       if (Object.hasOwn(object, name))
         throw new Malformed(`the name ${JSON.stringify(name)} is a duplicate`, { offset: begin });
       if (this.within(closeMap, depth) < 0)
