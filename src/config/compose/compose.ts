@@ -68,7 +68,7 @@ const topKeys = ['services', 'volumes', 'networks', 'configs', 'secrets', 'name'
 /** Throws `CANNOT_READ_COMPOSE`, `INVALID_YAML`, `INVALID_COMPOSE`. */
 export function loadCompose(source: ComposeFile): Compose {
   const { file, environment, namedAt = { file } } = source;
-  const text = readText(file, 'the compose file', { code: 'CANNOT_READ_COMPOSE', place: namedAt });
+  const text = readText(file, `the compose file ${basename(file)}`, { code: 'CANNOT_READ_COMPOSE', place: namedAt });
   environment.show(text);
   const lookup = lookupFor(source);
   const top = fieldOf(parseYaml(text, file, { merge: true }), code);

@@ -11,7 +11,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { exitCode, OrdealError } from '../../base/errors.ts';
-import { repeatUntil, systemClock } from '../../base/time.ts';
+import { repeatUntil, sleep, systemClock } from '../../base/time.ts';
 import { processStatus, processTree } from './process-group.ts';
 
 interface ForegroundEnding {
@@ -40,6 +40,8 @@ export async function runInForeground(
   try {
     child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...env } });
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
+    // A signal that came together with the end of the command may be handled after it.
+    await sleep(systemClock(), 1);
     await Promise.all(passedOn);
     const status = isInterrupted ? exitCode.interrupted : (code ?? 128 + constants.signals[signal]);
     return { status, isInterrupted };

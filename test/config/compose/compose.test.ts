@@ -366,7 +366,7 @@ services:
       complaint(() =>
         loadCompose({ file: join(directory, 'no.yml'), environment: new UserEnvironment({}), namedAt: place }),
       ),
-    ).toMatch(/^CANNOT_READ_COMPOSE: cannot read the compose file: there is no such file at run.yaml:3$/);
+    ).toMatch(/^CANNOT_READ_COMPOSE: cannot read the compose file no.yml: there is no such file at run.yaml:3$/);
   });
 });
 
