@@ -84,7 +84,7 @@ test('an engine that does not answer any more ends the run, and what is left is 
   const { exitCode, stderr } = await running;
   engine.close();
   expect(stderr).toMatch(/\nerror DOCKER_LOST: the Docker Engine does not answer any more: .+\n hint: .+$/);
-  expect([exitCode, (await workplace.ordeal('report', '--exit-code')).exit]).toEqual([69, 69]);
+  expect([exitCode, (await workplace.ordeal('report', 'latest', '--exit-code')).exit]).toEqual([69, 69]);
   await workplace.ordeal('doctor', '--clean');
   expect(await left(ownerOf(running.pid ?? 0))).toEqual([]);
 }, 90_000);
