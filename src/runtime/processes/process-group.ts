@@ -27,7 +27,7 @@ export function signalGroup(leader: number, signal: GroupSignal): boolean {
   return [...groups].map(group => sendSignal(hasGroups ? -group : group, signal)).includes(true);
 }
 
-/** Blocks until the process has stopped, which usually takes microseconds, but for at most 100 ms. */
+/** Blocks until the process has stopped, and gives up after about 100 ms. */
 function stopNow(pid: number): void {
   sendSignal(pid, 'SIGSTOP');
   const never = new Int32Array(new SharedArrayBuffer(4));

@@ -212,7 +212,7 @@ export class ForeignOperations {
 
 const independenceHint = 'say whether values are pairs: --independent yes, or --independent no';
 
-/** Times are nanoseconds. If the first one looks like a date of this century, its size tells the unit. */
+/** Times are nanoseconds. If the first one fits a date from 2014 to 2096, its size tells the unit. */
 function clockOf(first: number): { readonly origin: number; readonly nanos: number } {
   // A whole number of that size is more likely a few seconds in nanoseconds than a date in seconds.
   const units = Number.isInteger(first) ? [1e6, 1e3] : [1e9, 1e6, 1e3];
