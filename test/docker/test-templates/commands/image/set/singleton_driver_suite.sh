@@ -1,3 +1,5 @@
 #!/bin/sh
+# The run ends with this command, so it goes by the clock: a fast machine would do a fixed number of rounds before the first fault.
 cd /opt/antithesis/test/v1/set
-for _ in 1 2 3 4 5 6; do ./parallel_driver_add.py || exit; done
+end=$(($(date +%s) + 10))
+while [ "$(date +%s)" -lt "$end" ]; do ./parallel_driver_add.py || exit; done
