@@ -58,6 +58,11 @@ export async function withoutEffect<T>(answer: Promise<T>): Promise<T> {
   }
 }
 
+/** Throws the error of opening a connection as a `DefiniteError`, because nothing was sent. */
+export function couldNotConnect(error: unknown): never {
+  throw new DefiniteError(`could not connect: ${messageOf(error)}`, { cause: error });
+}
+
 /** Returns the completion for an error that a client threw. Throws a failed assertion again: it is a bug of ours. */
 export function completionOfError(error: unknown): Completion {
   return { type: error instanceof DefiniteError ? 'fail' : 'info', error: messageOf(error) };

@@ -11,7 +11,7 @@
 import { Agent, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { decodeUtf8 } from '../base/text.ts';
-import { DefiniteError, messageOf } from './client.ts';
+import { couldNotConnect } from './client.ts';
 import { type ConnectOptions, connectTo } from './socket.ts';
 import { encrypted, type TlsSpec } from './tls.ts';
 
@@ -69,11 +69,7 @@ export class HttpConnection implements AsyncDisposable {
 
   /** Rejects with a `DefiniteError` when the request was not sent. Does not follow redirects. */
   async exchange(request: HttpRequest, signal?: AbortSignal): Promise<HttpAnswer> {
-    if (!this.socket?.writable || this.socket.readableEnded) {
-      await this.open(signal).catch((error: unknown) => {
-        throw new DefiniteError(`could not connect: ${messageOf(error)}`, { cause: error });
-      });
-    }
+    if (!this.socket?.writable || this.socket.readableEnded) await this.open(signal).catch(couldNotConnect);
     return await this.send(request, signal);
   }
 

@@ -88,3 +88,30 @@ export class SocketConnection<Request, Reply> implements Disposable {
     this.pending = null;
   }
 }
+
+/** The connections of one client to several servers. */
+export interface Connections<Connection> extends Disposable {
+  /** Opens one when there is none, or when the last one has ended. */
+  to(server: string): Promise<Connection>;
+}
+
+export function connectionsBy<Connection extends Disposable & { readonly ended: boolean }>(
+  open: (server: string) => Promise<Connection>,
+): Connections<Connection> {
+  const known = new Map<string, Connection>();
+  let isClosed = false;
+  return {
+    async to(server) {
+      const last = known.get(server);
+      if (last?.ended === false) return last;
+      const connection = await open(server);
+      known.set(server, connection);
+      if (isClosed) connection[Symbol.dispose]();
+      return connection;
+    },
+    [Symbol.dispose]() {
+      isClosed = true;
+      for (const connection of known.values()) connection[Symbol.dispose]();
+    },
+  };
+}

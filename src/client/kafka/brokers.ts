@@ -6,21 +6,18 @@
  */
 import { addTo } from '../../base/group-by.ts';
 import { withoutEffect } from '../client.ts';
+import { type Connections, connectionsBy } from '../socket-connection.ts';
 import type { KafkaConnection } from './connection.ts';
 import { coordinator, metadata } from './requests.ts';
 
-/** Connects to the broker that names this address as its own. */
-export type OpenBroker = (address: string) => Promise<KafkaConnection>;
-
 export class Brokers implements Disposable {
   private readonly own: KafkaConnection;
-  private readonly open: OpenBroker;
-  private readonly others = new Map<string, KafkaConnection>();
-  private closed = false;
+  private readonly others: Connections<KafkaConnection>;
 
-  constructor(own: KafkaConnection, open: OpenBroker) {
+  /** `open` connects to the broker that names this address as its own. */
+  constructor(own: KafkaConnection, open: (address: string) => Promise<KafkaConnection>) {
     this.own = own;
-    this.open = open;
+    this.others = connectionsBy(open);
   }
 
   get ended(): boolean {
@@ -34,12 +31,12 @@ export class Brokers implements Disposable {
 
   /** The broker that keeps the committed offsets. Rejects as `leadersOf` does. */
   coordinator(): Promise<KafkaConnection> {
-    return withoutEffect(coordinator(this.own).then(address => this.connectionTo(address)));
+    return withoutEffect(coordinator(this.own).then(address => this.others.to(address)));
   }
 
   [Symbol.dispose](): void {
-    this.closed = true;
-    for (const connection of [this.own, ...this.others.values()]) connection[Symbol.dispose]();
+    this.own[Symbol.dispose]();
+    this.others[Symbol.dispose]();
   }
 
   private async findLeaders(wanted: readonly number[]): Promise<ReadonlyMap<KafkaConnection, readonly number[]>> {
@@ -48,17 +45,8 @@ export class Brokers implements Disposable {
     for (const partition of wanted) {
       const address = brokers.get(partitions.get(partition)?.leader ?? -1);
       if (address === undefined) throw new Error(`partition ${partition} has no leader`);
-      addTo(led, await this.connectionTo(address), partition);
+      addTo(led, await this.others.to(address), partition);
     }
     return led;
-  }
-
-  private async connectionTo(address: string): Promise<KafkaConnection> {
-    const known = this.others.get(address);
-    if (known?.ended === false) return known;
-    const connection = await this.open(address);
-    this.others.set(address, connection);
-    if (this.closed) connection[Symbol.dispose]();
-    return connection;
   }
 }

@@ -10,6 +10,7 @@
 import type { NodeName } from '../../base/names.ts';
 import { type Clock, nanosPerMs } from '../../base/time.ts';
 import { type Client, DefiniteError, messageOf } from '../client.ts';
+import { connectionsBy } from '../socket-connection.ts';
 import { memcachedClient, nameOf } from './client.ts';
 import type { MemcachedConnection } from './connection.ts';
 import { ownerOf, ringOf } from './ring.ts';
@@ -27,33 +28,21 @@ const ejectedMs = 2_000;
 
 export function ringClient({ servers, members, ejects, open, clock }: RingClientOptions): Client {
   const ring = ringOf(servers);
-  const connections = new Map<NodeName, MemcachedConnection>();
   const ejectedUntil = new Map<NodeName, number>();
-  let isClosed = false;
-
-  async function connectionTo(server: NodeName): Promise<MemcachedConnection> {
-    const known = connections.get(server);
-    if (known?.ended === false) return known;
-    const connection = await open(server).catch((error: unknown) => {
+  const connections = connectionsBy(server =>
+    open(server).catch((error: unknown) => {
       if (ejects) ejectedUntil.set(server, clock.now() + ejectedMs * nanosPerMs);
       throw new DefiniteError(`could not connect to ${server}: ${messageOf(error)}`, { cause: error });
-    });
-    connections.set(server, connection);
-    if (isClosed) connection[Symbol.dispose]();
-    return connection;
-  }
-
+    }),
+  );
   return {
     async invoke(invocation, context) {
       const now = clock.now();
       const inUse = members().filter(server => (ejectedUntil.get(server) ?? now) <= now);
       const owner = ownerOf(nameOf(invocation.key), ring, inUse);
       if (owner === null) throw new DefiniteError('every server is ejected');
-      return await memcachedClient(await connectionTo(owner)).invoke(invocation, context);
+      return await memcachedClient(await connections.to(owner)).invoke(invocation, context);
     },
-    async [Symbol.asyncDispose]() {
-      isClosed = true;
-      for (const connection of connections.values()) connection[Symbol.dispose]();
-    },
+    [Symbol.asyncDispose]: async () => connections[Symbol.dispose](),
   };
 }

@@ -15,7 +15,7 @@ import type { Completion, Invocation } from '../../history/event.ts';
 import { isDefinite } from './errors.ts';
 import { type Exchange, exchanges } from './operations.ts';
 import { isErrorReply } from './resp.ts';
-import type { Asking, ServerRoute } from './route.ts';
+import type { Asking, Route, ServerRoute } from './route.ts';
 
 export interface RedisClientOptions {
   readonly workload: string;
@@ -23,7 +23,7 @@ export interface RedisClientOptions {
   /** May be the same as `writes`. */
   readonly reads: ServerRoute;
   /** Closed after every error reply, so that the next operation finds out anew where to go. @default none */
-  readonly leaveOnError?: ServerRoute;
+  readonly leaveOnError?: Route;
   /** How many replicas must confirm a write. @default 0 */
   readonly wait?: number;
 }
@@ -53,7 +53,7 @@ async function perform(exchange: Exchange, invocation: Invocation, options: Redi
   const connection = await route.connection();
   const reply = await connection.ask(exchange.command(invocation));
   if (isErrorReply(reply)) {
-    if (route === leaveOnError) route.leave();
+    if (route === leaveOnError) leaveOnError.leave();
     throw isDefinite(reply.error) ? new DefiniteError(reply.error) : new Error(reply.error);
   }
   const completion = exchange.completion(reply);

@@ -8,11 +8,12 @@
  * clients of a node that was cut off go on using it, as those of a real cluster do.
  */
 import type { NodeName } from '../../base/names.ts';
-import { withoutEffect } from '../client.ts';
+import { couldNotConnect, withoutEffect } from '../client.ts';
+import { connectionsBy } from '../socket-connection.ts';
 import type { RedisConnection } from './connection.ts';
 import { texts } from './operations.ts';
 import { isErrorReply, type Reply } from './resp.ts';
-import { Route, type ServerRoute } from './route.ts';
+import type { ServerRoute } from './route.ts';
 
 export interface ClusterRouteOptions {
   readonly nodes: readonly NodeName[];
@@ -27,23 +28,16 @@ export interface ClusterRouteOptions {
 const mostRedirects = 5;
 
 export function clusterRoute({ nodes, own, open, nodeAt }: ClusterRouteOptions): ServerRoute {
-  const routes = new Map<NodeName, Route>();
+  const connections = connectionsBy(node => open(node).catch(couldNotConnect));
   const owners = new Map<string, NodeName>();
-  let isClosed = false;
 
-  async function connectionTo(node: NodeName): Promise<RedisConnection> {
-    const route = routes.get(node) ?? new Route(() => open(node));
-    routes.set(node, route);
-    if (isClosed) route[Symbol.dispose]();
-    return await route.connection();
-  }
   async function ask(command: readonly string[]): Promise<Reply> {
     const key = keyOf(command);
     let node = owners.get(key) ?? own;
     owners.delete(key);
     let isAsking = false;
     for (let redirects = 0; ; redirects++) {
-      const connection = await connectionTo(node);
+      const connection = await connections.to(node);
       // Without it, a node refuses a key that is still on its way.
       if (isAsking) await withoutEffect(connection.ask(['ASKING']));
       const reply = await connection.ask(command);
@@ -59,19 +53,12 @@ export function clusterRoute({ nodes, own, open, nodeAt }: ClusterRouteOptions):
   }
   /** `KEYS` lists only what the node that is asked holds itself. */
   async function askAll(command: readonly string[]): Promise<Reply> {
-    const replies = await Promise.all(nodes.map(async node => await (await connectionTo(node)).ask(command)));
+    const replies = await Promise.all(nodes.map(async node => await (await connections.to(node)).ask(command)));
     return replies.find(isErrorReply) ?? replies.flatMap(texts);
   }
-  const leave = (): void => {
-    for (const route of routes.values()) route.leave();
-  };
   return {
     connection: async () => ({ ask: command => (command[0] === 'KEYS' ? askAll(command) : ask(command)) }),
-    leave,
-    [Symbol.dispose]() {
-      isClosed = true;
-      leave();
-    },
+    [Symbol.dispose]: () => connections[Symbol.dispose](),
   };
 }
 

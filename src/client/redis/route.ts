@@ -5,7 +5,7 @@
  * outcome of everything that it asked, so it need not be replaced. The next operation opens a new connection before it
  * sends anything. A connection is opened at no other time, so no command is ever sent twice.
  */
-import { DefiniteError, messageOf } from '../client.ts';
+import { couldNotConnect } from '../client.ts';
 import type { RedisConnection } from './connection.ts';
 
 /** What answers commands: a connection, or several among which each command finds the right one. */
@@ -13,7 +13,6 @@ export type Asking = Pick<RedisConnection, 'ask'>;
 
 export interface ServerRoute extends Disposable {
   connection(): Promise<Asking>;
-  leave(): void;
 }
 
 export class Route implements ServerRoute {
@@ -32,9 +31,7 @@ export class Route implements ServerRoute {
    */
   async connection(): Promise<RedisConnection> {
     if (this.current !== null && !this.current.ended) return this.current;
-    const connection = await this.open().catch((error: unknown) => {
-      throw new DefiniteError(`could not connect: ${messageOf(error)}`, { cause: error });
-    });
+    const connection = await this.open().catch(couldNotConnect);
     this.current = connection;
     if (this.closed) this.leave();
     return connection;
