@@ -95,8 +95,11 @@ export function nodeKnownAs({ nodes, nodeAt }: ClusterContext<unknown>, host: st
 }
 
 /** How to connect to this port of the node. */
-export function portOf({ endpoint, node, clock, signal }: NodeContext<unknown>, port: number): ConnectOptions {
-  return { endpoint: endpoint(node, port), clock, signal };
+export function portOf(
+  { endpoint, node, clock, signal, directory }: NodeContext<unknown>,
+  port: number,
+): ConnectOptions {
+  return { endpoint: endpoint(node, port), clock, signal, directory };
 }
 
 export interface ConnectContext<S> extends NodeContext<S> {

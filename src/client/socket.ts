@@ -14,6 +14,8 @@ export interface ConnectOptions {
   /** How long connecting and greeting may take together. @default 1000 */
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
+  /** Where the driver of the store is looked for first. */
+  readonly directory?: string | undefined;
 }
 
 /**

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { amqpClient } from './client.ts';
-import { type AmqpConnection, openConnection } from './connection.ts';
+import { openConnection } from './connection.ts';
 
 export const amqpPort = 5672;
 export const queue = 'ordeal';
@@ -29,11 +29,11 @@ export const amqpProtocol = {
   // A confirmation waits for the replicas, and they for a node that does not answer.
   operationTimeoutMs: () => 3_000,
   async ready(context: NodeContext<unknown>) {
-    await using _ = await connectTo(context);
+    await using _ = await openConnection(portOf(context, amqpPort));
     return null;
   },
   async prepare(context: ClusterContext<QueueSettings>) {
-    await using connection = await connectTo(atFirstNode(context));
+    await using connection = await openConnection(portOf(atFirstNode(context), amqpPort));
     const type = context.settings.queue === 'quorum' ? 'quorum' : 'classic';
     // Types of queues are an extension of RabbitMQ. Qpid closes the connection when it does not know an argument.
     const extensions = /rabbitmq/i.test(connection.product) ? { 'x-queue-type': type } : {};
@@ -42,16 +42,12 @@ export const amqpProtocol = {
     });
   },
   async connect(context: NodeContext<unknown>) {
-    return amqpClient({ connection: await connectTo(context), queue, clock: context.clock });
+    return amqpClient({ connection: await openConnection(portOf(context, amqpPort)), queue, clock: context.clock });
   },
 } satisfies Protocol<typeof settings>;
 
-function connectTo(context: NodeContext<unknown>): Promise<AmqpConnection> {
-  return openConnection(portOf(context, amqpPort), context.directory);
-}
-
 /** Whether this node serves the queue: after a partition, one may answer and not know it for a while. Rejects when it does not. */
 export async function findQueue(context: NodeContext<unknown>): Promise<void> {
-  await using connection = await connectTo(context);
+  await using connection = await openConnection(portOf(context, amqpPort));
   await connection.channel.checkQueue(queue);
 }

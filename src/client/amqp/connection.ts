@@ -23,8 +23,8 @@ const heartbeatSeconds = 2;
 const openingMs = 4_000;
 
 /** Rejects when there is no connection: nothing of an operation was sent. */
-export async function openConnection(options: ConnectOptions, directory?: string): Promise<AmqpConnection> {
-  const { endpoint } = options;
+export async function openConnection(options: ConnectOptions): Promise<AmqpConnection> {
+  const { endpoint, directory } = options;
   const { connect } = driver('amqplib', directory) as typeof Amqp;
   const cut = new AbortController();
   let ending: Error | null = null;

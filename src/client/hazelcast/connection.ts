@@ -21,15 +21,9 @@ const silenceMs = 3_000;
  */
 const retryingMs = -1;
 
-export interface HazelcastOptions extends ConnectOptions {
-  readonly clusterName: string;
-  /** Where the driver is looked for first. */
-  readonly directory?: string | undefined;
-}
-
 /** Rejects when there is no member, or when it has not joined its cluster yet. */
-export async function openConnection(options: HazelcastOptions): Promise<HazelcastConnection> {
-  const { endpoint, clusterName, directory } = options;
+export async function openConnection(options: ConnectOptions, clusterName: string): Promise<HazelcastConnection> {
+  const { endpoint, directory } = options;
   const { Client, ReconnectMode } = driver('hazelcast-client', directory) as typeof Hazelcast;
   const opening = Client.newHazelcastClient({
     clusterName,

@@ -44,8 +44,7 @@ export const hazelcastProtocol = {
 } satisfies Protocol<typeof settings>;
 
 function connectTo(context: NodeContext<Settings>): Promise<HazelcastConnection> {
-  const { settings: chosen, directory } = context;
-  return openConnection({ ...portOf(context, hazelcastPort), clusterName: chosen['cluster-name'], directory });
+  return openConnection(portOf(context, hazelcastPort), context.settings['cluster-name']);
 }
 
 /** Null when every member knows all others and can read; until the CP subsystem has begun, nobody can read from it. */

@@ -16,11 +16,6 @@ export type Document = Readonly<Record<string, unknown>>;
 /** Gives replies as they are, whether they are errors or not. */
 export type MongodbConnection = SocketConnection<Document, Document>;
 
-export interface MongodbOptions extends ConnectOptions {
-  /** Where `bson` is looked for first. */
-  readonly directory?: string | undefined;
-}
-
 const database = 'ordeal';
 
 export interface Greeted {
@@ -30,8 +25,8 @@ export interface Greeted {
 }
 
 /** Rejects when there is no answer to `hello`: nothing of an operation was sent. */
-export async function openConnection({ directory, ...options }: MongodbOptions): Promise<Greeted> {
-  const { serialize, deserialize } = driver('bson', directory) as typeof Bson;
+export async function openConnection(options: ConnectOptions): Promise<Greeted> {
+  const { serialize, deserialize } = driver('bson', options.directory) as typeof Bson;
   const push = messageReader();
   return await connectTo(options, async socket => {
     const connection: MongodbConnection = new SocketConnection(socket, {

@@ -4,11 +4,10 @@
  * How it can mislead: the client of a primary that is cut off goes on with it, until that node itself learns that it no longer leads.
  */
 import { z } from 'zod';
-import type { NodeName } from '../../base/names.ts';
 import { connectedClient } from '../connected-client.ts';
-import { type ClusterContext, type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
+import { type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
 import { operations } from './client.ts';
-import { type Document, type Greeted, type MongodbConnection, openConnection } from './connection.ts';
+import { type Document, type MongodbConnection, openConnection } from './connection.ts';
 
 export const mongodbPort = 27_017;
 
@@ -47,30 +46,26 @@ export const mongodbProtocol = {
 } satisfies Protocol<typeof settings>;
 
 async function connectToPrimary(context: NodeContext<Settings>): Promise<MongodbConnection> {
-  const { connection: own, hello } = await connectTo(context, context.node);
+  const { connection: own, hello } = await openConnection(portOf(context, mongodbPort));
   const { isWritablePrimary, primary } = hello;
   if (isWritablePrimary === true) return own;
   own[Symbol.dispose]();
   if (typeof primary !== 'string') throw new Error(`${context.node} knows no primary`);
   const node = nodeKnownAs(context, primary.replace(/:\d+$/, ''));
   if (node === null) throw new Error(`${context.node} says that the primary is ${primary}, which is no node`);
-  return (await connectTo(context, node)).connection;
-}
-
-function connectTo(context: ClusterContext<unknown>, node: NodeName): Promise<Greeted> {
-  return openConnection({ ...portOf({ ...context, node }, mongodbPort), directory: context.directory });
+  return (await openConnection(portOf({ ...context, node }, mongodbPort))).connection;
 }
 
 /** What this node says of itself: whether it is the primary, and who else is. */
 export async function helloOf(context: NodeContext<unknown>): Promise<Document> {
-  const { connection, hello } = await connectTo(context, context.node);
+  const { connection, hello } = await openConnection(portOf(context, mongodbPort));
   connection[Symbol.dispose]();
   return hello;
 }
 
 /** One command on a connection of its own. */
 export async function ask(context: NodeContext<unknown>, command: Document): Promise<Document> {
-  const { connection } = await connectTo(context, context.node);
+  const { connection } = await openConnection(portOf(context, mongodbPort));
   using _ = connection;
   return await connection.ask(command);
 }

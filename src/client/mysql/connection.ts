@@ -14,9 +14,8 @@ import { isDefinite } from './errors.ts';
 export async function openConnection(
   options: ConnectOptions,
   { user, database }: Pick<SqlSettings, 'user' | 'database'>,
-  directory?: string,
 ): Promise<SqlConnection> {
-  const { createConnection } = driver('mysql2', directory) as typeof Mysql;
+  const { createConnection } = driver('mysql2', options.directory) as typeof Mysql;
   const { host, port } = options.endpoint;
   const socket = connect({ host, port, noDelay: true });
   const driven = createConnection({

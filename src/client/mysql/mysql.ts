@@ -84,7 +84,7 @@ export const mysqlProtocol = {
 } satisfies Protocol<typeof settings>;
 
 function connectTo(context: NodeContext<Settings>, database: string): Promise<SqlConnection> {
-  return openConnection(portOf(context, mysqlPort), { ...context.settings, database }, context.directory);
+  return openConnection(portOf(context, mysqlPort), { ...context.settings, database });
 }
 
 /** Null when all nodes of a Galera cluster work together. */

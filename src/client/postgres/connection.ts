@@ -30,9 +30,8 @@ const administrator = 'postgres';
 export async function openConnection(
   options: ConnectOptions,
   { user, database }: Pick<SqlSettings, 'user' | 'database'>,
-  directory?: string,
 ): Promise<SqlConnection> {
-  const { Client } = driver('pg', directory) as Pg;
+  const { Client } = driver('pg', options.directory) as Pg;
   const socket = new Socket();
   const client = new Client({
     host: options.endpoint.host,

@@ -71,7 +71,7 @@ export const postgresProtocol = {
 } satisfies Protocol<typeof settings>;
 
 function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {
-  return openConnection(portOf(context, postgresPort), context.settings, context.directory);
+  return openConnection(portOf(context, postgresPort), context.settings);
 }
 
 async function connect(context: ConnectContext<Settings>) {

@@ -9,7 +9,7 @@ test('a member that ends the connection instead of greeting is no connection, an
     greetings++;
     return 'close';
   });
-  await expect(openConnection({ endpoint: member.endpoint, clock: systemClock(), clusterName: 'dev' })).rejects.toThrow(
+  await expect(openConnection({ endpoint: member.endpoint, clock: systemClock() }, 'dev')).rejects.toThrow(
     'Unable to connect',
   );
   expect(greetings).toBe(1);
