@@ -2,14 +2,7 @@
  * The protocol of MySQL and MariaDB, spoken to the node that the client belongs to.
  */
 import { z } from 'zod';
-import {
-  atFirstNode,
-  type ClusterContext,
-  type ConnectContext,
-  type NodeContext,
-  type Protocol,
-  portOf,
-} from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { isSingle, sqlClient, sqlWorkloads } from '../sql/client.ts';
 import type { Dialect, SqlConnection } from '../sql/connection.ts';
 import { createTables } from '../sql/rows.ts';
@@ -74,7 +67,7 @@ export const mysqlProtocol = {
     }
     await createTables({ connection, dialect, workload: context.workload });
   },
-  async connect(context: ConnectContext<Settings>) {
+  async connect(context) {
     const { settings: chosen, workload, clock, random } = context;
     const connection = await connectTo(context, chosen.database || usualDatabase);
     const level = chosen.isolation.replace('-', ' ').toUpperCase();

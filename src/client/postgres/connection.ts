@@ -5,7 +5,7 @@ import { Socket } from 'node:net';
 import { DefiniteError } from '../client.ts';
 import { driver } from '../driver.ts';
 import type { ConnectOptions } from '../socket.ts';
-import { opened, type Result, type SqlConnection } from '../sql/connection.ts';
+import { type Driven, opened, type SqlConnection } from '../sql/connection.ts';
 import { passwordOf, type SqlSettings } from '../sql/settings.ts';
 import { isDefinite, onlyReads, unreplicated } from './errors.ts';
 
@@ -41,8 +41,7 @@ export async function openConnection(
     database: database || administrator,
     stream: socket,
   });
-  const connection = new Connection(client, socket);
-  return await opened(connection, () => client.connect(), options);
+  return await opened(drivenBy(client, socket), options);
 }
 
 /**
@@ -51,51 +50,38 @@ export async function openConnection(
  */
 const endings = ['\0VFATAL\0', '\0VPANIC\0'];
 
-class Connection implements SqlConnection {
-  ended = false;
-  private readonly client: PgClient;
-  private readonly socket: Socket;
+function drivenBy(client: PgClient, socket: Socket): Driven {
   /** Makes the success of the running statement uncertain. */
-  private warning: string | null = null;
-
-  constructor(client: PgClient, socket: Socket) {
-    this.client = client;
-    this.socket = socket;
-    const end = (): void => {
-      this.ended = true;
-    };
-    // Before the driver reads it.
-    socket.on('data', bytes => {
-      if (endings.some(ending => bytes.includes(ending))) this.ended = true;
-    });
-    client.on('error', end);
-    client.on('end', end);
-    client.on('notice', notice => {
-      if (notice?.code === unreplicated) this.warning = notice.message;
-    });
-  }
-
-  async query(statement: string, values: readonly (string | number)[] = []): Promise<Result> {
-    if (this.ended) throw new DefiniteError('the connection has ended');
-    let count = 0;
-    const text = statement.replaceAll('?', () => `$${++count}`);
-    this.warning = null;
-    try {
-      const { command, rowCount, rows } = await this.client.query({ text, values, rowMode: 'array' });
-      if (statement === 'COMMIT' && command === 'ROLLBACK')
-        throw new DefiniteError('the transaction had failed before');
-      if (this.warning !== null) throw new Error(this.warning);
-      return { rows, changed: rowCount ?? 0 };
-    } catch (error) {
-      const { code, severity, message } = error as Problem;
-      const isOver = this.ended || severity === 'FATAL' || severity === 'PANIC';
-      if (isOver || code === onlyReads) this.ended = true;
-      throw !isOver && isDefinite(code) ? new DefiniteError(`${message} (${code})`) : error;
-    }
-  }
-
-  [Symbol.dispose](): void {
-    this.ended = true;
-    this.socket.destroy();
-  }
+  let warning: string | null = null;
+  const driven: Driven = {
+    socket,
+    ended: false,
+    connect: () => client.connect(),
+    async query(statement, values) {
+      let count = 0;
+      const text = statement.replaceAll('?', () => `$${++count}`);
+      warning = null;
+      try {
+        const { command, rowCount, rows } = await client.query({ text, values, rowMode: 'array' });
+        if (statement === 'COMMIT' && command === 'ROLLBACK')
+          throw new DefiniteError('the transaction had failed before');
+        if (warning !== null) throw new Error(warning);
+        return { rows, changed: rowCount ?? 0 };
+      } catch (error) {
+        const { code, severity, message } = error as Problem;
+        const isOver = driven.ended || severity === 'FATAL' || severity === 'PANIC';
+        if (isOver || code === onlyReads) driven.ended = true;
+        throw !isOver && isDefinite(code) ? new DefiniteError(`${message} (${code})`) : error;
+      }
+    },
+  };
+  // Before the driver reads it.
+  socket.on('data', bytes => {
+    if (endings.some(ending => bytes.includes(ending))) driven.ended = true;
+  });
+  for (const event of ['error', 'end'] as const) client.on(event, () => (driven.ended = true));
+  client.on('notice', notice => {
+    if (notice?.code === unreplicated) warning = notice.message;
+  });
+  return driven;
 }

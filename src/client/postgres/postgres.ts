@@ -2,14 +2,7 @@
  * PostgreSQL's own protocol, spoken to the node that the client belongs to.
  */
 import { z } from 'zod';
-import {
-  atFirstNode,
-  type ClusterContext,
-  type ConnectContext,
-  type NodeContext,
-  type Protocol,
-  portOf,
-} from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { isSingle, sqlClient, sqlWorkloads } from '../sql/client.ts';
 import type { Dialect, SqlConnection } from '../sql/connection.ts';
 import { createTables } from '../sql/rows.ts';
@@ -63,7 +56,16 @@ export const postgresProtocol = {
     using connection = await connectTo(atFirstNode(context));
     await createTables({ connection, dialect, workload: context.workload });
   },
-  connect,
+  async connect(context) {
+    const { settings: chosen, workload, clock, random } = context;
+    const connection = await connectTo(context);
+    const isWeaker = chosen.isolation === 'serializable' && (await isStandby(connection));
+    const isolation = isWeaker ? 'repeatable-read' : chosen.isolation;
+    await connection.query(`SET default_transaction_isolation = '${isolation.replace('-', ' ')}'`);
+    // If the standby is promoted, nothing may be written at the weaker level.
+    if (isWeaker) await connection.query('SET default_transaction_read_only = on');
+    return sqlClient({ connection, dialect, workload, settings: chosen, clock, random });
+  },
   async role(context) {
     using connection = await connectTo(context);
     return { leads: !(await isStandby(connection)) };
@@ -72,17 +74,6 @@ export const postgresProtocol = {
 
 function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {
   return openConnection(portOf(context, postgresPort), context.settings);
-}
-
-async function connect(context: ConnectContext<Settings>) {
-  const { settings: chosen, workload, clock, random } = context;
-  const connection = await connectTo(context);
-  const isWeaker = chosen.isolation === 'serializable' && (await isStandby(connection));
-  const isolation = isWeaker ? 'repeatable-read' : chosen.isolation;
-  await connection.query(`SET default_transaction_isolation = '${isolation.replace('-', ' ')}'`);
-  // If the standby is promoted, nothing may be written at the weaker level.
-  if (isWeaker) await connection.query('SET default_transaction_read_only = on');
-  return sqlClient({ connection, dialect, workload, settings: chosen, clock, random });
 }
 
 /** A standby only reads, and knows no serializable transactions. */

@@ -3,31 +3,17 @@
  * operation is a single one, which is a transaction by itself.
  */
 import type { Random } from '../../base/random.ts';
-import type { Clock } from '../../base/time.ts';
 import { type Access, accessesOf } from '../../history/access.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { type Client, DefiniteError, withoutEffect } from '../client.ts';
-import { type Connected, connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
+import { connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
-import type { Dialect, SqlConnection } from './connection.ts';
-import { addRow, allRows, changeText, readText, replaceText } from './rows.ts';
-import type { SqlSettings } from './settings.ts';
-import { inTransaction } from './transaction.ts';
+import { addRow, allRows, changeText, type Rows, readText, replaceText } from './rows.ts';
+import { inTransaction, type TransactionOptions } from './transaction.ts';
 
-export interface SqlClientOptions extends Connected {
-  readonly connection: SqlConnection;
-  readonly dialect: Dialect;
-  readonly settings: SqlSettings;
-  readonly clock: Clock;
-  readonly random: Random;
-}
+type Numbered = Rows & TransactionOptions;
 
-interface Numbered extends SqlClientOptions {
-  /** Draws for the next transaction, which has a number of its own. */
-  readonly next: () => Random;
-}
-
-export function sqlClient(options: SqlClientOptions): Client {
+export function sqlClient(options: Omit<Numbered, 'next'> & { readonly random: Random }): Client {
   let count = 0;
   return connectedClient<Numbered>({ ...options, next: () => options.random.fork(count++) }, operations);
 }
@@ -57,12 +43,12 @@ const operations: Operations<Numbered> = {
       };
       const change = (key: number, at: number, by: number) => async (draw: Random) =>
         await carryOut(options, ['w', key, found[at]! + by], draw);
-      await together<unknown>(options, [look(from), look(to), change(from, 0, -amount), change(to, 1, amount)]);
+      await inTransaction<unknown>(options, [look(from), look(to), change(from, 0, -amount), change(to, 1, amount)]);
       return { type: 'ok' };
     },
     async read(options, { value }) {
       const accounts = (value as readonly number[]).map(key => (draw: Random) => balanceOf(options, key, draw));
-      return { type: 'ok', value: await together(options, accounts, { writes: false }) };
+      return { type: 'ok', value: await inTransaction(options, accounts, { writes: false }) };
     },
   },
   'lin-kv': {
@@ -97,27 +83,8 @@ async function transaction(options: Numbered, invocation: Invocation): Promise<C
   const accesses = accessesOf(invocation);
   const writes = accesses.some(([f]) => f !== 'r');
   const steps = accesses.map(access => (draw: Random) => carryOut(options, access, draw));
-  const answer = together(options, steps, { writes });
+  const answer = inTransaction(options, steps, { writes });
   return { type: 'ok', value: await (writes ? answer : withoutEffect(answer)) };
-}
-
-/** Runs the steps in one transaction, each with draws of its own. */
-async function together<T>(
-  { connection, clock, settings, next }: Numbered,
-  steps: readonly ((draw: Random) => Promise<T>)[],
-  { writes = true } = {},
-): Promise<readonly T[]> {
-  const random = next();
-  return await inTransaction(
-    {
-      connection,
-      clock,
-      random,
-      pauseMs: Number(settings.pause),
-      rollbackShare: writes ? Number(settings.rollbacks) / 100 : 0,
-    },
-    steps.map((step, at) => () => step(random.fork('access', at))),
-  );
 }
 
 async function carryOut(options: Numbered, access: Access, draw: Random): Promise<Access> {

@@ -1,6 +1,8 @@
 /**
  * A connection to a database that speaks SQL, whatever its protocol; and how the databases write what is not the same everywhere.
  */
+import type { Socket } from 'node:net';
+import { DefiniteError } from '../client.ts';
 import { type ConnectOptions, whileConnecting } from '../socket.ts';
 
 export interface SqlConnection extends Disposable {
@@ -28,19 +30,38 @@ export interface Dialect {
   createTable(name: string): readonly string[];
 }
 
+/** What the driver of one database does with a socket. */
+export interface Driven {
+  readonly socket: Socket;
+  /** Set by whoever learns that no statement can be sent any more. */
+  ended: boolean;
+  connect(): Promise<void>;
+  query(statement: string, values: readonly (string | number)[]): Promise<Result>;
+}
+
 const openingMs = 3_000;
 
 /** Returns the connection when the driver has connected it. Rejects, and closes it, when that fails: nothing of an operation was sent. */
-export async function opened(
-  connection: SqlConnection,
-  connect: () => Promise<void>,
-  options: ConnectOptions,
-): Promise<SqlConnection> {
+export async function opened(driven: Driven, options: ConnectOptions): Promise<SqlConnection> {
+  // Not by the driver: the `destroy` of mysql2 waits for the server, and forgets the running statement.
+  const close = (): void => {
+    driven.ended = true;
+    driven.socket.destroy();
+  };
   try {
-    await whileConnecting({ ...options, deadlineMs: openingMs }, connect);
-    return connection;
+    await whileConnecting({ ...options, deadlineMs: openingMs }, () => driven.connect());
   } catch (error) {
-    connection[Symbol.dispose]();
+    close();
     throw error;
   }
+  return {
+    get ended() {
+      return driven.ended;
+    },
+    async query(statement, values = []) {
+      if (driven.ended) throw new DefiniteError('the connection has ended');
+      return await driven.query(statement, values);
+    },
+    [Symbol.dispose]: close,
+  };
 }

@@ -10,29 +10,31 @@ import type { Random } from '../../base/random.ts';
 import { type Clock, sleep } from '../../base/time.ts';
 import { DefiniteError, withoutEffect } from '../client.ts';
 import type { SqlConnection } from './connection.ts';
+import type { SqlSettings } from './settings.ts';
 
 export interface TransactionOptions {
   readonly connection: SqlConnection;
   readonly clock: Clock;
-  /** Of this transaction alone. */
-  readonly random: Random;
-  /** The longest pause after a step. */
-  readonly pauseMs: number;
-  /** The share of transactions that are rolled back on purpose. */
-  readonly rollbackShare: number;
+  readonly settings: SqlSettings;
+  /** Draws for the next transaction, which has a number of its own. */
+  readonly next: () => Random;
 }
 
-/** Returns what the steps have returned. Rejects as a client does. */
+/** Returns what the steps have returned, each of which has draws of its own. Rejects as a client does. */
 export async function inTransaction<T>(
-  { connection, clock, random, pauseMs, rollbackShare }: TransactionOptions,
-  steps: readonly (() => Promise<T>)[],
+  { connection, clock, settings, next }: TransactionOptions,
+  steps: readonly ((draw: Random) => Promise<T>)[],
+  { writes = true } = {},
 ): Promise<readonly T[]> {
+  const random = next();
+  const pauseMs = Number(settings.pause);
+  const rollbackShare = writes ? Number(settings.rollbacks) / 100 : 0;
   const results: T[] = [];
   const pauses = random.fork('pauses');
   try {
     await connection.query('BEGIN');
-    for (const step of steps) {
-      results.push(await step());
+    for (const [at, step] of steps.entries()) {
+      results.push(await step(random.fork('access', at)));
       if (pauseMs > 0) await sleep(clock, pauses.fraction() * pauseMs);
     }
     if (random.fork('end').chance(rollbackShare)) throw new DefiniteError('rolled back on purpose');
