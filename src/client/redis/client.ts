@@ -38,7 +38,7 @@ export function redisClient(options: RedisClientOptions): Client {
     async invoke(invocation) {
       const exchange = present(exchanges[workload]?.[invocation.f], `${workload} has no operation "${invocation.f}"`);
       const completion = perform(exchange, invocation, options);
-      return await (exchange.writes ? completion : withoutEffect(completion));
+      return await (invocation.f === 'read' ? withoutEffect(completion) : completion);
     },
     async [Symbol.asyncDispose]() {
       writes[Symbol.dispose]();
@@ -49,7 +49,8 @@ export function redisClient(options: RedisClientOptions): Client {
 
 async function perform(exchange: Exchange, invocation: Invocation, options: RedisClientOptions): Promise<Completion> {
   const { writes, reads, leaveOnError, wait = 0 } = options;
-  const route = exchange.writes ? writes : reads;
+  const isRead = invocation.f === 'read';
+  const route = isRead ? reads : writes;
   const connection = await route.connection();
   const reply = await connection.ask(exchange.command(invocation));
   if (isErrorReply(reply)) {
@@ -57,7 +58,7 @@ async function perform(exchange: Exchange, invocation: Invocation, options: Redi
     throw isDefinite(reply.error) ? new DefiniteError(reply.error) : new Error(reply.error);
   }
   const completion = exchange.completion(reply);
-  if (wait > 0 && exchange.writes && completion.type === 'ok') await confirm(connection, wait);
+  if (wait > 0 && !isRead && completion.type === 'ok') await confirm(connection, wait);
   return completion;
 }
 

@@ -7,36 +7,30 @@ import type { Completion, Invocation } from '../../history/event.ts';
 import { type Reply, ReplyShapeError } from './resp.ts';
 
 export interface Exchange {
-  /** Whether it may change data. If so, a lost reply leaves the outcome open. */
-  readonly writes: boolean;
   command(invocation: Invocation): readonly string[];
   /** Throws `ReplyShapeError` for a reply that does not fit the command. */
   completion(reply: Reply): Completion;
 }
 
-/** By workload and operation. */
+/** By workload and operation. All but `read` may change data, so that a lost reply leaves their outcome open. */
 export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange>>>> = {
   'g-set': {
     add: {
-      writes: true,
       command: ({ value }) => ['SADD', setKey, JSON.stringify(value)],
       // 0 means that the set already contained the element.
-      completion: reply => expected(reply === 0 || reply === 1, reply, { type: 'ok' }),
+      completion: reply => okIf(reply === 0 || reply === 1, reply),
     },
     read: {
-      writes: false,
       command: () => ['SMEMBERS', setKey],
       completion: reply => ({ type: 'ok', value: elements(reply) }),
     },
   },
   'sharded-set': {
     add: {
-      writes: true,
       command: ({ value }) => ['SET', elementKey(value), '1'],
-      completion: reply => expected(reply === 'OK', reply, { type: 'ok' }),
+      completion: reply => okIf(reply === 'OK', reply),
     },
     read: {
-      writes: false,
       command: () => ['KEYS', `${elementPrefix}*`],
       completion: reply => ({
         type: 'ok',
@@ -46,17 +40,14 @@ export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange
   },
   'lin-kv': {
     read: {
-      writes: false,
       command: ({ key }) => ['GET', registerKey(key)],
       completion: reply => ({ type: 'ok', value: reply === null ? null : decoded(reply) }),
     },
     write: {
-      writes: true,
       command: ({ key, value }) => ['SET', registerKey(key), JSON.stringify(value)],
-      completion: reply => expected(reply === 'OK', reply, { type: 'ok' }),
+      completion: reply => okIf(reply === 'OK', reply),
     },
     cas: {
-      writes: true,
       command: ({ key, value }) => {
         const [from, to] = value as readonly [unknown, unknown];
         return ['EVAL', compareAndSet, '1', registerKey(key), JSON.stringify(from), JSON.stringify(to)];
@@ -64,7 +55,7 @@ export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange
       completion: reply =>
         reply === 0
           ? { type: 'fail', value: 'refused', error: 'the value was not the expected one' }
-          : expected(reply === 1, reply, { type: 'ok' }),
+          : okIf(reply === 1, reply),
     },
   },
 };
@@ -126,7 +117,7 @@ export function decoded(reply: Reply): unknown {
   }
 }
 
-function expected(asExpected: boolean, reply: Reply, completion: Completion): Completion {
+function okIf(asExpected: boolean, reply: Reply): Completion {
   if (!asExpected) throw new ReplyShapeError(reply);
-  return completion;
+  return { type: 'ok' };
 }

@@ -19,21 +19,21 @@ export async function probe<T>(
   });
 }
 
+export function askOnce(options: ConnectOptions, ...words: readonly string[]): Promise<Reply> {
+  return probe(options, ask => ask(...words));
+}
+
 /** Null when the server is ready, or a sentence when it says that it is not. Rejects when it does not answer. */
 export async function serverReady(node: NodeName, options: ConnectOptions): Promise<string | null> {
-  return await probe(options, async ask => {
-    const reply = await ask('PING');
-    if (reply === 'PONG') return null;
-    return isErrorReply(reply) ? `${node}: ${reply.error}` : `${node} answered PING with ${JSON.stringify(reply)}`;
-  });
+  const reply = await askOnce(options, 'PING');
+  if (reply === 'PONG') return null;
+  return isErrorReply(reply) ? `${node}: ${reply.error}` : `${node} answered PING with ${JSON.stringify(reply)}`;
 }
 
 /** A server leads when it calls itself `master`: after a failover there may be two. */
 export async function roleOf(options: ConnectOptions): Promise<Role> {
-  return await probe(options, async ask => {
-    const reply = plain(await ask('ROLE'));
-    return { leads: Array.isArray(reply) && reply[0] === 'master' };
-  });
+  const reply = plain(await askOnce(options, 'ROLE'));
+  return { leads: Array.isArray(reply) && reply[0] === 'master' };
 }
 
 /** Everything that this server holds itself; null when it does not answer, or is still loading its data. */

@@ -7,7 +7,7 @@
 import type { NodeName } from '../../base/names.ts';
 import type { ConnectOptions } from '../socket.ts';
 import { texts } from './operations.ts';
-import { probe } from './probe.ts';
+import { askOnce } from './probe.ts';
 import { isErrorReply, type Reply } from './resp.ts';
 
 /** The name under which the sentinels know the primary. */
@@ -15,11 +15,9 @@ export const primaryName = 'm';
 
 /** The address of the primary according to this sentinel. Rejects when the sentinel does not answer or knows none. */
 export async function primaryAddress(options: ConnectOptions): Promise<string> {
-  return await probe(options, async ask => {
-    const reply = await ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', primaryName);
-    if (Array.isArray(reply) && typeof reply[0] === 'string') return reply[0];
-    throw new Error(`the sentinel knows no primary: ${isErrorReply(reply) ? reply.error : JSON.stringify(reply)}`);
-  });
+  const reply = await askOnce(options, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', primaryName);
+  if (Array.isArray(reply) && typeof reply[0] === 'string') return reply[0];
+  throw new Error(`the sentinel knows no primary: ${isErrorReply(reply) ? reply.error : JSON.stringify(reply)}`);
 }
 
 /**
@@ -28,34 +26,28 @@ export async function primaryAddress(options: ConnectOptions): Promise<string> {
  */
 export async function sentinelMisses(
   node: NodeName,
-  options: ConnectOptions & { readonly nodeCount: number },
+  options: ConnectOptions,
+  nodeCount: number,
 ): Promise<string | null> {
-  return await probe(options, async ask => {
-    const reply = await ask('SENTINEL', 'MASTER', primaryName);
-    if (isErrorReply(reply)) return `the sentinel of ${node}: ${reply.error}`;
-    const fields = fieldsOf(reply);
-    const others = String(options.nodeCount - 1);
-    const wanted = { flags: 'master', 'num-slaves': others, 'num-other-sentinels': others };
-    const wrong = Object.entries(wanted).filter(([name, value]) => fields.get(name) !== value);
-    if (wrong.length === 0) return null;
-    const words = wrong.map(([name, value]) => `${name} is ${fields.get(name) ?? 'missing'} and not ${value}`);
-    return `the sentinel of ${node}: ${words.join(', ')}`;
-  });
+  const reply = await askOnce(options, 'SENTINEL', 'MASTER', primaryName);
+  if (isErrorReply(reply)) return `the sentinel of ${node}: ${reply.error}`;
+  const fields = fieldsOf(reply);
+  const others = String(nodeCount - 1);
+  const wanted = { flags: 'master', 'num-slaves': others, 'num-other-sentinels': others };
+  const wrong = Object.entries(wanted).filter(([name, value]) => fields.get(name) !== value);
+  if (wrong.length === 0) return null;
+  const words = wrong.map(([name, value]) => `${name} is ${fields.get(name) ?? 'missing'} and not ${value}`);
+  return `the sentinel of ${node}: ${words.join(', ')}`;
 }
 
 /** Null when this server is a primary and this many replicas are in sync with it; otherwise what is missing. */
-export async function primaryMisses(
-  node: NodeName,
-  options: ConnectOptions & { readonly replicas: number },
-): Promise<string | null> {
-  return await probe(options, async ask => {
-    const reply = await ask('INFO', 'replication');
-    if (typeof reply !== 'string') return `${node} does not say anything about its replicas: ${JSON.stringify(reply)}`;
-    const lines = reply.split('\r\n');
-    if (!lines.includes('role:master')) return `${node} is not the primary`;
-    const online = lines.filter(line => /^slave\d+:.*\bstate=online\b/.test(line)).length;
-    return online === options.replicas ? null : `${node} has ${online} of ${options.replicas} replicas`;
-  });
+export async function primaryMisses(node: NodeName, options: ConnectOptions, replicas: number): Promise<string | null> {
+  const reply = await askOnce(options, 'INFO', 'replication');
+  if (typeof reply !== 'string') return `${node} does not say anything about its replicas: ${JSON.stringify(reply)}`;
+  const lines = reply.split('\r\n');
+  if (!lines.includes('role:master')) return `${node} is not the primary`;
+  const online = lines.filter(line => /^slave\d+:.*\bstate=online\b/.test(line)).length;
+  return online === replicas ? null : `${node} has ${online} of ${replicas} replicas`;
 }
 
 /** The reply is a list in which names and values alternate. */

@@ -8,20 +8,12 @@ import { createHash } from 'node:crypto';
 import type { NodeName } from '../../base/names.ts';
 import { portOf } from '../../client/protocol.ts';
 import { texts } from '../../client/redis/operations.ts';
-import { plain, probe } from '../../client/redis/probe.ts';
+import { askOnce, plain } from '../../client/redis/probe.ts';
 import { redisPort } from '../../client/redis/redis.ts';
 import { redisClusterProtocol } from '../../client/redis/redis-cluster.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
 import { type DockerDescription, unsupportedNodes } from '../docker/description.ts';
-import {
-  asArguments,
-  type Directive,
-  dataPath,
-  image,
-  imageSetting,
-  persistenceSetting,
-  serverDirectives,
-} from './settings.ts';
+import { asArguments, dataPath, image, imageSetting, persistenceSetting, serverDirectives } from './settings.ts';
 
 const settings = redisClusterProtocol.settings.extend({ persistence: persistenceSetting, image: imageSetting });
 
@@ -46,14 +38,14 @@ export const redisCluster = {
         'with fewer, no majority is left when one of them is cut off',
       );
     }
-    const directives: readonly Directive[] = [
+    const directives = [
       ...serverDirectives(chosen.persistence),
-      ['cluster-enabled', 'yes'],
-      ['cluster-config-file', nodesFile],
-      ['cluster-announce-ip', node.peerAddress],
-      ['cluster-node-timeout', String(nodeTimeoutMs)],
+      'cluster-enabled yes',
+      `cluster-config-file ${nodesFile}`,
+      `cluster-announce-ip ${node.peerAddress}`,
+      `cluster-node-timeout ${nodeTimeoutMs}`,
       // The slots of the others are served while a node is down.
-      ['cluster-require-full-coverage', 'no'],
+      'cluster-require-full-coverage no',
     ];
     return {
       image: image(chosen.image),
@@ -66,10 +58,8 @@ export const redisCluster = {
   /** Null when every node says that all slots are served. */
   async formed(context) {
     for (const node of context.nodes) {
-      const info = await probe(portOf({ ...context, node }, redisPort), async ask =>
-        texts([plain(await ask('CLUSTER', 'INFO'))]),
-      );
-      const lines = info.flatMap(text => text.split('\r\n'));
+      const info = plain(await askOnce(portOf({ ...context, node }, redisPort), 'CLUSTER', 'INFO'));
+      const lines = texts([info]).flatMap(text => text.split('\r\n'));
       const wrong = ['cluster_state:ok', `cluster_slots_ok:${slotCount}`].find(line => !lines.includes(line));
       if (wrong !== undefined) return `${node} does not say ${wrong}`;
     }

@@ -16,15 +16,7 @@ import { redisSentinelProtocol, replicaCount, sentinelPort } from '../../client/
 import { primaryAddress, primaryMisses, primaryName, sentinelMisses } from '../../client/redis/sentinel.ts';
 import type { ContainerSpec } from '../../runtime/docker/spec.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
-import {
-  asFile,
-  type Directive,
-  dataPath,
-  image,
-  imageSetting,
-  persistenceSetting,
-  serverDirectives,
-} from './settings.ts';
+import { asFile, dataPath, image, imageSetting, persistenceSetting, serverDirectives } from './settings.ts';
 import { startSentinel } from './start-sentinel.ts';
 
 const settings = redisSentinelProtocol.settings.extend({
@@ -78,13 +70,14 @@ function pod(context: PodContext<Settings>): NodeSpec {
     );
   }
   const isFirst = node.name === first.name;
-  const directives: readonly Directive[] = [
+  const minReplicas = chosen['min-replicas'];
+  const directives = [
     ...serverDirectives(chosen.persistence),
-    ['replica-announce-ip', node.peerAddress],
+    `replica-announce-ip ${node.peerAddress}`,
     // Otherwise the first synchronisation starts after a delay of five seconds.
-    ['repl-diskless-sync-delay', '0'],
-    ...minReplicas(chosen['min-replicas']),
-    ...(isFirst ? [] : [['replicaof', first.peerAddress, String(redisPort)] as const]),
+    'repl-diskless-sync-delay 0',
+    ...(minReplicas === '0' ? [] : [`min-replicas-to-write ${minReplicas}`, 'min-replicas-max-lag 1']),
+    ...(isFirst ? [] : [`replicaof ${first.peerAddress} ${redisPort}`]),
   ];
   return {
     image: image(chosen.image),
@@ -97,26 +90,18 @@ function pod(context: PodContext<Settings>): NodeSpec {
   };
 }
 
-function minReplicas(least: string): readonly Directive[] {
-  if (least === '0') return [];
-  return [
-    ['min-replicas-to-write', least],
-    ['min-replicas-max-lag', '1'],
-  ];
-}
-
 /** `primary` is the address of the first primary. */
 function sentinelContainer({ node, nodes, settings: chosen }: PodContext<Settings>, primary: string): ContainerSpec {
   const quorum = Math.floor(nodes.length / 2) + 1;
-  const directives: readonly Directive[] = [
-    ['port', String(sentinelPort)],
-    ['bind', '0.0.0.0'],
-    ['protected-mode', 'no'],
-    ['dir', '/tmp'],
-    ['sentinel', 'announce-ip', node.peerAddress],
-    ['sentinel', 'monitor', primaryName, primary, String(redisPort), String(quorum)],
-    ['sentinel', 'down-after-milliseconds', primaryName, chosen['down-after']],
-    ['sentinel', 'failover-timeout', primaryName, String(failoverTimeoutMs)],
+  const directives = [
+    `port ${sentinelPort}`,
+    'bind 0.0.0.0',
+    'protected-mode no',
+    'dir /tmp',
+    `sentinel announce-ip ${node.peerAddress}`,
+    `sentinel monitor ${primaryName} ${primary} ${redisPort} ${quorum}`,
+    `sentinel down-after-milliseconds ${primaryName} ${chosen['down-after']}`,
+    `sentinel failover-timeout ${primaryName} ${failoverTimeoutMs}`,
   ];
   return {
     image: image(chosen.image),
@@ -130,9 +115,7 @@ function sentinelContainer({ node, nodes, settings: chosen }: PodContext<Setting
 async function formed(context: ClusterContext<Settings>): Promise<string | null> {
   const { nodes, nodeAt } = context;
   const sentinel = (node: NodeName) => portOf({ ...context, node }, sentinelPort);
-  const missing = await Promise.all(
-    nodes.map(node => sentinelMisses(node, { ...sentinel(node), nodeCount: nodes.length })),
-  );
+  const missing = await Promise.all(nodes.map(node => sentinelMisses(node, sentinel(node), nodes.length)));
   const sentence = missing.find(found => found !== null);
   if (sentence !== undefined) return sentence;
   const named = await Promise.all(nodes.map(async node => nodeAt(await primaryAddress(sentinel(node)))));
@@ -140,8 +123,5 @@ async function formed(context: ClusterContext<Settings>): Promise<string | null>
   if (primary === null || named.some(other => other !== primary)) {
     return `the sentinels name different primaries: ${named.map(node => node ?? 'an unknown node').join(', ')}`;
   }
-  return await primaryMisses(primary, {
-    ...portOf({ ...context, node: primary }, redisPort),
-    replicas: nodes.length - 1,
-  });
+  return await primaryMisses(primary, portOf({ ...context, node: primary }, redisPort), nodes.length - 1);
 }

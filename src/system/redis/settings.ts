@@ -23,56 +23,34 @@ export type Persistence = z.output<typeof persistenceSetting>;
 export const dataPath = '/data';
 
 export function image(name: string): ImageSpec {
-  if (name !== '') return { name };
-  return {
-    name: 'redis',
-    build: { directory: packageFile('src/system/redis/image') },
-  };
+  return name === '' ? { name: 'redis', build: { directory: packageFile('src/system/redis/image') } } : { name };
 }
 
-/** A directive of `redis.conf`: its name and its values. */
-export type Directive = readonly [name: string, ...values: readonly string[]];
-
-export function serverDirectives(persistence: Persistence): readonly Directive[] {
+/** Lines of `redis.conf`. */
+export function serverDirectives(persistence: Persistence): readonly string[] {
   return [
-    ['port', String(redisPort)],
-    ['bind', '0.0.0.0'],
-    ['protected-mode', 'no'],
-    ['dir', dataPath],
+    `port ${redisPort}`,
+    'bind 0.0.0.0',
+    'protected-mode no',
+    `dir ${dataPath}`,
     ...persistenceDirectives[persistence],
   ];
 }
 
-const persistenceDirectives: Readonly<Record<Persistence, readonly Directive[]>> = {
-  'aof-always': [
-    ['save', ''],
-    ['appendonly', 'yes'],
-    ['appendfsync', 'always'],
-  ],
-  'aof-everysec': [
-    ['save', ''],
-    ['appendonly', 'yes'],
-    ['appendfsync', 'everysec'],
-  ],
+const persistenceDirectives: Readonly<Record<Persistence, readonly string[]>> = {
+  'aof-always': ['save ""', 'appendonly yes', 'appendfsync always'],
+  'aof-everysec': ['save ""', 'appendonly yes', 'appendfsync everysec'],
   // The `save` lines of the default configuration.
-  snapshot: [
-    ['save', '3600', '1'],
-    ['save', '300', '100'],
-    ['save', '60', '10000'],
-    ['appendonly', 'no'],
-  ],
-  none: [
-    ['save', ''],
-    ['appendonly', 'no'],
-  ],
+  snapshot: ['save 3600 1', 'save 300 100', 'save 60 10000', 'appendonly no'],
+  none: ['save ""', 'appendonly no'],
 };
 
 /** The directives as arguments, for a server without a configuration file: `--save 3600 1`. */
-export function asArguments(directives: readonly Directive[]): readonly string[] {
-  return directives.flatMap(([name, ...values]) => [`--${name}`, ...values]);
+export function asArguments(directives: readonly string[]): readonly string[] {
+  return directives.flatMap(line => `--${line}`.split(' ')).map(word => (word === '""' ? '' : word));
 }
 
 /** The directives as a configuration file, for a server that rewrites it. */
-export function asFile(directives: readonly Directive[]): string {
-  return directives.map(words => `${words.map(word => (word === '' ? '""' : word)).join(' ')}\n`).join('');
+export function asFile(directives: readonly string[]): string {
+  return `${directives.join('\n')}\n`;
 }
