@@ -25,12 +25,9 @@ export type Parts = Readonly<Record<string, unknown>>;
 
 export const placeholders = ['key', 'value', 'from', 'to'] as const;
 
-export function partsOf({ key, value }: Invocation): Parts {
+export function partsOf({ key, value }: Invocation): Record<(typeof placeholders)[number], unknown> {
   const [from, to] = Array.isArray(value) && value.length === 2 ? (value as readonly unknown[]) : [];
-  return { key: key ?? undefined, value: value ?? undefined, from, to } satisfies Record<
-    (typeof placeholders)[number],
-    unknown
-  >;
+  return { key: key ?? undefined, value: value ?? undefined, from, to };
 }
 
 /** Throws a `DefiniteError` when the operation has no value for a placeholder. */

@@ -87,7 +87,7 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
         mayHaveChanged ||= !isHttpRead(f) && !(step.onlyReads ?? (!isLast && /^(GET|HEAD)$/.test(step.method)));
         const ending = carryOut(step, f, parts, signal);
         const certain = mayHaveChanged ? ending : withoutEffect(ending);
-        const { completion, kept } = await (isUntouched ? certain : withEffect(ending));
+        const { completion, kept } = await (isUntouched ? certain : ending.catch(withEffect));
         if (completion.type === 'info' && !mayHaveChanged) return { ...completion, type: 'fail' };
         if (isLast || kept === null) return completion;
         parts = { ...parts, ...kept };
@@ -106,12 +106,8 @@ interface Ended {
 }
 
 /** An earlier step may have changed something, so that this one had no effect proves nothing. */
-async function withEffect<T>(answer: Promise<T>): Promise<T> {
-  try {
-    return await answer;
-  } catch (error) {
-    throw error instanceof DefiniteError ? new Error(messageOf(error), { cause: error }) : error;
-  }
+function withEffect(error: unknown): never {
+  throw error instanceof DefiniteError ? new Error(messageOf(error), { cause: error }) : error;
 }
 
 const mostRedirects = 3;

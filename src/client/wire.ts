@@ -5,22 +5,13 @@
 import { ProtocolError } from './socket-connection.ts';
 
 export const int8 = (value: number): Buffer => Buffer.from([value & 0xff]);
+export const int16 = (value: number): Buffer => written(2, bytes => bytes.writeInt16BE(value));
+export const int32 = (value: number): Buffer => written(4, bytes => bytes.writeInt32BE(value));
+export const int64 = (value: number): Buffer => written(8, bytes => bytes.writeBigInt64BE(BigInt(value)));
 
-export function int16(value: number): Buffer {
-  const bytes = Buffer.alloc(2);
-  bytes.writeInt16BE(value);
-  return bytes;
-}
-
-export function int32(value: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32BE(value);
-  return bytes;
-}
-
-export function int64(value: number): Buffer {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigInt64BE(BigInt(value));
+function written(length: number, write: (bytes: Buffer) => void): Buffer {
+  const bytes = Buffer.alloc(length);
+  write(bytes);
   return bytes;
 }
 

@@ -11,39 +11,31 @@
  * Sources: provoked with etcd 3.4.23; those marked "sources" are from `server/etcdserver/v3_server.go` and `api/v3rpc`.
  */
 import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
-import { DefiniteError } from '../client.ts';
+import { DefiniteError, type KnownError } from '../client.ts';
 import type { HttpAnswer } from '../http-connection.ts';
-
-export interface EtcdError {
-  /** The status code of gRPC. */
-  readonly code: number;
-  readonly text: string;
-  /** The request had no effect and never will. */
-  readonly definite: boolean;
-  readonly why: string;
-}
 
 const early = 'refused before it is proposed to the other members';
 const unpromised = 'the proposal may be in the log and be committed later';
 
-export const etcdErrors: readonly EtcdError[] = [
-  { code: 3, text: 'key is not provided', definite: true, why: early },
-  { code: 3, text: 'duplicate key given in txn request', definite: true, why: early },
-  { code: 3, text: 'too many operations in txn request', definite: true, why: `${early} (sources)` },
-  { code: 3, text: 'request is too large', definite: true, why: early },
-  { code: 5, text: 'requested lease not found', definite: true, why: 'every member refuses to apply it' },
-  { code: 8, text: 'mvcc: database space exceeded', definite: true, why: 'no member applies it; reads go on' },
-  { code: 8, text: 'too many requests', definite: true, why: `${early} (sources)` },
+/** `code` is the status code of gRPC. */
+export const etcdErrors: readonly (KnownError<number> & { readonly text: string })[] = [
+  { code: 3, text: 'key is not provided', definite: true, meaning: early },
+  { code: 3, text: 'duplicate key given in txn request', definite: true, meaning: early },
+  { code: 3, text: 'too many operations in txn request', definite: true, meaning: `${early} (sources)` },
+  { code: 3, text: 'request is too large', definite: true, meaning: early },
+  { code: 5, text: 'requested lease not found', definite: true, meaning: 'every member refuses to apply it' },
+  { code: 8, text: 'mvcc: database space exceeded', definite: true, meaning: 'no member applies it; reads go on' },
+  { code: 8, text: 'too many requests', definite: true, meaning: `${early} (sources)` },
   {
     code: 11,
     text: 'mvcc: required revision is a future revision',
     definite: true,
-    why: 'checked before it is applied',
+    meaning: 'checked before it is applied',
   },
   // After 7 s, from a member that is cut off or has no quorum.
-  { code: 14, text: 'request timed out', definite: false, why: unpromised },
-  { code: 14, text: 'leader changed', definite: false, why: unpromised },
-  { code: 2, text: 'context deadline exceeded', definite: false, why: unpromised },
+  { code: 14, text: 'request timed out', definite: false, meaning: unpromised },
+  { code: 14, text: 'leader changed', definite: false, meaning: unpromised },
+  { code: 2, text: 'context deadline exceeded', definite: false, meaning: unpromised },
 ];
 
 /** What an answer that is no success says: a `DefiniteError` only if the table promises it. */

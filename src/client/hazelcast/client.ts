@@ -7,15 +7,12 @@
 import type Hazelcast from 'hazelcast-client';
 import type { Invocation } from '../../history/event.ts';
 import { DefiniteError, withoutEffect } from '../client.ts';
-import type { Connected, Operations } from '../connected-client.ts';
-import type { HazelcastConnection } from './connection.ts';
+import type { Operations } from '../connected-client.ts';
 import { answered } from './errors.ts';
-import type { Locks } from './locks.ts';
+import { type Holder, locks } from './locks.ts';
 
-interface HazelcastClientOptions extends Connected {
-  readonly connection: HazelcastConnection;
+interface HazelcastClientOptions extends Holder {
   readonly registerOf: RegisterOf;
-  readonly locks: Locks;
 }
 
 /** The value of one key; null when there is none. */
@@ -45,10 +42,7 @@ export const operations: Operations<HazelcastClientOptions> = {
       return done ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the value is another' };
     },
   },
-  lock: {
-    acquire: ({ locks }, { key }) => locks.acquire(String(key)),
-    release: ({ locks }, { key }) => locks.release(String(key)),
-  },
+  lock: locks,
 };
 
 /** Changes no value. */

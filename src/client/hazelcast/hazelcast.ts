@@ -6,7 +6,6 @@ import { connectedClient } from '../connected-client.ts';
 import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
 import { atomicReferences, mapEntries, operations } from './client.ts';
 import { type HazelcastConnection, openConnection } from './connection.ts';
-import { fencedLocks } from './locks.ts';
 
 export const hazelcastPort = 5701;
 
@@ -34,12 +33,8 @@ export const hazelcastProtocol = {
   },
   async connect(context) {
     const connection = await connectTo(context);
-    const { client } = connection;
-    const registerOf = (context.settings.data === 'cp' ? atomicReferences : mapEntries)(client);
-    return connectedClient(
-      { connection, workload: context.workload, registerOf, locks: fencedLocks(client) },
-      operations,
-    );
+    const registerOf = (context.settings.data === 'cp' ? atomicReferences : mapEntries)(connection.client);
+    return connectedClient({ connection, workload: context.workload, registerOf, held: new Map() }, operations);
   },
 } satisfies Protocol<typeof settings>;
 

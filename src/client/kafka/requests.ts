@@ -86,14 +86,12 @@ export async function createTopic(
     fields: [list(described), int32(createDeadlineMs), int8(0)],
   });
   answer.int32();
-  for (const code of answer.list(() => {
+  answer.list(() => {
     answer.text();
-    const error = answer.int16();
+    const code = answer.int16();
     answer.text();
-    return error;
-  })) {
     if (code !== topicExists) expectNone(code);
-  }
+  });
 }
 
 export interface Sent {
@@ -177,17 +175,14 @@ export async function committed(
   const places = list([text(topic), list(...partitions.map(int32))]);
   // Version 1 has no place for an error of the group, and 3.9 then answers as if nothing had been committed.
   const answer = await connection.ask({ api: 9, version: 2, fields: [text(group), places] });
-  const offsets = answer.list(() => {
+  const offsets = ofPartitions(answer, [], () => {
+    const offset = answer.int64();
     answer.text();
-    return answer.list(() => {
-      const found = [answer.int32(), answer.int64()] as const;
-      answer.text();
-      expectNone(answer.int16());
-      return found;
-    });
+    expectNone(answer.int16());
+    return offset;
   });
   expectNone(answer.int16());
-  return new Map(offsets.flat().filter(([, offset]) => offset >= 0));
+  return new Map([...offsets].filter(([, offset]) => offset >= 0));
 }
 
 /** Answers are lists of topics with lists of partitions. Throws when one of those that were asked for is missing. */

@@ -61,7 +61,7 @@ async function replica(context: NodeContext<Settings>): Promise<Readonly<Record<
     await using session = await openSession({ ...portOf(context, zooKeeperPort), deadlineMs: probeMs });
     const cancel = context.clock.schedule(replicaMs, () => session.end('it took too long'));
     try {
-      return context.workload === 'g-set' ? await allElements(session) : await allKeys(session);
+      return await everything(session, context.workload);
     } finally {
       cancel();
     }
@@ -70,12 +70,10 @@ async function replica(context: NodeContext<Settings>): Promise<Readonly<Record<
   }
 }
 
-async function allElements(session: Session): Promise<Readonly<Record<string, unknown>>> {
-  return { elements: elementsIn(await childrenOfRoot(session)) };
-}
-
-async function allKeys(session: Session): Promise<Readonly<Record<string, unknown>>> {
+async function everything(session: Session, workload: string): Promise<Readonly<Record<string, unknown>>> {
+  const names = await childrenOfRoot(session);
+  if (workload === 'g-set') return { elements: elementsIn(names) };
   const state: Record<string, unknown> = {};
-  for (const key of keysIn(await childrenOfRoot(session))) state[String(key)] = (await localValue(session, key)).value;
+  for (const key of keysIn(names)) state[String(key)] = (await localValue(session, key)).value;
   return state;
 }
