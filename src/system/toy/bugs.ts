@@ -10,7 +10,6 @@ export type StoreName = 'raft' | 'gossip';
 
 interface BugShape {
   readonly name: string;
-  readonly store: StoreName;
   readonly workload: string;
   /** Names of nemeses. */
   readonly nemesis: readonly string[];
@@ -27,7 +26,6 @@ interface BugShape {
 const table = [
   {
     name: 'stale-read',
-    store: 'raft',
     workload: 'lin-kv',
     nemesis: ['partition-random-halves'],
     summary: 'every node answers reads from its own state',
@@ -36,7 +34,6 @@ const table = [
   },
   {
     name: 'lost-write',
-    store: 'raft',
     workload: 'lin-kv',
     nemesis: ['partition-primary'],
     summary: 'the leader acknowledges a write before any other node has it',
@@ -45,7 +42,6 @@ const table = [
   },
   {
     name: 'dirty-read',
-    store: 'raft',
     workload: 'rw-kv',
     nemesis: ['partition-primary'],
     summary: 'the leader answers reads from its log before the entries are committed',
@@ -54,7 +50,6 @@ const table = [
   },
   {
     name: 'split-brain',
-    store: 'raft',
     workload: 'lin-kv',
     nemesis: ['partition-halves'],
     summary: 'two of five nodes count as a majority, for elections and for commits',
@@ -63,7 +58,6 @@ const table = [
   },
   {
     name: 'forgetful',
-    store: 'raft',
     workload: 'lin-kv',
     nemesis: ['kill-all'],
     summary: 'term, vote and log are written to disk once a second, not before the answers that depend on them',
@@ -72,7 +66,6 @@ const table = [
   },
   {
     name: 'double-apply',
-    store: 'raft',
     workload: 'rw-kv',
     nemesis: ['lossy-links'],
     summary: 'a request that is forwarded twice is applied twice',
@@ -81,7 +74,6 @@ const table = [
   },
   {
     name: 'cas-race',
-    store: 'raft',
     workload: 'lin-kv',
     nemesis: ['slow-links'],
     summary: 'compare-and-set compares when the request arrives, and then replicates a plain write',
@@ -90,7 +82,6 @@ const table = [
   },
   {
     name: 'no-repair',
-    store: 'gossip',
     workload: 'g-set',
     nemesis: ['partition-halves'],
     summary: 'updates are pushed to every peer once, and never repaired',
@@ -99,7 +90,6 @@ const table = [
   },
   {
     name: 'lossy-merge',
-    store: 'gossip',
     workload: 'g-set',
     nemesis: ['partition-halves'],
     summary: 'of two different sets, only the larger one is kept',
@@ -108,7 +98,6 @@ const table = [
   },
   {
     name: 'resurrect',
-    store: 'gossip',
     workload: 'lww-map',
     nemesis: ['slow-links'],
     summary: 'remove deletes the entry without leaving a tombstone',
@@ -117,7 +106,6 @@ const table = [
   },
   {
     name: 'clock-wins',
-    store: 'gossip',
     workload: 'lww-map',
     nemesis: ['none'],
     summary: 'writes are stamped with the raw wall clock of the node instead of a hybrid logical clock',
@@ -126,7 +114,6 @@ const table = [
   },
   {
     name: 'counter-drift',
-    store: 'gossip',
     workload: 'pn-counter',
     nemesis: ['duplicate'],
     summary: 'peers get increments and add them, so an increment that arrives twice counts twice',
@@ -135,7 +122,6 @@ const table = [
   },
   {
     name: 'cut-log',
-    store: 'raft',
     workload: 'rw-kv',
     nemesis: ['swarm-mixed'],
     summary: 'a leader that was deposed with uncommitted entries cuts its log back to there when it leads again',
@@ -145,7 +131,6 @@ const table = [
   },
   {
     name: 'old-snapshot',
-    store: 'raft',
     workload: 'rw-kv',
     nemesis: ['swarm-mixed'],
     summary: 'a snapshot is installed even when newer entries were applied',
@@ -155,7 +140,6 @@ const table = [
   },
   {
     name: 'forgotten-vote',
-    store: 'raft',
     workload: 'rw-kv',
     nemesis: ['swarm-mixed'],
     summary: 'the vote and its term are not written to disk',
@@ -165,7 +149,6 @@ const table = [
   },
   {
     name: 'long-lease',
-    store: 'raft',
     workload: 'rw-kv',
     nemesis: ['swarm-mixed'],
     summary: 'the lease of the leader does not run out while its process is paused',
@@ -175,7 +158,6 @@ const table = [
   },
   {
     name: 'half-batch',
-    store: 'raft',
     workload: 'rw-kv',
     nemesis: ['swarm-mixed'],
     summary: 'a follower acknowledges a large batch of entries, and writes only half of it to disk',
@@ -185,7 +167,6 @@ const table = [
   },
   {
     name: 'third-writer',
-    store: 'gossip',
     workload: 'g-set',
     nemesis: ['swarm-mixed'],
     summary: 'a repair adopts the merge of two replicas, without what was written meanwhile',

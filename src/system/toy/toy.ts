@@ -47,10 +47,10 @@ export function toySystem({ bugs: names }: ToyOptions): System {
 
 function requireStore(bugs: readonly ToyBug[], workload: string): void {
   const store = storeOf(workload);
-  const foreign = bugs.find(bug => bug.store !== store);
+  const foreign = bugs.find(bug => storeOf(bug.workload) !== store);
   if (!foreign) return;
   throw new OrdealError(
-    `the bug ${foreign.name} is in the ${foreign.store} store, and ${workload} runs on the ${store} store`,
+    `the bug ${foreign.name} is in the ${storeOf(foreign.workload)} store, and ${workload} runs on the ${store} store`,
     { code: 'BUG_OF_ANOTHER_STORE', hint: `run it with the workload ${foreign.workload}` },
   );
 }

@@ -12,7 +12,7 @@ const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' })
 
 describe('the table of bugs', () => {
   test('contains each promised bug once', () => {
-    expect(toyBugs.map(({ store, name }) => `${store} ${name}`)).toEqual([
+    expect(toyBugs.map(({ workload, name }) => `${storeOf(workload)} ${name}`)).toEqual([
       'raft stale-read',
       'raft lost-write',
       'raft dirty-read',
@@ -34,10 +34,6 @@ describe('the table of bugs', () => {
     ]);
     expect(toyBugs.every(({ name }) => isBugName(name))).toBe(true);
     expect(isBugName('stale-reads')).toBe(false);
-  });
-
-  test('names a workload that runs on the store with the bug', () => {
-    expect(toyBugs.filter(({ store, workload }) => storeOf(workload) !== store)).toEqual([]);
   });
 
   for (const { name } of toyBugs) {
