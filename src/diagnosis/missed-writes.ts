@@ -21,19 +21,25 @@ import { at, duringFault, faultAfter, node, notFoundLater } from './words.ts';
 /** Of the stale read that an anomaly cites: why something may be lost all the same. Nothing if it was only late. */
 export function doubtsAbout(history: History, operations: readonly Operation[], initial: unknown): readonly string[] {
   const cited = operations.flatMap(stepsOf);
-  // An answer that is cited alone lacks what was there at first, which counts as added before all else.
-  const first = (cited.length === 1 && Array.isArray(initial) ? initial : []).flatMap((value: unknown) =>
-    cited.map(({ operation, key }) => ({ operation: { ...operation, id: -1, call: -1 }, key, f: 'add', value })),
+  const completed = cited.filter(({ operation }) => operation.outcome === 'ok');
+  // What was there at first counts as added before all else. An answer that is cited alone lacks some of it.
+  const first: readonly Step[] = completed.slice(0, 1).flatMap(({ operation, key }) => {
+    const added = { operation: { ...operation, id: -1, call: -1, return: -1 }, key, f: 'add' };
+    return Array.isArray(initial) ? initial.map((value: unknown) => ({ ...added, value })) : [];
+  });
+  const late = [...cited, ...(completed.length === 1 ? first : [])].find(change =>
+    isFoundLater(history, change, cited),
   );
-  const late = [...cited, ...first].find(change => isFoundLater(history, change, cited));
   if (!late) return [cited.some(({ f }) => f === 'remove') ? notFoundLater('the removal') : notFoundLater()];
   const steps = stepsOn(history, late);
   const last = plainReads(steps).at(-1);
   const latest = last ? plainReads(steps).filter(({ operation }) => operation.return > last.operation.call) : [];
-  const [missing] = last && onlyGrows(steps) ? lackedBy(latest, steps) : [];
+  const [missing] = last && onlyGrows(steps) ? lackedBy(latest, last.f === 'read' ? [...steps, ...first] : steps) : [];
   if (!last || !missing) return [];
-  const write = `${missing.f} ${showValue(missing.value)} (#${missing.operation.id})`;
-  return [`The last read (#${last.operation.id}) lacks ${write}, which had been acknowledged.`, notFoundLater('that')];
+  const what = first.includes(missing)
+    ? `${showValue(missing.value)}, which was there at first`
+    : `${missing.f} ${showValue(missing.value)} (#${missing.operation.id}), which had been acknowledged`;
+  return [`The last read (#${last.operation.id}) lacks ${what}.`, notFoundLater('that')];
 }
 
 /** Whether a cited answer lacked this write or removal, a later one has it, and nothing had done the same again. */

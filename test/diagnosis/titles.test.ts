@@ -154,12 +154,21 @@ test.each([
   ['queue', [9], 'dequeue -> null; enqueue 9; dequeue -> 9', unclear],
   ['set', [8, 9], 'read -> [8,9]; add 1; read -> [9,1]', unclear],
   ['set', [8, 9], 'read -> [9]; read -> [8,9]', stale],
+  ['set', [8, 9], 'read -> []; read -> [8]', unclear],
+  ['set', [8, 9], 'add 1; read -> [8,9]; read -> [9,1]', unclear],
   ['set', [8, 9], 'remove 8; read -> [9]; read -> [8,9]', unclear],
   ['stack', [8, 9], 'pop -> 8', order],
   ['stack', [9], 'push 1; pop -> 9', order],
+  ['bag', [8, 9], 'p0 invoke take x; p0 info; take -> null; take -> 9', stale],
   ['bag', [9], 'put 1; take -> 9; take -> null; take -> 1', stale],
 ])('%s that begins with %j: %s', (model, initial, steps, title) => {
   expect(worst(model, steps, initial).title).toBe(title);
+});
+
+test('an element that was there at first and never came back is named, although another one was only late', () => {
+  expect(worst('set', 'read -> []; read -> [8]', [8, 9]).sentences).toContain(
+    'The last read (#1) lacks 9, which was there at first.',
+  );
 });
 
 test('a write that is read later is never the one that is called lost', () => {
