@@ -51,15 +51,19 @@ function falseEmpty(question: Question): Defect | null {
   const out = removals.filter(one => one.outcome === 'info' || (one.output ?? null) !== null);
   const count = firstElements(question).length + certain.length;
   if (count <= out.length) return null;
-  const left = certain.find(({ input }) => !out.some(one => sameValue(one.output, input)));
+  const taken = new Set(out.map(({ output }) => valueKey(output)));
+  const [left, ...others] = certain.filter(({ input }) => !taken.has(valueKey(input)));
   if (out.length === 0 && left) {
     const text = `${words.impossible(late)}${words.before(left, late)}, and nothing had been taken out.`;
     return { shape: 'false-empty', violation: 'stale-read', text, operations: [left, late] };
   }
-  const nobody = out.some(({ outcome }) => outcome === 'info') ? 'nobody is known to have taken' : 'nobody took';
+  const unknown = out.filter(({ outcome }) => outcome === 'info');
+  const nobody = unknown.length > 0 ? 'nobody is known to have taken' : 'nobody took';
   const example = left ? `; ${nobody} out what ${words.named(left)} had put in` : '';
   const text = `${words.impossible(late)}${countOf(count, 'item')} had ${count > certain.length ? 'been there at first or ' : ''}gone in before this ${late.f} began, and at most ${out.length} came out by its end${example}.`;
-  return { shape: 'false-empty', violation: 'stale-read', text, operations: [...(left ? [left] : []), late] };
+  // Each removal of unknown outcome may have taken an item, so it takes one more to show this.
+  const operations = [...unknown, ...others.slice(0, unknown.length), ...(left ? [left] : []), late];
+  return { shape: 'false-empty', violation: 'stale-read', text, operations };
 }
 
 /** The item came out before one that was there at first and nearer to coming out; or, of a stack, from under one that was pushed. */

@@ -197,7 +197,7 @@ describe('a bag', () => {
     `);
     expect(said('bag', [put(7, 0, 1), put(8, 2, 3), crashedTake(4), take(null, 5, 6)])).toMatchInlineSnapshot(`
       "
-      false-empty [0 3]
+      false-empty [0 1 2 3]
       Process 3: take -> null (#3, 0.050 s to 0.060 s). That is impossible: 2 items had gone in before this take began, and at most 1 came out by its end; nobody is known to have taken out what put 7 (#0) had put in.
       "
     `);
