@@ -88,6 +88,7 @@ function notes({ anyStart, starts, complete, farthest, partials, leftOut }: Evid
   const others = Math.max(leftOut.partials, farthest - listed);
   const tried = [...starts, ...(leftOut.starts === 0 ? [] : [`${leftOut.starts} more`])].join('; ');
   return [
+    'Operations that the contradiction does not need are left out.',
     anyStart ? `The initial state does not matter. Tried: ${tried}.` : '',
     complete
       ? 'All orders of these operations were tried. None is longer.'
