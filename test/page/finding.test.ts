@@ -3,7 +3,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { useBrowser } from './browser.ts';
+import { settled, useBrowser } from './browser.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 
 const { openReport } = useBrowser();
@@ -81,6 +81,23 @@ test('the operations around it open where the wrong one is', async () => {
   const wrong = await opened.page.locator('#neighbours .bar[data-operation="21"]').boundingBox();
   expect(wrong?.x).toBeGreaterThan(0);
   expect(wrong && wrong.x + wrong.width).toBeLessThan(600);
+});
+
+test('the operations around it show the whole name of a fault that began long before, or just at the end', async () => {
+  const reads = 'p1@n1 invoke read x\np1 ok 1\n'.repeat(20);
+  const wrong = 'p1@n1 invoke read x\nfault begin 2 partition n1,n2|n3\np1 ok 7';
+  const report = reportOfStory(`fault begin 1 pause n2\np0@n1 invoke write x 1\np0 ok\n${reads}${wrong}`);
+  await using opened = await openReport(report, { width: 600 });
+  const wholeNames = () =>
+    opened.page.locator('#neighbours .scroll').evaluate(scroll => {
+      const from = (scroll.querySelector('.names rect') as Element).getBoundingClientRect().right;
+      return Array.from(scroll.querySelectorAll('.fault-name'), name => {
+        const { left, right } = name.getBoundingClientRect();
+        return left >= from && right <= scroll.getBoundingClientRect().right;
+      });
+    });
+  await settled(opened.page);
+  await expect.poll(wholeNames).toEqual([true, true]);
 });
 
 test('examples without a key are counted within their finding', async () => {

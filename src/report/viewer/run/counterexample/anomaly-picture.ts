@@ -70,7 +70,7 @@ function drawn(
   });
   const start = order ? startOf({ anyStart }, order) : '';
   const attempt = order ? attemptOf({ scene, order, precedence, start, step: stepOf(state.view.step, order) }) : null;
-  return drawPicture({ scene, axis, attempt });
+  return drawPicture({ scene, axis, attempt, room });
 }
 
 function widthOf(bar: Bar): number {

@@ -1,9 +1,10 @@
 /**
  * Draws the picture: a lane for each process, a bar for each operation, and on top of them an order as far as it is
- * valid. The names of the lanes stay in place while the rest scrolls.
+ * valid. The names of the lanes stay in place while the rest scrolls, and those of faults stay in sight.
  */
 import { showForeign } from '../../../format.ts';
 import { element, svg } from '../../parts/dom.ts';
+import { textWidth } from '../chart/cut-text.ts';
 import { faultWords } from '../chart/fault-words.ts';
 import { hatchPattern } from '../chart/hatch.ts';
 import { gutter } from '../chart/time-scale.ts';
@@ -18,26 +19,33 @@ interface Picture {
   readonly axis: Axis;
   /** Null when no order was tried. */
   readonly attempt: Attempt | null;
+  /** How much of the scene's width is in sight. */
+  readonly room: number;
 }
 
 const axisHeight = 22;
 
 export function drawPicture(picture: Picture): HTMLElement {
-  const { scene, attempt } = picture;
+  const { scene, attempt, room } = picture;
   const label = `${scene.bars.length} operations of ${scene.lanes.length} processes, from left to right in time`;
   const bottom = scene.height + (attempt ? bandHeight + 8 : 0);
   const height = bottom + axisHeight;
   const width = gutter + scene.width;
   const names = laneNames(picture, height);
+  const labelsAt = (left: number) => scene.faults.map(fault => faultLabel(fault, { left, right: left + room }));
+  const labels = svg('g', {}, ...labelsAt(0));
   const drawing = svg(
     'svg',
     { width, height, viewBox: `0 0 ${width} ${height}`, role: 'group', 'aria-label': label },
     hatchPattern('no-effect'),
-    svg('g', { transform: `translate(${gutter} 0)` }, ...layers(picture, bottom)),
+    svg('g', { transform: `translate(${gutter} 0)` }, ...layers(picture, bottom), labels),
     names,
   );
   const scroll = element('div', { class: 'scroll' }, drawing);
-  scroll.addEventListener('scroll', () => names.setAttribute('transform', `translate(${scroll.scrollLeft} 0)`));
+  scroll.addEventListener('scroll', () => {
+    names.setAttribute('transform', `translate(${scroll.scrollLeft} 0)`);
+    labels.replaceChildren(...labelsAt(scroll.scrollLeft));
+  });
   return scroll;
 }
 
@@ -53,7 +61,6 @@ function layers({ scene, axis, attempt }: Picture, bottom: number): readonly SVG
     ...(attempt ? [...attempt.marks.map(stepMark), ...attempt.refused.map(crossMark)] : []),
     ...(attempt ? stateBand(attempt, scene.height + 4) : []),
     ...axisMarks(axis, bottom),
-    ...scene.faults.map(faultLabel),
   ];
 }
 
@@ -80,15 +87,21 @@ function faultShade({ fault, from, to, row }: SceneFault, bottom: number): SVGEl
   return svg('rect', { class: kind, x: from, y, width: to - from, height: bottom - y });
 }
 
-/** At the left edge of the shade, or of the picture if the fault began earlier. */
-function faultLabel({ fault, from, to, row }: SceneFault): SVGElement {
+/** At the left edge of the shade, or as near to it as lets all of the name be seen between `left` and `right`. */
+function faultLabel(
+  { fault, from, to, row }: SceneFault,
+  { left, right }: Record<'left' | 'right', number>,
+): SVGElement {
   const text = `${faultWords(fault)}${fault.tookEffect === false ? ' (no effect)' : ''}`;
+  const width = 1.1 * textWidth(text) + 12;
+  const isInSight = from < right && Math.max(to, from + width) > left;
+  const x = isInSight ? Math.min(Math.max(from, left), right - width) : from;
   const y = row * faultRow;
   return svg(
     'g',
     {},
     svg('line', { class: 'fault-edge', x1: from, x2: to, y1: y + 1, y2: y + 1 }),
-    svg('text', { class: 'fault-name', x: Math.max(from, 0) + 6, y: y + 15 }, text),
+    svg('text', { class: 'fault-name', x: Math.max(x, 0) + 6, y: y + 15 }, text),
   );
 }
 
