@@ -32,7 +32,7 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
     return group;
   });
   const silent = emptyGroup('no answer, and no error');
-  const failed = emptyGroup('failed, and gave no reason');
+  const failed = emptyGroup('failed, and no error was recorded');
   for (let id = 0; id < outcome.length; id++) {
     if (outcome[id] === outcomeCodes.ok || isRefused(columns, id)) continue;
     const unexplained = outcome[id] === outcomeCodes.fail ? failed : silent;

@@ -164,7 +164,7 @@ test('an element is not called lost while a replica that may have it is silent; 
 
 test('an operation that failed is not counted as one without an answer', () => {
   const { errors } = diagnose(history('p0 invoke write x 1\np0 info\np1 invoke read x\np1 fail'), []);
-  expect(errors.map(({ text }) => text)).toEqual(['no answer, and no error', 'failed, and gave no reason']);
+  expect(errors.map(({ text }) => text)).toEqual(['no answer, and no error', 'failed, and no error was recorded']);
 });
 
 test('keys are counted only if all of them are known', () => {

@@ -118,8 +118,7 @@ function groupByKey(columns: OperationColumns): ReadonlyMap<Key | null, Int32Arr
   return new Map(groups.map((group, key) => [columns.keys[key] as Key | null, group]));
 }
 
-/** Whether a `fail` has a result, like a refused compare-and-set. Null is none, and neither is its own argument. */
-export function isRefused({ outcome, input, output, values }: OperationColumns, id: number): boolean {
-  const result = output[id] as number;
-  return outcome[id] === outcomeCodes.fail && result !== absent && result !== input[id] && values[result] !== null;
+/** Whether a `fail` is an answer, like a refused compare-and-set. Any other value may be the text of an error. */
+export function isRefused({ outcome, output, values }: OperationColumns, id: number): boolean {
+  return outcome[id] === outcomeCodes.fail && values[output[id] as number] === 'refused';
 }

@@ -23,13 +23,16 @@ describe('availability', () => {
     });
   });
 
-  test.each([[null], [[1, 2]]])('a failure with the value %j is no answer, and its error is listed', output => {
-    const seen = new Story('lin-kv')
-      .run('n1', 'cas', { input: [1, 2], outcome: 'fail', output, error: 'no leader' })
-      .history();
-    expect(availabilityOf(seen).total).toEqual({ ok: 0, refused: 0, fail: 1, info: 0 });
-    expect(errorGroups(seen).map(({ text }) => text)).toEqual(['no leader']);
-  });
+  test.each([[null], [[1, 2]], ['connection refused']])(
+    'a failure with the value %j is no answer, and its error is listed',
+    output => {
+      const seen = new Story('lin-kv')
+        .run('n1', 'cas', { input: [1, 2], outcome: 'fail', output, error: 'no leader' })
+        .history();
+      expect(availabilityOf(seen).total).toEqual({ ok: 0, refused: 0, fail: 1, info: 0 });
+      expect(errorGroups(seen).map(({ text }) => text)).toEqual(['no leader']);
+    },
+  );
 
   test('a history without times has no rate', () => {
     const untimed = history('0ms p0 invoke write x 1\n0ms p0 ok');
