@@ -10,8 +10,8 @@ import type { PodSpec } from './spec.ts';
 export interface CapabilityOptions {
   readonly specs: readonly PodSpec[];
   readonly kernel: KernelCapabilities;
-  /** The capabilities of the overlay network; null without one. */
-  readonly overlay: ReadonlySet<Capability> | null;
+  /** Whether the nodes reach each other through the overlay network. */
+  readonly overlay: boolean;
   /** Whether the nodes have disks of their own, which can stand still and lose their power. */
   readonly realDisks: boolean;
   /** Whether it is known how nodes leave the store and join it. */
@@ -54,7 +54,9 @@ export function clusterCapabilities({
     specs.every(has) ? those : [];
   const possible: readonly Capability[] = [
     // With an overlay, the kernel's rules apply only to the links of clients.
-    ...(overlay ? [...overlay, ...kernel.available.filter(name => name === 'cut-clients')] : kernel.available),
+    ...(overlay
+      ? [...overlayCapabilities, ...kernel.available.filter(name => name === 'cut-clients')]
+      : kernel.available),
     ...(['kill', 'terminate', 'pause', 'cpu', 'memory', 'exec', 'pause-clients'] as const),
     ...all(spec => spec.init !== true, 'stop'),
     ...all(spec => spec.data !== undefined, 'disk', 'wipe'),

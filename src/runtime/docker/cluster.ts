@@ -43,7 +43,7 @@ import { type KernelCapabilities, kernelCapabilities } from './network/direct/ke
 import { type Peer, probePort } from './network/direct/rules.ts';
 import type { OverlayNetwork } from './network/overlay/overlay-network.ts';
 import { startOverlay } from './network/overlay/start-overlay.ts';
-import { TwoNetworks } from './network/two-networks.ts';
+import { twoNetworks } from './network/two-networks.ts';
 import { backupControl } from './pod/backups.ts';
 import { Commands } from './pod/commands.ts';
 import { clockControl, diskControl, excusedMembers, resourceControl, versionControl } from './pod/controls.ts';
@@ -211,7 +211,7 @@ export class DockerCluster implements Cluster {
     this.pods = new Map(pods.map(pod => [pod.name, pod]));
     const find = (name: NodeName): Pod => this.pod(name);
     this.direct = this.createNetwork(clock);
-    this.network = overlay ? new TwoNetworks({ between: overlay, clients: this.direct }) : this.direct;
+    this.network = overlay ? twoNetworks({ between: overlay, clients: this.direct }) : this.direct;
     this.processes = {
       kill: name => find(name).kill(),
       terminate: (name, graceMs) => find(name).terminate(graceMs),
@@ -236,7 +236,7 @@ export class DockerCluster implements Cluster {
     const available = clusterCapabilities({
       specs: parts.nodes.map(({ spec }) => spec),
       kernel,
-      overlay: overlay?.capabilities ?? null,
+      overlay: overlay !== null,
       realDisks,
       members: options.membership !== undefined,
       hasShards: options.shards !== undefined,

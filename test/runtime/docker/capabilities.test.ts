@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Capability } from '../../../src/runtime/cluster.ts';
 import { clusterCapabilities } from '../../../src/runtime/docker/capabilities.ts';
-import { overlayCapabilities } from '../../../src/runtime/docker/network/overlay/overlay-network.ts';
 
 test('what is missing has a reason, and the overlay is named where it would help', () => {
   const kernel = {
@@ -9,7 +8,7 @@ test('what is missing has a reason, and the overlay is named where it would help
     missing: new Map<Capability, string>([['delay', 'this kernel says: no netem']]),
   };
   const specs = [{ image: { name: 'store' }, ports: [] }];
-  const reasons = (overlay: ReadonlySet<Capability> | null) =>
+  const reasons = (overlay: boolean) =>
     Object.fromEntries(
       clusterCapabilities({
         specs,
@@ -35,12 +34,12 @@ test('what is missing has a reason, and the overlay is named where it would help
     clock: "the store's image has no libfaketime",
     'move-shards': 'the store has no shards, or ordeal cannot move them',
   };
-  expect(reasons(null)).toEqual({
+  expect(reasons(false)).toEqual({
     ...always,
     delay: 'this kernel says: no netem; available with --network overlay',
     duplicate: 'available with --network overlay',
     reorder: 'available with --network overlay',
     corrupt: 'available with --network overlay',
   });
-  expect(reasons(overlayCapabilities)).toEqual(always);
+  expect(reasons(true)).toEqual(always);
 });

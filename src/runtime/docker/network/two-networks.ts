@@ -2,39 +2,26 @@
  * The network of a run with an overlay: packets between nodes go through the hub, packets of clients through the
  * network of the containers. Each rule is applied where the packets of its link pass.
  */
-import { everyClient, type Link, type LinkCounters, type LinkRule, type Network } from '../../cluster.ts';
+import { everyClient, type Link, type Network } from '../../cluster.ts';
 
-type Probing = Required<Network>;
-
-export class TwoNetworks implements Network {
-  private readonly between: Probing;
-  private readonly clients: Probing;
-
-  constructor({ between, clients }: { readonly between: Probing; readonly clients: Probing }) {
-    this.between = between;
-    this.clients = clients;
-  }
-
-  async apply(rules: readonly LinkRule[]): Promise<void> {
-    await Promise.all([
-      this.between.apply(rules.filter(rule => !isOfClients(rule))),
-      this.clients.apply(rules.filter(isOfClients)),
-    ]);
-  }
-
-  counters(link: Link): Promise<LinkCounters> {
-    return (isOfClients(link) ? this.clients : this.between).counters(link);
-  }
-
-  async probe(links: readonly Link[]): Promise<readonly boolean[]> {
-    const [between, clients] = await Promise.all([
-      this.between.probe(links.filter(link => !isOfClients(link))),
-      this.clients.probe(links.filter(isOfClients)),
-    ]);
-    const [left, right] = [between.values(), clients.values()];
-    return links.map(link => (isOfClients(link) ? right : left).next().value === true);
-  }
+export function twoNetworks({ between, clients }: Record<'between' | 'clients', Required<Network>>): Network {
+  return {
+    async apply(rules) {
+      await Promise.all([between.apply(rules.filter(isOfNodes)), clients.apply(rules.filter(isOfClients))]);
+    },
+    counters: link => (isOfClients(link) ? clients : between).counters(link),
+    async probe(links) {
+      const open = await Promise.all([
+        between.probe(links.filter(isOfNodes)),
+        clients.probe(links.filter(isOfClients)),
+      ]);
+      const [ofNodes, ofClients] = [open[0].values(), open[1].values()];
+      return links.map(link => (isOfClients(link) ? ofClients : ofNodes).next().value === true);
+    },
+  };
 }
+
+const isOfNodes = (link: Link): boolean => !isOfClients(link);
 
 function isOfClients({ from, to }: Link): boolean {
   return from === everyClient || to === everyClient;

@@ -1,8 +1,7 @@
 /**
  * The messages between the harness and the hub's thread: numbered questions and their answers.
  */
-import type { NodeName } from '../../../../../base/names.ts';
-import type { Link, LinkCounters, LinkRule } from '../../../../cluster.ts';
+import type { Hub } from '../hub/hub.ts';
 import type { OverlayMember } from '../member.ts';
 
 /** What the thread is started with. */
@@ -13,20 +12,11 @@ export interface HubTask {
 }
 
 /** The questions that the thread answers. */
-export interface HubService {
-  apply(rules: readonly LinkRule[]): void;
-  counters(link: Link): LinkCounters;
-  probe(links: readonly Link[]): Promise<readonly boolean[]>;
-  answering(argument: null): Promise<readonly NodeName[]>;
-}
-
-export type HubQuestion = keyof HubService;
-export type HubArgument<Q extends HubQuestion> = Parameters<HubService[Q]>[0];
-export type HubAnswer<Q extends HubQuestion> = Awaited<ReturnType<HubService[Q]>>;
+export type HubService = Pick<Hub, 'apply' | 'counters' | 'probe' | 'answering'>;
 
 export interface HubRequest {
   readonly id: number;
-  readonly question: HubQuestion;
+  readonly question: keyof HubService;
   readonly argument: unknown;
 }
 

@@ -1,6 +1,6 @@
 /**
  * The hub's thread: a hub behind one UDP port of the bridge's gateway, and the answers to the questions of the harness. Started by
- * `hub-thread.ts`, never imported.
+ * `overlay-network.ts`, never imported.
  *
  * How it can mislead: when datagrams arrive faster than they are read, the kernel drops them silently.
  */
