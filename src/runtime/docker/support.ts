@@ -6,28 +6,22 @@ import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { OrdealError } from '../../base/errors.ts';
 import { type Clock, repeatUntil } from '../../base/time.ts';
-import { createContainer } from './container/container.ts';
+import { type ContainerOptions, createContainer } from './container/container.ts';
 import { runPostStart } from './container/post-start.ts';
 import { ContainerLog } from './container/container-log.ts';
-import type { Copies } from './container/copies.ts';
 import { unless } from './engine/engine.ts';
 import type { Peer } from './network/direct/rules.ts';
 import { connectionTo, peerIn } from './pod/holder.ts';
-import type { ContainerSpec, DependencyCondition } from './spec.ts';
+import type { DependencyCondition } from './spec.ts';
 import type { Startable } from './start-order.ts';
 
-export interface SupportOptions {
-  readonly docker: Docker;
+export interface SupportOptions
+  extends Pick<ContainerOptions, 'docker' | 'name' | 'image' | 'spec' | 'copies' | 'inOwnGroup'> {
   readonly clock: Clock;
   readonly run: string;
   /** The name of the Docker network. */
   readonly network: string;
   readonly directory: string;
-  readonly name: string;
-  readonly image: string;
-  readonly spec: ContainerSpec;
-  readonly copies: Copies;
-  readonly inOwnGroup: boolean;
   readonly address: string;
   readonly signal: AbortSignal;
 }

@@ -10,20 +10,12 @@
 import type Docker from 'dockerode';
 import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
-import type { Clock } from '../../../base/time.ts';
 import { label, labelsOf } from '../labels.ts';
 import { loadRules, table, type Peer } from '../network/direct/rules.ts';
-import { type Holder, peerIn, publishedIn } from '../pod/holder.ts';
+import { type Holder, type HolderOptions, peerIn, publishedIn } from '../pod/holder.ts';
 import { HolderShell } from '../pod/holder-shell.ts';
 
-export interface AttachOptions {
-  readonly docker: Docker;
-  readonly clock: Clock;
-  readonly run: string;
-  /** The image of holders. */
-  readonly image: string;
-  /** The Docker network that the nodes share. */
-  readonly network: string;
+export interface AttachOptions extends Pick<HolderOptions, 'docker' | 'clock' | 'run' | 'image' | 'network'> {
   readonly name: NodeName;
   /** The container that was there before the run. */
   readonly id: string;

@@ -8,28 +8,25 @@
 import { existsSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
+import type { ImageOptions } from '../engine/image.ts';
 import { labelsOf } from '../labels.ts';
 import type { ContainerSpec } from '../spec.ts';
 
 /** What is mounted in place of a path of the host: a volume, or a file in one. */
 export type Copies = ReadonlyMap<string, string>;
 
-export interface CopyOptions {
-  readonly docker: Docker;
+export interface CopyOptions extends ImageOptions {
   readonly run: string;
   /** An image with a shell. */
   readonly image: string;
-  readonly signal: AbortSignal;
-  readonly onProgress: (sentence: string) => void;
 }
 
 /** Copies what these containers may write to. Throws `DANGEROUS_VOLUME`, `CANNOT_COPY`. */
 export async function copyForRun(specs: readonly ContainerSpec[], options: CopyOptions): Promise<Copies> {
-  const volumes = specs.flatMap(spec => spec.volumes ?? []).map(partsOf);
-  for (const spec of specs) {
-    const danger = (spec.volumes ?? []).map(dangerOf).find(found => found !== null);
-    if (danger) throw danger;
-  }
+  const mounts = specs.flatMap(spec => spec.volumes ?? []);
+  const danger = mounts.map(dangerOf).find(found => found !== null);
+  if (danger) throw danger;
+  const volumes = mounts.map(partsOf);
   // Docker would make a folder in place of a missing path, and leave it there.
   const own = volumes.filter(({ source, isReadOnly }) => source.startsWith('/') && !(isReadOnly && existsSync(source)));
   const sources = [...new Set(own.map(({ source }) => source))];

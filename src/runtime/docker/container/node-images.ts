@@ -3,6 +3,8 @@
  * tomorrow; a content address will not.
  */
 import type Docker from 'dockerode';
+import { present } from '../../../base/assert.ts';
+import { groupBy } from '../../../base/group-by.ts';
 import type { NodeName } from '../../../base/names.ts';
 import type { NodeImage } from '../../environment.ts';
 
@@ -16,12 +18,8 @@ export async function nodeImages(
       return { node, name: Config.Image, digest: Image };
     }),
   );
-  const images = new Map<string, { readonly nodes: Set<NodeName>; readonly name: string; readonly digest: string }>();
-  for (const { node, name, digest } of found) {
-    const key = `${name} ${digest}`;
-    const image = images.get(key) ?? { nodes: new Set(), name, digest };
-    images.set(key, image);
-    image.nodes.add(node);
-  }
-  return [...images.values()].map(({ nodes, ...image }) => ({ nodes: [...nodes], ...image }));
+  return Array.from(groupBy(found, ({ name, digest }) => `${name} ${digest}`).values(), same => {
+    const { name, digest } = present(same[0]);
+    return { nodes: [...new Set(same.map(({ node }) => node))], name, digest };
+  });
 }

@@ -6,6 +6,7 @@
  */
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { buffer } from 'node:stream/consumers';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import { DeadlineError } from '../../../base/time.ts';
 import type { EngineLocation, Transport } from './locate.ts';
@@ -14,7 +15,6 @@ export interface EngineInfo {
   /** `20.10.24` */
   readonly version: string;
   readonly memoryBytes: number;
-  readonly cpus: number;
 }
 
 const oldestApi = { major: 1, minor: 41 };
@@ -32,11 +32,11 @@ export async function handshake(location: EngineLocation, signal: AbortSignal): 
       { code: 'DOCKER_TOO_OLD', hint: 'install version 20.10 or newer', exit: exitCode.unavailable },
     );
   }
-  const info = await ask<{ MemTotal: number; NCPU: number }>(location.transport, '/info', signal);
-  if (typeof info.MemTotal !== 'number' || typeof info.NCPU !== 'number') {
+  const info = await ask<{ MemTotal: number }>(location.transport, '/info', signal);
+  if (typeof info.MemTotal !== 'number') {
     throw new UnexpectedAnswer('its answer does not describe its machine');
   }
-  return { version: version.Version, memoryBytes: info.MemTotal, cpus: info.NCPU };
+  return { version: version.Version, memoryBytes: info.MemTotal };
 }
 
 /** Something answered that is not a Docker Engine, or an engine that cannot serve us. The message says which. */
@@ -74,15 +74,9 @@ function get(transport: Transport, path: string, signal: AbortSignal): Promise<A
         ? { socketPath: transport.socketPath }
         : { hostname: transport.host.replace(/^\[(.*)\]$/, '$1'), port: transport.port, agent: transport.agent };
     const call = request({ ...where, path, signal }, response => {
-      const chunks: Buffer[] = [];
-      response.on('data', (chunk: Buffer) => chunks.push(chunk));
-      response.on('error', reject);
-      response.on('end', () =>
-        resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString('utf8') }),
-      );
+      buffer(response).then(body => resolve({ status: response.statusCode ?? 0, text: body.toString('utf8') }), reject);
     });
-    call.on('error', reject);
-    call.end();
+    call.on('error', reject).end();
   });
 }
 

@@ -9,7 +9,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
-import type { Readable } from 'node:stream';
+import { addAbortSignal, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import { label } from '../labels.ts';
@@ -157,14 +157,10 @@ async function follow(
   { begin, onEvent }: { readonly begin: () => Promise<unknown>; readonly onEvent: (event: Progress) => void },
 ): Promise<string | null> {
   let failure: string | null = null;
-  let abort: (() => void) | null = null;
   try {
-    const stream = (await begin()) as Readable;
+    const stream = addAbortSignal(signal, (await begin()) as Readable);
     // A character may be split between two packets.
     stream.setEncoding('utf8');
-    abort = (): void => void stream.destroy(signal.reason as Error);
-    signal.addEventListener('abort', abort, { once: true });
-    if (signal.aborted) abort();
     await new Promise<void>((resolve, reject) => {
       docker.modem.followProgress(
         stream,
@@ -177,8 +173,6 @@ async function follow(
     });
   } catch (error) {
     failure ??= messageOfEngine(error);
-  } finally {
-    if (abort) signal.removeEventListener('abort', abort);
   }
   signal.throwIfAborted();
   return failure?.trim() ?? null;

@@ -25,9 +25,9 @@ const keptIdle = 4;
 const acceptedAfterMs = 2_000;
 
 export function sshAgent(target: SshTarget, clock: Clock): Agent {
-  const gate = new Gate(clock);
+  const enter = gate(clock);
   const createConnection = (_: unknown, done: (error: Error | null, stream?: Duplex) => void): undefined => {
-    gate.enter(leave => {
+    enter(leave => {
       const stream = connect(target);
       stream.once('first-data', leave).once('close', leave);
       done(null, stream);
@@ -116,32 +116,22 @@ function lastLines(text: string): string {
     .join(' / ');
 }
 
-/** Limits how many connections are being opened at the same time. */
-class Gate {
-  private readonly clock: Clock;
-  private readonly waiting: (() => void)[] = [];
-  private inside = 0;
-
-  constructor(clock: Clock) {
-    this.clock = clock;
-  }
-
-  /** Calls `visit` when there is room. The place is free again when `leave` is called, or after `acceptedAfterMs`. */
-  enter(visit: (leave: () => void) => void): void {
-    if (this.inside >= openedAtOnce) {
-      this.waiting.push(() => this.enter(visit));
-      return;
-    }
-    this.inside++;
-    let left = false;
+/**
+ * Limits how many connections are being opened at the same time: `visit` is called when there is room. The place is free again when
+ * `leave` is called, or after `acceptedAfterMs`.
+ */
+function gate(clock: Clock): (visit: (leave: () => void) => void) => void {
+  const waiting: (() => void)[] = [];
+  const inside = new Set<() => void>();
+  return function enter(visit): void {
+    if (inside.size >= openedAtOnce) return void waiting.push(() => enter(visit));
     const leave = (): void => {
-      if (left) return;
-      left = true;
+      if (!inside.delete(leave)) return;
       cancel();
-      this.inside--;
-      this.waiting.shift()?.();
+      waiting.shift()?.();
     };
-    const cancel = this.clock.schedule(acceptedAfterMs, leave);
+    inside.add(leave);
+    const cancel = clock.schedule(acceptedAfterMs, leave);
     visit(leave);
-  }
+  };
 }

@@ -369,12 +369,12 @@ describe('an engine that cannot be used is reported with the reason and what to 
   });
 
   test.each(['1.41', '1.100', '2.0'])('not when its API version is %s', async ApiVersion => {
-    const info = { MemTotal: 2 ** 30, NCPU: 2 };
+    const info = { MemTotal: 2 ** 30 };
     at(await answering({ '/version': { Version: '99.1', ApiVersion }, '/info': info }));
     // Without TLS the certificates are not read.
     vi.stubEnv('DOCKER_CERT_PATH', join(folder, 'none'));
     const { docker, ...engine } = await connectEngine(clock);
-    expect(engine).toEqual({ version: '99.1', memoryBytes: 2 ** 30, cpus: 2, host: '127.0.0.1', local: true });
+    expect(engine).toEqual({ version: '99.1', memoryBytes: 2 ** 30, host: '127.0.0.1', local: true });
     expect(await docker.version()).toMatchObject({ Version: '99.1' });
   });
 

@@ -117,10 +117,8 @@ export class DirectNetwork implements Network {
   }
 
   private async configure({ holder }: DirectMember, rules: readonly LinkRule[]): Promise<void> {
-    const {
-      shell,
-      peer: { name: node },
-    } = holder;
+    const { shell } = holder;
+    const node = holder.peer.name;
     const peers = this.peersOf(node);
     const wanted = {
       rules: ruleset({ node, peers, others: this.options.others(), rules }),

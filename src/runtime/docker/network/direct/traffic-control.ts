@@ -5,21 +5,14 @@
  * The queues are at the sender, with one class for each receiver. Packets to clients bypass them at full speed.
  */
 import { sum } from '../../../../base/sum.ts';
-import type { NodeName } from '../../../../base/names.ts';
 import type { LinkRule } from '../../../cluster.ts';
-import type { Peer } from './rules.ts';
-
-export interface NodeQueues {
-  readonly node: NodeName;
-  readonly peers: readonly Peer[];
-  readonly rules: readonly LinkRule[];
-}
+import type { NodeRules, Peer } from './rules.ts';
 
 const device = 'eth0';
 const unlimited = '10gbit';
 
 /** A command for a shell; null when nothing is limited. Earlier queues must be removed first, with `noQueues`. */
-export function queues({ node, peers, rules }: NodeQueues): string | null {
+export function queues({ node, peers, rules }: Omit<NodeRules, 'others'>): string | null {
   const classes = peers.flatMap((peer, index) => {
     const own = rules.filter(({ from, to }) => from === node && to === peer.name);
     return queueOf(own, peer, classId(index));
