@@ -121,3 +121,9 @@ export interface ScheduledFault {
 export function lengthOf({ beginMs, endMs, when }: Pick<ScheduledFault, 'beginMs' | 'endMs' | 'when'>): number {
   return when?.forMs ?? endMs - beginMs;
 }
+
+/** The fault in a run that is stretched or shortened. */
+export function scaled(fault: ScheduledFault, scale: (timeMs: number) => number): ScheduledFault {
+  const when = fault.when && { ...fault.when, forMs: scale(fault.when.forMs) };
+  return { ...fault, beginMs: scale(fault.beginMs), endMs: scale(fault.endMs), ...(when && { when }) };
+}

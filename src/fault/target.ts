@@ -62,8 +62,7 @@ export function resolveTarget(target: string, context: TargetContext): Targets {
   const already = `${inOrder([...down], nodes).join(' ')} ${down.size === 1 ? 'was' : 'were'} down already`;
   if (down.size > 0 && down.size >= most)
     return { targets: [], note: `${already}, and this fault allows only ${countOf(most, 'node')} to be down at once` };
-  if (target === 'primaries') return resolvePrimaries(free, context);
-  if (target === 'followers') return resolveFollower(free, context);
+  if (asksPrimaries(target)) return resolveByRole(target, free, context);
   const size = target === 'random' ? random.integer(1, most) : most;
   const allowed = Math.min(size, most - down.size);
   return { targets: inOrder(free.slice(0, allowed), nodes), note: allowed < size ? already : null };
@@ -118,29 +117,19 @@ export function checkTarget(target: string, nodes: readonly NodeName[], place?: 
   });
 }
 
-const noPrimary = 'no primary is known, so the seed chose a node';
-
-function resolvePrimaries(free: readonly NodeName[], { nodes, busy, primaries }: TargetContext): Targets {
-  const known = primaries.filter(node => nodes.includes(node));
-  if (known.length > 0) return withoutBusy(known, { nodes, busy });
-  return { targets: free.slice(0, 1), note: noPrimary };
-}
-
-function resolveFollower(free: readonly NodeName[], { nodes, primaries }: TargetContext): Targets {
-  if (!primaries.some(node => nodes.includes(node))) {
-    return { targets: free.slice(0, 1), note: noPrimary };
-  }
+function resolveByRole(target: TargetWord, free: readonly NodeName[], context: TargetContext): Targets {
+  const primaries = inOrder(context.primaries, context.nodes);
+  if (primaries.length === 0)
+    return { targets: free.slice(0, 1), note: 'no primary is known, so the seed chose a node' };
+  if (target === 'primaries') return withoutBusy(primaries, context);
   const targets = free.filter(node => !primaries.includes(node)).slice(0, 1);
   return { targets, note: targets.length > 0 ? null : 'another fault is acting on every node that does not lead' };
 }
 
-function withoutBusy(chosen: readonly NodeName[], { nodes, busy }: Pick<TargetContext, 'nodes' | 'busy'>): Targets {
-  const targets = inOrder(
-    chosen.filter(node => !busy.has(node)),
-    nodes,
-  );
-  const note = targets.length > 0 ? null : `another fault is acting on ${inOrder(chosen, nodes).join(' ')}`;
-  return { targets, note };
+function withoutBusy(chosen: readonly NodeName[], { nodes, busy }: TargetContext): Targets {
+  const all = inOrder(chosen, nodes);
+  const targets = all.filter(node => !busy.has(node));
+  return { targets, note: targets.length > 0 ? null : `another fault is acting on ${all.join(' ')}` };
 }
 
 function inOrder(chosen: readonly NodeName[], nodes: readonly NodeName[]): NodeName[] {

@@ -11,9 +11,9 @@ import type { NodeName } from '../../base/names.ts';
 import { Random } from '../../base/random.ts';
 import { checkers as builtInCheckers, checkerByName } from '../../checker/catalogue.ts';
 import { refuseOtherData } from '../../checker/consistency/levels.ts';
-import type { FaultKind, ScheduledFault } from '../../fault/fault.ts';
+import { type FaultKind, type ScheduledFault, scaled } from '../../fault/fault.ts';
 import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
-import { scheduleOf } from '../../fault/schedule.ts';
+import { type ExpandOptions, scheduleOf } from '../../fault/schedule.ts';
 import { parseThreshold } from '../../gate/thresholds.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { workloadByName, workloads } from '../../generator/workloads/catalogue.ts';
@@ -159,12 +159,9 @@ function levelsFor(model: Model | null, asked: string): string {
   return levels;
 }
 
-interface ScheduleOptions {
+interface ScheduleOptions extends Omit<ExpandOptions, 'random'> {
   readonly nemesis: readonly string[];
   readonly seed: string;
-  readonly nodes: readonly NodeName[];
-  readonly timeLimitMs: number;
-  readonly ownKinds: readonly FaultKind[];
   readonly slower: number;
   readonly overlap: boolean | undefined;
 }
@@ -181,13 +178,7 @@ function schedule(options: ScheduleOptions): readonly ScheduledFault[] {
       return scheduleOf(chosen, { ...options, timeLimitMs, random: random.fork(name) });
     })
     .toSorted((left, right) => left.beginMs - right.beginMs)
-    .map((fault, index) => ({
-      ...fault,
-      id: index + 1,
-      beginMs: fault.beginMs * slower,
-      endMs: fault.endMs * slower,
-      ...(fault.when && { when: { ...fault.when, forMs: fault.when.forMs * slower } }),
-    }));
+    .map((fault, index) => ({ ...scaled(fault, timeMs => timeMs * slower), id: index + 1 }));
 }
 
 function requireChecker({ name, judgedBy }: FaultKind, workload: Workload): void {

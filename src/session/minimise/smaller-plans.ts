@@ -4,7 +4,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { countOf } from '../../base/text.ts';
 import type { AwaitedState } from '../../fault/awaited-state.ts';
-import { lengthOf, type ScheduledFault } from '../../fault/fault.ts';
+import { lengthOf, type ScheduledFault, scaled } from '../../fault/fault.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { type Margins, timetableOf } from '../../fault/part-of-schedule.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
@@ -93,15 +93,7 @@ function marginsOf({ schedule, timeLimitMs }: Plan, most: Margins): Margins {
 
 function shorter({ plan }: PlannedRun): readonly Step[] {
   const half = (timeMs: number): number => Math.min(timeMs, Math.max(shortestMs, Math.round(timeMs / 2)));
-  const halved = plan.schedule.map(fault => {
-    const [beginMs, endMs] = [fault.beginMs, fault.endMs].map(timeMs => Math.round(timeMs / 2)) as [number, number];
-    return {
-      ...fault,
-      beginMs,
-      endMs,
-      ...(fault.when && { when: { ...fault.when, forMs: Math.round(fault.when.forMs / 2) } }),
-    };
-  });
+  const halved = plan.schedule.map(fault => scaled(fault, timeMs => Math.round(timeMs / 2)));
   const timetables = [
     ...(halved.every(fault => lengthOf(fault) >= shortestMs)
       ? [{ schedule: halved, timeLimitMs: half(plan.timeLimitMs) }]
