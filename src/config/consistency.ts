@@ -5,7 +5,7 @@
  * isolation.
  */
 import { z } from 'zod';
-import { unknownName } from '../base/by-name.ts';
+import { byName } from '../base/by-name.ts';
 import { consistenciesIn } from '../checker/consistency/levels.ts';
 import { protocols } from '../client/catalogue.ts';
 
@@ -16,13 +16,7 @@ export function consistencyOf(text: string): string {
 }
 
 function promised(name: string): readonly string[] {
-  const known = storePromises();
-  const found = known.find(each => each.name === name);
-  if (found) return found.levels;
-  throw unknownName(
-    { kind: 'consistency', name, more: 'ordeal list consistencies' },
-    known.map(each => each.name),
-  );
+  return byName(storePromises(), { kind: 'consistency', name, more: 'ordeal list consistencies' }).levels;
 }
 
 /** `store:isolation`, for every store whose isolation can be set. */

@@ -198,29 +198,18 @@ function connected(
         return names.map(name => [name, condition]);
       }),
     );
-  return new Map(
-    read.flatMap(([name, all]) => {
-      const field = fields.get(name) as Field;
-      const linked = links.filter(({ service, alias }) => service === name && alias !== name).map(({ alias }) => alias);
-      return [...all].map(([replica, service]): [string, Service] => {
-        const { container } = service;
-        const aliases = [...new Set([...(container.aliases ?? []), ...linked])];
-        const dependsOn = container.dependsOn && withReplicas(container.dependsOn, field);
-        return [
-          replica,
-          {
-            ...service,
-            wishes: withReplicas(service.wishes, field),
-            container: {
-              ...container,
-              ...(aliases.length > 0 ? { aliases } : {}),
-              ...(dependsOn ? { dependsOn } : {}),
-            },
-          },
-        ];
-      });
-    }),
-  );
+  const related = (name: string, { container, ...service }: Service): Service => {
+    const field = fields.get(name) as Field;
+    const linked = links.filter(link => link.service === name && link.alias !== name).map(({ alias }) => alias);
+    const aliases = [...new Set([...(container.aliases ?? []), ...linked])];
+    const dependsOn = container.dependsOn && withReplicas(container.dependsOn, field);
+    return {
+      ...service,
+      wishes: withReplicas(service.wishes, field),
+      container: { ...container, ...(aliases.length > 0 && { aliases }), ...(dependsOn && { dependsOn }) },
+    };
+  };
+  return new Map(read.flatMap(([name, all]) => [...all].map(([replica, one]) => [replica, related(name, one)])));
 }
 
 /** Sorts the services so that each comes after its dependencies. Throws for a cycle. */

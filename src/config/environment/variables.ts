@@ -24,28 +24,16 @@ const forms = 'write ${NAME}, ${NAME:-default}, ${NAME-default}, ${NAME:?message
 /** `required`: a variable without a default must be set. Throws `VariableError`. */
 export function interpolate(text: string, lookup: Lookup, { required = false } = {}): string {
   let result = '';
-  for (let index = 0; index < text.length; index++) {
-    if (text[index] !== '$') {
-      result += text[index];
-      continue;
-    }
-    if (text[index + 1] === '$') {
-      result += '$';
-      index++;
-      continue;
-    }
-    const plain = /^\w+/.exec(text.slice(index + 1))?.[0];
-    if (plain !== undefined && /^[A-Za-z_]/.test(plain)) {
-      result += expand(plain, lookup, required);
-      index += plain.length;
-      continue;
-    }
-    const end = text[index + 1] === '{' ? closing(text, index + 1) : -1;
-    if (end < 0) throw new VariableError(`${JSON.stringify(text)} has a $ without a variable`, forms);
-    result += expand(text.slice(index + 2, end), lookup, required);
-    index = end;
+  let from = 0;
+  for (let at = text.indexOf('$'); at >= 0; at = text.indexOf('$', from)) {
+    const plain = /^(?:\$|[A-Za-z_]\w*)/.exec(text.slice(at + 1))?.[0];
+    const end = text[at + 1] === '{' ? closing(text, at + 1) : at + (plain?.length ?? 0);
+    if (end <= at) throw new VariableError(`${JSON.stringify(text)} has a $ without a variable`, forms);
+    result += text.slice(from, at);
+    result += plain === '$' ? plain : expand(plain ?? text.slice(at + 2, end), lookup, required);
+    from = end + 1;
   }
-  return result;
+  return result + text.slice(from);
 }
 
 /** The position of the brace that closes the one at `open`; -1 when there is none. */
