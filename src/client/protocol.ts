@@ -52,13 +52,13 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
   /** Opens a connection of this process to this node. A rejection means that nothing was sent. */
   connect(context: ConnectContext<z.output<S>>): Promise<Client>;
   /** Whether this node believes that it leads. Null, or a rejection, when it cannot tell. Asked once a second. */
-  role?(context: NodeContext<z.output<S>>): Promise<Role | null>;
+  role?(this: void, context: NodeContext<z.output<S>>): Promise<Role | null>;
   /** Whether this node leads, and says that no follower is in sync with it. Asked while a fault waits for that. */
-  leadsAlone?(context: NodeContext<z.output<S>>): Promise<boolean>;
+  leadsAlone?(this: void, context: NodeContext<z.output<S>>): Promise<boolean>;
   /** The parts into which the store divides its data, if they can be moved from node to node. */
-  shards?(context: ClusterContext<z.output<S>>): ShardControl;
+  shards?(this: void, context: ClusterContext<z.output<S>>): ShardControl;
   /** What this node itself stores, by key, and not what its leader says. Null when the node cannot tell. */
-  replica?(context: NodeContext<z.output<S>>): Promise<Readonly<Record<string, unknown>> | null>;
+  replica?(this: void, context: NodeContext<z.output<S>>): Promise<Readonly<Record<string, unknown>> | null>;
 }
 
 /** The running cluster, as the functions above may use it. */

@@ -57,7 +57,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     clock,
     signal,
   });
-  const { without = {}, readyDeadlineMs } = description;
+  const { without = {}, readyDeadlineMs, role, leadsAlone, replica, shards } = description;
   const noMembers = description.membership?.impossible?.(settings);
   let notes: readonly string[] = [];
   const cluster = await DockerCluster.start({
@@ -67,7 +67,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     readyDeadlineMs,
     ...description.networkWishes,
     ...membersOf(description, { settings, options, contextOf }),
-    shards: description.shards && (of => present(description.shards?.(contextOf(of, neverAborted)))),
+    shards: shards && (of => shards(contextOf(of, neverAborted))),
     ready: (node, of, signal) =>
       description.hasOwnTests ? missingHealth(of, node) : description.ready({ ...contextOf(of, signal), node }),
     onCreated: async created => {
@@ -106,12 +106,10 @@ async function open(description: DockerDescription, settings: Settings, options:
     }),
     ...(description.formed && { settled: signal => missingNow(missing, { clock, signal }) }),
     ...(description.clientTellsRole && { role: clientRoles(nodes, connect) }),
-    ...leadership(description, context),
+    ...(role && { role: async (node, signal) => await role({ ...context, node, signal }) }),
+    ...(leadsAlone && { leadsAlone: async (node, signal) => await leadsAlone({ ...context, node, signal }) }),
     // The copies of a cluster that was there before contain more than this run has written.
-    ...(description.replica &&
-      attach === undefined && {
-        replica: async (node: NodeName) => (await description.replica?.({ ...context, node })) ?? null,
-      }),
+    ...(replica && attach === undefined && { replica: async node => await replica({ ...context, node }) }),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
 }
@@ -137,21 +135,6 @@ function membersOf(
     },
     membership:
       membership && (of => memberControl({ membership, cluster: of, pods, context: signal => contextOf(of, signal) })),
-  };
-}
-
-/** What the store itself says about who leads. */
-function leadership(
-  description: DockerDescription,
-  context: ClusterContext<Settings>,
-): Pick<OpenSystem, 'role' | 'leadsAlone'> {
-  return {
-    ...(description.role && {
-      role: async (node, signal) => (await description.role?.({ ...context, node, signal })) ?? null,
-    }),
-    ...(description.leadsAlone && {
-      leadsAlone: async (node, signal) => (await description.leadsAlone?.({ ...context, node, signal })) ?? false,
-    }),
   };
 }
 
