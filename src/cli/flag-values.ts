@@ -1,7 +1,7 @@
 /**
  * Readers for the values of flags, as commander takes them.
  */
-import { InvalidArgumentError } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { parseDurationMs } from '../base/duration.ts';
 
 export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
@@ -20,6 +20,11 @@ export function wholeNumber(low: number, high: number): (text: string) => number
     if (Number.isInteger(value) && value >= low && value <= high) return value;
     throw new InvalidArgumentError(`It must be a whole number from ${low} to ${high}.`);
   };
+}
+
+export function jobsOption(): Option {
+  const description = 'runs side by side (default: as many as processors and memory allow)';
+  return new Option('--jobs <count>', description).argParser(wholeNumber(1, 256));
 }
 
 export function durationMs(text: string): number {

@@ -44,11 +44,12 @@ async function record(command: readonly string[], out: string): Promise<number> 
   if (out === '' || out.endsWith('/') || found?.isFile() === false) throw notAFile(out);
   const file = found ? realpathSync(out) : out;
   const own = resolve(`${file}.${randomBytes(4).toString('hex')}.part`);
+  const recorder = pathToFileURL(compiledFile('application/record.js')).href;
   writeFileSync(sealOf(own), '');
   try {
     const { status, isInterrupted } = await runInForeground(command, {
       ORDEAL_RECORD: own,
-      NODE_OPTIONS: [process.env['NODE_OPTIONS'], '--import', recorder()].filter(Boolean).join(' '),
+      NODE_OPTIONS: [process.env['NODE_OPTIONS'], '--import', recorder].filter(Boolean).join(' '),
     });
     if (!existsSync(sealOf(own))) return exitOf(printError(incomplete(out)), status);
     if (!existsSync(own)) return exitOf(printError(nothingRecorded(status, out)), status);
@@ -65,10 +66,6 @@ async function record(command: readonly string[], out: string): Promise<number> 
 function exitOf(judged: ExitCode, command: number): number {
   const isError = judged >= exitCode.usage;
   return judged === exitCode.fail || (isError && command === 0) ? judged : command;
-}
-
-function recorder(): string {
-  return pathToFileURL(compiledFile('application/record.js')).href;
 }
 
 function notAFile(out: string): OrdealError {

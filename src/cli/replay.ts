@@ -30,16 +30,11 @@ export function replayCommand(): Command {
     .requiredOption('--node <name>', 'whose messages it gets')
     .addHelpText('after', examples)
     .action(async (run: string, command: [string, ...string[]], { node }: { readonly node: string }) => {
-      process.exitCode = await replay(run, { node, command });
+      process.exitCode = await replay(run, command, node);
     });
 }
 
-interface Replay {
-  readonly node: string;
-  readonly command: readonly [string, ...string[]];
-}
-
-async function replay(run: string, { node, command }: Replay): Promise<ExitCode> {
+async function replay(run: string, command: readonly [string, ...string[]], node: string): Promise<ExitCode> {
   const directory = runDirectory(run);
   const { nodes } = loadPlan({ plan: directory.plan });
   if (!nodes.includes(node)) throw unknownName({ kind: 'node', name: node }, nodes);

@@ -14,6 +14,7 @@ import { type History, hasTimes } from '../history/history.ts';
 import { eventSpan, type NodeLogText, type Report, type ReportData, type ReportMessages } from './data.ts';
 import { markdownSummary } from './markdown/markdown.ts';
 import { reportOperations } from './operations.ts';
+import { noMessages } from './run-report/messages.ts';
 
 export interface ReportSource extends Pick<ReportData, 'title' | 'results' | 'diagnosis' | 'verdict' | 'reproduce'> {
   readonly history: History;
@@ -28,18 +29,6 @@ export interface ReportSource extends Pick<ReportData, 'title' | 'results' | 'di
   /** How many messages of the run are not in `messages`. @default 0 */
   readonly messagesLeftOut?: number;
 }
-
-export const noMessages: ReportMessages = {
-  length: 0,
-  from: new Int32Array(0),
-  to: new Int32Array(0),
-  sent: new Float64Array(0),
-  arrived: new Float64Array(0),
-  fate: new Uint8Array(0),
-  body: new Int32Array(0),
-  names: [],
-  bodies: [],
-};
 
 export function historyReport(source: ReportSource): Report {
   const { history, title, verdict, diagnosis, reproduce, run = null, logs = [], messages = noMessages } = source;

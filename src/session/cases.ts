@@ -167,9 +167,10 @@ async function judgeAgain(
 function compare({ name, expect }: PlannedCase, run: FinishedRun): CaseOutcome {
   const { judgement, verdict, seconds, facts } = run;
   const found = namesOf(judgement, facts);
-  const wanted = found.find(({ names }) => isNamed(names, expect?.anomaly ?? []));
+  const words = (expect?.anomaly ?? []).map(word => word.toLowerCase());
+  const wanted = found.find(({ names }) => words.some(word => names.toLowerCase().includes(word)));
   const isVerdict = verdict.verdict === (expect?.verdict ?? 'pass');
-  const asExpected = !facts.interrupted && isVerdict && (!expect?.anomaly.length || wanted !== undefined);
+  const asExpected = !facts.interrupted && isVerdict && (words.length === 0 || wanted !== undefined);
   return {
     name,
     expect,
@@ -198,10 +199,6 @@ function namesOf(
     ...(crashed === null ? [] : [{ name: nodeDied.name, names: `${nodeDied.name} ${nodeDied.title}` }]),
     ...results.flatMap(decisiveIn).map(({ kind, signature }) => ({ name: kind, names: `${kind} ${signature}` })),
   ];
-}
-
-function isNamed(names: string, words: readonly string[]): boolean {
-  return words.some(word => names.toLowerCase().includes(word.toLowerCase()));
 }
 
 /** `fail (lost-write or stale-read)` */

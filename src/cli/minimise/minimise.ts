@@ -2,7 +2,7 @@
  * `ordeal minimise`: the flags, and what they mean. What the command does is in `minimise-session.ts`.
  */
 import { Command, Option } from 'commander';
-import { collect, durationMs, somePath, wholeNumber } from '../flag-values.ts';
+import { collect, durationMs, jobsOption, somePath, wholeNumber } from '../flag-values.ts';
 import { withReadingFlags } from '../reading.ts';
 import type { MinimiseFlags } from './minimise-session.ts';
 
@@ -35,11 +35,7 @@ export function minimiseCommand(): Command {
       'repetitions by which each step is judged; more for a rare failure (default: 10)',
       wholeNumber(1, 1_000),
     )
-    .option(
-      '--jobs <count>',
-      'runs side by side (default: as many as processors and memory allow)',
-      wholeNumber(1, 256),
-    )
+    .addOption(jobsOption())
     .option('--regressions <folder>', 'also keep the plan there, instead of the one for the same finding', somePath)
     .optionsGroup('For a history alone, as with ordeal check:')
     .option('-m, --model <name>', 'what the data is (ordeal list models)')

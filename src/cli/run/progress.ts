@@ -7,7 +7,7 @@ import { createLogUpdate } from 'log-update';
 import { formatDurationMs } from '../../base/duration.ts';
 import type { ProcessId } from '../../base/names.ts';
 import { type Clock, every, nanosPerMs, nanosPerSecond } from '../../base/time.ts';
-import { describeFault, type FaultRecord, type HistoryEvent, type Outcome } from '../../history/event.ts';
+import { describeFault, type FaultRecord, type HistoryEvent } from '../../history/event.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import type { Plan } from '../../run/plan.ts';
@@ -16,17 +16,6 @@ import type { SessionOptions } from '../../session/session.ts';
 /** The callbacks that `runAndJudge` takes. A notice stays on the screen when the panel goes. */
 export interface Progress extends Required<Pick<SessionOptions, 'onEvent' | 'onProgress' | 'onNotice'>> {
   readonly close: () => void;
-}
-
-interface Tally {
-  phase: string;
-  mainBegan: number | null;
-  invoked: number;
-  readonly ended: Record<Outcome, number>;
-  readonly active: Map<number, FaultRecord>;
-  faults: number;
-  /** Processes by which we ask for the assertions of tests. They are no clients. */
-  readonly asking: Set<ProcessId>;
 }
 
 export interface ProgressOptions {
@@ -174,15 +163,18 @@ function operationsLine(tally: Tally, { workload }: Plan): string {
   return `${tally.invoked} ${hasOwnTests ? 'test commands' : 'operations'}: ${ok} ok, ${fail} failed, ${info} unknown, ${tally.invoked - ok - fail - info} open`;
 }
 
-function emptyTally(): Tally {
+type Tally = ReturnType<typeof emptyTally>;
+
+function emptyTally() {
   return {
     phase: 'start',
-    mainBegan: null,
+    mainBegan: null as number | null,
     invoked: 0,
     ended: { ok: 0, fail: 0, info: 0 },
-    active: new Map(),
+    active: new Map<number, FaultRecord>(),
     faults: 0,
-    asking: new Set(),
+    /** Processes by which we ask for the assertions of tests. They are no clients. */
+    asking: new Set<ProcessId>(),
   };
 }
 

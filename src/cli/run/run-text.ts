@@ -2,6 +2,7 @@
  * What `ordeal run` prints beside the progress: the plan before a run, its report afterwards, and how the cases of a
  * configuration came out.
  */
+import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf, wrap } from '../../base/text.ts';
 import type { Origin } from '../../config/plan/origins.ts';
@@ -109,14 +110,11 @@ export function inColumns(table: readonly (readonly string[])[]): string {
 
 /** `bad: 5 of 5 as expected`, a line for each case. */
 export function successRates(outcomes: readonly CaseOutcome[]): string {
-  const names = [...new Set(outcomes.map(({ name }) => name))];
-  return names
-    .map(name => {
-      const runs = outcomes.filter(outcome => outcome.name === name);
-      const good = runs.filter(({ asExpected }) => asExpected).length;
-      return `${name}: ${good} of ${runs.length} ${runs[0]?.expect === null ? 'passed' : 'as expected'}`;
-    })
-    .join('\n');
+  const byCase = groupBy(outcomes, ({ name }) => name);
+  return Array.from(byCase, ([name, runs]) => {
+    const good = runs.filter(({ asExpected }) => asExpected).length;
+    return `${name}: ${good} of ${runs.length} ${runs[0]?.expect === null ? 'passed' : 'as expected'}`;
+  }).join('\n');
 }
 
 /** Those of one run for each case: the runs of a case have the same client, and so the same gaps. */

@@ -6,7 +6,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
 import type { Shard } from '../../session/episodes/draw.ts';
-import { collect, durationMs, somePath, wholeNumber } from '../flag-values.ts';
+import { collect, durationMs, jobsOption, somePath, wholeNumber } from '../flag-values.ts';
 import { reporters } from './reporters.ts';
 import { type RunFlags, runSession } from './run-session.ts';
 import { watchSession } from './watch.ts';
@@ -167,11 +167,7 @@ function manyRuns(command: Command): Command {
       ).conflicts('dryRun'),
     )
     .option('--shard <i/n>', 'only every n-th episode, from the i-th on; all shards need the same --seed', shardIn)
-    .option(
-      '--jobs <count>',
-      'runs side by side (default: as many as processors and memory allow)',
-      wholeNumber(1, 256),
-    )
+    .addOption(jobsOption())
     .addOption(
       new Option(
         '--regressions <folder>',

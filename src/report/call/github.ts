@@ -21,12 +21,8 @@ export function githubAnnotations({ runs }: CallResult): string {
     .flatMap(level => {
       const own = all.filter(annotation => annotation.level === level);
       if (own.length <= mostOfLevel) return own;
-      const more = own.length - mostOfLevel + 1;
-      const rest = {
-        level,
-        title: countOf(more, 'more finding'),
-        message: 'They are in the summary of this job.',
-      };
+      const title = countOf(own.length - mostOfLevel + 1, 'more finding');
+      const rest = { level, title, message: 'They are in the summary of this job.' };
       return [...own.slice(0, mostOfLevel - 1), rest];
     })
     .map(({ level, title, message }) => `::${level} title=${property(title)}::${data(message)}\n`)

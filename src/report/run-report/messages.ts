@@ -23,6 +23,8 @@ const longestBody = 200;
 /** So many of the nearest messages are not cut any further. */
 const mostWhole = 1_000;
 
+export const noMessages = columnsOf([], new Set());
+
 interface LoggedMessage {
   readonly sent: Nanos;
   readonly from: string;

@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import type { ReportMessages } from '../../../src/report/data.ts';
-import { noMessages } from '../../../src/report/report.ts';
 import { fairLimit } from '../../../src/report/run-report/fair-limit.ts';
 import { readMessages } from '../../../src/report/run-report/messages.ts';
 import { MessageLog } from '../../../src/runtime/stdio/network/message-log.ts';
@@ -74,7 +73,7 @@ describe('the messages of a report', () => {
   });
 
   test('are none if there is no log', () => {
-    expect(readMessages(path, [])).toEqual({ messages: noMessages, leftOut: 0 });
+    expect(readMessages(path, [])).toMatchObject({ messages: { length: 0, names: [], bodies: [] }, leftOut: 0 });
   });
 
   test('are read from a truncated file as far as it goes, and those that the log left out are counted', () => {
