@@ -2,7 +2,8 @@
  * What a run came to, in the words in which somebody repeats it: the first line of every report.
  */
 import { sum } from '../base/sum.ts';
-import { cut, showCount } from '../base/text.ts';
+import { showCount } from '../base/text.ts';
+import { showError } from '../checker/measure/frequent-error.ts';
 import { nodeDied } from '../checker/violations.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { RunVerdict } from './run-verdict.ts';
@@ -41,8 +42,6 @@ function whatCameInstead({ coverage, diagnosis }: Pick<Judgement, 'coverage' | '
   const error = diagnosis.errors.find(
     ({ functions, count }) => functions.every(name => failed.includes(name)) && 3 * count > total,
   );
-  const came = error
-    ? `: ${showCount(error.count)} × ${cut(error.text.replaceAll(/\p{Control}/gu, ' '), longestError)}`
-    : '';
+  const came = error ? `: ${showCount(error.count)} × ${showError(error.text, longestError)}` : '';
   return `No ${what} succeeded${came}`;
 }

@@ -14,9 +14,12 @@ export function frequentError(operations: Iterable<Operation>): readonly string[
   const errors = Array.from(operations, ({ error }) => error ?? '').filter(error => error !== '');
   const groups = [...groupBy(errors, withoutNumbers).values()];
   const [most] = groups.toSorted((left, right) => right.length - left.length);
-  return most
-    ? [`most often: ${cut(String(most[0]).replaceAll(/\p{Control}/gu, ' '), longest)}, ${times(most.length)}`]
-    : [];
+  return most ? [`most often: ${showError(String(most[0]), longest)}, ${times(most.length)}`] : [];
+}
+
+/** In one line, and without anything that a terminal would obey. */
+export function showError(error: string, length: number): string {
+  return cut(error.replaceAll(/\p{Control}/gu, ' '), length);
 }
 
 /** The same for errors that differ only in ports, addresses or ids. A status of HTTP says what went wrong, and stays. */

@@ -27,7 +27,7 @@ describe('vacuous', () => {
   test('says with which error most of them failed; numbers make no difference', () => {
     const story = new Story('lin-kv').phase('main');
     for (const port of [40_001, 40_002]) {
-      story.run('n1', 'read', { outcome: 'fail', error: `could not connect: 127.0.0.1:${port} refused` });
+      story.run('n1', 'read', { outcome: 'fail', error: `could not connect:\n127.0.0.1:${port}\u001brefused` });
     }
     story.run('n1', 'read', { outcome: 'info', error: 'timeout' }).phase('final-reads');
     expect(reasons(story.run('n1', 'read', { outcome: 'info', error: 'timeout' }))).toEqual([
