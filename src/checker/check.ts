@@ -22,7 +22,6 @@ import type { Model } from '../model/model.ts';
 import { holdingOf } from '../model/transactional.ts';
 import { type CheckResult, defaultBudget } from './checker.ts';
 import { linearizable } from './linearizable/linearizable.ts';
-import { asMeant } from './parts/as-meant.ts';
 import { isolation } from './transactions/isolation.ts';
 
 /** Events are listed in the order in which they happened. A process does one thing at a time, and nothing after an `info`. */
@@ -63,7 +62,7 @@ export function check(
   { initial, timeMs = defaultBudget.timeMs, states = defaultBudget.states, ...options }: CheckOptions = {},
 ): CheckResult {
   const begun = initial === undefined ? model : beginningWith(model, initial);
-  const whole = asMeant(model, wholeHistory(history), initial);
+  const whole = wholeHistory(history);
   const holding = holdingOf(begun);
   const budget = { timeMs, states };
   const levels = holding && isolation(holding, ['strict-serializable']).check(whole, budget);

@@ -20,6 +20,7 @@ export const counter: Model<number> = {
     return [state + changeOf(operation)];
   },
   stateKey: state => state,
+  amountOf: operation => (operation.f === 'read' ? 0 : changeOf(operation)),
   malformed({ f, input }) {
     if (f === 'read' || Number.isSafeInteger(input)) return null;
     if (f === 'add') return 'the value of add is the whole number that is added';

@@ -22,6 +22,7 @@ export const log: Model<Entries> = {
     return tellsOffset(operation) && output !== state.length ? [] : [[...state, input ?? null]];
   },
   stateKey: valueKey,
+  mayEcho: tellsOffset,
   malformed: operation =>
     tellsOffset(operation) && typeof operation.output !== 'number'
       ? `an append is answered with its offset as a number, or with null, and not with ${showValue(operation.output)}`
@@ -63,7 +64,7 @@ function replayed(): Replayed {
 
 /**
  * An append that is answered `true`, or its own entry as in Jepsen, was told no offset. A number counts as one: only the whole history
- * shows that it repeats the entry (`checker/parts/as-meant.ts`).
+ * shows that it repeats the entry (`mayEcho`).
  */
 export function tellsOffset({ f, outcome, input, output }: Operation): boolean {
   if (f !== 'append' || outcome !== 'ok' || (output ?? null) === null || output === true) return false;

@@ -61,6 +61,13 @@ export interface Model<S = unknown, I = unknown, O = unknown> extends Importable
   readonly answers?: readonly string[];
   /** What is wrong with the argument of an operation, in words; null when it is right. @default all are right */
   malformed?(operation: Operation<I, O>): string | null;
+  /**
+   * Whether an answer that `step` looks at may as well just repeat the argument, as Jepsen records it: `append 1 -> 1`. If all such
+   * answers of a history equal their arguments, `step` gets none of them. @default never
+   */
+  mayEcho?(operation: Operation<I, O>): boolean;
+  /** What the operation adds to a state that is a number. A history whose sums may not be exact is refused. */
+  amountOf?(operation: Operation<I, O>): number;
   readonly hints?: Hints<S, I, O>;
 }
 

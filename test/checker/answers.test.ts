@@ -4,7 +4,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
-import { check, type SimpleEvent } from '../../src/checker/check.ts';
+import { check, type SimpleEvent, wholeHistory } from '../../src/checker/check.ts';
+import { defaultBudget } from '../../src/checker/checker.ts';
+import { linearizable } from '../../src/checker/linearizable/linearizable.ts';
+import { sequential } from '../../src/checker/sequential/sequential.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { modelByName, models } from '../../src/model/catalogue.ts';
 import { tellsOffset } from '../../src/model/log.ts';
@@ -121,6 +124,14 @@ test('a counter whose sums are not exact is refused', () => {
   expect(() => check(history, modelByName('counter'), { initial })).toThrow('2^53');
 });
 
+test.each([linearizable, sequential])('the checker by itself reads a history as `check` does: %o', checker => {
+  const judged = (model: string, ...operations: Parameters<typeof inTurn>[0]) =>
+    checker(modelByName(model)).check(wholeHistory(inTurn(operations)), defaultBudget).validity;
+  expect(judged('log', ['append', 5, 5], ['append', 7, 7], ['read', null, [5, 7]])).toBe('valid');
+  expect(judged('log', ['append', 5, 0], ['append', 7, 7])).toBe('invalid');
+  expect(() => judged('counter', ['add', Number.MAX_SAFE_INTEGER, null], ['add', 2, null])).toThrow('2^53');
+});
+
 /** The completion as another tool may record it: a refusal as `false`, and `true` or the argument where nothing was answered. */
 function inOtherWords(model: Model, { process, f, input, outcome, output }: Operation, choice: number): SimpleEvent {
   if (outcome === 'info') return { process, type: 'info', value: 'timeout' };
@@ -137,7 +148,10 @@ describe('the ways in which tools record the same history get the verdict of the
     // A transaction names its keys itself.
     const isKeyed = holdingOf(model) === null;
     const property = fc.property(samples(kind, 7), fc.array(fc.nat(2)), ({ operations: sampled }, choices) => {
-      const operations = isKeyed ? sampled : sampled.map(operation => ({ ...operation, key: null }));
+      const keyed = isKeyed ? sampled : sampled.map(operation => ({ ...operation, key: null }));
+      const isEchoed = ({ f, outcome, id }: Operation) =>
+        name === 'log' && f === 'append' && outcome === 'ok' && choices[id] === 2;
+      const operations = keyed.map(one => (isEchoed(one) ? { ...one, output: one.input } : one));
       const events = operations.flatMap(operation => {
         const { process, f, key, input, call, id, outcome, returnTime } = operation;
         const end = outcome === 'info' ? returnTime / 1e6 : operation.return;

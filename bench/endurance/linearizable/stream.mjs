@@ -21,7 +21,8 @@ export function streamJudge({ program, model }) {
      */
     judge({ operations, first, way }) {
       const options = ways[way % ways.length];
-      const stream = new LinearizabilityStream(model, options);
+      // The definition takes every number that answers an append for an offset.
+      const stream = new LinearizabilityStream({ ...model, mayEcho: undefined }, options);
       for (const event of eventsOf(operations)) {
         const alarm = stream.add(event);
         if (alarm === null && options.interval === 1 && event.index === first)

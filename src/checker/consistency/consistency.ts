@@ -13,6 +13,7 @@ import type { Model } from '../../model/model.ts';
 import type { Budget, CheckResult, RefutedKeys, Stats } from '../checker.ts';
 import { type Counterexample, counterexample, type Refuted, type Rules } from '../counterexample/counterexample.ts';
 import { orderFault } from '../counterexample/replay.ts';
+import { asMeant } from '../parts/as-meant.ts';
 import { type Part, partsOf } from '../parts/parts.ts';
 import {
   algorithmWords,
@@ -60,7 +61,8 @@ const minimiseMs = 3_000;
 const explainMs = 3_000;
 const mostExplained = 200;
 
-export function judgeKeys<R>(model: Model, history: History, consistency: Consistency<R>, means: Means): CheckResult {
+export function judgeKeys<R>(model: Model, recorded: History, consistency: Consistency<R>, means: Means): CheckResult {
+  const history = asMeant(model, recorded);
   const { name: checker, precedence } = consistency;
   const parts = partsOf(model, history.operations);
   const work = workOf(model, consistency, { ...means, parts });

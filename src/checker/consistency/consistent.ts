@@ -17,7 +17,6 @@ import { guarantee } from '../guarantees/guarantees.ts';
 import { isGuarantee } from '../guarantees/rules.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
 import { crew } from '../linearizable/threads/crew.ts';
-import { asMeant } from '../parts/as-meant.ts';
 import { sequential } from '../sequential/sequential.ts';
 import { isolation } from '../transactions/isolation.ts';
 import type { Level } from '../transactions/levels.ts';
@@ -56,7 +55,7 @@ export function consistent(
           if (isGuarantee(name)) return guarantee(name, data, beginning);
           return name === 'linearizable' ? linearizable(beginning, { crew, bail }) : sequential(beginning);
         });
-      return strongest(checkers, asMeant(data, history, beginning.initial), budget);
+      return strongest(checkers, history, budget);
     },
   };
 }

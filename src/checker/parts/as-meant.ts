@@ -1,50 +1,41 @@
 /**
- * What only the whole history shows about its operations, before they are judged one by one.
+ * What only the whole history shows about its operations, before they are judged one by one: whether answers just repeat their
+ * arguments (`mayEcho` of the model), and whether sums stay exact (`amountOf`).
  *
- * Appends to a log may be answered with their own entry, as in Jepsen. One `append 1 -> 1` may tell an offset just as well, so the
- * answers are offsets if any of them differs from its entry. And a counter must not grow beyond the numbers that are exact.
- *
- * How it can mislead: real offsets that all equal their entries are not judged.
+ * How it can mislead: real offsets of a log that all equal their entries are not judged.
  */
-import { groupBy } from '../../base/group-by.ts';
-import { addsExactly } from '../../base/sum.ts';
+import type { Key } from '../../base/names.ts';
 import { absent, ColumnOperations, columnsOf } from '../../history/columns/columns.ts';
 import { allocate } from '../../history/columns/memory.ts';
 import type { History } from '../../history/history.ts';
-import { changeOf, counter } from '../../model/counter.ts';
-import { log, tellsOffset } from '../../model/log.ts';
 import type { Model } from '../../model/model.ts';
+import { sameValue } from '../../model/value.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 
-export function asMeant(model: Model, history: History, initial?: unknown): History {
-  if (model === counter) requireExactSums(history, Number(initial ?? 0));
-  return model === log ? withoutEchoes(history) : history;
+export function asMeant(model: Model, history: History): History {
+  requireExactSums(model, history);
+  return model.mayEcho ? withoutEchoes(model, history) : history;
 }
 
-export function requireExactSums({ operations }: History, initial = 0): void {
-  // Most histories have no large number at all, which the table of their values shows at once.
-  const limit = (Number.MAX_SAFE_INTEGER - Math.abs(initial)) / operations.length;
-  const isLarge = (value: unknown): boolean => typeof value === 'number' && Math.abs(value) > limit;
-  if (!isLarge(1) && !columnsOf(operations).values.some(isLarge)) return;
-  const changes = [...operations].filter(({ f, outcome }) => f !== 'read' && outcome !== 'fail');
-  const huge = [...groupBy(changes, ({ key }) => key).values()].find(
-    own => !addsExactly([initial, ...own.map(changeOf)].filter(Number.isInteger)),
-  );
-  if (!huge) return;
-  throw new UnsupportedOperation(
-    'the initial value and the changes of the counter together pass 2^53, so their sums may not be exact',
-    {
-      event: huge.at(-1)!.call,
-      hint: 'use smaller numbers',
-    },
-  );
+export function requireExactSums(model: Model, { operations }: History): void {
+  if (!model.amountOf) return;
+  const sums = new Map<Key | null, number>();
+  for (const operation of operations) {
+    const amount = Math.abs(model.amountOf(operation));
+    if (operation.outcome === 'fail' || !Number.isInteger(amount)) continue;
+    const sum = (sums.get(operation.key) ?? Math.abs(Number(model.initial))) + amount;
+    sums.set(operation.key, sum);
+    if (sum <= Number.MAX_SAFE_INTEGER) continue;
+    const message = `the initial value and the changes of the ${model.name} together pass 2^53, so their sums may not be exact`;
+    throw new UnsupportedOperation(message, { event: operation.call, hint: 'use smaller numbers' });
+  }
 }
 
-function withoutEchoes(history: History): History {
+function withoutEchoes(model: Model, history: History): History {
   const echoes: number[] = [];
   for (const operation of history.operations) {
-    if (!tellsOffset(operation)) continue;
-    if (operation.output !== operation.input) return history;
+    if (!model.mayEcho?.(operation)) continue;
+    if (!sameValue(operation.input, operation.output)) return history;
     echoes.push(operation.id);
   }
   if (echoes.length === 0) return history;

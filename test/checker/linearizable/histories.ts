@@ -301,8 +301,15 @@ export function samples(kind: Kind, mostOperations: number): fc.Arbitrary<Sample
   const numbers = (maxLength: number) => fc.array(fc.nat(0xffff), { maxLength, size: 'max' }).map(tapeOf);
   return fc.tuple(fc.boolean(), numbers(mostOperations * 16), numbers(12)).map(([spoil, tape, spoiler]) => {
     const operations = simulate(kind, tape, mostOperations);
-    return { operations, genuine: !(spoil && spoilSome(kind, spoiler, operations)) };
+    const genuine = !(spoil && spoilSome(kind, spoiler, operations));
+    return { operations: operations.map(withoutEcho), genuine };
   });
+}
+
+/** An offset that equals its entry is left out: what it means depends on the whole history, which `answers.test.ts` tests. */
+export function withoutEcho(operation: Operation): Operation {
+  const { f, input, output } = operation;
+  return f === 'append' && input === output ? { ...operation, output: undefined } : operation;
 }
 
 function tapeOf(numbers: readonly number[]): Tape {

@@ -21,6 +21,7 @@ import { countWhile } from '../../../base/bisect.ts';
 import { type CompletionEvent, isRefusal } from '../../../history/event.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isRead, type Model } from '../../../model/model.ts';
+import { sameValue } from '../../../model/value.ts';
 import { isJudged } from '../../parts/classify.ts';
 import { Infos } from '../configuration/infos.ts';
 import { Transitions } from '../configuration/transitions.ts';
@@ -108,7 +109,10 @@ export class KeyStream {
   }
 
   ended(operation: TrackedOperation, { type, value, index, time }: CompletionEvent): void {
-    operation.ended = endedAs(operation.asked, { type, value, index, time });
+    const ended = endedAs(operation.asked, { type, value, index, time });
+    // Only the whole history shows whether such an answer says anything.
+    const isEcho = this.model.mayEcho?.(ended) && sameValue(ended.input, ended.output);
+    operation.ended = isEcho ? { ...ended, output: undefined } : ended;
     operation.end = index;
     this.changed = true;
     if (type === 'info') {

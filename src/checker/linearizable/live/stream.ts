@@ -6,7 +6,7 @@
  * key without open operations, only the possible states are kept, and the `info` operations that may still take effect.
  *
  * How it can mislead: no alarm does not mean that the history is valid. A key that needs too many configurations is
- * given up (`givenUp`), and an operation that the model does not know stops the whole check (`stopped`).
+ * given up (`givenUp`), and an operation that the model cannot judge stops the whole check (`stopped`).
  */
 import { present } from '../../../base/assert.ts';
 import type { Key, ProcessId } from '../../../base/names.ts';
@@ -66,6 +66,8 @@ export class LinearizabilityStream {
   private readonly fewKeys: number;
   private keyLimit: number;
   private operations = 0;
+  /** Of all keys, without their signs. */
+  private amounts = 0;
   private unchecked = 0;
   private alarm: Alarm | null = null;
 
@@ -127,6 +129,7 @@ export class LinearizabilityStream {
 
   private call(event: InvokeEvent): void {
     const asked = askedBy(event, this.operations++);
+    this.amounts += Math.abs(this.model.amountOf?.(asked) ?? 0);
     this.stopped = this.hindranceOf(asked);
     if (this.stopped !== null) return;
     const key = keyOf(this.model, asked);
@@ -140,7 +143,9 @@ export class LinearizabilityStream {
     this.open.delete(event.process);
     if (stream === null || operation === null || this.givenUp.has(key)) return;
     stream.ended(operation, event);
-    this.touched.set(stream, key);
+    this.stopped = this.hindranceOf(present(operation.ended));
+    if (this.stopped === null) this.touched.set(stream, key);
+    else this.touched.delete(stream);
   }
 
   private streamOf(key: Key | null): KeyStream {
@@ -172,7 +177,10 @@ export class LinearizabilityStream {
     const { name } = this.model;
     if (!this.functions.has(operation.f)) return `the model ${name} does not know the operation "${operation.f}"`;
     const malformed = this.model.malformed?.(operation) ?? null;
-    return malformed === null ? null : `operation #${operation.id} (${operation.f}) is malformed: ${malformed}`;
+    if (malformed !== null) return `operation #${operation.id} (${operation.f}) is malformed: ${malformed}`;
+    return this.amounts > Number.MAX_SAFE_INTEGER
+      ? 'the amounts together pass 2^53, so their sums may not be exact'
+      : null;
   }
 
   private alarmOf(key: Key | null, { end, ended, asked }: TrackedOperation, isFirst: boolean): Alarm {

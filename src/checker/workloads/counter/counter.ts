@@ -15,6 +15,7 @@ import { sum } from '../../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
+import { counter as model } from '../../../model/counter.ts';
 import type { Budget, Checker, CheckResult } from '../../checker.ts';
 import { wrongAnswer } from '../../findings/answers.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
@@ -53,7 +54,7 @@ interface Addition {
 
 function check(history: History, budget: Budget): CheckResult {
   requireShape(history, { checker: 'counter', functions: ['add', 'read'], looks: ['read'] });
-  requireExactSums(history);
+  requireExactSums(model, history);
   const findings = createFindings('counter', kinds);
   const additions: Addition[] = [];
   const reads: Operation<unknown, number>[] = [];

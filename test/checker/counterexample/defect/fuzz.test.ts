@@ -11,7 +11,7 @@ import type { Operation } from '../../../../src/history/operation.ts';
 import { modelByName } from '../../../../src/model/catalogue.ts';
 import { keyOf, type Model } from '../../../../src/model/model.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
-import { historyKinds, samples } from '../../linearizable/histories.ts';
+import { historyKinds, samples, withoutEcho } from '../../linearizable/histories.ts';
 import { judged, type Written, written } from '../../linearizable/operations.ts';
 import { explainable } from '../../linearizable/oracle.ts';
 
@@ -108,7 +108,8 @@ describe('the operations that a counterexample cites are impossible by themselve
   ];
   test.each([...wild, ['counter', counter] as const])('%s', { timeout: 3 * hours }, (name, steps) => {
     const model = modelByName(name);
-    const property = fc.property(historyOf(steps), operations => {
+    const property = fc.property(historyOf(steps), drawn => {
+      const operations = drawn.map(withoutEcho);
       const result = judged(name, operations);
       if (result.validity !== 'invalid') return;
       const [{ explanation, operations: ids }] = result.anomalies;

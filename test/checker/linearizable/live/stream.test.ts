@@ -69,6 +69,28 @@ describe('an alarm is raised', () => {
 });
 
 describe('no alarm is raised', () => {
+  test('when an append to a log is answered with its own number, which need not be an offset', () => {
+    const append = (input: number, output: number, at: number): Written => ({
+      f: 'append',
+      input,
+      output,
+      at: [at, at + 1],
+    });
+    expect(heard('log', [append(5, 5, 0), append(7, 7, 2), read([5, 7], 4, 5)])).toBe('nothing');
+    expect(heard('log', [append(5, 5, 0), read([], 2, 3)])).toBe('event 3: read -> [] (#1, event 3)');
+    expect(heard('log', [append(5, 5, 0), append(7, 0, 2)])).toBe('event 3: append 7 -> 0 (#1, event 3)');
+  });
+
+  test('when an answer is malformed, for which the whole history is refused', () => {
+    expect(heard('log', [{ f: 'append', input: 'a', output: 'OK', at: [0, 1] }])).toBe('nothing');
+  });
+
+  test('when the sums of a counter are not exact', () => {
+    const most = Number.MAX_SAFE_INTEGER;
+    const adds = [most, 2, -most].map((input, at): Written => ({ f: 'add', input, at: [2 * at, 2 * at + 1] }));
+    expect(heard('counter', [...adds, read(2, 6, 7)])).toBe('nothing');
+  });
+
   test('when a write that changes nothing may have hidden another write', () => {
     // write 9, write 1, cas 1 to 2, read 2.
     const list = [write(1, 0, 1), write(1, 2, 9), write(9, 3, 8), cas(1, 2, 4, 5), read(2, 10, 11)];
