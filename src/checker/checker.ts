@@ -92,8 +92,8 @@ export type Witness = readonly { readonly key: Key | null; readonly order: Int32
 /** What no order explains, where a checker judges each key by itself. */
 export interface RefutedKeys {
   readonly keys: readonly (Key | null)[];
-  /** `value`: a key holds a single value, on which `read`, `write` and `cas` work. `elements`: it holds a set or a log. */
-  readonly holds: 'value' | 'elements' | 'other';
+  /** `value`: a single one, for `read`, `write` and `cas`. `elements`: a set or a log. `items`: a queue, a stack or a bag. */
+  readonly holds: 'value' | 'elements' | 'text' | 'items' | 'other';
   /** What each key held at first. @default nothing */
   readonly initial?: unknown;
 }

@@ -15,7 +15,7 @@ import { type Violation, violations } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
 import { anomalyCase } from './anomaly-case.ts';
 import { type ErrorGroup, errorGroups } from './errors.ts';
-import type { Case, Finding, FoundCase } from './finding.ts';
+import type { Case, Finding, FoundCase, Refusal } from './finding.ts';
 import { lostWrites } from './missed-writes.ts';
 import { phantomCases } from './phantoms.ts';
 import { valueCases } from './registers/registers.ts';
@@ -32,8 +32,6 @@ export interface Diagnosis {
 
 const mostCases = 100;
 
-type Refusal = Extract<CheckResult, { readonly validity: 'invalid' }>;
-
 interface CheckedCase extends FoundCase {
   readonly checker: string;
 }
@@ -44,7 +42,7 @@ export function diagnose(history: History, results: readonly CheckResult[]): Dia
     refusals.flatMap(result => casesFor(result).map(each => ({ ...each, checker: result.checker })));
   const named = ofAll(result => casesIn(history, result));
   const isLossKnown = named.some(({ violation }) => violation === 'lost-write');
-  const found = isLossKnown ? named : [...named, ...ofAll(({ anomalies }) => lostWrites(history, anomalies[0]))];
+  const found = isLossKnown ? named : [...named, ...ofAll(result => lostWrites(history, result))];
   const byViolation = groupBy(found, ({ violation }) => violation);
   return {
     findings: violations.flatMap(({ name: violation, title: usual }) => {
@@ -126,10 +124,11 @@ export function citedInDiagnosis({ findings }: Pick<Diagnosis, 'findings'>): rea
   return findings.flatMap(({ cases }) => cases.flatMap(({ operations }) => operations.map(({ id }) => id)));
 }
 
-function casesIn(history: History, { anomalies, refuted }: Refusal): readonly FoundCase[] {
-  const ofValues = refuted?.holds === 'value' ? valueCases(history, refuted) : [];
+function casesIn(history: History, { checker, anomalies, refuted }: Refusal): readonly FoundCase[] {
+  const byTime = checker === 'linearizable' ? refuted : undefined;
+  const ofValues = byTime?.holds === 'value' ? valueCases(history, byTime) : [];
   const explained = new Set(ofValues.map(({ key }) => key));
   const others = anomalies.filter(anomaly => !explained.has(anomaly.key));
-  const hidden = refuted?.holds === 'elements' ? phantomCases(history, refuted, anomalies) : [];
+  const hidden = byTime?.holds === 'elements' ? phantomCases(history, byTime, anomalies) : [];
   return [...ofValues, ...others.map(anomaly => anomalyCase(history, anomaly, refuted?.initial)), ...hidden];
 }

@@ -2,6 +2,7 @@
  * What a diagnosis consists of: findings, and cases of each.
  */
 import type { Key } from '../base/names.ts';
+import type { CheckResult } from '../checker/checker.ts';
 import type { Violation } from '../checker/violations.ts';
 
 /** One kind of violation, wherever it was seen in the run. */
@@ -82,3 +83,5 @@ export interface FoundCase extends Case {
   /** The title for readers, where the usual one would say more than this case proves. The signature stays. */
   readonly shownAs?: string | undefined;
 }
+
+export type Refusal = Extract<CheckResult, { readonly validity: 'invalid' }>;

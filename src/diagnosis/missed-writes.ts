@@ -6,14 +6,13 @@
  */
 import { groupBy } from '../base/group-by.ts';
 import { enumerate, showValue } from '../base/text.ts';
-import type { Anomaly } from '../checker/checker.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
 import { atNode, showKey } from '../checker/findings/words.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { sameValue, valueKey } from '../model/value.ts';
 import { causesOf } from './causes.ts';
-import type { FoundCase } from './finding.ts';
+import type { FoundCase, Refusal } from './finding.ts';
 import { rivalLeaders } from './leaders.ts';
 import { adding, holder, isAnswer, isEmpty, isWrite, type Step, stepsOf, stepsOn } from './steps.ts';
 import { at, duringFault, faultAfter, node, notFoundLater } from './words.ts';
@@ -73,17 +72,17 @@ function shows(step: Step, change: Step): boolean | null {
   return f === 'contains' && outcome === 'ok' && sameValue(input, change.value) ? output === isAdded : null;
 }
 
-/** For each key, the first acknowledged write that is gone. `anomaly`: one that shows which data was judged. */
-export function lostWrites(history: History, anomaly: Anomaly): readonly FoundCase[] {
-  const isOfItems = /^(linearizable|sequential):(queue|stack|bag):/.test(anomaly.signature);
-  if (!isOfItems && !/^(isolation|(linearizable|sequential):(set|log|kv)):/.test(anomaly.signature)) return [];
+/** For each key, the first acknowledged write that is gone. */
+export function lostWrites(history: History, { checker, refuted }: Refusal): readonly FoundCase[] {
+  const holds = refuted?.holds ?? 'other';
+  if (checker !== 'isolation' && (holds === 'value' || holds === 'other')) return [];
   const answers = lastAnswers(history, last => last.node !== null).flatMap(stepsOf);
   const finals = groupBy(answers.filter(isAnswer), ({ key }) => key);
   const steps = Array.from(history.operations, stepsOf).flat();
   return [...groupBy(steps, ({ key }) => key)].flatMap(([key, own]) => {
     const ends = finals.size === 0 ? null : (finals.get(key) ?? []);
     if (ends && history.header.nodes.some(name => ends.every(({ operation }) => operation.node !== name))) return [];
-    const loss = isOfItems ? neverTaken(own, ends) : ends ? goneInTheEnd(own, ends) : displaced(own);
+    const loss = holds === 'items' ? neverTaken(own, ends) : ends ? goneInTheEnd(own, ends) : displaced(own);
     return loss ? [lostCase(history, loss)] : [];
   });
 }

@@ -5,6 +5,8 @@ import { expect, test } from 'vitest';
 import { defaultBudget } from '../../src/checker/checker.ts';
 import { consistent } from '../../src/checker/consistency/consistent.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
+import { log } from '../../src/model/log.ts';
+import type { Model } from '../../src/model/model.ts';
 import { history } from '../history/build.ts';
 
 const [stale, unclear, lost] = ['Stale reads', 'Stale reads or lost writes', 'Acknowledged writes were lost'];
@@ -12,7 +14,7 @@ const order = 'Wrong order';
 const phantom = 'A read returned something that nobody had written';
 
 /** `steps`: `request -> answer` on key x, each by a new process, or events of p0; between them `;`. No client has a node. */
-function worst(model: string, steps: string, initial?: unknown) {
+function worst(model: string | Model, steps: string, initial?: unknown) {
   const events = steps.split('; ').map((step, at) => {
     if (step.startsWith('p0')) return step;
     const [, f, input = '', answer = f === 'txn' ? input : ''] = /^(\w+)(?: ([^- ]+))?(?: -> (.*))?$/.exec(step) ?? [];
@@ -53,6 +55,11 @@ test('an entry in whose place a log has another one is lost', () => {
       '#2 read it as entry 1, but the last read (#4) has 3 in its place: the list went on without 2.',
     ],
   });
+});
+
+test('a model of the user is not taken for ours because it has the same name', () => {
+  const steps = 'append 1; append 2; read -> [1,2]; append 3; read -> [1,3]';
+  expect(worst({ ...log }, steps).title).toBe(worst({ ...log, name: 'own' }, steps).title);
 });
 
 test('a read that was only late does not hide a write that the last read lacks', () => {

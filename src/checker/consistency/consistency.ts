@@ -9,10 +9,12 @@ import { assert, present } from '../../base/assert.ts';
 import { countOf } from '../../base/text.ts';
 import { type Clock, nanosPerMs } from '../../base/time.ts';
 import type { History } from '../../history/history.ts';
+import { beginningOf } from '../../model/beginning.ts';
 import type { Model } from '../../model/model.ts';
-import type { Budget, CheckResult, RefutedKeys, Stats } from '../checker.ts';
+import type { Budget, CheckResult, Stats } from '../checker.ts';
 import { type Counterexample, counterexample, type Refuted, type Rules } from '../counterexample/counterexample.ts';
 import { orderFault } from '../counterexample/replay.ts';
+import { knownOf } from '../linearizable/known-models.ts';
 import { asMeant } from '../parts/as-meant.ts';
 import { type Part, partsOf } from '../parts/parts.ts';
 import {
@@ -41,8 +43,6 @@ export interface Consistency<R> extends Rules {
   readonly beginnings: (refuted: R) => Refuted['beginnings'];
   /** Shares the keys out among threads. Null when that is not worth it. */
   readonly crew?: ((history: History, work: DecideOptions<KeySearch & R>) => Decided<R> | null) | undefined;
-  /** What a key of the model holds. */
-  readonly holds: RefutedKeys['holds'];
   readonly initial?: unknown;
   /** Replaces the counterexample by a single sentence. */
   readonly briefly?: (part: Part, refuted: R) => Counterexample;
@@ -114,7 +114,8 @@ function invalid<R>(
   consistency: Consistency<R>,
   { decided, clock, stats }: { readonly decided: Decided<R>; readonly clock: Clock; readonly stats: Stats },
 ): CheckResult {
-  const { name, precedence, beginnings, briefly, holds, initial } = consistency;
+  const { name, precedence, beginnings, briefly, initial } = consistency;
+  const { holds = 'other' } = knownOf(beginningOf(model)?.model ?? model);
   const adjective = { 'real-time': 'linearizable', 'process-order': 'sequentially consistent' }[precedence];
   const explainUntil = clock.now() + explainMs * nanosPerMs;
   const found: Counterexample[] = [];

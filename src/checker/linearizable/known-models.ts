@@ -43,7 +43,7 @@ interface Knowledge {
   readonly monitor?: Monitor;
   /** Finds violations of linearizability that a sentence can prove. It allows for another beginning, which `monitor` never does. */
   readonly defect?: FindDefect;
-  /** What the state is. */
+  /** What the state is. The diagnosis goes by it. */
   readonly holds?: Exclude<RefutedKeys['holds'], 'other'>;
 }
 
@@ -51,16 +51,16 @@ const known: ReadonlyMap<Model, Knowledge> = new Map<Model, Knowledge>([
   [register, { monitor: registerMonitor, defect: valueDefect, holds: 'value' }],
   [casRegister, { monitor: casRegisterMonitor, defect: valueDefect, holds: 'value' }],
   [set, { monitor: setMonitor, defect: elementDefect, holds: 'elements' }],
-  [queue, { monitor: queueMonitor, defect: itemDefect }],
-  [stack, { monitor: stackMonitor, defect: itemDefect }],
+  [queue, { monitor: queueMonitor, defect: itemDefect, holds: 'items' }],
+  [stack, { monitor: stackMonitor, defect: itemDefect, holds: 'items' }],
   [priorityQueue, { monitor: priorityQueueMonitor }],
-  [bag, { monitor: bagMonitor, defect: bagDefect }],
+  [bag, { monitor: bagMonitor, defect: bagDefect, holds: 'items' }],
   [log, { monitor: logMonitor, defect: entryDefect, holds: 'elements' }],
   [counter, { monitor: counterMonitor, defect: amountDefect }],
   [mutex, { monitor: mutexMonitor, defect: lockDefect }],
   [fencedMutex, { monitor: fencedMutexMonitor }],
   [semaphore, { monitor: semaphoreMonitor }],
-  [kv, { defect: textDefect }],
+  [kv, { defect: textDefect, holds: 'text' }],
 ]);
 
 export function knownOf(model: Model): Knowledge {

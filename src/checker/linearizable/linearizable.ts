@@ -53,11 +53,10 @@ export function linearizable(model: Model, options: LinearizableOptions = {}): C
 
 export function linearizability(model: Model): Consistency<Refuted> {
   const { model: origin, value: initial } = beginningOf(model) ?? { model, value: undefined };
-  const { holds = 'other', defect: find } = knownOf(origin);
+  const find = knownOf(origin).defect;
   return {
     name: 'linearizable',
     precedence: 'real-time',
-    holds,
     initial,
     begin: subhistory => new Decision(model, subhistory),
     search(operations, starts) {

@@ -32,7 +32,6 @@ function sequentialConsistency(model: Model): Consistency<Decision> {
   return {
     name: 'sequential',
     precedence: 'process-order',
-    holds: 'other',
     begin: subhistory => new Decision(model, subhistory),
     search: operations => new Decision(model, subhistoryOf(model, operations)),
     beginnings: ({ subhistory }) => [() => ({ operations: judgedOperations(subhistory), from: 'initial' })],
