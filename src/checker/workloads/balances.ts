@@ -9,11 +9,11 @@ import { isJsonObject } from '../../base/json-object.ts';
 import { addsExactly, sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
-import { sameValue, valueKey } from '../../model/value.ts';
+import { valueKey } from '../../model/value.ts';
 import type { Finding } from '../findings/findings.ts';
 import { atNode, leftOut } from '../findings/words.ts';
-import { subsetSums } from './counter/subset-sums.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
+import { subsetSums } from './counter/subset-sums.ts';
 
 /** One half of a transfer. */
 interface Booking {
@@ -56,11 +56,15 @@ export function cancelOut(bookings: Bookings): boolean {
   return [...bookings.values()].every(own => netOf(own.filter(({ transfer }) => transfer.outcome === 'ok')) === 0);
 }
 
-/** Of accounts that began with nothing. `finals`: reads that all return the same balances for the accounts that they name. */
-export function impossibleBalance(bookings: Bookings, finals: readonly Operation[]): Finding | null {
-  const { input: accounts, output: balances } = finals[0] ?? {};
-  if (!Array.isArray(accounts) || !Array.isArray(balances)) return null;
-  if (!finals.every(({ input, output }) => sameValue([input, output], [accounts, balances]))) return null;
+/** What the final reads agree on. */
+export interface End {
+  readonly finals: readonly Operation[];
+  readonly accounts: readonly unknown[];
+  readonly balances: readonly unknown[];
+}
+
+/** Of accounts that began with nothing. */
+export function impossibleBalance(bookings: Bookings, { finals, accounts, balances }: End): Finding | null {
   const asking = Math.min(...finals.map(({ call }) => call));
   for (const [place, account] of accounts.entries()) {
     const own = bookings.get(valueKey(account)) ?? [];

@@ -5,7 +5,7 @@
  * A store that forgets whole transfers keeps the total. Any read may be a stale snapshot, so only the final reads of the workload `bank`
  * prove a loss (`balances.ts`). Elsewhere a last read that shows no trace of the transfers only keeps the history from passing.
  *
- * How it can mislead: without final reads, a store that forgets some transfers passes.
+ * How it can mislead: without final reads, a store that forgets some transfers passes. The summary says so.
  */
 import { isJsonObject } from '../../base/json-object.ts';
 import { addsExactly, sum } from '../../base/sum.ts';
@@ -20,7 +20,7 @@ import { lastAnswers } from '../convergence/final-reads.ts';
 import { createFindings, type Finding } from '../findings/findings.ts';
 import { atNode } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
-import { bookingsOf, cancelOut, impossibleBalance } from './balances.ts';
+import { bookingsOf, cancelOut, type End, impossibleBalance } from './balances.ts';
 import { requireShape } from './shape.ts';
 
 const kinds = {
@@ -31,7 +31,8 @@ const kinds = {
 
 export const bank: Checker = {
   name: 'bank',
-  summary: 'the balances of all accounts have the same total in every read, and no transfer is missing in the end',
+  summary:
+    'the balances of all accounts have the same total in every read, and in a run no transfer is missing in the end',
   anomalies: Object.keys(kinds),
   check,
 };
@@ -69,15 +70,8 @@ function check(history: History): CheckResult {
   for (const statement of statements.filter(isWrong))
     findings.add('wrong-total', wrongTotal(statement, { earlier, mended }));
   const bookings = bookingsOf(transfers);
-  const impossible =
-    bookings &&
-    beginsEmpty &&
-    mended &&
-    showEnd(history, finals) &&
-    impossibleBalance(
-      bookings,
-      finals.map(({ read }) => read),
-    );
+  const end = bookings && beginsEmpty && mended && endOf(history, finals);
+  const impossible = end && impossibleBalance(bookings, end);
   if (impossible) findings.add('impossible-balance', impossible);
   const [reads, changed] = [statements.length, transfers.filter(({ outcome }) => outcome === 'ok').length];
   const isAsAtFirst = ({ read: { output } }: Statement): boolean =>
@@ -88,18 +82,24 @@ function check(history: History): CheckResult {
     : null;
   const single =
     reads === 1 && !beginsEmpty ? 'the accounts were read only once, so there is no total to compare with' : null;
+  const limit = end ? '' : '; only totals were checked, so lost transfers may have gone unnoticed';
   return findings.result({
     stats: { reads, transfers: changed },
-    summary: `${countOf(reads, 'read')} of all accounts after ${countOf(changed, 'transfer')}, and the total is always ${first?.total}`,
+    summary: `${countOf(reads, 'read')} of all accounts after ${countOf(changed, 'transfer')}, and the total is always ${first?.total}${limit}`,
     missing:
       reads === 0 || changed === 0 ? 'no transfer succeeded, or nobody read the accounts' : (single ?? traceless),
   });
 }
 
-/** Whether the final reads must show every transfer: all replicas have answered, and no backup was restored. */
-function showEnd(history: History, finals: readonly Statement[]): boolean {
-  const haveAll = history.header.nodes.every(node => finals.some(({ read }) => read.node === node));
-  return haveAll && history.truncated === null && rollbacksIn(history).length === 0;
+/** Null unless the final reads must show every transfer: all replicas have answered alike, and no backup was restored. */
+function endOf(history: History, statements: readonly Statement[]): End | null {
+  const finals = statements.map(({ read }) => read);
+  const { input: accounts, output: balances } = finals[0] ?? {};
+  if (!Array.isArray(accounts) || !Array.isArray(balances)) return null;
+  if (!finals.every(({ input, output }) => sameValue([input, output], [accounts, balances]))) return null;
+  const haveAll = history.header.nodes.every(name => finals.some(({ node }) => node === name));
+  const isWhole = history.truncated === null && rollbacksIn(history).length === 0;
+  return haveAll && isWhole ? { finals, accounts, balances } : null;
 }
 
 /** Null unless the answer has whole numbers: in a list, or by account. */

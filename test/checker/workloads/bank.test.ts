@@ -14,6 +14,8 @@ function judged(text: string) {
   return [result.summary, ...(result.validity === 'invalid' ? result.anomalies.map(each => each.explanation) : [])];
 }
 
+const onlyTotals = '; only totals were checked, so lost transfers may have gone unnoticed';
+
 const transfer = `
   p0@n1 invoke transfer - [0,1,5]
   p0 ok
@@ -25,7 +27,7 @@ test('every read must see the same total, also one that sees no transfer at all'
     p1 ok ${balances}
   `;
   expect(judged(transfer + read('[0,0,0]') + read('[-5,5,0]'))).toEqual([
-    '2 reads of all accounts after 1 transfer, and the total is always 0',
+    `2 reads of all accounts after 1 transfer, and the total is always 0${onlyTotals}`,
   ]);
   expect(judged(transfer + read('[-5,0,0]') + read('[-5,"5",0]'))).toEqual([
     '1 wrong total and 1 malformed answer',
@@ -45,7 +47,7 @@ test('a read must return every account that it names', () => {
   ]);
 });
 
-test('the bank of another tool keeps the total of its first read, in a list or by account', () => {
+test('the bank of another tool keeps its total, in a list or by account', () => {
   const told = (...outputs: readonly unknown[]) => {
     const story = new Story('').run(null, 'transfer');
     for (const output of outputs) story.run(null, 'read', { output });
@@ -54,7 +56,7 @@ test('the bank of another tool keeps the total of its first read, in a list or b
   expect(
     [told([50, 50], { a: 45, b: 55 }), told([50, 50], [45, 50]), told([-5, 5], []), told([50, 50])].flat(),
   ).toEqual([
-    '2 reads of all accounts after 1 transfer, and the total is always 100',
+    `2 reads of all accounts after 1 transfer, and the total is always 100${onlyTotals}`,
     '#2 returned the balances [45,50]. They add up to 95, although #1 found a total of 100, which no transfer changes.',
     '#2 returned the balances [], although #1 had found 2 accounts.',
     'the accounts were read only once, so there is no total to compare with',
@@ -124,6 +126,16 @@ test.each([
   ['n1 [50,50]; ok [0,1,5]; n1 [45,50]; n1 [45,55]', 'Read skew'],
 ])('without final reads, forgotten transfers neither pass nor fail: %s', (steps, title) => {
   expect(titles(bankOf(steps).foreign())).toBe(title);
+});
+
+test('a pass says so unless the balances were compared with the transfers', () => {
+  const isOfTotals = (seen: ReturnType<Story['history']>) => verdictOf(bank, seen).summary.endsWith(onlyTotals);
+  expect([
+    isOfTotals(bankOf('n1 [50,50]; ok [0,1,5]; ok [0,1,2]; n1 [45,55]').foreign()),
+    isOfTotals(bankOf('ok [0,1,5]; final; n1 [-5,5]').history()),
+    isOfTotals(bankOf('ok [0,1,5]; final; n1 [-5,5]; n2 [0,0]').history()),
+    isOfTotals(bankOf('ok [0,1,5]; final; n1 [-5,5]; n2 [-5,5]').history()),
+  ]).toEqual([true, true, true, false]);
 });
 
 test('an impossible balance is shown with the transfers of its account, or with their number', () => {
