@@ -1,12 +1,13 @@
 /**
  * The balances of all accounts have the same total, whoever reads them and whenever: a transfer changes two of them and not their sum.
- * In the workload `bank` that is 0, elsewhere the total of the first read.
+ * In the workload `bank` that is 0, elsewhere that of the reads before the first transfer, or else that of most reads.
  *
  * A store that forgets whole transfers keeps the total. Any read may be a stale snapshot, so only the final reads of the workload `bank`
  * prove a loss (`balances.ts`). Elsewhere a last read that shows no trace of the transfers only keeps the history from passing.
  *
  * How it can mislead: without final reads, a store that forgets some transfers passes. The summary says so.
  */
+import { groupBy } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { addsExactly, sum } from '../../base/sum.ts';
 import { countOf, showValue } from '../../base/text.ts';
@@ -62,13 +63,13 @@ function check(history: History): CheckResult {
     else if (statement !== null) statements.push(statement);
   }
   const [first = null, last = null] = [statements[0], statements.at(-1)];
-  const earlier = beginsEmpty ? null : first;
-  const isWrong = ({ total }: Statement): boolean => total !== (earlier?.total ?? 0);
+  const right = beginsEmpty ? null : firstRight(statements, transfers);
+  const isWrong = ({ total }: Statement): boolean => total !== (right?.total ?? 0);
   const finalIds = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ id }) => id));
   const finals = statements.filter(({ read }) => finalIds.has(read.id));
   const mended = last !== null && ![...finals, last].some(isWrong) ? last : null;
   for (const statement of statements.filter(isWrong))
-    findings.add('wrong-total', wrongTotal(statement, { earlier, mended }));
+    findings.add('wrong-total', wrongTotal(statement, { right, mended }));
   const bookings = bookingsOf(transfers);
   const end = bookings && beginsEmpty && mended && endOf(history, finals);
   const impossible = end && impossibleBalance(bookings, end);
@@ -89,6 +90,13 @@ function check(history: History): CheckResult {
     missing:
       reads === 0 || changed === 0 ? 'no transfer succeeded, or nobody read the accounts' : (single ?? traceless),
   });
+}
+
+/** The first read with the total that counts as right. A read that no transfer can have torn outweighs any number of others. */
+function firstRight(statements: readonly Statement[], transfers: readonly Operation[]): Statement | null {
+  const undisturbed = statements.filter(({ read }) => read.return < (transfers[0]?.call ?? Infinity));
+  const byTotal = groupBy(undisturbed.length > 0 ? undisturbed : statements, ({ total }) => total);
+  return [...byTotal.values()].toSorted((one, other) => other.length - one.length)[0]?.[0] ?? null;
 }
 
 /** Null unless the final reads must show every transfer: all replicas have answered alike, and no backup was restored. */
@@ -132,14 +140,15 @@ function otherAccounts({ read, accounts }: Statement, first: Statement | null): 
 /** `mended`: the last read, if the total is right in the end. */
 function wrongTotal(
   { read, total }: Statement,
-  { earlier, mended }: Readonly<Record<'earlier' | 'mended', Statement | null>>,
+  { right, mended }: Readonly<Record<'right' | 'mended', Statement | null>>,
 ): Finding {
   const rule =
-    earlier === null
+    right === null
       ? 'every transfer leaves the total at 0'
-      : `${atNode(earlier.read)} found a total of ${earlier.total}, which no transfer changes`;
-  const wrong = finding(read, `. They add up to ${total}, although ${rule}.`, earlier);
-  if (mended === null || mended.read.call < read.return) return wrong;
+      : `${atNode(right.read)} found a total of ${right.total}, which no transfer changes`;
+  const wrong = finding(read, `. They add up to ${total}, although ${rule}.`, right);
+  // Before the first read with the right total, the total may really have been another one.
+  if (mended === null || mended.read.call < read.return || read.id < (right?.read.id ?? 0)) return wrong;
   return {
     explanation: `${wrong.explanation} In the end the total is right: see ${atNode(mended.read)}.`,
     operations: [...wrong.operations, mended.read.id],
@@ -148,7 +157,7 @@ function wrongTotal(
   };
 }
 
-function finding(read: Operation, end: string, earlier: Statement | null = null): Finding {
+function finding(read: Operation, end: string, other: Statement | null = null): Finding {
   const explanation = `${atNode(read)} returned the balances ${showValue(read.output)}${end}`;
-  return { explanation, operations: earlier === null ? [read.id] : [earlier.read.id, read.id] };
+  return { explanation, operations: other === null ? [read.id] : [other.read.id, read.id] };
 }

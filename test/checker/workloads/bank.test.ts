@@ -138,6 +138,21 @@ test('a pass says so unless the balances were compared with the transfers', () =
   ]).toEqual([true, true, true, false]);
 });
 
+test.each([
+  ['ok [0,1,5]; n1 [45,50]; n1 [45,55]; n1 [45,55]', 'n1 (#1)'],
+  ['ok [0,1,5]; n1 [45,55]; n1 [45,50]', 'n1 (#2)'],
+  ['n1 [50,50]; ok [0,1,5]; n1 [45,50]; n1 [45,50]', 'n1 (#2), n1 (#3)'],
+])('the right total is that from before the transfers, or else that of most reads: %s', (steps, blamed) => {
+  const seen = bankOf(steps).foreign();
+  expect(
+    explanations(bank, seen)
+      .map(each => each.split(' returned')[0])
+      .join(', '),
+  ).toBe(blamed);
+  // What looks like a torn first read may as well be the last one before money appeared for good.
+  expect(titles(seen)).toBe('Money appeared or vanished');
+});
+
 test('an impossible balance is shown with the transfers of its account, or with their number', () => {
   const told = (count: number) => bankOf(`${'ok [0,1,1]; '.repeat(count)}info [1,0,2]; final; n1 [0,0]; n2 [0,0]`);
   expect(explanations(bank, told(3).history())).toEqual([
