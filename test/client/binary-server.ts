@@ -1,11 +1,14 @@
 /**
  * A server on this machine that answers each request with some bytes, or ends the connection.
  */
+import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import type { Endpoint } from '../../src/runtime/docker/spec.ts';
 
 export interface BinaryServer extends AsyncDisposable {
   readonly endpoint: Endpoint;
+  /** Resolves when the clients have closed all their connections. */
+  abandoned(): Promise<unknown>;
 }
 
 /** Requests must be so small that each arrives in one piece. */
@@ -25,6 +28,7 @@ export async function binaryServer(answer: (request: Buffer) => Buffer | 'close'
   if (address === null || typeof address === 'string') throw new Error('not a TCP server');
   return {
     endpoint: { host: '127.0.0.1', port: address.port, proxied: false },
+    abandoned: () => Promise.all([...sockets].filter(({ closed }) => !closed).map(socket => once(socket, 'close'))),
     async [Symbol.asyncDispose]() {
       for (const socket of sockets) socket.destroy();
       await new Promise(resolve => server.close(resolve));

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { isSingle, sqlClient, sqlWorkloads } from '../sql/client.ts';
-import type { Dialect, SqlConnection } from '../sql/connection.ts';
+import { type Dialect, giveUp, type SqlConnection } from '../sql/connection.ts';
 import { createTables } from '../sql/rows.ts';
 import { sqlSettings } from '../sql/settings.ts';
 import { openConnection } from './connection.ts';
@@ -71,7 +71,9 @@ export const mysqlProtocol = {
     const { settings: chosen, workload, clock, random } = context;
     const connection = await connectTo(context, chosen.database || usualDatabase);
     const level = chosen.isolation.replace('-', ' ').toUpperCase();
-    await connection.query(`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`);
+    await connection
+      .query(`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`)
+      .catch((error: unknown) => giveUp(connection, error));
     return sqlClient({ connection, dialect, workload, settings: chosen, clock, random });
   },
 } satisfies Protocol<typeof settings>;

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { isSingle, sqlClient, sqlWorkloads } from '../sql/client.ts';
-import type { Dialect, SqlConnection } from '../sql/connection.ts';
+import { type Dialect, giveUp, type SqlConnection } from '../sql/connection.ts';
 import { createTables } from '../sql/rows.ts';
 import { sqlSettings } from '../sql/settings.ts';
 import { openConnection } from './connection.ts';
@@ -59,11 +59,7 @@ export const postgresProtocol = {
   async connect(context) {
     const { settings: chosen, workload, clock, random } = context;
     const connection = await connectTo(context);
-    const isWeaker = chosen.isolation === 'serializable' && (await isStandby(connection));
-    const isolation = isWeaker ? 'repeatable-read' : chosen.isolation;
-    await connection.query(`SET default_transaction_isolation = '${isolation.replace('-', ' ')}'`);
-    // If the standby is promoted, nothing may be written at the weaker level.
-    if (isWeaker) await connection.query('SET default_transaction_read_only = on');
+    await setIsolation(connection, chosen.isolation).catch((error: unknown) => giveUp(connection, error));
     return sqlClient({ connection, dialect, workload, settings: chosen, clock, random });
   },
   async role(context) {
@@ -74,6 +70,14 @@ export const postgresProtocol = {
 
 function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {
   return openConnection(portOf(context, postgresPort), context.settings);
+}
+
+async function setIsolation(connection: SqlConnection, wanted: Settings['isolation']): Promise<void> {
+  const isWeaker = wanted === 'serializable' && (await isStandby(connection));
+  const isolation = isWeaker ? 'repeatable-read' : wanted;
+  await connection.query(`SET default_transaction_isolation = '${isolation.replace('-', ' ')}'`);
+  // If the standby is promoted, nothing may be written at the weaker level.
+  if (isWeaker) await connection.query('SET default_transaction_read_only = on');
 }
 
 /** A standby only reads, and knows no serializable transactions. */

@@ -30,6 +30,12 @@ export interface Dialect {
   createTable(name: string): readonly string[];
 }
 
+/** Closes a connection whose session could not be set up, and throws the error again. */
+export function giveUp(connection: SqlConnection, error: unknown): never {
+  connection[Symbol.dispose]();
+  throw error;
+}
+
 /** What the driver of one database does with a socket. */
 export interface Driven {
   readonly socket: Socket;

@@ -146,6 +146,12 @@ test('a standby, which knows no serializable transactions, is asked for repeatab
   ]);
 });
 
+test('a connection whose isolation cannot be set is closed', async () => {
+  await using server = await scriptedServer({ SET: refused('42501') });
+  await expect(connect(server, 'lin-kv')).rejects.toThrow('no');
+  await server.abandoned();
+});
+
 test('a connection that only reads is ended by a write, because the standby may have been promoted', async () => {
   await using server = await scriptedServer({ INSERT: refused('25006') });
   await using client = await connect(server, 'lin-kv');

@@ -19,11 +19,12 @@ const probeDeadlineMs = 1_000;
 
 /** Nothing listens on the port of the probes, so a refused connection is an answer. */
 export async function answers(host: string, clock: Clock): Promise<boolean> {
+  const socket = connect({ host, port: probePort });
   const answer = new Promise<boolean>(resolve => {
-    const socket = connect({ host, port: probePort });
     socket.on('connect', () => resolve(true));
     socket.on('error', (error: NodeJS.ErrnoException) => resolve(error.code === 'ECONNREFUSED'));
-    socket.on('close', () => socket.destroy());
   });
-  return await withDeadline({ clock, deadlineMs: probeDeadlineMs, what: host }, () => answer).catch(() => false);
+  return await withDeadline({ clock, deadlineMs: probeDeadlineMs, what: host }, () => answer)
+    .catch(() => false)
+    .finally(() => socket.destroy());
 }
