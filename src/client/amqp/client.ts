@@ -12,6 +12,7 @@ import { type Clock, sleep, withDeadline } from '../../base/time.ts';
 import type { Completion } from '../../history/event.ts';
 import { type Client, DefiniteError, withoutEffect } from '../client.ts';
 import type { WorkloadOperations } from '../connected-client.ts';
+import { parsed } from '../stored-json.ts';
 import type { AmqpConnection } from './connection.ts';
 import { isDefinite } from './errors.ts';
 
@@ -85,7 +86,7 @@ async function take({ connection, queue, clock }: AmqpClientOptions): Promise<Co
       if (message === false) return { type: 'ok', value: null };
       signal.throwIfAborted();
       channel.ack(message);
-      return { type: 'ok', value: JSON.parse(message.content.toString()) as unknown };
+      return { type: 'ok', value: parsed(message.content.toString()) };
     });
   } catch (error) {
     const reason = connection.ending ?? (error as Error);

@@ -8,6 +8,7 @@
  * sends any. So a node whose clock is behind writes what nobody ever reads.
  */
 import type { Connected, Operations, WorkloadOperations } from '../connected-client.ts';
+import { parsed } from '../stored-json.ts';
 import type { CassandraConnection } from './connection.ts';
 import { execute, type Level, type Query } from './query.ts';
 
@@ -64,7 +65,7 @@ export const operations: Operations<CassandraClientOptions> = {
 /** The values of the only column that is asked for. */
 async function column(connection: CassandraConnection, query: Query): Promise<readonly unknown[]> {
   const rows = await execute(connection, query);
-  return rows.map(([value]) => JSON.parse(String(value)) as unknown);
+  return rows.map(([value]) => parsed(String(value)));
 }
 
 /** Returns whether the condition held. Without Paxos there is none. */

@@ -8,6 +8,7 @@ import type Hazelcast from 'hazelcast-client';
 import type { Invocation } from '../../history/event.ts';
 import { DefiniteError, withoutEffect } from '../client.ts';
 import type { Operations } from '../connected-client.ts';
+import { parsed } from '../stored-json.ts';
 import { answered } from './errors.ts';
 import { type Holder, locks } from './locks.ts';
 
@@ -28,7 +29,7 @@ export const operations: Operations<HazelcastClientOptions> = {
   'lin-kv': {
     async read(options, { key }) {
       const value = await answered((await find(options, key)).get());
-      return { type: 'ok', value: value === null ? null : JSON.parse(value) };
+      return { type: 'ok', value: value === null ? null : parsed(value) };
     },
     async write(options, { key, value }) {
       const register = await find(options, key);

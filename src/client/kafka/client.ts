@@ -7,6 +7,7 @@
 import { present } from '../../base/assert.ts';
 import { withoutEffect } from '../client.ts';
 import type { Connected, Operations } from '../connected-client.ts';
+import { parsed } from '../stored-json.ts';
 import type { Brokers } from './brokers.ts';
 import type { StoredMessage } from './records.ts';
 import { commit, committed, fetchFrom, partitionCount, produce } from './requests.ts';
@@ -24,7 +25,7 @@ export const operations: Operations<KafkaClientOptions> = {
     send: async (options, { key, value }) => ({ type: 'ok', value: await send(options, Number(key), value) }),
     async poll({ connection: brokers }, { value }) {
       const logs = [...(await withoutEffect(messagesFrom(brokers, offsetsIn(value))))];
-      const pairs = ({ offset, value: message }: StoredMessage) => [offset, JSON.parse(message) as unknown];
+      const pairs = ({ offset, value: message }: StoredMessage) => [offset, parsed(message)];
       return { type: 'ok', value: Object.fromEntries(logs.map(([log, messages]) => [log, messages.map(pairs)])) };
     },
     async commit_offsets({ connection: brokers }, { value }) {
@@ -43,7 +44,7 @@ export const operations: Operations<KafkaClientOptions> = {
     },
     async read({ connection: brokers }) {
       const messages = await messagesFrom(brokers, new Map([[ofSet, 0]]));
-      return { type: 'ok', value: messages.get(ofSet)?.map(({ value }) => JSON.parse(value) as unknown) };
+      return { type: 'ok', value: messages.get(ofSet)?.map(({ value }) => parsed(value)) };
     },
   },
 };

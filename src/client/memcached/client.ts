@@ -12,6 +12,7 @@
 import type { Completion, Invocation } from '../../history/event.ts';
 import { type Client, DefiniteError, withoutEffect } from '../client.ts';
 import { type Connected, connectedClient, type WorkloadOperations } from '../connected-client.ts';
+import { parsed } from '../stored-json.ts';
 import type { MemcachedConnection } from './connection.ts';
 import { isDefinite } from './errors.ts';
 
@@ -44,7 +45,7 @@ interface Held {
 async function lookUp(connection: MemcachedConnection, key: Invocation['key']): Promise<Held> {
   const { status, item } = await withoutEffect(connection.ask([`gets ${nameOf(key)}`]));
   if (status !== 'END') throw new DefiniteError(status);
-  return item ? { value: JSON.parse(item.text) as unknown, token: item.token } : { value: null, token: null };
+  return item ? { value: parsed(item.text), token: item.token } : { value: null, token: null };
 }
 
 interface Storing {

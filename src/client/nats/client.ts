@@ -13,6 +13,7 @@
 import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
 import { DefiniteError, withoutEffect } from '../client.ts';
 import type { Connected, Operations } from '../connected-client.ts';
+import { parsed } from '../stored-json.ts';
 import type { NatsConnection } from './connection.ts';
 import { answerIn, hasCode, noMessageFound, wrongLastSequence } from './errors.ts';
 import { elementOf, elementSubject, keySubject, streams } from './streams.ts';
@@ -81,7 +82,7 @@ async function lookUp(connection: NatsConnection, subject: string): Promise<Held
     const { message } = await ask(connection, `STREAM.MSG.GET.${streams['lin-kv'].name}`, { last_by_subj: subject });
     if (!isJsonObject(message)) throw new Error('the answer contains no message');
     const text = Buffer.from(String(message['data']), 'base64').toString();
-    return { value: JSON.parse(text), sequence: Number(message['seq']) };
+    return { value: parsed(text), sequence: Number(message['seq']) };
   } catch (error) {
     if (hasCode(error, noMessageFound)) return { value: null, sequence: 0 };
     throw error;
@@ -96,7 +97,7 @@ async function lookUpAnywhere(connection: NatsConnection, subject: string): Prom
   const { status, body } = await connection.ask({ subject: `$JS.API.DIRECT.GET.${name}.${subject}`, body: '' });
   if (status === notFound) return { value: null, sequence: 0 };
   if (status !== null) throw new DefiniteError(`no answer from the stream: status ${status}`);
-  return { value: JSON.parse(body), sequence: 0 };
+  return { value: parsed(body), sequence: 0 };
 }
 
 /** With a sequence number, only if that is still the last one of the subject. */

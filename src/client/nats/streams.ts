@@ -4,8 +4,10 @@
  * A `lin-kv` is a key-value bucket: a stream that keeps the last message of each subject. A `g-set` is a stream with a subject
  * for each element, so that its leader can list them all at once.
  */
-import type { Key } from '../../base/names.ts';
+
 import type { JsonObject } from '../../base/json-object.ts';
+import type { Key } from '../../base/names.ts';
+import { parsed } from '../stored-json.ts';
 
 interface Stream {
   readonly name: string;
@@ -45,5 +47,5 @@ export function elementSubject(element: unknown): string {
 }
 
 export function elementOf(subject: string): unknown {
-  return JSON.parse(Buffer.from(subject.slice(streams['g-set'].prefix.length), 'base64url').toString());
+  return parsed(Buffer.from(subject.slice(streams['g-set'].prefix.length), 'base64url').toString());
 }

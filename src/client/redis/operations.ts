@@ -4,6 +4,7 @@
  * Values are stored as JSON text, so that every value can be read back unchanged. A compare-and-set compares the texts.
  */
 import type { Completion, Invocation } from '../../history/event.ts';
+import { parsed } from '../stored-json.ts';
 import { type Reply, ReplyShapeError } from './resp.ts';
 
 export interface Exchange {
@@ -110,11 +111,7 @@ export function texts(reply: Reply): readonly string[] {
 /** Parses the JSON text of a value. */
 export function decoded(reply: Reply): unknown {
   if (typeof reply !== 'string') throw new ReplyShapeError(reply);
-  try {
-    return JSON.parse(reply);
-  } catch {
-    throw new ReplyShapeError(reply);
-  }
+  return parsed(reply);
 }
 
 function okIf(asExpected: boolean, reply: Reply): Completion {

@@ -11,6 +11,7 @@ import type { Key } from '../../base/names.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { DefiniteError, withoutEffect } from '../client.ts';
 import type { Connected, Operations } from '../connected-client.ts';
+import { parsed } from '../stored-json.ts';
 import { int8, int32 } from '../wire.ts';
 import { errorCodes, showError, zooKeeperError } from './errors.ts';
 import { elementPath, elementsIn, keyPath } from './nodes.ts';
@@ -56,7 +57,7 @@ export async function localValue(session: Session, key: Key | null): Promise<Hel
   const reply = await session.request(requests.getData, text(keyPath(key)), noWatch);
   if (reply.error === errorCodes.noNode) return { value: null, version: null };
   requireSuccess(reply);
-  const value = JSON.parse(textIn(reply.body) ?? 'null') as unknown;
+  const value = parsed(textIn(reply.body) ?? 'null');
   return { value, version: versionIn(reply.body) };
 }
 

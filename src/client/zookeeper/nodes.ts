@@ -5,6 +5,7 @@
  * Names are escaped as in a URL, because they must not contain a slash.
  */
 import type { Key } from '../../base/names.ts';
+import { parsed } from '../stored-json.ts';
 
 const keyPrefix = 'key-';
 const elementPrefix = 'element-';
@@ -29,5 +30,5 @@ export function elementsIn(names: readonly string[]): readonly unknown[] {
 function decoded(names: readonly string[], prefix: string): unknown[] {
   return names
     .filter(name => name.startsWith(prefix))
-    .map(name => JSON.parse(decodeURIComponent(name.slice(prefix.length))) as unknown);
+    .map(name => parsed(decodeURIComponent(name.slice(prefix.length))));
 }

@@ -4,8 +4,8 @@
 import { describe, expect, test } from 'vitest';
 import { kafkaProtocol } from '../../../src/client/kafka/kafka.ts';
 import { batchOf, messagesIn } from '../../../src/client/kafka/records.ts';
-import { type Asked, outcome } from '../outcome.ts';
 import { contextOf } from '../context.ts';
+import { type Asked, outcome } from '../outcome.ts';
 import {
   type Answers,
   committed,
@@ -69,12 +69,12 @@ describe('an operation', () => {
     expect((await outcome(client, asked)).replace(/ \(\d+\)$| than .*| HOST$/, '')).toBe(expected);
   });
 
-  test('says so when a message is not JSON', async () => {
+  test('a message that is not JSON is returned as it is', async () => {
     await using broker = await scriptedBroker({ metadata: ledBy(1), fetch: fetched(0, 'x', 'x') });
     await using ofLogs = await connect({ n1: broker });
     await using ofSet = await kafkaProtocol.connect({ ...contextWith({ n1: broker }), workload: 'g-set' });
-    expect(await outcome(ofLogs, poll)).toMatch(/^info: .* is not valid JSON$/);
-    expect(await outcome(ofSet, { f: 'read' })).toMatch(/^fail: .* is not valid JSON$/);
+    expect(await outcome(ofLogs, poll)).toBe('ok {"0":[[1,"x"]]}');
+    expect(await outcome(ofSet, { f: 'read' })).toBe('ok ["x","x"]');
   });
 
   test('goes to the broker that leads, as its own one knows it', async () => {

@@ -92,13 +92,17 @@ describe('operations', () => {
   });
 
   test.each([
-    ['+OK', 'an unexpected reply: "OK"', [read, cas]],
+    ['+OK', 'an unexpected reply: "OK"', [cas]],
     [':7', 'an unexpected reply: 7', [read, write, cas]],
     ['*0', 'an unexpected reply: []', [read, write, cas]],
-    ['$1\r\nx', 'an unexpected reply: "x"', [read, write, cas]],
+    ['$1\r\nx', 'an unexpected reply: "x"', [write, cas]],
   ])('a reply that the command cannot have proves nothing about a write: %j', async (reply, error, operations) => {
     const expected = operations.map(operation => `${operation === read ? 'fail' : 'info'}: ${error}`);
     expect(await outcomes(reply, operations)).toEqual(expected);
+  });
+
+  test('a value that is not JSON is returned as it is', async () => {
+    expect(await outcomes('$1\r\nx', [read])).toEqual(['ok "x"']);
   });
 });
 

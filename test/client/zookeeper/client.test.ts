@@ -122,8 +122,8 @@ describe('an operation on a set', () => {
     expect((await ask(add, [nodeExists], { workload })).outcome).toBe('ok');
   });
 
-  test('says so when an element is not JSON', async () => {
-    expect((await ask(readAll, [children('element-x')], { workload })).outcome).toMatch(/^fail: .* is not valid JSON$/);
+  test('an element that is not JSON is returned as it is', async () => {
+    expect((await ask(readAll, [children('element-x')], { workload })).outcome).toBe('ok ["x"]');
   });
 
   test('reads only the nodes of its elements', async () => {
