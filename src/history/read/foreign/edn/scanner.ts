@@ -206,30 +206,21 @@ export class EdnScanner {
     const { bytes } = this;
     const begin = this.at + 1;
     let at = begin;
+    let isEscaped = false;
+    let hasEscapes = false;
     let seen = 0;
-    for (;;) {
+    for (; ; at++) {
       if (at >= bytes.length) throw new EndOfBytes();
       const next = bytes[at] as number;
-      if (next === quote) break;
+      if (next === quote && !isEscaped) break;
       if (next === newline) this.newlines++;
       seen |= next;
-      if (next === backslash) return this.escapedString(begin);
-      at++;
+      isEscaped = next === backslash && !isEscaped;
+      hasEscapes ||= isEscaped;
     }
     this.at = at + 1;
-    if (at - begin <= shortString) return this.text(begin, at);
-    return seen < 128 ? bytes.toString('latin1', begin, at) : this.text(begin, at);
-  }
-
-  private escapedString(begin: number): string {
-    let end = begin;
-    for (; this.bytes[end] !== quote; end++) {
-      if (this.bytes[end] === backslash) end++;
-      if (end >= this.bytes.length) throw new EndOfBytes();
-    }
-    if (end >= this.bytes.length) throw new EndOfBytes();
-    this.at = end + 1;
-    const text = this.text(begin, end);
+    const text = at - begin > shortString && seen < 128 ? bytes.toString('latin1', begin, at) : this.text(begin, at);
+    if (!hasEscapes) return text;
     return unescaped(text, (offset, escape) => {
       const place = begin + Buffer.byteLength(text.slice(0, offset));
       throw new Malformed(`not EDN: there is no escape ${escape}`, { offset: place });

@@ -207,6 +207,11 @@ describe('a damaged file in EDN', () => {
     );
   });
 
+  test('counts the lines within a string, also after an escape', () => {
+    const text = '{:process 0, :type :invoke, :f :write, :value "a\n\\"b\nc\n"}\n{:process 0, :type :ok}\n';
+    expect(readText(text, optional).lines?.of(1)).toBe(5);
+  });
+
   test('is read or refused with a place, whatever the damage', () => {
     const pieces = [
       '',
