@@ -1,30 +1,33 @@
 /**
  * Child processes of the harness, each the leader of a process group of its own.
  *
- * Their environment names them and the harness, so that `leftovers.ts` recognises those that outlived it.
+ * Their environment names them, the harness and their reaper, so that `leftovers.ts` recognises those that are left.
  */
 import { writeSync } from 'node:fs';
 import { execa } from 'execa';
 import { hasSecrets, hide } from '../../base/secrets/secrets.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
+import { childVariables } from './leftovers.ts';
 import { ownerOf } from './owner.ts';
 import { signalGroup } from './process-group.ts';
 import type { Program } from './program.ts';
 
-/** Variables in the environment of every child. */
-export const childVariables = { name: 'ORDEAL_NODE', harness: 'ORDEAL_HARNESS' } as const;
-
 export interface ChildOptions extends Program {
   readonly name: string;
+  readonly reaper: { readonly mark: string };
   /** Where standard error goes: nowhere, or to an open file. */
   readonly errors: 'ignore' | { readonly descriptor: number };
 }
 
 /** Standard input and output are pipes. Never rejects: the result tells how the process ended. */
-export function startChild({ name, command: [file = '', ...rest], directory, errors }: ChildOptions) {
+export function startChild({ name, reaper, command: [file = '', ...rest], directory, errors }: ChildOptions) {
   return execa(file, rest, {
     ...(directory === undefined ? {} : { cwd: directory }),
-    env: { [childVariables.name]: name, [childVariables.harness]: ownerOf(process.pid) },
+    env: {
+      [childVariables.name]: name,
+      [childVariables.harness]: ownerOf(process.pid),
+      [childVariables.reaper]: reaper.mark,
+    },
     detached: true,
     buffer: false,
     reject: false,

@@ -15,8 +15,8 @@ import type { Clock } from '../../base/time.ts';
 import type { ClientProcesses, ProcessState } from '../cluster.ts';
 import { describeEnding, endChild, startChild } from './child.ts';
 import { processState, signalGroup } from './process-group.ts';
-import type { Program } from './program.ts';
 import { ProcessLog } from './process-log.ts';
+import type { Program } from './program.ts';
 import { ReaperLink } from './reaper-link.ts';
 import { whyNotStarted } from './why-not-started.ts';
 
@@ -56,7 +56,7 @@ export class LocalClientProcesses implements ClientProcesses, AsyncDisposable {
   spawn(name: string, program: Program): ProcessPipe {
     this.reaper ??= new ReaperLink(this.clock);
     const log = new ProcessLog(join(this.logs, `${name}.log`));
-    const child = startChild({ ...program, name, errors: log });
+    const child = startChild({ ...program, name, reaper: this.reaper, errors: log });
     const { pid } = child;
     if (pid !== undefined) this.reaper.watch(pid);
     this.running.set(name, child);

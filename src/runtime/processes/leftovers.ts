@@ -2,15 +2,18 @@
  * Processes of runs whose harness and reaper were both killed, so that nothing ends them any more.
  *
  * Every child process carries the mark of its harness in its environment (`child.ts`). It is a leftover when that harness is
- * known to be dead. Other processes are never touched, except the daemons that nodes of this harness have left.
+ * known to be dead. It also carries the mark of its reaper, by which that finds the daemons of its own cluster. Other processes are
+ * never touched.
  *
  * How it can mislead: only Linux shows the environment of processes; elsewhere nothing is found. Nodes in a container end with
  * it, and are left alone until then, because nobody outside can tell whether their harness lives.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { childVariables } from './child.ts';
-import { ownerOf, ownerState } from './owner.ts';
-import { processStatus, processTree, sendSignal, signalGroup } from './process-group.ts';
+import { ownerState } from './owner.ts';
+import { processStatus, sendSignal, signalGroup } from './process-group.ts';
+
+/** Variables in the environment of every child. */
+export const childVariables = { name: 'ORDEAL_NODE', harness: 'ORDEAL_HARNESS', reaper: 'ORDEAL_REAPER' } as const;
 
 export interface Leftover {
   readonly pid: number;
@@ -18,10 +21,8 @@ export interface Leftover {
   readonly command: string;
 }
 
-/** Null where the operating system does not show the environment of processes. */
-export async function findLeftovers(
-  isWanted = async (harness: string) => (await ownerState(harness)) === 'dead',
-): Promise<readonly Leftover[] | null> {
+/** Those of this reaper, or else of all dead harnesses. Null where the operating system does not show the environment of processes. */
+export async function findLeftovers(reaper?: string): Promise<readonly Leftover[] | null> {
   if (process.platform !== 'linux') return null;
   const found: Leftover[] = [];
   for (const name of readdirSync('/proc')) {
@@ -31,8 +32,12 @@ export async function findLeftovers(
     const variable = (wanted: string): string | undefined =>
       environment.find(field => field.startsWith(`${wanted}=`))?.slice(wanted.length + 1);
     const node = variable(childVariables.name);
-    if (node === undefined || !(await isWanted(variable(childVariables.harness) ?? ''))) continue;
-    if ((await processStatus(pid)) !== 'dead') found.push({ pid, node, command: fields(pid, 'cmdline').join(' ') });
+    if (node === undefined) continue;
+    const isLeft = reaper
+      ? variable(childVariables.reaper) === reaper
+      : (await ownerState(variable(childVariables.harness) ?? '')) === 'dead';
+    if (isLeft && (await processStatus(pid)) !== 'dead')
+      found.push({ pid, node, command: fields(pid, 'cmdline').join(' ') });
   }
   return found;
 }
@@ -43,13 +48,6 @@ export function endLeftovers(leftovers: readonly Leftover[]): void {
     signalGroup(pid, 'SIGKILL');
     sendSignal(pid, 'SIGKILL');
   }
-}
-
-/** Kills what nodes of this name have started and is no descendant of this harness any more, in whichever of its runs. */
-export async function endDaemons(name: string): Promise<void> {
-  const marked = (await findLeftovers(async harness => harness === ownerOf(process.pid))) ?? [];
-  const descendants = await processTree(process.pid);
-  endLeftovers(marked.filter(({ pid, node }) => node === name && !descendants.includes(pid)));
 }
 
 /** Empty for a process that is gone, or that this user must not look at. */

@@ -7,18 +7,22 @@
 import { compiledFile } from '../../base/package-files.ts';
 import type { Clock } from '../../base/time.ts';
 import { endChild } from './child.ts';
+import { ownerOf } from './owner.ts';
 import { startTime } from './process-group.ts';
 import { type Reaper, startReaper } from './start-reaper.ts';
 
 const graceMs = 2_000;
 
 export class ReaperLink implements AsyncDisposable {
+  /** The reaper ends every process that has this in its environment. */
+  readonly mark: string;
   private readonly clock: Clock;
   private readonly child: Reaper;
 
   constructor(clock: Clock) {
     this.clock = clock;
     this.child = startReaper(compiledFile('runtime/processes/reaper.js'));
+    this.mark = ownerOf(this.child.pid ?? 0);
   }
 
   /** Must be called in the same turn of the event loop in which the group was started. */

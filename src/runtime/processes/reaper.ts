@@ -4,12 +4,15 @@
  * Its standard input is a pipe whose other end only the harness holds. It reads `+PID STARTTIME` for every process
  * group that was started and `-PID` for every one that is gone. When the harness ends, in whatever way, the pipe ends,
  * and the reaper sends SIGKILL to the groups that are still listed, even to stopped ones. The start time tells whether
- * another process has got the pid since.
+ * another process has got the pid since. Then it kills the daemons, which have left their groups but still carry its mark. A cluster
+ * that is closed ends the pipe as well.
  *
- * How it can mislead: it does not help when somebody kills the reaper first, or all processes of the user at once. And
- * when the harness is killed in the millisecond between starting a node and writing its line, the node survives, unless
- * it ends by itself at the end of its input, as most do.
+ * How it can mislead: it does not help when somebody kills the reaper first, or all processes of the user at once. Only
+ * Linux shows the marks. Elsewhere a daemon survives, and so does a node if the harness is killed in the millisecond between starting
+ * it and writing its line, unless it ends by itself at the end of its input, as most do.
  */
+import { endLeftovers, findLeftovers } from './leftovers.ts';
+import { ownerOf } from './owner.ts';
 import { signalGroup, startTime } from './process-group.ts';
 
 const watched = new Map<number, string>();
@@ -22,7 +25,7 @@ process.stdin.on('data', (text: string) => {
   rest = lines.pop() ?? '';
   for (const line of lines) update(line);
 });
-process.stdin.once('close', endAll);
+process.stdin.once('close', () => void endAll());
 
 function update(line: string): void {
   const [pid = '', started = ''] = line.slice(1).split(' ');
@@ -30,10 +33,11 @@ function update(line: string): void {
   else watched.delete(Number(pid));
 }
 
-function endAll(): void {
+async function endAll(): Promise<void> {
   for (const [pid, started] of watched) {
     const current = startTime(pid);
     const reused = started !== '' && current !== '' && current !== started;
     if (!reused) signalGroup(pid, 'SIGKILL');
   }
+  endLeftovers((await findLeftovers(ownerOf(process.pid))) ?? []);
 }

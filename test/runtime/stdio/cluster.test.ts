@@ -445,6 +445,20 @@ describe('the processes of a node', () => {
     await expect.poll(() => processesWith(place.mark), patience).toEqual([]);
   });
 
+  test('end with their cluster even if they are daemons, and those of another cluster live on', async () => {
+    using other = workplace();
+    const withDaemon = (own: Workplace) => () => [
+      ...['bash', '-c', 'setsid --fork "$@" </dev/null >/dev/null; exec "$@"', 'bash'],
+      ...nodeCommand(own, 'stubborn.mjs'),
+    ];
+    await using _ = await startCluster(other, { command: withDaemon(other) });
+    await using cluster = await startCluster(place, { command: withDaemon(place) });
+    const counts = (): number[] => [place, other].map(({ mark }) => processesWith(mark).length);
+    await expect.poll(counts, patience).toEqual([2, 2]);
+    await cluster[Symbol.asyncDispose]();
+    await expect.poll(counts, patience).toEqual([0, 2]);
+  });
+
   test('log to one file over all restarts, with a line for each start and end', async () => {
     await using cluster = await startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'on-request') });
     const client = cluster.endpoint();

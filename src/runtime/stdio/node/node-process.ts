@@ -9,7 +9,6 @@ import type { Writable } from 'node:stream';
 import type { Nanos, NodeName } from '../../../base/names.ts';
 import { type Clock, nanosPerMs, repeatUntil, withDeadline } from '../../../base/time.ts';
 import { startChild } from '../../processes/child.ts';
-import { endDaemons } from '../../processes/leftovers.ts';
 import { isGroupGone, signalGroup } from '../../processes/process-group.ts';
 import type { ReaperLink } from '../../processes/reaper-link.ts';
 import { LineSplitter } from './lines.ts';
@@ -71,14 +70,14 @@ export class NodeProcess {
 
   constructor(options: NodeProcessOptions) {
     this.options = options;
-    const { node: name, command, logDescriptor: descriptor } = options;
-    this.child = startChild({ name, command, errors: { descriptor } });
+    const { node: name, command, reaper, logDescriptor: descriptor } = options;
+    this.child = startChild({ name, command, reaper, errors: { descriptor } });
     this.stdin = this.child.stdin;
     this.pid = this.child.pid;
     // Node.js would close it when the process exits, and a process in the background would end before it is noticed.
     if (this.pid !== undefined) Reflect.set(this.child, 'stdin', null);
     this.alive = this.pid !== undefined;
-    if (this.pid !== undefined) options.reaper.watch(this.pid);
+    if (this.pid !== undefined) reaper.watch(this.pid);
     this.splitter = new LineSplitter({
       maxBytes: maxLineBytes,
       onLine: options.onLine,
@@ -150,7 +149,7 @@ export class NodeProcess {
     const isInputOpen = this.stdin.writable;
     const leftOthers = exitCode === 0 && !(await isGroupGone(pid));
     if (exitCode !== 0) this.stdin.destroy();
-    const { node, clock, reaper, hasServed, onRest } = this.options;
+    const { clock, reaper, hasServed, onRest } = this.options;
     const wait = { clock, withinMs: groupMs, everyMs: 5 };
     const killRest = (): Promise<boolean> => {
       signalGroup(pid, 'SIGKILL');
@@ -169,7 +168,6 @@ export class NodeProcess {
     if (rest && !this.killed) onRest(rest);
     if (groupIsGone) reaper.forget(pid);
     const wentToBackground = exitCode === 0 && (isInputOpen || (!hasServed() && (leftOthers || isOutputOpen)));
-    if (wentToBackground) await endDaemons(node);
     return { exitCode, signal, cause: null, survivors: !groupIsGone, wentToBackground };
   }
 }
