@@ -39,7 +39,7 @@ export interface ReadOptions {
  * Errors: `CANNOT_READ_HISTORY`, `MALFORMED_HISTORY` with the place, `UNKNOWN_FORMAT` when it cannot be guessed.
  */
 export function readHistory(path: string, options: ReadOptions = {}): History {
-  const { header = 'required', independent: independence = 'guess' } = options;
+  const { header = 'required', independent = 'guess' } = options;
   const file = fileName(path);
   const rest = readBlocks(path);
   try {
@@ -53,16 +53,9 @@ export function readHistory(path: string, options: ReadOptions = {}): History {
         if (header === 'required' || beginsWith('ordeal', first)) return readRecorded(file, blocks);
         if (beginsWith('transaction', first)) return readApplication(file, blocks);
         // In JSON Lines a key has a member of its own.
-        return readForeign({
-          file,
-          blocks,
-          sourceFor: operations => new JsonLines(operations),
-          independence: independence === 'yes' ? 'yes' : 'no',
-        });
-      case 'jepsen-log':
-        return readForeign({ file, blocks, sourceFor: () => new JepsenLog(), independence });
+        return readForeign(file, blocks, independent === 'yes' ? 'yes' : 'no', JsonLines);
       default:
-        return readForeign({ file, blocks, sourceFor: () => new EdnOperations(), independence });
+        return readForeign(file, blocks, independent, format === 'edn' ? EdnOperations : JepsenLog);
     }
   } finally {
     rest.return(undefined);

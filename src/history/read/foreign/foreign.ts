@@ -27,17 +27,15 @@ export interface OperationSource {
   readonly passedOver?: number;
 }
 
-/** Throws `MALFORMED_HISTORY` with the place. */
-export function readForeign(options: {
-  /** The name of the file, for errors. */
-  readonly file: string;
-  readonly blocks: Iterable<Block>;
-  readonly sourceFor: (operations: ForeignOperations) => OperationSource;
-  readonly independence: Independence;
-}): History {
-  const { file, blocks } = options;
-  const operations = new ForeignOperations(options.independence);
-  const source = options.sourceFor(operations);
+/** `file` is its name, for errors. Throws `MALFORMED_HISTORY` with the place. */
+export function readForeign(
+  file: string,
+  blocks: Iterable<Block>,
+  independence: Independence,
+  Source: new (operations: ForeignOperations) => OperationSource,
+): History {
+  const operations = new ForeignOperations(independence);
+  const source = new Source(operations);
   try {
     for (const block of blocks) {
       source.feed(block);

@@ -10,9 +10,10 @@
 import { Malformed } from '../../malformed.ts';
 import type { Block } from '../blocks.ts';
 import { Lines } from '../json-lines/lines.ts';
-import { EdnScanner, EndOfBytes } from './edn/scanner.ts';
+import { EndOfBytes } from './edn/errors.ts';
+import { EdnScanner } from './edn/scanner.ts';
 import type { OperationSource } from './foreign.ts';
-import { RawOperation } from './raw-operation.ts';
+import { type RawOperation, rawOperation } from './raw-operation.ts';
 
 /**
  * Matches the process, the type and the function. The value follows them. Jepsen names no process but the nemesis; any other
@@ -59,7 +60,7 @@ export class JepsenLog implements OperationSource {
     const { lines, scanner } = this;
     lines.refuseOtherEncodings();
     this.begin = index;
-    const raw = new RawOperation(lines.number, [type, process.startsWith(':') ? process.slice(1) : Number(process), f]);
+    const raw = rawOperation(lines.number, [type, process.startsWith(':') ? process.slice(1) : Number(process), f]);
     const begin = index + head.length;
     const bytes = Buffer.from(lines.text.slice(begin));
     scanner.seek(bytes);

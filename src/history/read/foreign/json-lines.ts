@@ -8,7 +8,7 @@ import { FastLines } from '../json-lines/fast-lines.ts';
 import { Lines } from '../json-lines/lines.ts';
 import type { OperationSource } from './foreign.ts';
 import type { ForeignOperations } from './operations.ts';
-import { MemberNames, RawOperation } from './raw-operation.ts';
+import { MemberNames, type RawOperation, rawOperation } from './raw-operation.ts';
 
 /** Types of our own events that are not operations. A file without a header may have them. */
 const otherEvents: readonly unknown[] = ['fault', 'phase', 'replica', 'role'];
@@ -51,7 +51,7 @@ export class JsonLines implements OperationSource {
         if (id >= 0) members[id] = object[name];
       }
     }
-    return new RawOperation(lines.number, members);
+    return rawOperation(lines.number, members);
   }
 
   placeOf(error: Malformed): { readonly line: number; readonly column: number } {

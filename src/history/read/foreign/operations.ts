@@ -197,7 +197,7 @@ export class ForeignOperations {
     raw.f ??= undefined;
     raw.node ??= undefined;
     try {
-      this.assembly.add(decodeOperation(new Members(raw as unknown as JsonObject)), raw.echo === undefined);
+      this.assembly.add(decodeOperation(new Members(raw)), raw.echo === undefined);
     } catch (error) {
       throw error instanceof Malformed ? this.named.inWords(error) : error;
     }

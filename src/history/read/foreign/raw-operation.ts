@@ -11,43 +11,30 @@ const longNames = names.filter(({ length }) => length >= 3);
 /** Members that our own export adds: see `write/edn.ts`. */
 const ownNames = ['ordeal/header', 'ordeal/event', 'ordeal/echo'] as const;
 
-/** A member that is missing in the line is undefined. */
-export class RawOperation {
-  type: unknown;
-  process: unknown;
-  f: unknown;
-  key: unknown;
-  value: unknown;
-  node: unknown;
-  error: unknown;
-  index: unknown;
-  time: unknown;
-  readonly header: unknown;
-  readonly event: unknown;
-  readonly echo: unknown;
-  /** Whether the value is a keyword. In a `fail` or an `info`, that is the reason and not a value. */
-  isKeyword = false;
-  /** Whether the value is tagged as a pair of a key and a value. */
-  isPair = false;
-  /** The number of the line on which the operation begins. */
-  readonly line: number;
+export type RawOperation = ReturnType<typeof rawOperation>;
 
-  /** `members` has each value at the position that `MemberNames.idOf` returns. */
-  constructor(line: number, members: readonly unknown[]) {
-    this.line = line;
-    this.type = members[0];
-    this.process = members[1];
-    this.f = members[2];
-    this.key = members[3];
-    this.value = members[4];
-    this.node = members[5];
-    this.error = members[6];
-    this.index = members[7];
-    this.time = members[8];
-    this.header = members[9];
-    this.event = members[10];
-    this.echo = members[11];
-  }
+/** `members` has each value at the position that `MemberNames.idOf` returns. One that is missing in the line is undefined. */
+export function rawOperation(line: number, members: readonly unknown[]) {
+  return {
+    type: members[0],
+    process: members[1],
+    f: members[2],
+    key: members[3],
+    value: members[4],
+    node: members[5],
+    error: members[6],
+    index: members[7],
+    time: members[8],
+    header: members[9],
+    event: members[10],
+    echo: members[11],
+    /** Whether the value is a keyword. In a `fail` or an `info`, that is the reason and not a value. */
+    isKeyword: false,
+    /** Whether the value is tagged as a pair of a key and a value. */
+    isPair: false,
+    /** The number of the line on which the operation begins. */
+    line,
+  };
 }
 
 /** Finds members by name. A name that nearly equals one of ours is refused, because it is probably mistyped. */

@@ -7,8 +7,9 @@
 import { Malformed } from '../../../malformed.ts';
 import type { Block } from '../../blocks.ts';
 import type { OperationSource } from '../foreign.ts';
-import { MemberNames, RawOperation } from '../raw-operation.ts';
-import { EdnScanner, EndOfBytes } from './scanner.ts';
+import { MemberNames, type RawOperation, rawOperation } from '../raw-operation.ts';
+import { EndOfBytes } from './errors.ts';
+import { EdnScanner } from './scanner.ts';
 
 const [newline, numberSign, colon] = [10, 35, 58];
 const [openList, closeList, openVector, closeVector, openMap, closeMap] = [40, 41, 91, 93, 123, 125];
@@ -124,7 +125,7 @@ export class EdnOperations implements OperationSource {
       isKeyword = firstOfValue === colon;
       isPair = scanner.isPair;
     }
-    const raw = new RawOperation(line, members);
+    const raw = rawOperation(line, members);
     raw.isKeyword = isKeyword;
     raw.isPair = isPair;
     return raw;

@@ -15,18 +15,12 @@
  *
  * How it can mislead: `:a`, `a` and `"a"` become the same value. We know of no history that distinguishes them.
  */
-import { isUtf8 } from 'node:buffer';
-import { isJsonObject } from '../../../../base/json-object.ts';
+import { canonicalJson } from '../../../../base/canonical-json.ts';
 import { maximumDepth } from '../../../json/intern.ts';
-import { losesDigits } from '../../../json/scan.ts';
 import { Malformed } from '../../../malformed.ts';
-import { characterNamed, unescaped } from './escapes.ts';
-import { mostWords, unlisted, WordTable } from './words.ts';
-
-/** The bytes end within a form. */
-export class EndOfBytes extends Error {
-  override readonly name = 'EndOfBytes';
-}
+import { EndOfBytes, notEdn, tooDeep } from './errors.ts';
+import { asPair, characterNamed, inOneOrder, numberIn, unescaped } from './meanings.ts';
+import { mostWords, shortString, unlisted, WordTable } from './words.ts';
 
 const [newline, quote, backslash, colon, semicolon, numberSign] = [10, 34, 92, 58, 59, 35];
 const [openList, closeList, openVector, closeVector, openMap, closeMap] = [40, 41, 91, 93, 123, 125];
@@ -36,9 +30,6 @@ const kinds = new Uint8Array(256);
 for (const character of ' \t\n\r\f\v,') kinds[character.charCodeAt(0)] = 1;
 for (const character of '"();[]{}') kinds[character.charCodeAt(0)] = 2;
 
-/** Longer strings are not kept in the table of words, because they rarely occur again. */
-const shortString = 24;
-const numberToken = /^[+-]?(?:0|[1-9][0-9]*)(?:N|\/[1-9][0-9]*|(?:\.[0-9]*)?(?:[eE][+-]?[0-9]+)?M?)$/;
 /** The tags of pairs of a key and a value. */
 const pairTag = /(?:^|[./])(?:Tuple|tuple|MapEntry|map-entry)$/;
 
@@ -87,7 +78,7 @@ export class EdnScanner {
     if (next === numberSign) return this.dispatched(depth);
     if (next === 45 || next === 43) return this.number();
     if (next === backslash) return this.character();
-    if (next === closeVector || next === closeMap || next === closeList) return this.unopened();
+    if (closes(next)) throw notEdn(this.at, `"${String.fromCharCode(next)}" closes what was never opened`);
     return this.symbol();
   }
 
@@ -103,7 +94,7 @@ export class EdnScanner {
       return words.texts[guess] as string;
     }
     this.token();
-    if (this.at === begin) throw new Malformed('not EDN: a keyword has no name', { offset: begin - 1 });
+    if (this.at === begin) throw notEdn(begin - 1, 'a keyword has no name');
     const id = words.id(bytes, begin, this.at);
     if (id === unlisted) return this.text(begin, this.at);
     followers[this.lastKeyword] = id;
@@ -112,11 +103,9 @@ export class EdnScanner {
   }
 
   /** Skips the opening bracket of a list or a map, and checks how deep it is nested. */
-  open(depth: number): number {
-    if (depth > maximumDepth) {
-      throw new Malformed(`lists and objects are nested in more than ${maximumDepth} levels`, { offset: this.at });
-    }
-    return this.at++;
+  open(depth: number): void {
+    if (depth > maximumDepth) throw tooDeep(this.at, 'lists and objects');
+    this.at++;
   }
 
   /** Moves to the next form in a list or a map. Returns its first byte, or -1 after the bracket `close`. */
@@ -127,11 +116,8 @@ export class EdnScanner {
       this.at++;
       return -1;
     }
-    if (next === closeVector || next === closeMap || next === closeList) {
-      const shown = String.fromCharCode(close);
-      throw new Malformed(`not EDN: "${shown}" was expected, not "${String.fromCharCode(next)}"`, { offset: this.at });
-    }
-    return next;
+    if (!closes(next)) return next;
+    throw notEdn(this.at, `"${String.fromCharCode(close)}" was expected, not "${String.fromCharCode(next)}"`);
   }
 
   /** Whether the bytes end in a token, which may then be incomplete. */
@@ -153,13 +139,12 @@ export class EdnScanner {
     while (this.within(closeMap, depth) >= 0) {
       const begin = this.at;
       const key = this.value(depth + 1);
-      const name = typeof key === 'string' ? key : textOf(key);
+      const name = typeof key === 'string' ? key : canonicalJson(key);
       // Maps as keys of maps as keys double in length at each level.
       if (name.length > 8 * (this.at - begin)) throw new Malformed('the key of a map is too large', { offset: begin });
       if (Object.hasOwn(object, name))
         throw new Malformed(`the name ${JSON.stringify(name)} is a duplicate`, { offset: begin });
-      if (this.within(closeMap, depth) < 0)
-        throw new Malformed(`not EDN: ${name} has no value in its map`, { offset: begin });
+      if (this.within(closeMap, depth) < 0) throw notEdn(begin, `${name} has no value in its map`);
       const value = this.value(depth + 1);
       if (name !== '__proto__') object[name] = value;
       else Object.defineProperty(object, name, { value, enumerable: true, configurable: true, writable: true });
@@ -185,21 +170,11 @@ export class EdnScanner {
       this.at = at;
       return isNegative && whole !== 0 ? -whole : whole;
     }
-    return this.longNumber();
-  }
-
-  /** Reads any other number, and the symbols `-` and `+`. */
-  private longNumber(): unknown {
     const begin = this.at;
-    const text = this.text(begin, this.token());
-    if (/^[+-](?:[^0-9]|$)/.test(text)) return text;
-    if (!numberToken.test(text))
-      throw new Malformed(`not EDN: ${JSON.stringify(text)} is not a number`, { offset: begin });
-    const bare = text.replace(/^\+/, '').replace(/[NM]$/, '');
-    if (bare.includes('/')) return bare;
-    const number = Number(bare);
-    if (Math.abs(number) > Number.MAX_SAFE_INTEGER || losesDigits(bare)) return bare;
-    return Object.is(number, -0) ? 0 : number;
+    const token = this.text(begin, this.token());
+    const meant = numberIn(token);
+    if (meant === null) throw notEdn(begin, `${JSON.stringify(token)} is not a number`);
+    return meant;
   }
 
   private string(): string {
@@ -222,8 +197,7 @@ export class EdnScanner {
     const text = at - begin > shortString && seen < 128 ? bytes.toString('latin1', begin, at) : this.text(begin, at);
     if (!hasEscapes) return text;
     return unescaped(text, (offset, escape) => {
-      const place = begin + Buffer.byteLength(text.slice(0, offset));
-      throw new Malformed(`not EDN: there is no escape ${escape}`, { offset: place });
+      throw notEdn(begin + Buffer.byteLength(text.slice(0, offset)), `there is no escape ${escape}`);
     });
   }
 
@@ -234,7 +208,7 @@ export class EdnScanner {
     this.at++;
     const name = this.text(begin + 1, this.token());
     const meant = characterNamed(name);
-    if (meant === null) throw new Malformed(`not EDN: there is no character \\${name}`, { offset: begin });
+    if (meant === null) throw notEdn(begin, `there is no character \\${name}`);
     return meant;
   }
 
@@ -247,7 +221,7 @@ export class EdnScanner {
     if (text === 'true') return true;
     if (text === 'false') return false;
     if (/^[A-Za-z*!_?$%&=<>.|/\u0080-\uffff]/.test(text)) return text;
-    throw new Malformed(`not EDN: a form was expected, not ${JSON.stringify(text)}`, { offset: begin });
+    throw notEdn(begin, `a form was expected, not ${JSON.stringify(text)}`);
   }
 
   /** Reads a form that begins with a number sign: a set, a symbolic number, or a tagged form. */
@@ -258,9 +232,7 @@ export class EdnScanner {
     this.at++;
     if (next === openMap) return inOneOrder(this.list(closeMap, depth));
     if (next === numberSign) return this.text(begin, this.token());
-    const tag = this.text(this.at, this.token());
-    if (!/^[A-Za-z]/.test(tag)) throw new Malformed(`not EDN: there is no tag #${tag}`, { offset: begin });
-    this.afterTag(begin, tag, depth);
+    const tag = this.tag(begin, depth);
     const value = this.value(depth + 1);
     if (!pairTag.test(tag)) return value;
     const pair = asPair(value);
@@ -269,27 +241,28 @@ export class EdnScanner {
     return pair;
   }
 
-  /** Moves from a tag to the tagged form. */
-  private afterTag(begin: number, tag: string, depth: number): void {
-    if (depth > maximumDepth)
-      throw new Malformed(`tags are nested in more than ${maximumDepth} levels`, { offset: begin });
+  /** Reads the name after the number sign at `begin`, and moves to the tagged form. */
+  private tag(begin: number, depth: number): string {
+    const tag = this.text(this.at, this.token());
+    if (!/^[A-Za-z]/.test(tag)) throw notEdn(begin, `there is no tag #${tag}`);
+    if (depth > maximumDepth) throw tooDeep(begin, 'tags');
+    this.formAfter(`the tag #${tag}`, begin, depth);
+    return tag;
+  }
+
+  /** Moves to the form that must follow what is at `begin`. */
+  private formAfter(what: string, begin: number, depth: number): void {
     const next = this.skip(depth);
     if (next < 0) throw new EndOfBytes();
-    if (next === closeVector || next === closeMap || next === closeList) {
-      throw new Malformed(`not EDN: nothing follows the tag #${tag}`, { offset: begin });
-    }
+    if (closes(next)) throw notEdn(begin, `nothing follows ${what}`);
   }
 
   /** Skips the tags of the next form. Returns the first byte of the form. */
   untag(): number {
-    let next = this.skip();
-    while (next === numberSign && /[A-Za-z]/.test(String.fromCharCode(this.bytes[this.at + 1] ?? 0))) {
-      const begin = this.at++;
-      const tag = this.text(this.at, this.token());
-      this.afterTag(begin, tag, 0);
-      next = this.bytes[this.at] as number;
+    while (this.skip() === numberSign && /[A-Za-z]/.test(String.fromCharCode(this.bytes[this.at + 1] ?? 0))) {
+      this.tag(this.at++, 0);
     }
-    return next;
+    return this.skip();
   }
 
   private comment(): void {
@@ -299,14 +272,9 @@ export class EdnScanner {
 
   private discard(depth: number): void {
     const begin = this.at;
-    if (depth >= maximumDepth)
-      throw new Malformed(`discarded forms are nested in more than ${maximumDepth} levels`, { offset: begin });
+    if (depth >= maximumDepth) throw tooDeep(begin, 'discarded forms');
     this.at += 2;
-    const next = this.skip(depth + 1);
-    if (next < 0) throw new EndOfBytes();
-    if (next === closeVector || next === closeMap || next === closeList) {
-      throw new Malformed('not EDN: nothing follows #_', { offset: begin });
-    }
+    this.formAfter('#_', begin, depth + 1);
     this.value(depth + 1);
   }
 
@@ -320,42 +288,10 @@ export class EdnScanner {
   }
 
   private text(begin: number, end: number): string {
-    if (end - begin <= shortString) {
-      const id = this.words.id(this.bytes, begin, end);
-      if (id !== unlisted) return this.words.texts[id] as string;
-    }
-    const bytes = this.bytes.subarray(begin, end);
-    if (isUtf8(bytes)) return bytes.toString();
-    throw new Malformed('the text is not UTF-8', { offset: begin });
-  }
-
-  private unopened(): never {
-    const shown = String.fromCharCode(this.bytes[this.at] as number);
-    throw new Malformed(`not EDN: "${shown}" closes what was never opened`, { offset: this.at });
+    return this.words.text(this.bytes, begin, end);
   }
 }
 
-function inOneOrder(set: readonly unknown[]): readonly unknown[] {
-  if (set.every(item => typeof item === 'number')) return set.toSorted((left, right) => left - right);
-  const named = set.map(item => [typeof item === 'string' ? `"${item}` : textOf(item), item] as const);
-  return named.toSorted(byName).map(([, item]) => item);
-}
-
-/** JSON that does not depend on the order of the members of a map. */
-function textOf(value: unknown): string {
-  return JSON.stringify(value, (_, part: unknown) =>
-    isJsonObject(part) ? Object.fromEntries(Object.entries(part).toSorted(byName)) : part,
-  );
-}
-
-function byName([left]: readonly [string, unknown], [right]: readonly [string, unknown]): number {
-  return left < right ? -1 : 1;
-}
-
-/** Accepts `[k v]` and records with a key and a value. */
-function asPair(value: unknown): readonly unknown[] | null {
-  if (Array.isArray(value)) return value.length === 2 ? value : null;
-  if (typeof value !== 'object' || value === null) return null;
-  const { key, k = key, val, value: full = val, v = full } = value as Readonly<Record<string, unknown>>;
-  return k === undefined || v === undefined ? null : [k, v];
+function closes(byte: number): boolean {
+  return byte === closeVector || byte === closeMap || byte === closeList;
 }

@@ -5,9 +5,12 @@
  * How it can mislead: when the table is full, further words have no id and are decoded every time.
  */
 import { isUtf8 } from 'node:buffer';
+import { Malformed } from '../../../malformed.ts';
 
 const slotCount = 8192;
 export const mostWords = 4096;
+/** Longer strings are not kept, because they rarely occur again. */
+export const shortString = 24;
 /** The id of a word that is not in the table. */
 export const unlisted = -1;
 
@@ -17,6 +20,15 @@ export class WordTable {
   private readonly spellings: Buffer[] = [];
   /** Ids plus one; 0 when the slot is free. */
   private readonly slots = new Int32Array(slotCount);
+
+  /** Decodes these bytes. Throws `Malformed`. */
+  text(bytes: Buffer, begin: number, end: number): string {
+    const id = end - begin <= shortString ? this.id(bytes, begin, end) : unlisted;
+    if (id !== unlisted) return this.texts[id] as string;
+    const word = bytes.subarray(begin, end);
+    if (isUtf8(word)) return word.toString();
+    throw new Malformed('the text is not UTF-8', { offset: begin });
+  }
 
   /** Returns the id of these bytes and adds them if they are new. Returns `unlisted` when the table is full. */
   id(bytes: Buffer, begin: number, end: number): number {

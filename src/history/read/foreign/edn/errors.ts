@@ -1,0 +1,16 @@
+/** Why the scanner cannot read a form. */
+import { maximumDepth } from '../../../json/intern.ts';
+import { Malformed } from '../../../malformed.ts';
+
+/** The bytes end within a form. */
+export class EndOfBytes extends Error {
+  override readonly name = 'EndOfBytes';
+}
+
+export function notEdn(offset: number, message: string): Malformed {
+  return new Malformed(`not EDN: ${message}`, { offset });
+}
+
+export function tooDeep(offset: number, what: string): Malformed {
+  return new Malformed(`${what} are nested in more than ${maximumDepth} levels`, { offset });
+}
