@@ -13,7 +13,7 @@ import {
 } from '../history/own-tests/recorded-operations.ts';
 import { readHistory } from '../history/read/read.ts';
 import { eventsOf } from '../history/write/events.ts';
-import { linesOf } from '../history/write/jsonl.ts';
+import { jsonLines } from '../history/write/jsonl.ts';
 import { modelByName } from '../model/catalogue.ts';
 
 export interface Added {
@@ -33,8 +33,7 @@ export function addRecorded(file: string, texts: readonly ReportedText[]): Added
     requireAll(readings);
     const model = modelByName(recorded.model).name;
     requireClocks(recorded, history);
-    const header = { ...history.header, model };
-    const lines = [...linesOf({ header, events: merged(history, recorded), isWhole: history.truncated === null })];
+    const lines = [...jsonLines({ ...history, header: { ...history.header, model } }, merged(history, recorded))];
     writeFileSync(`${file}.new`, lines.join(''));
     renameSync(`${file}.new`, file);
     return { model };
@@ -68,14 +67,9 @@ function requireClocks({ events }: RecordedOperations, { faults }: History): voi
   });
 }
 
-function* merged(history: History, recorded: RecordedOperations): Generator<HistoryEvent> {
-  const own = [...eventsOf(history)];
+function merged(history: History, recorded: RecordedOperations): readonly HistoryEvent[] {
+  const own = eventsOf(history);
   const free = own.reduce((most, event) => ('process' in event ? Math.max(most, event.process + 1) : most), 0);
   const added = hideIn(recorded.events).map(event => ({ ...event, process: event.process + free }));
-  let next = 0;
-  for (const event of own) {
-    while (next < added.length && added[next]!.time < event.time) yield added[next++]!;
-    yield event;
-  }
-  yield* added.slice(next);
+  return [...own, ...added].toSorted((one, other) => one.time - other.time);
 }

@@ -58,9 +58,9 @@ export class ColumnsBuilder {
    */
   complete(id: number, row: Row, mayEcho: boolean): void {
     const c = this.columns;
-    if (row.f !== absent && row.f !== c.f[id]) throw this.contradiction('f', this.functions, row, c.f[id]);
-    if (row.key !== absent && row.key !== c.key[id]) throw this.contradiction('key', this.keys, row, c.key[id]);
-    if (row.node !== absent && row.node !== c.node[id]) throw this.contradiction('node', this.nodes, row, c.node[id]);
+    if (row.f !== absent && row.f !== c.f[id]) throw this.contradiction('f', this.functions, row, id);
+    if (row.key !== absent && row.key !== c.key[id]) throw this.contradiction('key', this.keys, row, id);
+    if (row.node !== absent && row.node !== c.node[id]) throw this.contradiction('node', this.nodes, row, id);
     if (row.type === 'ok' && isRefusal(this.functions.values[c.f[id] as number], this.values.values[row.value])) {
       row.type = 'fail';
       row.value = this.values.id('refused', true);
@@ -84,13 +84,8 @@ export class ColumnsBuilder {
     };
   }
 
-  private contradiction<T>(
-    member: 'f' | 'key' | 'node',
-    table: Interner<T>,
-    row: Row,
-    asked = absent as number,
-  ): Malformed {
-    const [first, second] = [asked, row[member]].map(id => JSON.stringify(table.values[id]));
+  private contradiction<T>(member: 'f' | 'key' | 'node', { values }: Interner<T>, row: Row, id: number): Malformed {
+    const [first, second] = [this.columns[member][id] as number, row[member]].map(at => JSON.stringify(values[at]));
     const message = `process ${row.process} completes with ${member} ${second}, but invoked with ${first}`;
     return new Malformed(message, { key: member });
   }

@@ -79,7 +79,7 @@ function mixed(number: number): number {
   return hash ^ (hash >>> 16);
 }
 
-function isPlain(value: object): boolean {
+export function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null;
 }

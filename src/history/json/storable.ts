@@ -4,6 +4,7 @@
  * `JSON.stringify` silently omits undefined members, and writes NaN as null and a `Map` as `{}`. Such values would be
  * read back as different ones, so they are refused.
  */
+import { isPlain } from './equality.ts';
 import { maximumDepth } from './intern.ts';
 
 /**
@@ -42,18 +43,11 @@ function arrayHindrance(value: readonly unknown[], path: string, depth: number):
 }
 
 function objectHindrance(value: object, path: string, depth: number): string | null {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null) {
-    return `${path} is ${nameOf(value)}, not a plain object`;
-  }
+  if (!isPlain(value)) return `${path} is a ${value.constructor?.name || 'object of a class'}, not a plain object`;
   if ('toJSON' in value) return `${path} has a method toJSON`;
   for (const [name, member] of Object.entries(value)) {
     const hindrance = jsonHindrance(member, '', depth + 1);
     if (hindrance !== null) return `${path}.${name}${hindrance}`;
   }
   return null;
-}
-
-function nameOf(value: object): string {
-  return `a ${value.constructor?.name || 'object of a class'}`;
 }

@@ -4,7 +4,7 @@
  * How it can mislead: an SDK writes an assertion when it first holds and when it first fails in a process, so the counts are of reports
  * and not of evaluations.
  */
-import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
+import { isJsonObject, parseJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { cut } from '../../base/text.ts';
 
@@ -47,13 +47,8 @@ export function assertionsIn(texts: Iterable<string>): readonly ReportedAssertio
 export function together(one: ReportedAssertion | undefined, other: ReportedAssertion): ReportedAssertion {
   if (!one) return other;
   const { place, details } = one.failed > 0 ? one : { ...one, ...other };
-  return {
-    ...one,
-    held: one.held + other.held,
-    failed: one.failed + other.failed,
-    ...(place === undefined ? {} : { place }),
-    ...(details === undefined ? {} : { details }),
-  };
+  const counts = { held: one.held + other.held, failed: one.failed + other.failed };
+  return { ...one, ...counts, ...withoutUndefined({ place, details }) };
 }
 
 function reportIn(line: string): ReportedAssertion | null {

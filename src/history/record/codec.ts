@@ -8,7 +8,6 @@
  * other.
  */
 import { type JsonObject } from '../../base/json-object.ts';
-import type { Nanos, ProcessId } from '../../base/names.ts';
 import {
   answerKinds,
   type CompletionEvent,
@@ -19,7 +18,6 @@ import {
   type HistoryHeader,
   type HistoryTrailer,
   type InvokeEvent,
-  type Outcome,
   phases,
 } from '../event.ts';
 import { JsonBytes } from './json-bytes.ts';
@@ -89,14 +87,9 @@ export function encodeEvent(event: HistoryEvent): string {
 /**
  * Returns a completion without undefined members. Spreading would do the same, but takes longer than writing the line.
  */
-export function completionEvent(parts: {
-  readonly index: number;
-  readonly time: Nanos;
-  readonly process: ProcessId;
-  readonly type: Outcome;
-  readonly value: unknown;
-  readonly error: string | undefined;
-}): CompletionEvent {
+export function completionEvent(
+  parts: Omit<CompletionEvent, 'error'> & { error: string | undefined },
+): CompletionEvent {
   const { index, time, process, type, value, error } = parts;
   if (error === undefined) {
     return value === undefined ? { index, time, process, type } : { index, time, process, type, value };

@@ -17,15 +17,12 @@ import { eventsOf } from './events.ts';
 /** Returns the lines with their newlines. */
 export function* ednLines(history: History): Generator<string> {
   const { operations } = history;
-  const isKeyed = operations.length > 0 && [...operations.byKey().keys()].some(key => key !== null);
+  const isKeyed = [...operations.byKey().keys()].some(key => key !== null);
   const independent = isKeyed && !operations.functions.includes('txn');
   const open = new Map<number, InvokeEvent>();
-  let first = `, :ordeal/header ${ednText({ ...history.header, independent })}`;
-  let index = 0;
-  for (const event of eventsOf(history)) {
-    yield `{${members(event, open, independent)}, :time ${event.time}, :index ${index}${first}}\n`;
-    first = '';
-    index++;
+  const header = `, :ordeal/header ${ednText({ ...history.header, independent })}`;
+  for (const [index, event] of eventsOf(history).entries()) {
+    yield `{${members(event, open, independent)}, :time ${event.time}, :index ${index}${index === 0 ? header : ''}}\n`;
   }
 }
 

@@ -6,7 +6,7 @@ import type { HistoryEvent } from '../event.ts';
 import type { History } from '../history.ts';
 
 /** Returns the events in order. The value of an `info` is missing, because a history does not keep it. */
-export function* eventsOf(history: History): Generator<HistoryEvent> {
+export function eventsOf(history: History): readonly HistoryEvent[] {
   const events: HistoryEvent[] = [...history.phases, ...history.replicas, ...history.roles];
   for (const { fault, begin, beginTime, end, endTime } of history.faults) {
     const isOpen = end === Infinity;
@@ -30,5 +30,5 @@ export function* eventsOf(history: History): Generator<HistoryEvent> {
       ...(error === null ? {} : { error }),
     });
   }
-  yield* events.toSorted((a, b) => a.index - b.index);
+  return events.toSorted((a, b) => a.index - b.index);
 }
