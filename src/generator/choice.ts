@@ -6,7 +6,7 @@
  */
 import type { Nanos } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
-import type { Generator, GeneratorContext } from './generator.ts';
+import type { Generator } from './generator.ts';
 import { done, noted, replaced, soonest } from './step.ts';
 
 export interface Weighted<T> {
@@ -46,15 +46,24 @@ const nothingGiven: Given = { index: 0, owners: [] };
 function chosen<T>(order: (index: number) => NextChild, children: readonly Generator<T>[], given: Given): Generator<T> {
   const self: Generator<T> = {
     next(context) {
-      const answer = askInTurn(children, order(given.index), context);
-      if (answer.kind === 'done') return done;
-      if (answer.kind === 'pending') {
-        const next = answer.asked === children ? self : chosen(order, answer.asked, given);
-        return { kind: 'pending', until: answer.until, next };
+      const nextChild = order(given.index);
+      let asked = children;
+      let anyPending = false;
+      let until: Nanos | null = null;
+      for (let turn = 0; turn < children.length; turn++) {
+        const child = nextChild(turn);
+        const step = (asked[child] as Generator<T>).next(context);
+        if (step.kind === 'done') continue;
+        asked = replaced(asked, child, step.next);
+        if (step.kind === 'invoke') {
+          const owners = noted(given.owners, context.thread, child, -1);
+          return { kind: 'invoke', value: step.value, next: chosen(order, asked, { index: given.index + 1, owners }) };
+        }
+        anyPending = true;
+        until = soonest(until, step.until);
       }
-      const owners = noted(given.owners, context.thread, answer.child, -1);
-      const next = chosen(order, answer.asked, { index: given.index + 1, owners });
-      return { kind: 'invoke', value: answer.value, next };
+      if (!anyPending) return done;
+      return { kind: 'pending', until, next: asked === children ? self : chosen(order, asked, given) };
     },
     after(event, thread) {
       const owner = given.owners[thread] ?? -1;
@@ -67,40 +76,13 @@ function chosen<T>(order: (index: number) => NextChild, children: readonly Gener
   return self;
 }
 
-/** The first operation that a child had, and the children afterwards. */
-type Asked<T> =
-  | { readonly kind: 'invoke'; readonly value: T; readonly child: number; readonly asked: readonly Generator<T>[] }
-  | { readonly kind: 'pending'; readonly until: Nanos | null; readonly asked: readonly Generator<T>[] }
-  | { readonly kind: 'done' };
-
-function askInTurn<T>(children: readonly Generator<T>[], order: NextChild, context: GeneratorContext): Asked<T> {
-  let asked = children;
-  let anyPending = false;
-  let until: Nanos | null = null;
-  for (let turn = 0; turn < children.length; turn++) {
-    const child = order(turn);
-    const step = (asked[child] as Generator<T>).next(context);
-    if (step.kind === 'done') continue;
-    asked = replaced(asked, child, step.next);
-    if (step.kind === 'invoke') return { kind: 'invoke', value: step.value, child, asked };
-    anyPending = true;
-    until = soonest(until, step.until);
-  }
-  return anyPending ? { kind: 'pending', until, asked } : { kind: 'done' };
-}
-
 /** Draws without replacement, so that every child gets a turn. */
 function weightedOrder(random: Random, weights: readonly number[]): NextChild {
-  let left: number[] | null = null;
+  let left = weights;
   let drawn = -1;
   return turn => {
-    if (turn === 0) {
-      drawn = drawWeighted(random, weights);
-    } else {
-      left ??= [...weights];
-      left[drawn] = -1;
-      drawn = drawWeighted(random, left);
-    }
+    if (turn > 0) left = replaced(left, drawn, -1);
+    drawn = drawWeighted(random, left);
     return drawn;
   };
 }

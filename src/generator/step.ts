@@ -6,7 +6,7 @@
  */
 import type { Nanos } from '../base/names.ts';
 import type { CompletionEvent, InvokeEvent } from '../history/event.ts';
-import type { Generator, GeneratorContext, Step } from './generator.ts';
+import type { Generator, Step } from './generator.ts';
 
 export type OperationEvent = InvokeEvent | CompletionEvent;
 
@@ -51,19 +51,4 @@ export function noted<T>(items: readonly T[], thread: number, item: T, blank: T)
   while (copy.length < thread) copy.push(blank);
   copy.push(item);
   return copy;
-}
-
-/** The context for a generator that serves only some of the threads, numbered from 0. */
-export function within(
-  context: GeneratorContext,
-  part: { readonly thread: number; readonly threads: number; readonly busy: number },
-): GeneratorContext {
-  return {
-    time: context.time,
-    thread: part.thread,
-    process: context.process,
-    node: context.node,
-    busy: part.busy,
-    threads: part.threads,
-  };
 }

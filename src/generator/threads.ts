@@ -3,8 +3,8 @@
  */
 import { assert } from '../base/assert.ts';
 import type { NodeName } from '../base/names.ts';
-import type { Generator, GeneratorContext } from './generator.ts';
-import { around, empty, noted, type OperationEvent, replaced, within } from './step.ts';
+import type { Generator } from './generator.ts';
+import { around, empty, noted, replaced } from './step.ts';
 
 export interface Reserved<T> {
   readonly threads: number;
@@ -40,7 +40,7 @@ function shared<T>(bounds: readonly number[], parts: readonly Part<T>[]): Genera
       const first = bounds[index] as number;
       const threads = (bounds[index + 1] ?? context.threads) - first;
       assert(first + threads <= context.threads, `reserve: there are only ${context.threads} threads`);
-      const seen = within(context, { thread: context.thread - first, threads, busy: part.busy });
+      const seen = { ...context, thread: context.thread - first, threads, busy: part.busy };
       return around(part.generator.next(seen), self, part.generator, generator =>
         withPart(index, { generator, busy: part.busy }),
       );
@@ -49,7 +49,7 @@ function shared<T>(bounds: readonly number[], parts: readonly Part<T>[]): Genera
       const index = partOf(bounds, thread);
       const part = parts[index] as Part<T>;
       const generator = part.generator.after(event, thread - (bounds[index] as number));
-      return withPart(index, { generator, busy: part.busy + inFlight(event) });
+      return withPart(index, { generator, busy: part.busy + (event.type === 'invoke' ? 1 : -1) });
     },
   };
   return self;
@@ -59,11 +59,6 @@ function partOf(bounds: readonly number[], thread: number): number {
   let part = bounds.length - 1;
   while (part > 0 && thread < (bounds[part] as number)) part--;
   return part;
-}
-
-/** By how many the operations in flight have changed. */
-function inFlight(event: OperationEvent): number {
-  return event.type === 'invoke' ? 1 : -1;
 }
 
 /** Makes a generator for each thread when the thread first asks. */
@@ -79,7 +74,7 @@ function perThread<T>(
     next(context) {
       const { thread } = context;
       const child = children[thread] ?? make(thread);
-      const seen = within(context, { thread: 0, threads: 1, busy: 0 });
+      const seen = { ...context, thread: 0, threads: 1, busy: 0 };
       return around(child.next(seen), self, children[thread] ?? empty, changed =>
         perThread(make, noted<Generator<T> | null>(children, thread, changed, null)),
       );
@@ -99,49 +94,30 @@ function perThread<T>(
  * threads keep their numbers, and `phases` does not work inside.
  */
 export function eachNode<T>(make: (node: NodeName | null) => Generator<T>): Generator<T> {
-  return perNode(make, { nodes: [], children: [], homes: [] });
+  return perNode(make, new Map(), []);
 }
 
-interface Nodes<T> {
-  readonly nodes: readonly (NodeName | null)[];
-  readonly children: readonly Generator<T>[];
-  /** For each thread, the index of its node; -1 before it has asked. */
-  readonly homes: readonly number[];
-}
-
-function perNode<T>(make: (node: NodeName | null) => Generator<T>, known: Nodes<T>): Generator<T> {
+/** `homes` has the node of each thread that has asked. */
+function perNode<T>(
+  make: (node: NodeName | null) => Generator<T>,
+  children: ReadonlyMap<NodeName | null | undefined, Generator<T>>,
+  homes: readonly (NodeName | null | undefined)[],
+): Generator<T> {
   const self: Generator<T> = {
     next(context) {
-      const arrived = arrive(make, known, context);
-      const home = arrived.homes[context.thread] as number;
-      const child = arrived.children[home] as Generator<T>;
-      const outer = arrived === known ? self : perNode(make, arrived);
-      return around(child.next(context), outer, child, changed =>
-        perNode(make, { ...arrived, children: replaced(arrived.children, home, changed) }),
-      );
+      const { node, thread } = context;
+      const child = children.get(node) ?? make(node);
+      const arrived = noted(homes, thread, node, undefined);
+      const wrap = (changed: Generator<T>) => perNode(make, new Map(children).set(node, changed), arrived);
+      return around(child.next(context), arrived === homes ? self : wrap(child), child, wrap);
     },
     after(event, thread) {
-      const home = known.homes[thread] ?? -1;
-      const child = known.children[home];
+      const node = homes[thread];
+      const child = children.get(node);
       if (child === undefined) return self;
-      const children = replaced(known.children, home, child.after(event, thread));
-      return children === known.children ? self : perNode(make, { ...known, children });
+      const changed = child.after(event, thread);
+      return changed === child ? self : perNode(make, new Map(children).set(node, changed), homes);
     },
   };
   return self;
-}
-
-/** Adds the thread, and its node if it is new. */
-function arrive<T>(
-  make: (node: NodeName | null) => Generator<T>,
-  known: Nodes<T>,
-  context: GeneratorContext,
-): Nodes<T> {
-  const found = known.nodes.indexOf(context.node);
-  const home = found < 0 ? known.nodes.length : found;
-  const homes = noted(known.homes, context.thread, home, -1);
-  if (found < 0) {
-    return { nodes: [...known.nodes, context.node], children: [...known.children, make(context.node)], homes };
-  }
-  return homes === known.homes ? known : { ...known, homes };
 }

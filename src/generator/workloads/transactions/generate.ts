@@ -17,6 +17,11 @@ import type { Writing } from './transactional.ts';
 export type Planned = readonly [what: 'read' | 'write', place: number];
 export type Shape = (draw: Random) => readonly Planned[];
 
+export const readAndWrite = (place: number): readonly Planned[] => [
+  ['read', place],
+  ['write', place],
+];
+
 export interface TransactionsOptions {
   readonly random: Random;
   readonly writing: Writing;

@@ -2,7 +2,7 @@
  * Transactions of one shape each, with which a certain anomaly is likely: the usual mixture finds the same, but later.
  */
 import type { Workload } from '../../workload.ts';
-import { type Shape, transactions } from './generate.ts';
+import { readAndWrite, type Shape, transactions } from './generate.ts';
 import { listAppend } from './list-append.ts';
 
 /**
@@ -30,13 +30,7 @@ export const lostUpdate = shaped({
   name: 'lost-update',
   summary: 'transactions that read a key and write it; no two of them may replace the same state',
   places: 2,
-  shape(draw) {
-    const place = draw.integer(0, 1);
-    return [
-      ['read', place],
-      ['write', place],
-    ];
-  },
+  shape: draw => readAndWrite(draw.integer(0, 1)),
 });
 
 interface Shaped extends Pick<Workload, 'name' | 'summary'> {
