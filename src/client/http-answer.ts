@@ -128,7 +128,7 @@ function reportsError(document: unknown): boolean {
   });
 }
 
-function looksAtBody({ json, body }: HttpOutcome): boolean {
+export function looksAtBody({ json, body }: HttpOutcome): boolean {
   return json !== undefined || body !== undefined;
 }
 

@@ -4,7 +4,16 @@
  */
 import type { OrdealError } from '../../base/errors.ts';
 import { dangerOf } from '../../runtime/docker/container/copies.ts';
-import { elementsOf, type Field, invalidAt, invalidKey, invalidValue, type Members, textOf } from '../yaml/field.ts';
+import {
+  elementsOf,
+  type Field,
+  invalidAt,
+  invalidKey,
+  invalidValue,
+  type Members,
+  someTextOf,
+  textOf,
+} from '../yaml/field.ts';
 import { type DeclaredNetworks, networksOf } from './networks.ts';
 import { type Mount, mountText } from './volumes.ts';
 
@@ -38,4 +47,11 @@ export function allCapabilities(field: Field | undefined): OrdealError | null {
   if (!all) return null;
   const why = 'with all capabilities, a container could change the host and the network rules of faults';
   return invalidValue(all, why, 'list those that it needs');
+}
+
+/** The error about a name that Docker would refuse, such as `store:` or `/store`. The finer rules are left to the engine. */
+export function invalidImage(field: Field | undefined): OrdealError | null {
+  if (!field || /^(\w[\w.-]*|\[[\da-f:]+\])([/:@]\w[\w.-]*)*$/i.test(someTextOf(field))) return null;
+  const hint = 'write NAME or NAME:TAG; only a compose file has variables here, and one that is not set is empty text';
+  return invalidValue(field, `${JSON.stringify(field.value)} is not the name of an image`, hint);
 }

@@ -7,8 +7,8 @@
 import { resolve } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
-import type { ContainerSpec, HealthCheck, ImageSpec, PostStart } from '../../runtime/docker/spec.ts';
 import { splitSecret } from '../../base/secrets/secrets.ts';
+import type { ContainerSpec, HealthCheck, ImageSpec, PostStart } from '../../runtime/docker/spec.ts';
 import { splitCommand } from '../command.ts';
 import {
   booleanOf,
@@ -16,8 +16,8 @@ import {
   entriesOf,
   type Field,
   invalidValue,
-  memberOf,
   type Members,
+  memberOf,
   membersOf,
   oneOrMore,
   optional,
@@ -27,11 +27,11 @@ import {
   wholeNumberOf,
 } from '../yaml/field.ts';
 import { type EnvironmentContext, environmentOf, pairsOf } from './environment.ts';
-import { healthCheckOf } from './healthcheck.ts';
 import { type DeclaredFiles, grantedFiles } from './granted-files.ts';
+import { healthCheckOf } from './healthcheck.ts';
 import { type DeclaredNetworks, namesOf, refuseUndeclared } from './networks.ts';
 import { portsOf } from './ports.ts';
-import { refusalOf } from './refusal.ts';
+import { invalidImage, refusalOf } from './refusal.ts';
 import { type Dependencies, dependenciesOf } from './relations.ts';
 import { type Mount, mountsOf, tmpfsOf, type VolumeContext } from './volumes.ts';
 import { buildKeysWithoutEffect, serviceKeysWithoutEffect, type WithoutEffect } from './without-effect.ts';
@@ -60,6 +60,8 @@ export interface Service {
   readonly wishes: Dependencies;
   /** Why ordeal cannot run it. That matters only where a node needs it. */
   readonly refusal: OrdealError | null;
+  /** What is wrong with the name of its image. That matters wherever it is started. */
+  readonly imageError: OrdealError | null;
   /** Docker Compose starts it only when somebody asks for it, or another service needs it. */
   readonly onDemand: boolean;
   readonly labels: Readonly<Record<string, string>>;
@@ -131,6 +133,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
     healthy: optional(present, 'healthcheck', healthCheckOf) ?? null,
     wishes,
     refusal: refusalOf(present, all, context.networks),
+    imageError: container.image.build ? null : invalidImage(present.get('image')),
     onDemand: present.has('profiles') || replicasOf(field) === 0,
     labels: optional(present, 'labels', labels => pairsOf(labels, () => '')) ?? {},
     withoutEffect: withoutEffectIn(present),

@@ -13,7 +13,7 @@ export interface Started {
   readonly notices: readonly string[];
 }
 
-/** Throws when a service that the nodes need cannot be run. */
+/** Throws when a service that the nodes need cannot be run, or one that is started has no valid image. */
 export function startedWith(nodes: readonly string[], { file, services, withoutEffect }: Compose): Started {
   const needed = neededBy(nodes, services);
   const started = new Map<string, Service>();
@@ -21,6 +21,7 @@ export function startedWith(nodes: readonly string[], { file, services, withoutE
   // Each service comes after those on which it depends.
   for (const [name, service] of services) {
     const why = needed.has(name) ? null : whyLeft(service, left);
+    if (why === null && service.imageError) throw service.imageError;
     if (why === null) started.set(name, withWishes(service, started));
     else left.set(name, why);
   }

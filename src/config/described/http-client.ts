@@ -22,7 +22,7 @@ import { resolve } from 'node:path';
 import { nearest } from '../../base/by-name.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
-import { type HttpOutcome, type HttpSource, isHttpRead } from '../../client/http-answer.ts';
+import { type HttpOutcome, type HttpSource, isHttpRead, looksAtBody } from '../../client/http-answer.ts';
 import { type DeclaredRequest, placeholders } from '../../client/http-request.ts';
 import { parseJsonPath } from '../../client/json-path.ts';
 import type { TlsSpec } from '../../client/tls.ts';
@@ -33,8 +33,8 @@ import {
   type Field,
   invalidKey,
   invalidValue,
-  memberOf,
   type Members,
+  memberOf,
   membersOf,
   oneOrMore,
   optional,
@@ -121,15 +121,28 @@ function stepOf(field: Field, known: readonly string[]): HttpStep {
   const request = requestOf(required(members, field, 'request', 'request: GET /kv/{key}'));
   required(entriesOf(field), field, 'ok', 'write which answers mean success, such as ok: 200');
   const [keep, onlyReads] = [members.get('keep'), members.get('only-reads')];
+  const rules = [...entriesOf(field)].flatMap(([key, member]) => {
+    const outcome = outcomes.find(word => word === key);
+    return outcome === undefined ? [] : rulesOf(member, outcome);
+  });
+  refuseContradiction(field, rules);
   return {
     ...request,
-    outcomes: [...entriesOf(field)].flatMap(([key, member]) => {
-      const outcome = outcomes.find(word => word === key);
-      return outcome === undefined ? [] : rulesOf(member, outcome);
-    }),
+    outcomes: rules,
     ...(keep ? { keep: keepOf(keep) } : {}),
     ...(onlyReads ? { onlyReads: booleanOf(onlyReads) } : {}),
   };
+}
+
+/** An answer cannot mean both that the operation took effect and that it did not. */
+function refuseContradiction(step: Field, rules: readonly HttpOutcome[]): void {
+  const byStatus = rules.filter(rule => !looksAtBody(rule));
+  const ok = byStatus.flatMap(({ outcome, status }) => (outcome === 'ok' ? status : []));
+  for (const { outcome, status } of byStatus) {
+    const both = status.find(each => outcome !== 'ok' && ok.includes(each));
+    const hint = 'remove one of them, or tell the answers apart with json or body';
+    if (both) throw invalidValue(memberOf(step, outcome), `has the status ${both}, which is ok as well`, hint);
+  }
 }
 
 function keepOf(field: Field): NonNullable<HttpStep['keep']> {

@@ -11,7 +11,7 @@ import type { PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedSystem } from '../../system/described/described.ts';
 import { misspeltPlaceholder } from '../../system/described/placeholders.ts';
 import { type Compose, imageName, loadCompose } from '../compose/compose.ts';
-import { allCapabilities } from '../compose/refusal.ts';
+import { allCapabilities, invalidImage } from '../compose/refusal.ts';
 import { containerOf, type Service } from '../compose/service.ts';
 import { startedWith } from '../compose/started.ts';
 import { type Mount, mountText } from '../compose/volumes.ts';
@@ -46,8 +46,9 @@ export interface Nodes {
 
 export function imageNodes(members: Members, owner: Field, context: FileContext): Nodes {
   const { directory, environment } = context;
-  const dangerous = allCapabilities(members.get('cap_add'));
-  if (dangerous) throw dangerous;
+  const image = members.has('build') ? undefined : members.get('image');
+  const refusal = allCapabilities(members.get('cap_add')) ?? invalidImage(image);
+  if (refusal) throw refusal;
   const name = shownName(members, directory);
   const { container, mounts, ports } = containerOf(members, owner, {
     directory,
@@ -127,6 +128,8 @@ export function composeContainers(
 }
 
 function maintenanceOf(members: Members): Pick<PodSpec, 'upgradeTo' | 'backup'> {
+  const refusal = invalidImage(members.get('upgrade-to'));
+  if (refusal) throw refusal;
   return withoutUndefined({
     upgradeTo: optional(members, 'upgrade-to', image => ({ name: someTextOf(image) })),
     backup: optional(members, 'backup', field => backupOf(field, members)),

@@ -4,10 +4,10 @@ import { homedir, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { imageName, loadCompose } from '../../../src/config/compose/compose.ts';
-import { parseEnvironmentFile } from '../../../src/config/environment/env-file.ts';
 import { startedWith } from '../../../src/config/compose/started.ts';
-import { interpolate, VariableError } from '../../../src/config/environment/variables.ts';
+import { parseEnvironmentFile } from '../../../src/config/environment/env-file.ts';
 import { UserEnvironment } from '../../../src/config/environment/user-environment.ts';
+import { interpolate, VariableError } from '../../../src/config/environment/variables.ts';
 import { complaint } from '../complaint.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-compose-'));
@@ -107,6 +107,7 @@ networks: {back: {driver: bridge}}
         retries: 5,
       },
       wishes: {},
+      imageError: null,
       refusal: null,
       onDemand: false,
       labels: {},
@@ -132,6 +133,7 @@ networks: {back: {driver: bridge}}
       ports: [80, 9000, 9001, 99, 81],
       healthy: null,
       wishes: {},
+      imageError: null,
       refusal: null,
       onDemand: false,
       labels: {},
@@ -465,5 +467,29 @@ describe('files of variables', () => {
     expect(() => entries('A=1\nhunter 2\n')).toThrow(/^line 2 is not NAME=value$/);
     const message = /^line 1: the value of A has a variable that is malformed or missing$/;
     expect(() => entries('A=hunter$2')).toThrow(message);
+  });
+});
+
+describe('the name of an image', () => {
+  const startWith = (other: string) => start(`services: {s: {image: a}, t: {${other}}}`, ['s']);
+
+  test.each([
+    ['store:${TAG}', 'store:'],
+    ['${REGISTRY}/store', '/store'],
+    ['store:${TAG}-alpine', 'store:-alpine'],
+  ])('%s is refused when its variable is not set', (written, name) => {
+    expect(complaint(() => startWith(`image: "${written}"`))).toMatch(
+      new RegExp(`image: "${name}" is not the name of an image at .*:1:38 \\(key services.t.image\\)`),
+    );
+  });
+
+  test.each([
+    'image: "store:1${SUFFIX}"',
+    'image: "Example.org:5000/a_b/c--d:V1.2@sha256:0a1b"',
+    'image: "[::1]:5000/store"',
+    'image: "store:${TAG}", profiles: [tools]',
+    'image: "store:${TAG}", build: .',
+  ])('is accepted if it is valid, or not needed: %s', other => {
+    expect(() => startWith(other)).not.toThrow();
   });
 });

@@ -421,6 +421,11 @@ describe('mistakes in a description', () => {
       '{port: 1, functions: {read: [{request: GET /, ok: {status: 200, value: $.v}}, {request: GET /, ok: 200}]}}',
       'ok: has a value, but only the last step ends the operation',
     ],
+    [
+      '{port: 1, functions: {add: {request: PUT /, ok: [200, 204], fail: [503, 204]}}}',
+      'fail: has the status 204, which is ok as well at run.yaml:1:94 (key system.client.functions.add.fail)',
+    ],
+    ['{port: 1, functions: {cas: {request: PUT /, refused: {status: 200}, ok: 200}}}', 'refused: has the status 200'],
     ['{port: 1, tls: yes please, functions: {}}', 'tls: must be true or false'],
     ['{port: 1, functions: {add: {request: PUT /, ok: 200}}}', 'functions: are not the operations of any workload'],
   ])('client: %s', (declared, expected) => {
@@ -451,4 +456,11 @@ describe('the commands for backups', () => {
       ]
     `);
   });
+});
+
+test.each([
+  ['image: "store:${TAG}"', 'image: "store:${TAG}" is not the name of an image at run.yaml:2:10 (key system.image)'],
+  ['image: a\n  upgrade-to: "a:"', 'upgrade-to: "a:" is not the name of an image at run.yaml:3:15'],
+])('%j is refused', (keys, expected) => {
+  expect(refusal(`system:\n  ${keys}\n${client}`)).toContain(expected);
 });
