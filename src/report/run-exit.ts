@@ -2,6 +2,7 @@
  * The exit code of a recorded run. The verdict alone does not tell it: a case may have expected a failure, and a run may have been
  * tried again. So the call keeps what it knows beside the verdict, in `cases.json`.
  */
+import { existsSync } from 'node:fs';
 import { z } from 'zod';
 import { type ExitCode, exitCode } from '../base/errors.ts';
 import { runVerdicts } from '../gate/run-verdict.ts';
@@ -41,6 +42,7 @@ export function surprisesIn(cases: readonly CaseResult[]): readonly (CaseResult 
 export function exitOfRun(directory: RunDirectory): ExitCode {
   const cases = caseResults(directory).filter(({ kind }) => kind !== 'retried');
   const exit = readJsonFile(directory.verdict, verdictSchema).value?.exit;
-  if (exit === undefined) return gravest([exitCode.software, ...cases.map(each => each.exit)]);
+  const withoutVerdict = existsSync(directory.verdict) ? exitCode.usage : exitCode.software;
+  if (exit === undefined) return gravest([withoutVerdict, ...cases.map(each => each.exit)]);
   return cases.length > 0 ? gravest(cases.map(each => each.exit)) : exit;
 }

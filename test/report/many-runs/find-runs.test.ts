@@ -8,6 +8,8 @@ import { afterAll, expect, test } from 'vitest';
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import { findRuns } from '../../../src/report/many-runs/find-runs.ts';
 import { readRunForIndex } from '../../../src/report/many-runs/read-run.ts';
+import { exitOfRun } from '../../../src/report/run-exit.ts';
+import { readRun } from '../../../src/report/run-report/run-report.ts';
 import { runDirectory } from '../../../src/run/run-directory.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-many-'));
@@ -221,4 +223,11 @@ test('a run that passed is listed as failed when another case has refused its hi
 test('a run that was killed before it wrote anything is found by its name', () => {
   const path = directory('early/runs/20261121-210358858-toy-lin-kv-s1/nodes', {});
   expect(findRuns([join(root, 'early')])).toEqual([join(path, '..')]);
+});
+
+test('a damaged verdict has one exit code, whether its run is read alone or with others', () => {
+  const run = runDirectory(directory('damaged', { 'plan.json': plan, 'verdict.json': '{' }));
+  expect(() => readRun(run)).toThrow(expect.objectContaining({ exit: 64, place: { file: run.verdict } }) as Error);
+  expect(exitOfRun(run)).toBe(64);
+  expect(exitOfRun(runDirectory(directory('no verdict', { 'plan.json': plan })))).toBe(70);
 });
