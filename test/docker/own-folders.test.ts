@@ -16,6 +16,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { Random } from '../../src/base/random.ts';
+import { systemClock } from '../../src/base/time.ts';
+import { dockerSystem } from '../../src/system/docker/docker.ts';
+import { postgres } from '../../src/system/postgres/postgres.ts';
 import { textCluster, textPod } from './text-cluster.ts';
 
 const host = mkdtempSync(join(tmpdir(), 'ordeal-own-folders-'));
@@ -68,5 +72,21 @@ test('what cannot be copied is refused, with a way out', async () => {
     code: 'CANNOT_COPY',
     message: '/dev/null is neither a folder nor a file, so the run cannot have a copy of it',
     hint: 'mount it read-only: /dev/null:...:ro',
+  });
+});
+
+test('a path that does not exist is named in the error of a node that does not start', async () => {
+  const pod = () => ({ ...textPod, entrypoint: ['cat', '/etc/conf'], volumes: [`${path('cnof')}:/etc/conf:ro`] });
+  const opening = dockerSystem({ ...postgres, pod }).open({
+    nodes: ['n1'],
+    workload: 'list-append',
+    random: Random.fromSeed('mistyped'),
+    clock: systemClock(),
+    directory: mkdtempSync(path('run-')),
+    latency: { distribution: 'constant', meanMs: 0 },
+    signal: new AbortController().signal,
+  });
+  await expect(opening).rejects.toMatchObject({
+    hint: expect.stringContaining(`${path('cnof')} does not exist, so an empty folder takes its place`) as unknown,
   });
 });

@@ -65,6 +65,19 @@ describe('a warm cluster', () => {
     expect(readdirSync(workplace.out).toSorted()).toEqual(['latest', 'runs']);
   });
 
+  test('gives its notes to every run', async () => {
+    using workplace = new Workplace();
+    const store = new MemoryStore({
+      open: async options => ({ ...(await new MemoryStore().system.open(options)), notes: ['/conf does not exist'] }),
+    });
+    await using pool = poolIn(workplace);
+    const outcomes = [await runOn(pool, store), await runOn(pool, store)];
+    expect(outcomes.map(({ run }) => run?.facts.notes)).toEqual([
+      ['/conf does not exist'],
+      ['/conf does not exist', 'the cluster had served 1 other run before, with other keys'],
+    ]);
+  });
+
   test('gives a run that fails its own part of the logs, and serves no other one', async () => {
     using workplace = new Workplace();
     const store = new MemoryStore();

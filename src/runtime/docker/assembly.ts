@@ -47,6 +47,7 @@ export interface AssemblyOptions extends NetworkWishes {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onProgress: (sentence: string) => void;
+  readonly onNote?: (sentence: string) => void;
 }
 
 export interface Parts {

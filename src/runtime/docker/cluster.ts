@@ -77,6 +77,8 @@ export interface DockerClusterOptions extends NetworkWishes, Pick<AssemblyOption
   /** Ends the start. It has no effect once the cluster has started. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (sentence: string) => void;
+  /** Called with a sentence that may explain a failure: a path to be mounted does not exist. */
+  readonly onNote?: (sentence: string) => void;
   /** Called before the nodes start. May throw, which ends the start. */
   readonly onCapabilities?: (available: Pick<Cluster, 'capabilities' | 'missing'>) => void;
   /** How nodes leave the store and join it. Left out when that is not known. */

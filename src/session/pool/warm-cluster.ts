@@ -129,7 +129,9 @@ function shareOf(started: Started, directory: string): OpenSystem {
   const keys = { firstKey: earlier * keysPerRun, endKey: (earlier + 1) * keysPerRun };
   return {
     ...open,
-    ...(earlier > 0 && { notes: [`the cluster had served ${countOf(earlier, 'other run')} before, with other keys`] }),
+    ...(earlier > 0 && {
+      notes: [...(open.notes ?? []), `the cluster had served ${countOf(earlier, 'other run')} before, with other keys`],
+    }),
     connect: async (node, process) => withOwnKeys(await open.connect(node, process), keys),
     ...(open.replica && {
       async replica(node) {

@@ -59,9 +59,15 @@ async function open(description: DockerDescription, settings: Settings, options:
   });
   const { without = {}, readyDeadlineMs, role, leadsAlone, replica, shards } = description;
   const noMembers = description.membership?.impossible?.(settings);
-  let notes: readonly string[] = [];
+  let libraryNotes: readonly string[] = [];
+  const notes: string[] = [];
+  const failWithNotes = (error: unknown): never => {
+    if (!(error instanceof OrdealError) || notes.length === 0) throw error;
+    throw error.with({ hint: [...notes, ...(error.hint ? [error.hint] : [])].join('; ') });
+  };
   const cluster = await DockerCluster.start({
     ...options,
+    onNote: sentence => notes.push(sentence),
     support: description.support?.(settings, random.fork('support')) ?? {},
     without: { ...without, ...(noMembers && { members: noMembers }) },
     readyDeadlineMs,
@@ -71,9 +77,9 @@ async function open(description: DockerDescription, settings: Settings, options:
     ready: (node, of, signal) =>
       description.hasOwnTests ? missingHealth(of, node) : description.ready({ ...contextOf(of, signal), node }),
     onCreated: async created => {
-      if (description.hasOwnTests) notes = await giveLibrary(created, options);
+      if (description.hasOwnTests) libraryNotes = await giveLibrary(created, options);
     },
-  });
+  }).catch(failWithNotes);
   const unprepared = async (signal: AbortSignal): Promise<string | null> => {
     await description.prepare?.(contextOf(cluster, signal));
     return null;
@@ -89,10 +95,10 @@ async function open(description: DockerDescription, settings: Settings, options:
     await waitUntilFormed(description.name, missing, options);
     // Many stores do not sync what they install, and people have installed theirs long before the power fails.
     await cluster.sync();
-    if (description.hasOwnTests) tests = await ownTests(cluster, { ...options, notes });
+    if (description.hasOwnTests) tests = await ownTests(cluster, { ...options, notes: [...notes, ...libraryNotes] });
   } catch (error) {
     await cluster[Symbol.asyncDispose]();
-    throw error;
+    failWithNotes(error);
   }
   const context = contextOf(cluster, neverAborted);
   const connect = connector(description, cluster, { context, options });
@@ -100,6 +106,7 @@ async function open(description: DockerDescription, settings: Settings, options:
   return {
     cluster,
     environment: cluster.environment,
+    notes,
     connect: (node, process) => connect(node, process),
     ...(description.clientIsProgram && {
       connectInVain: process => connect(present(nodes[0]), process, { ...context, endpoint: () => nowhere }),

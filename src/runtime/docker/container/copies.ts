@@ -19,6 +19,7 @@ export interface CopyOptions extends ImageOptions {
   readonly run: string;
   /** An image with a shell. */
   readonly image: string;
+  readonly onNote?: (sentence: string) => void;
 }
 
 /** Copies what these containers may write to. Throws `DANGEROUS_VOLUME`, `CANNOT_COPY`. */
@@ -70,7 +71,7 @@ else exit 4
 fi`;
 
 async function copy(source: string, volume: string, options: CopyOptions): Promise<string> {
-  const { docker, run, image, signal, onProgress } = options;
+  const { docker, run, image, signal, onProgress, onNote } = options;
   const labels = labelsOf({ run, role: 'data' });
   await docker.createVolume({ Name: volume, Labels: labels });
   let container: Docker.Container;
@@ -89,7 +90,7 @@ async function copy(source: string, volume: string, options: CopyOptions): Promi
     });
   } catch (error) {
     if (!/source path does not exist/.test((error as Error).message)) throw error;
-    onProgress(`${source} does not exist, so an empty folder takes its place`);
+    for (const tell of [onProgress, onNote]) tell?.(`${source} does not exist, so an empty folder takes its place`);
     return volume;
   }
   onProgress(`copying ${source}, so that the run does not change it`);
