@@ -8,7 +8,17 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -29,6 +39,9 @@ const entryPoints = {
 const unusedPackages = /^(ssh2|protobufjs|@grpc\/.*)$/;
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+// The first `npx ordeal` in a clone links the clone into the cache of npm, which runs `prepare` once more and hides its output.
+const isForNpx = process.env.npm_command === 'exec' && process.env.npm_lifecycle_event === 'prepare';
+if (isForNpx && existsSync('dist/package.json')) process.exit(0);
 /** Packages that users have installed themselves if they import the entry point of the same name. */
 const peers = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).peerDependencies);
 for (const folder of ['build', 'dist']) rmSync(folder, { recursive: true, force: true });
