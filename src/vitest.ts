@@ -10,12 +10,11 @@
  */
 import { expect } from 'vitest';
 import { withHintInMessage } from './base/errors.ts';
-import { defaultBudget } from './checker/checker.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
 import { conclude } from './gate/verdict.ts';
 import type { History } from './history/history.ts';
-import { type JudgeTask, type Judgement, judgementOf, judgingHistory } from './judge/judging.ts';
-import { catalogueWith } from './judge/own.ts';
+import { judgeInMemory } from './judge/judge.ts';
+import type { Judgement } from './judge/judging.ts';
 import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
 
@@ -44,7 +43,7 @@ expect.extend({
     return result(judgementOfRecorded(recorded, ['linearizable'], model), this.isNot);
   },
   toPassCheckers(recorded: Recorded, ...checkers: readonly string[]) {
-    return result(judgementOfRecorded(recorded, checkers, null), this.isNot);
+    return result(judgementOfRecorded(recorded, checkers), this.isNot);
   },
 });
 
@@ -58,24 +57,11 @@ function result(judgement: Judgement, isNot: boolean) {
   };
 }
 
-function judgementOfRecorded(recorded: Recorded, checkers: readonly string[], model: string | Model | null): Judgement {
+function judgementOfRecorded(recorded: Recorded, checkers: readonly string[], model?: string | Model): Judgement {
   if (recorded instanceof Promise)
     throw new TypeError('this is a promise, and not a history: write await simulate(...)');
-  const task: JudgeTask = {
-    file: 'the history',
-    reading: {},
-    model: typeof model === 'string' ? model : (model?.name ?? null),
-    consistency: null,
-    checkers,
-    bail: false,
-    expectation: {},
-    imports: [],
-    budget: defaultBudget,
-    earlier: [],
-  };
-  const own = typeof model === 'object' && model !== null ? [model] : [];
   try {
-    return judgementOf(judgingHistory(wholeHistory(recorded), task, catalogueWith(own)));
+    return judgeInMemory(wholeHistory(recorded), { file: 'the history', checkers, model });
   } catch (error) {
     throw withHintInMessage(error);
   }

@@ -46,7 +46,7 @@ export async function fails({ schedule, timeLimitMs }, { bugs, workload, seed, o
     const receive = (from, body) => (observer?.message(id, body.type), node.receive(from, body));
     return { ...node, receive };
   });
-  const clients = new Clients(cluster, nodes, seed);
+  const clients = new Clients(cluster);
   const { timeline } = cluster;
   const stopped = new Set();
   const led = new Set();
@@ -99,7 +99,7 @@ export async function fails({ schedule, timeLimitMs }, { bugs, workload, seed, o
   clients.phase('main');
   await cluster.advance(startMs + timeLimitMs);
   await clients.answered();
-  await readFinally({ cluster, clients, nodes, reads: reads(operations) });
+  await readFinally(cluster, clients, reads(operations));
   const stored = ({ keyValue }) => JSON.stringify(Object.fromEntries(keyValue?.values ?? []));
   // Keys that are numbers are in their order in an object.
   const agree = () => new Set(Array.from(programs.values(), stored)).size === 1;

@@ -99,12 +99,7 @@ export async function run(options: RunOptions): Promise<RunFacts> {
   };
 }
 
-interface RecordedRun {
-  readonly facts: RunFacts;
-  readonly recorded: readonly ReportedText[];
-}
-
-async function record(options: RunOptions): Promise<RecordedRun> {
+async function record(options: RunOptions): Promise<{ facts: RunFacts; recorded: readonly ReportedText[] }> {
   const { plan, workload, directory, clock } = options;
   const random = Random.fromSeed(plan.seed);
   const hits = new Hits();
@@ -184,22 +179,23 @@ interface Acts extends RunOptions {
   readonly random: Random;
 }
 
-async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
-  const { plan, workload, open, recorder, clock } = acts;
+async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
+  const { plan, workload, open, recorder, clock, enough } = given;
   const died = new AbortController();
   let crashed: string | null = null;
   void open.cluster.crashed.then(sentence => {
     crashed = sentence;
     died.abort(new Error(sentence));
   });
-  const signal = AbortSignal.any([acts.signal, died.signal, ...(acts.enough ? [acts.enough] : [])]);
+  const signal = AbortSignal.any([given.signal, died.signal, ...(enough ? [enough] : [])]);
+  const acts = { ...given, signal };
 
   const notes = leaderNote(plan, open);
   for (const note of notes) acts.onNotice?.(note);
   notes.push(...(open.notes ?? []));
   const { carryOut, selfTest } = askedOperations(workload, acts.system);
-  const tests = open.tests ? new OwnTestsRun({ ...acts, tests: open.tests, signal }) : null;
-  const firstProcess = await checkClient(acts, { test: selfTest, signal });
+  const tests = open.tests ? new OwnTestsRun({ ...acts, tests: open.tests }) : null;
+  const firstProcess = await checkClient(acts, selfTest);
   await tests?.first();
   if (carryOut) carryOutBy(carryOut, open);
   recorder.phase('main');
@@ -212,9 +208,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     schedule: plan.schedule,
     ownKinds: acts.faults,
     cluster: open.cluster,
-    answered: new Promise(resolve => {
-      answer = resolve;
-    }),
+    answered: new Promise(resolve => (answer = resolve)),
     ...(roles && { primaries: () => roles.ask(), onChange: () => void roles.ask() }),
     ...(roles && leadsAlone && { primaryAlone: () => roles.anySays(leadsAlone) }),
     ...(open.replica && { replicas: { nodes: plan.nodes, of: node => replicaOf(node, askingReplicas) } }),
@@ -228,7 +222,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     answer();
     open.tests.onQuiet = durationMs => nemesis.quiet(durationMs);
   }
-  const safety = tests ? null : await safetyAct({ ...acts, signal, firstProcess, onAnswer: answer });
+  const safety = tests ? null : await safetyAct({ ...acts, firstProcess, onAnswer: answer });
   await tests?.main();
 
   recorder.phase('heal');
@@ -237,10 +231,10 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   const isHealed = errors.length + notReady.length === 0;
   if (!signal.aborted && isHealed) {
     recorder.phase('settle');
-    const lacking = await settle(acts, { signal, withinMs: plan.convergenceDeadlineMs });
+    const lacking = await settle(acts, plan.convergenceDeadlineMs);
     const { nextProcess, ...used } = safety ?? { keys: [], nextProcess: firstProcess };
-    const agreed = await finalReads({ ...acts, signal, ...used, firstProcess: nextProcess });
-    if (agreed && lacking !== null) notReady.push(...(await neverSettled(acts, signal)));
+    const agreed = await finalReads({ ...acts, ...used, firstProcess: nextProcess });
+    if (agreed && lacking !== null) notReady.push(...(await neverSettled(acts)));
     await tests?.last();
   }
   await tests?.collect();
@@ -258,10 +252,7 @@ async function bothActs(acts: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
 }
 
 /** Returns the number of the next process. Throws when the client does not understand the system. */
-async function checkClient(
-  { plan, system, open, ...acts }: Acts,
-  { test, signal }: { readonly test: SelfTest | null; readonly signal: AbortSignal },
-): Promise<ProcessId> {
+async function checkClient({ plan, system, open, ...acts }: Acts, test: SelfTest | null): Promise<ProcessId> {
   if (system.clientIsKnown === true || test === null) return 0;
   acts.recorder.phase('warmup');
   const { nodes, operationTimeoutMs, convergenceDeadlineMs } = plan;
@@ -273,6 +264,5 @@ async function checkClient(
     convergenceDeadlineMs,
     connect: open.connect.bind(open),
     connectInVain: open.connectInVain?.bind(open),
-    signal,
   });
 }

@@ -12,6 +12,7 @@ interface Healed {
   readonly plan: Plan;
   readonly open: OpenSystem;
   readonly clock: Clock;
+  readonly signal: AbortSignal;
 }
 
 const settleMs = 300;
@@ -19,21 +20,18 @@ const settleMs = 300;
 const secondChance = 3;
 
 /** Returns what is still missing when the time is up; null when nothing is, and after the abort. */
-export async function settle(
-  { open, clock }: Healed,
-  until: { readonly signal: AbortSignal; readonly withinMs: number },
-): Promise<string | null> {
-  const limit = { clock, signal: until.signal, deadlineMs: deadlines.askMs, what: 'the system' };
+export async function settle({ open, clock, signal }: Healed, withinMs: number): Promise<string | null> {
+  const limit = { clock, signal, deadlineMs: deadlines.askMs, what: 'the system' };
   const missing = (): Promise<string | null> =>
     withDeadline(limit, async stop => (await open.settled?.(stop)) ?? null).catch((error: Error) => error.message);
-  return await sleep(clock, settleMs, until.signal)
-    .then(() => repeatUntil({ ...until, clock, everyMs: settleMs }, missing, answer => answer === null))
+  return await sleep(clock, settleMs, signal)
+    .then(() => repeatUntil({ clock, signal, withinMs, everyMs: settleMs }, missing, answer => answer === null))
     .catch(() => null);
 }
 
 /** For a system that had not settled before its final reads: a sentence if it does not after them either. */
-export async function neverSettled(healed: Healed, signal: AbortSignal): Promise<readonly string[]> {
-  const missing = await settle(healed, { signal, withinMs: secondChance * healed.plan.convergenceDeadlineMs });
+export async function neverSettled(healed: Healed): Promise<readonly string[]> {
+  const missing = await settle(healed, secondChance * healed.plan.convergenceDeadlineMs);
   if (missing === null) return [];
   return [
     `the nodes did not work together again after healing: ${missing}. See their logs; if they only need longer, raise --converge-within`,

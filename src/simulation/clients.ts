@@ -24,18 +24,14 @@ export class Clients {
   /** How many operations took effect. */
   succeeded = 0;
   private readonly cluster: Cluster;
-  private readonly nodes: readonly NodeName[];
-  private readonly seed: number;
   private readonly events: HistoryEvent[] = [];
   private readonly idle = new Map<NodeName, ProcessId[]>();
   private processes = 0;
   private waiting = 0;
 
-  constructor(cluster: Cluster, nodes: readonly NodeName[], seed: number) {
-    this.seed = seed;
+  constructor(cluster: Cluster) {
     this.cluster = cluster;
-    this.nodes = nodes;
-    for (const node of nodes) this.idle.set(node, []);
+    for (const node of cluster.nodes) this.idle.set(node, []);
   }
 
   ask(node: NodeName, { f, key = null, value = null }: ClientRequest): void {
@@ -71,7 +67,7 @@ export class Clients {
   }
 
   fault(id: number, phase: 'begin' | 'end', { kind, nodes }: PlannedFault): void {
-    const others = this.nodes.filter(node => !nodes.includes(node));
+    const others = this.cluster.nodes.filter(node => !nodes.includes(node));
     const isPartition = kind === 'partition' && others.length > 0;
     const sides = isPartition ? [nodes, others] : [nodes];
     this.record({
@@ -89,7 +85,8 @@ export class Clients {
   }
 
   history(): History {
-    return historyFromEvents({ ...unknownHeader, seed: String(this.seed), nodes: this.nodes }, this.events);
+    const { seed, nodes } = this.cluster;
+    return historyFromEvents({ ...unknownHeader, seed: String(seed), nodes }, this.events);
   }
 
   private record(draft: EventDraft): void {

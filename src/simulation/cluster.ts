@@ -14,6 +14,8 @@ import { ActiveFaults } from './active-faults.ts';
 const mostLastEffects = 3;
 
 export class Cluster {
+  readonly seed: number;
+  readonly nodes: readonly NodeName[];
   readonly timeline = new Timeline(() => this.hasPromises());
   private readonly activeFaults: ActiveFaults;
   private readonly hosts: ReadonlyMap<NodeName, Host>;
@@ -21,6 +23,8 @@ export class Cluster {
   private readonly thrown: unknown[] = [];
 
   constructor(seed: number, nodes: readonly NodeName[], start: (machine: Machine) => SimulatedNode) {
+    this.seed = seed;
+    this.nodes = nodes;
     const { timeline } = this;
     const activeFaults = new ActiveFaults(seed, () => timeline.nowMs);
     this.activeFaults = activeFaults;

@@ -17,16 +17,9 @@ const pauseMs = 500;
 /** How long the nodes have to agree. */
 const deadlineMs = 10_000;
 
-export interface FinalReadsOptions {
-  readonly cluster: Cluster;
-  readonly clients: Clients;
-  readonly nodes: readonly NodeName[];
-  readonly reads: readonly ClientRequest[];
-}
-
 /** Errors: `NOTHING_ANSWERED`. */
-export async function readFinally({ cluster, clients, nodes, reads }: FinalReadsOptions): Promise<void> {
-  const { timeline } = cluster;
+export async function readFinally(cluster: Cluster, clients: Clients, reads: readonly ClientRequest[]): Promise<void> {
+  const { timeline, nodes } = cluster;
   const endMs = timeline.nowMs + deadlineMs;
   const before = clients.succeeded;
   clients.phase('heal');
@@ -37,7 +30,7 @@ export async function readFinally({ cluster, clients, nodes, reads }: FinalReads
       for (const node of nodes) clients.ask(node, read);
       await clients.answered();
     }
-    if (haveAnsweredAlike(clients.history(), { nodes, reads })) return;
+    if (haveAnsweredAlike(clients.history(), nodes, reads)) return;
   }
   if (clients.succeeded > before) return;
   throw new OrdealError(`no read has succeeded since everything was healed ${deadlineMs / 1000} s ago`, {
@@ -46,7 +39,7 @@ export async function readFinally({ cluster, clients, nodes, reads }: FinalReads
   });
 }
 
-function haveAnsweredAlike(history: History, { nodes, reads }: Pick<FinalReadsOptions, 'nodes' | 'reads'>): boolean {
+function haveAnsweredAlike(history: History, nodes: readonly NodeName[], reads: readonly ClientRequest[]): boolean {
   const standings = createStandings(answersOf(history));
   for (const statement of finalStatements(history)) standings.take(statement);
   if (!haveAgreed(standings, { nodes, reads: reads.map(({ f, key = null }) => ({ f, key })) })) return false;

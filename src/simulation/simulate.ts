@@ -38,7 +38,7 @@ async function run(episode: Episode, start: (machine: Machine) => SimulatedNode)
   requireNodes(episode, nodes);
   for (const { kind } of faults) requireFault(kind);
   const cluster = new Cluster(seed, nodes, start);
-  const clients = new Clients(cluster, nodes, seed);
+  const clients = new Clients(cluster);
   const { timeline } = cluster;
   for (const [id, fault] of faults.entries()) {
     timeline.at(fault.atMs, () => {
@@ -56,7 +56,7 @@ async function run(episode: Episode, start: (machine: Machine) => SimulatedNode)
   const ends = [...operations.map(({ atMs }) => atMs), ...faults.map(({ atMs, forMs }) => atMs + forMs)];
   await cluster.advance(Math.max(0, ...ends));
   await clients.answered();
-  if (reads.length > 0) await readFinally({ cluster, clients, nodes, reads });
+  if (reads.length > 0) await readFinally(cluster, clients, reads);
   cluster.stop();
   return clients.history();
 }

@@ -10,7 +10,9 @@ import { type Client, completionOfError, type InvokeContext, messageOf } from '.
 import type { Completion, Invocation } from '../../history/event.ts';
 
 export interface ConnectionOptions {
+  /** The clock of the recorder. */
   readonly clock: Clock;
+  /** Called for the first operation of a process. If it rejects, the operation is recorded as `fail`. */
   connect(node: NodeName, process: ProcessId): Promise<Client>;
 }
 

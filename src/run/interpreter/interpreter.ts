@@ -11,13 +11,12 @@
 import { assert } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
-import { type Clock, DeadlineError, nanosPerMs, yieldToEventLoop } from '../../base/time.ts';
-import type { Client } from '../../client/client.ts';
+import { DeadlineError, nanosPerMs, yieldToEventLoop } from '../../base/time.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { soonest } from '../../generator/step.ts';
 import type { Completion, CompletionEvent, Invocation, InvokeEvent } from '../../history/event.ts';
 import { isFailure, pauseMs } from './backoff.ts';
-import { type Call, Connection, notConnected } from './connection.ts';
+import { type Call, Connection, type ConnectionOptions, notConnected } from './connection.ts';
 import { OperationContext } from './operation-context.ts';
 import { WakeUp } from './wake-up.ts';
 
@@ -27,17 +26,13 @@ export interface OperationRecorder {
   complete(process: ProcessId, completion: Completion): CompletionEvent;
 }
 
-export interface InterpreterOptions {
+export interface InterpreterOptions extends ConnectionOptions {
   readonly generator: Generator<Invocation>;
   /** How many operations may be in flight at the same time. */
   readonly threads: number;
   /** Thread t works with `nodes[t % nodes.length]`. */
   readonly nodes: readonly NodeName[];
-  /** Called for the first operation of a process. If it rejects, the operation is recorded as `fail`. */
-  connect(node: NodeName, process: ProcessId): Promise<Client>;
   readonly recorder: OperationRecorder;
-  /** The clock of the recorder. */
-  readonly clock: Clock;
   /** The time from the invocation to the answer, including the time to connect. */
   readonly operationTimeoutMs: number;
   /** When aborted, no operation begins any more; those in flight end by their deadlines at the latest. */
@@ -106,13 +101,12 @@ class Interpretation {
 
   constructor(options: InterpreterOptions) {
     const { threads, nodes, clock, firstProcess = 0 } = options;
-    const connect = options.connect.bind(options);
     this.options = options;
     this.wakeUp = new WakeUp(clock);
     this.generator = options.generator;
     this.threads = Array.from({ length: threads }, (_, index) => {
       const node = nodes[index % nodes.length] as NodeName;
-      const connection = new Connection(node, { clock, connect });
+      const connection = new Connection(node, options);
       const process = firstProcess + index;
       return { index, node, connection, process, operation: null, failuresInARow: 0, restsUntil: 0 };
     });

@@ -45,14 +45,10 @@ export class Ledger implements Disposable {
 /** Returns the faults that have no end, the oldest first. A missing ledger is empty; a line that a crash cut short is left out. */
 export function openFaults(path: string): LedgerLine[] {
   const open = new Map<number, LedgerLine>();
-  for (const line of readLines(path)) {
+  const texts = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+  for (const line of texts.filter(text => text !== '').map(text => JSON.parse(text) as LedgerLine)) {
     if (line.phase === 'begin') open.set(line.id, line);
     else open.delete(line.id);
   }
   return [...open.values()];
-}
-
-function readLines(path: string): LedgerLine[] {
-  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
-  return lines.filter(line => line !== '').map(line => JSON.parse(line) as LedgerLine);
 }
