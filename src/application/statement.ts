@@ -36,14 +36,11 @@ export class Statement {
   /** Whether its rows tell their versions. */
   isRewritten = false;
 
-  constructor(
-    plan: Plan,
-    options: { readonly origin: Origin; readonly from: number; readonly parameters: readonly unknown[] },
-  ) {
+  constructor(plan: Plan, origin: Origin, from: number, parameters: readonly unknown[]) {
     this.plan = plan;
-    this.origin = options.origin;
-    this.from = options.from;
-    this.parameters = options.parameters;
+    this.origin = origin;
+    this.from = from;
+    this.parameters = parameters;
     if (plan.kind === 'rows') plan.conditions.forEach(noteOrdered);
   }
 

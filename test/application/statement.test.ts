@@ -10,8 +10,8 @@ test('of inserted values only hashes are kept, which equal those of the same val
   const parse = await loadParser();
   const catalog = readCatalog(JSON.stringify({ tables: [], aggregates: {}, writers: [] }));
   const text = `insert into people (name, password, phone) values ($1, 'hunter2', null)`;
-  const options = { origin: { at: [], request: undefined }, from: 0, parameters: ['Ada'] };
-  const recorded = new Statement(planOf(text, parse(text), catalog), options).recorded(1);
+  const origin = { at: [], request: undefined };
+  const recorded = new Statement(planOf(text, parse(text), catalog), origin, 0, ['Ada']).recorded(1);
   expect(recorded?.change?.inserted).toEqual([hashesOf({ name: 'Ada', password: 'hunter2', phone: null })]);
   expect(JSON.stringify(recorded)).not.toMatch(/Ada|hunter2/);
 });

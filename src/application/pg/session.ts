@@ -80,11 +80,7 @@ export class Session {
     const plan = this.planFor(query);
     const { at, request } = origin;
     const shown = at.length > 0 ? at : [shownText(query.text)];
-    const statement = new Statement(plan, {
-      origin: { at: shown, request },
-      from: hostTimeMicros(),
-      parameters: query.values ?? [],
-    });
+    const statement = new Statement(plan, { at: shown, request }, hostTimeMicros(), query.values ?? []);
     this.running.push(statement);
     if (mayRewrite && plan.kind === 'rows' && plan.rewritten && !query.rows) {
       rewriteQuery(query, plan.rewritten, statement);

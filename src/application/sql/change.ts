@@ -4,6 +4,7 @@
  * `SET seats = seats - 1` cannot lose an update: PostgreSQL locks the row, reads it again, and takes the newest value. `SET seats = $1` can,
  * if the application has read `seats` before. A condition helps too: `WHERE version = $2` finds no row if somebody changed the version.
  */
+import type { RecordedChange } from '../../history/recorded-transaction.ts';
 import type { Table } from './catalog.ts';
 import type { Condition } from './conditions.ts';
 import { columnPathsIn, inside, type Node, nodesIn } from './tree.ts';
@@ -11,16 +12,11 @@ import { type ValueSource, valueSource } from './value.ts';
 
 export type Values = Readonly<Record<string, ValueSource | null>>;
 
-export interface Change {
-  readonly kind: 'insert' | 'update' | 'delete';
+export interface Change extends Pick<RecordedChange, 'kind' | 'given' | 'checks'> {
   /** The rows to insert; null when they are not listed. */
   readonly inserted: readonly Values[] | null;
   /** The columns that get a new value. */
   readonly sets: Values;
-  /** Those of them whose new value comes from the application. */
-  readonly given: readonly string[];
-  /** The columns that the statement itself reads in the newest version of the row. */
-  readonly checks: readonly string[];
   /** Of the rows to change; its table is the one that is changed. */
   readonly where: Condition;
 }
@@ -62,18 +58,11 @@ function insertedRows({ cols, selectStmt }: Node, defaults: Table['defaults']): 
 
 /** Whether the application gives the value: there is a parameter or a constant in it, and no column of the row and no clock. */
 function isGiven(value: unknown): boolean {
-  const names = new Set(Array.from(nodesIn(value), ([name]) => name));
-  const clock = ['SQLValueFunction', 'SubLink', 'SetToDefault'].some(name => names.has(name));
-  const calls = nodesIn(value).filter(([name]) => name === 'FuncCall');
-  const asksClock = calls.some(([, call]) =>
-    /now|timestamp|uuid|random|nextval/.test(JSON.stringify(call['funcname'])),
-  );
-  return (
-    ['ParamRef', 'A_Const', 'ColumnRef'].some(name => names.has(name)) &&
-    !clock &&
-    !asksClock &&
-    ownColumns(value).length === 0
-  );
+  const has = (...names: readonly string[]): boolean => nodesIn(value, names).length > 0;
+  const calls = JSON.stringify(nodesIn(value, ['FuncCall']).map(({ funcname }) => funcname));
+  const asksClock =
+    has('SQLValueFunction', 'SubLink', 'SetToDefault') || /now|timestamp|uuid|random|nextval/.test(calls);
+  return has('ParamRef', 'A_Const', 'ColumnRef') && !asksClock && ownColumns(value).length === 0;
 }
 
 /** `excluded` is the row that was to be inserted. */

@@ -7,7 +7,7 @@
  * Where a row of the result stands for a group of rows (GROUP BY, aggregates), the column lists the versions of all of them. A statement in
  * which more columns could change the result (DISTINCT, UNION) runs as it is. Then only its conditions are known.
  */
-import type { Catalog, Table } from './catalog.ts';
+import type { Catalog } from './catalog.ts';
 import { type Change, changeOf } from './change.ts';
 import { type Condition, conditionsOn } from './conditions.ts';
 import { type Insertion, insertInto, type Rewritten } from './rewrite.ts';
@@ -39,6 +39,7 @@ export interface RowPlan {
   readonly unknownTables: readonly string[];
 }
 
+const changes = ['InsertStmt', 'UpdateStmt', 'DeleteStmt'];
 const nothing: Plan = { kind: 'nothing', renames: 'nobody' };
 const unseen: Plan = { kind: 'unseen', renames: 'nobody' };
 
@@ -51,11 +52,12 @@ export function planOf(text: string, { stmts = [] }: Parsed, catalog: Catalog): 
   const [[kind, node] = ['', {}]] = Object.entries(only.stmt) as [string, Node][];
   const end = only.stmt_len === undefined ? undefined : (only.stmt_location ?? 0) + only.stmt_len;
   if (kind === 'TransactionStmt') return controlOf(node);
-  const isChange = ['InsertStmt', 'UpdateStmt', 'DeleteStmt'].includes(kind);
+  const isChange = changes.includes(kind);
   if (kind !== 'SelectStmt' && !isChange) {
     return { kind: isWithoutRows(only.stmt) ? 'nothing' : 'unseen', renames: renames(kind, node) };
   }
-  if (changesBelow(node)) return unseen;
+  // `WITH changed AS (UPDATE ...)` returns only what the main statement takes from it.
+  if (nodesIn(node, [...changes, 'MergeStmt']).length > 0) return unseen;
   return isChange ? changePlan({ text, end, kind, node }, catalog) : selectPlan(text, node, catalog);
 }
 
@@ -75,16 +77,11 @@ const choosesTables = /^(search_path|role|session_authorization)$/i;
 
 /** `SELECT set_config('search_path', ...)` */
 function setsPath(select: Node): boolean {
-  const calls = callsIn(select).filter(call => calledBy(call) === 'set_config');
+  const calls = nodesIn(select, ['FuncCall']).filter(call => calledBy(call) === 'set_config');
   return calls.some(({ args }) => {
     const setting = valueSource((args as readonly Node[] | undefined)?.[0]);
     return !setting || !('constant' in setting) || choosesTables.test(String(setting.constant));
   });
-}
-
-/** `WITH changed AS (UPDATE ...)` returns only what the main statement takes from it. */
-function changesBelow(node: Node): boolean {
-  return nodesIn(node).some(([name]) => /^(Insert|Update|Delete|Merge)Stmt$/.test(name));
 }
 
 function controlOf({ kind, savepoint_name: savepoint }: Node): Plan {
@@ -158,10 +155,10 @@ function changePlan({ text, end, kind, node }: Changing, catalog: Catalog): Plan
 function formOf(select: Node, catalog: Catalog): 'rows' | 'groups' | 'other' {
   const { op, targetList, sortClause, groupClause, havingClause } = select;
   const combining = ['distinctClause', 'intoClause', 'valuesLists'].some(clause => select[clause] !== undefined);
-  const hasSets = nodesIn(groupClause).some(([name]) => name === 'GroupingSet');
+  const hasSets = nodesIn(groupClause, ['GroupingSet']).length > 0;
   if (op !== 'SETOP_NONE' || !targetList || combining || hasSets) return 'other';
   if (groupClause ?? havingClause) return 'groups';
-  const calls = callsIn([targetList, sortClause], ['SubLink']).filter(call => !call['over']);
+  const calls = nodesIn([targetList, sortClause], ['FuncCall'], ['SubLink']).filter(call => !call['over']);
   const areAggregates = calls.map(call => catalog.isAggregate(calledBy(call)));
   if (areAggregates.includes(null) || hasAggregateInSubquery(select, catalog)) return 'other';
   return areAggregates.includes(true) ? 'groups' : 'rows';
@@ -170,8 +167,8 @@ function formOf(select: Node, catalog: Catalog): 'rows' | 'groups' | 'other' {
 /** `SELECT (SELECT count(r.id)) FROM rooms r` counts all rooms, although the call is in a subquery. */
 function hasAggregateInSubquery({ fromClause, targetList, sortClause }: Node, catalog: Catalog): boolean {
   const names = sourcesOf(fromClause).sources.map(aliasOf);
-  const subqueries = nodesIn([targetList, sortClause]).flatMap(([name, node]) => (name === 'SubLink' ? [node] : []));
-  return callsIn(subqueries).some(call => {
+  const subqueries = nodesIn([targetList, sortClause], ['SubLink']);
+  return nodesIn(subqueries, ['FuncCall']).some(call => {
     const columns = columnPathsIn(call);
     const areOuter = columns.length > 0 && columns.every(path => path.length > 1 && names.includes(path[0]!));
     return areOuter && catalog.isAggregate(calledBy(call)) !== false;
@@ -180,11 +177,7 @@ function hasAggregateInSubquery({ fromClause, targetList, sortClause }: Node, ca
 
 /** Whether it calls a function that may write rows. */
 function callsWriter(node: Node, catalog: Catalog): boolean {
-  return callsIn(node).some(call => catalog.mayWrite(calledBy(call)));
-}
-
-function callsIn(tree: unknown, except: readonly string[] = []): readonly Node[] {
-  return nodesIn(tree, except).flatMap(([name, call]) => (name === 'FuncCall' ? [call] : []));
+  return nodesIn(node, ['FuncCall']).some(call => catalog.mayWrite(calledBy(call)));
 }
 
 /** The name of the function, without its schema. */
@@ -196,7 +189,7 @@ function calledBy({ funcname }: Node): string {
 function withKeys(tables: readonly RangeVar[], catalog: Catalog): Insertion['marked'] {
   const names = tables.map(aliasOf);
   return tables.flatMap((named, at) => {
-    const table: Table | undefined = catalog.table(named);
+    const table = catalog.table(named);
     const name = names[at]!;
     return table && names.indexOf(name) === names.lastIndexOf(name) ? [{ name, table }] : [];
   });

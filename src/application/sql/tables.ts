@@ -7,9 +7,8 @@ import { inside, type Node, nodesIn, type RangeVar } from './tree.ts';
 
 /** All tables that are read. The names of common table expressions are none. */
 export function tablesIn(node: Node): readonly RangeVar[] {
-  const nodes = nodesIn(node, ['lockingClause']);
-  const expressions = new Set(nodes.flatMap(([name, { ctename }]) => (name === 'CommonTableExpr' ? [ctename] : [])));
-  const tables = nodes.flatMap(([name, table]) => (name === 'RangeVar' ? [table as unknown as RangeVar] : []));
+  const expressions = new Set(nodesIn(node, ['CommonTableExpr']).map(({ ctename }) => ctename));
+  const tables = nodesIn(node, ['RangeVar'], ['lockingClause']) as unknown as readonly RangeVar[];
   return tables.filter(({ schemaname, relname }) => schemaname !== undefined || !expressions.has(relname));
 }
 
@@ -50,8 +49,7 @@ export function sourcesOf(from: unknown): Sources {
 /** What every SELECT in a statement looks for in these tables. */
 export function conditionsIn(statement: Node, tables: readonly RangeVar[], catalog: Catalog): readonly Condition[] {
   const known = new Map<RangeVar, Condition>();
-  for (const [name, { fromClause, whereClause }] of nodesIn(tables.length === 0 ? null : statement)) {
-    if (name !== 'SelectStmt') continue;
+  for (const { fromClause, whereClause } of nodesIn(tables.length === 0 ? null : statement, ['SelectStmt'])) {
     const { sources, optional, joins } = sourcesOf(fromClause);
     const conditions = conditionsOn(sources, [whereClause, ...joins], catalog);
     for (const [at, table] of sources.entries()) if (!optional.includes(table)) known.set(table, conditions[at]!);

@@ -28,17 +28,15 @@ export function inside(node: unknown, name: string): Node | undefined {
   return (node as Node | undefined)?.[name] as Node | undefined;
 }
 
-export type NamedNode = readonly [name: string, node: Node];
-
-/** Every node in a tree with its name, but nothing in members of the names in `except`. */
-export function nodesIn(tree: unknown, except: readonly string[] = []): readonly NamedNode[] {
-  const found: NamedNode[] = [];
+/** The nodes of a tree that have one of these names, but nothing in members of the names in `except`. */
+export function nodesIn(tree: unknown, names: readonly string[], except: readonly string[] = []): readonly Node[] {
+  const found: Node[] = [];
   const visit = (part: unknown): void => {
     if (typeof part !== 'object' || part === null) return;
     for (const name in part) {
       if (except.includes(name)) continue;
       const member = (part as Node)[name];
-      if (/^[A-Z]/.test(name)) found.push([name, member as Node]);
+      if (names.includes(name)) found.push(member as Node);
       visit(member);
     }
   };
@@ -62,5 +60,5 @@ export function aliasOf({ alias, relname }: RangeVar): string {
 
 /** The paths of all columns that are named in a tree. */
 export function columnPathsIn(tree: unknown): readonly (readonly string[])[] {
-  return nodesIn(tree).flatMap(([name, node]) => (name === 'ColumnRef' ? [columnPath(node)] : []));
+  return nodesIn(tree, ['ColumnRef']).map(columnPath);
 }
