@@ -76,7 +76,7 @@ export function droppedLastNight({ runs, nights }: Runs): readonly number[] {
 export interface FailedCell {
   readonly combination: Combination;
   readonly counts: readonly VerdictCount[];
-  /** The first reason of a run with the gravest verdict. */
+  /** The reasons of a run with the gravest verdict. */
   readonly reason: string;
 }
 
@@ -88,7 +88,7 @@ export function failedLastNight(data: Runs): readonly FailedCell[] {
       const counts = countVerdicts(runs);
       const gravest = countVerdicts(runsThatCount(runs))[0]?.verdict ?? 'pass';
       if (gravest === 'pass') return [];
-      const reason = runs.find(({ verdict }) => verdict === gravest)?.reasons[0] ?? '';
+      const reason = runs.find(({ verdict }) => verdict === gravest)?.reasons.join('; ') ?? '';
       return [{ combination: data.combinations[at] as Combination, counts, reason }];
     })
     .toSorted((left, right) => gravityOf(left) - gravityOf(right));

@@ -207,6 +207,12 @@ test('Markdown has the same facts, and foreign text cannot be markup', () => {
   expect(markdown).toContain('| 1! | \\<img src=x>\\|\\`a\\` \\# b, \\[l\\](x), ⟨U+202E⟩none | \\</td> \\| a \\| |');
 });
 
+test('a run that did not pass last night is listed with all its reasons', () => {
+  const reasons = ['the machine was too busy', 'n1 did not get ready'];
+  const index = indexOf([told({ at: '2026-11-21T22:00', verdict: 'unknown', reasons })]);
+  expect(indexText(index, { colour: false })).toContain('kill-one: the machine was too busy; n1 did not get ready\n');
+});
+
 test('control characters are shown and do not reach the terminal', () => {
   const text = indexText(indexOf([told({ at: '2026-11-21T22:00', verdict: 'error', reasons: ['\u001b[2Jgone'] })]), {
     colour: false,
