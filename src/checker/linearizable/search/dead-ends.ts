@@ -12,6 +12,7 @@
  * operation that leaves this state is passed. So after each step only those states are checked, and all states at the
  * beginning.
  */
+import { buckets } from '../../../base/buckets.ts';
 import { never } from '../../parts/subhistory.ts';
 import { lowestSlot } from '../configuration/bits.ts';
 import { impossible, kinds, noState } from '../configuration/transitions.ts';
@@ -213,25 +214,18 @@ interface LaterNeeds {
 function laterNeeds({ subhistory, operationClass, infos }: Problem, lastSource: Int32Array): LaterNeeds {
   const { length, call, return: returns } = subhistory;
   const { need } = infos.transitions;
-  const needOf = (position: number): number =>
-    returns[position] === never ? noState : need[operationClass[position]!]!;
-  const begin = new Int32Array(need.reduce((most, state) => Math.max(most, state), 0) + 2);
+  const needs = new Int32Array(length);
   for (let position = 0; position < length; position++) {
-    const state = needOf(position);
-    if (state !== noState) begin[state + 1] = begin[state + 1]! + 1;
+    needs[position] = returns[position] === never ? noState : need[operationClass[position]!]!;
   }
-  for (let state = 1; state < begin.length; state++) begin[state] = begin[state]! + begin[state - 1]!;
-  const total = begin[begin.length - 1]!;
+  const { first: begin, items } = buckets(needs, need.reduce((most, state) => Math.max(most, state), 0) + 1);
+  const total = items.length;
   const [calls, source] = [new Int32Array(total), new Int32Array(total)];
   const [end, endCall] = [new Int32Array(total), new Int32Array(total)];
-  const filled = begin.slice(1);
-  for (let position = length - 1; position >= 0; position--) {
-    const state = needOf(position);
-    if (state === noState) continue;
-    const at = filled[state]! - 1;
-    filled[state] = at;
+  for (let at = total - 1; at >= 0; at--) {
+    const position = items[at]!;
     calls[at] = call[position]!;
-    const isFirst = at + 1 === begin[state + 1] || returns[position]! < end[at + 1]!;
+    const isFirst = at + 1 === begin[needs[position]! + 1] || returns[position]! < end[at + 1]!;
     source[at] = isFirst ? lastSource[position]! : source[at + 1]!;
     end[at] = isFirst ? returns[position]! : end[at + 1]!;
     endCall[at] = isFirst ? call[position]! : endCall[at + 1]!;

@@ -2,6 +2,7 @@
  * What real time says while an order is built from its beginning: a transaction is next only if all that had returned before its call are
  * done.
  */
+import { buckets } from '../../../base/buckets.ts';
 import { open, type Transactions } from '../columns.ts';
 import type { Deadlines } from './deadlines.ts';
 import type { Versions } from './versions.ts';
@@ -35,21 +36,16 @@ export class RealTime {
     this.excused = new Uint8Array(count);
     this.findOldest(0);
     const { key, firstWritten } = versions;
-    this.firstOfKey = new Int32Array(keys.length + 1);
-    this.ofKey = new Int32Array(versions.count);
+    const written = new Int32Array(versions.count);
+    let size = 0;
+    for (const t of deadlines.byReturn)
+      for (let v = firstWritten[t]!; v < firstWritten[t + 1]!; v++) written[size++] = v;
+    const { first, items } = buckets(key, keys.length, written.subarray(0, size));
+    this.firstOfKey = first;
+    this.ofKey = items;
+    this.openFrom = first.slice(0, keys.length);
     this.place = new Int32Array(versions.count).fill(-1);
-    const each = (visit: (version: number) => void): void => {
-      for (const t of deadlines.byReturn) for (let v = firstWritten[t]!; v < firstWritten[t + 1]!; v++) visit(v);
-    };
-    each(version => this.firstOfKey[key[version]! + 1]!++);
-    for (let k = 0; k < keys.length; k++) this.firstOfKey[k + 1]! += this.firstOfKey[k]!;
-    this.openFrom = this.firstOfKey.slice(0, keys.length);
-    const free = this.openFrom.slice();
-    each(version => {
-      const place = free[key[version]!]!++;
-      this.place[version] = place;
-      this.ofKey[place] = version;
-    });
+    for (let place = 0; place < size; place++) this.place[items[place]!] = place;
   }
 
   mayBegin(t: number): boolean {

@@ -4,6 +4,7 @@
  * Only transactions that took effect are here, and only what they tell about others: the last write to each key, and each version once
  * that they read.
  */
+import { buckets } from '../../../base/buckets.ts';
 import { read, type Transactions } from '../columns.ts';
 import { nobody, notOthers } from '../inference.ts';
 import type { ReadsFrom } from './reads-from.ts';
@@ -46,7 +47,8 @@ export function versionsOf(transactions: Transactions, { committed, origin, last
     }
   }
   firstWritten[count] = versions;
-  const [seen, seenBy] = [new Int32Array(kind.length), new Int32Array(versions).fill(-1)];
+  const [seen, whose] = [new Int32Array(kind.length), new Int32Array(kind.length)];
+  const seenBy = new Int32Array(versions).fill(-1);
   let seenCount = 0;
   for (let t = 0; t < count; t++) {
     firstSeen[t] = seenCount;
@@ -57,33 +59,20 @@ export function versionsOf(transactions: Transactions, { committed, origin, last
       const version = from === nobody ? key[access]! : versionOf[from]!;
       if (seenBy[version] === t) continue;
       seenBy[version] = t;
+      whose[seenCount] = t;
       seen[seenCount++] = version;
     }
   }
   firstSeen[count] = seenCount;
-  const sight = { firstSeen, seen: seen.slice(0, seenCount) };
+  const byVersion = buckets(seen.subarray(0, seenCount), versions);
   return {
     count: versions,
     key: itsKey.slice(0, versions),
     writer: writer.slice(0, versions),
     firstWritten,
-    ...sight,
-    ...readersOf(versions, sight),
+    firstSeen,
+    seen: seen.slice(0, seenCount),
+    firstReader: byVersion.first,
+    reader: byVersion.items.map(at => whose[at]!),
   };
-}
-
-/** The same, by version. */
-function readersOf(
-  versions: number,
-  { firstSeen, seen }: Pick<Versions, 'firstSeen' | 'seen'>,
-): Pick<Versions, 'firstReader' | 'reader'> {
-  const firstReader = new Int32Array(versions + 1);
-  for (const version of seen) firstReader[version + 1]!++;
-  for (let version = 0; version < versions; version++) firstReader[version + 1]! += firstReader[version]!;
-  const free = firstReader.slice(0, versions);
-  const reader = new Int32Array(seen.length);
-  for (let t = 0; t + 1 < firstSeen.length; t++) {
-    for (let at = firstSeen[t]!; at < firstSeen[t + 1]!; at++) reader[free[seen[at]!]!++] = t;
-  }
-  return { firstReader, reader };
 }

@@ -1,11 +1,12 @@
 /**
  * The committed transactions of each process, in its order.
  */
+import { buckets } from '../../../base/buckets.ts';
 import type { Transactions } from '../columns.ts';
 
 export interface Sessions {
   readonly count: number;
-  /** By transaction. */
+  /** By transaction; -1 if it did not commit. */
   readonly of: Int32Array;
   /** By transaction: how many of its session came before it. */
   readonly place: Int32Array;
@@ -17,7 +18,7 @@ export interface Sessions {
 export function sessionsOf({ count: transactions, process }: Transactions, committed: Uint8Array): Sessions {
   const numbers = new Map<number, number>();
   const sizes: number[] = [];
-  const [of, place] = [new Int32Array(transactions), new Int32Array(transactions)];
+  const [of, place] = [new Int32Array(transactions).fill(-1), new Int32Array(transactions)];
   for (let t = 0; t < transactions; t++) {
     if (committed[t] === 0) continue;
     let session = numbers.get(process[t]!);
@@ -28,9 +29,6 @@ export function sessionsOf({ count: transactions, process }: Transactions, commi
     of[t] = session;
     place[t] = sizes[session]!++;
   }
-  const first = new Int32Array(sizes.length + 1);
-  for (let session = 0; session < sizes.length; session++) first[session + 1] = first[session]! + sizes[session]!;
-  const members = new Int32Array(first[sizes.length]!);
-  for (let t = 0; t < transactions; t++) if (committed[t] === 1) members[first[of[t]!]! + place[t]!] = t;
+  const { first, items: members } = buckets(of, sizes.length);
   return { count: sizes.length, of, place, first, members };
 }

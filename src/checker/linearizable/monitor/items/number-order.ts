@@ -5,6 +5,7 @@
  * The bits of doubles are in the order of the numbers once the sign bit of non-negative numbers, and all bits of
  * negative ones, are inverted.
  */
+import { buckets } from '../../../../base/buckets.ts';
 
 /** For fewer numbers than this, comparing them is faster. */
 const few = 4_096;
@@ -14,7 +15,7 @@ const digits = 2 ** digitBits;
 /** Returns the indexes of the numbers, which must be finite, in ascending order of the numbers. The sort is stable. */
 export function numberOrder(numbers: Float64Array): Int32Array {
   const { length } = numbers;
-  let order = new Int32Array(length).map((_, index) => index);
+  let order: Int32Array = new Int32Array(length).map((_, index) => index);
   if (length < few) return order.toSorted((one, other) => numbers[one]! - numbers[other]! || one - other);
   // Adding 0 turns -0 into 0.
   const words = new Uint32Array(numbers.map(number => number + 0).buffer);
@@ -23,26 +24,16 @@ export function numberOrder(numbers: Float64Array): Int32Array {
     if (isNegative) words[at] = ~words[at]!;
     words[at + 1] = isNegative ? ~words[at + 1]! : words[at + 1]! ^ 0x8000_0000;
   }
-  let sorted = new Int32Array(length);
-  const begin = new Int32Array(digits + 1);
+  const digitOf = new Int32Array(length);
   for (let digit = 0; digit < 4; digit++) {
     const word = digit >> 1;
     const shift = (digit & 1) * digitBits;
-    begin.fill(0);
+    let differ = false;
     for (let index = 0; index < length; index++) {
-      const at = ((words[2 * index + word]! >>> shift) & (digits - 1)) + 1;
-      begin[at] = begin[at]! + 1;
+      digitOf[index] = (words[2 * index + word]! >>> shift) & (digits - 1);
+      differ ||= digitOf[index] !== digitOf[0];
     }
-    if (begin.includes(length)) continue;
-    for (let at = 1; at < digits; at++) begin[at] = begin[at]! + begin[at - 1]!;
-    for (let index = 0; index < length; index++) {
-      const number = order[index]!;
-      const at = (words[2 * number + word]! >>> shift) & (digits - 1);
-      const place = begin[at]!;
-      begin[at] = place + 1;
-      sorted[place] = number;
-    }
-    [order, sorted] = [sorted, order];
+    if (differ) order = buckets(digitOf, digits, order).items;
   }
   return order;
 }

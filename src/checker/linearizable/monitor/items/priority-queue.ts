@@ -15,10 +15,11 @@
  * merged as in a union-find structure, so the next moment outside of them is found in almost constant time. With the
  * priorities sorted by radix sort, the whole is almost linear.
  */
+
 import { present } from '../../../../base/assert.ts';
+import { buckets } from '../../../../base/buckets.ts';
 import { priorityOf } from '../../../../model/priority-queue.ts';
 import { never } from '../../../parts/subhistory.ts';
-import { chains } from '../chains.ts';
 import { none } from '../dense.ts';
 import type { Monitor } from '../monitor.ts';
 import { cover } from './cover.ts';
@@ -50,7 +51,7 @@ function rankingOf({ subhistory: { class: classOf, classes }, items: { length, i
 interface Moments {
   /** By place in the ranking: when the item comes out, or `never`. */
   readonly removals: Int32Array;
-  /** By position of a removal that found nothing: when it takes effect. */
+  /** By position: when a removal that found nothing takes effect; `never` for other operations. */
   readonly empties: Int32Array;
 }
 
@@ -66,7 +67,7 @@ export function arrange(
   const stretches = stretchesOf(stay);
   const free = new FreeMoments(events.length);
   const removals = new Int32Array(count).fill(never);
-  const empties = new Int32Array(length);
+  const empties = new Int32Array(length).fill(never);
   let worst: { readonly item: number; readonly position: number } | null = null;
   let worstEnd = never;
   for (let index = 0; index < count; ) {
@@ -174,23 +175,22 @@ function conflictOf(
  */
 function orderOf({ subhistory, items }: Stay, ranking: Ranking, { removals, empties }: Moments): Int32Array {
   const { events, length } = subhistory;
-  const { insertion, removal, insertReturn, kind } = items;
+  const { insertion, removal, insertReturn } = items;
   const insertions = removals.map((removed, index) => Math.min(insertReturn[ranking.items[index]!]! - 1, removed));
-  const removing = chains(removals, events.length);
-  const inserting = chains(insertions, events.length);
-  const finding = chains(
-    empties.map((moment, position) => (kind[position] === kinds.empty ? moment : never)),
-    events.length,
-  );
+  const removing = buckets(removals, events.length);
+  const inserting = buckets(insertions, events.length);
+  const finding = buckets(empties, events.length);
   const order = new Int32Array(length);
   let count = 0;
   for (let moment = 0; moment < events.length; moment++) {
-    for (let index = removing.head[moment]!; index !== -1; index = removing.next[index]!) {
+    for (let at = removing.first[moment]!; at < removing.first[moment + 1]!; at++) {
+      const index = removing.items[at]!;
       if (insertions[index] === moment) order[count++] = insertion[ranking.items[index]!]!;
       order[count++] = removal[ranking.items[index]!]!;
     }
-    for (let at = finding.head[moment]!; at !== -1; at = finding.next[at]!) order[count++] = at;
-    for (let index = inserting.head[moment]!; index !== -1; index = inserting.next[index]!) {
+    for (let at = finding.first[moment]!; at < finding.first[moment + 1]!; at++) order[count++] = finding.items[at]!;
+    for (let at = inserting.first[moment]!; at < inserting.first[moment + 1]!; at++) {
+      const index = inserting.items[at]!;
       if (removals[index] !== moment) order[count++] = insertion[ranking.items[index]!]!;
     }
   }

@@ -7,8 +7,8 @@
  * cluster is pushed and popped together with that cluster. And it is necessary, because an item that is certainly
  * inside would have been found.
  */
+import { buckets } from '../../../../base/buckets.ts';
 import { never } from '../../../parts/subhistory.ts';
-import { chains } from '../chains.ts';
 import { none } from '../dense.ts';
 import type { Monitor } from '../monitor.ts';
 import { cover } from './cover.ts';
@@ -108,15 +108,17 @@ function orderOf({ subhistory, items, leaves }: Stay, peeled: Peeled, rankOf: In
   const { events, length } = subhistory;
   const { itemOf, kind, insertion, removal, insertCall, insertReturn, removeCall } = items;
   const rankOfEach = (indexes: Int32Array): Int32Array => indexes.map(index => rankOf[index]!);
-  const pushes = chains(rankOfEach(peeled.begin), events.length);
-  const pops = chains(rankOfEach(peeled.end), events.length, true);
+  const pushes = buckets(rankOfEach(peeled.begin), events.length);
+  const pops = buckets(rankOfEach(peeled.end), events.length);
   const order = new Int32Array(length);
   const waiting = new Int32Array(length);
   let count = 0;
   let waitingCount = 0;
   let inside = 0;
   for (let rank = 0; rank < events.length; rank++) {
-    for (let at = pushes.head[rank]!; at !== -1; at = pushes.next[at]!) order[count++] = insertion[peeled.items[at]!]!;
+    for (let at = pushes.first[rank]!; at < pushes.first[rank + 1]!; at++) {
+      order[count++] = insertion[peeled.items[pushes.items[at]!]!]!;
+    }
     const position = events[rank]! >> 1;
     const isReturn = (events[rank]! & 1) === 1;
     const item = itemOf[position]!;
@@ -129,7 +131,9 @@ function orderOf({ subhistory, items, leaves }: Stay, peeled: Peeled, rankOf: In
       order[count++] = insertion[item]!;
       order[count++] = removal[item]!;
     }
-    for (let at = pops.head[rank]!; at !== -1; at = pops.next[at]!) order[count++] = removal[peeled.items[at]!]!;
+    for (let at = pops.first[rank + 1]! - 1; at >= pops.first[rank]!; at--) {
+      order[count++] = removal[peeled.items[pops.items[at]!]!]!;
+    }
     if (inside > 0) continue;
     for (let index = 0; index < waitingCount; index++) order[count++] = waiting[index]!;
     waitingCount = 0;

@@ -3,8 +3,8 @@
  * effect at its own start, or at the latest start on earlier levels. At the same moment, looks that missed an element
  * come first, then births and reads in the order of their levels, then operations that find the element there.
  */
+import { buckets } from '../../../../base/buckets.ts';
 import { never, type Subhistory } from '../../../parts/subhistory.ts';
-import { chains } from '../chains.ts';
 import { none } from '../dense.ts';
 import { addition, type GrowingSet, missed, read } from './growing-columns.ts';
 import type { Levels } from './growing-levels.ts';
@@ -19,7 +19,7 @@ export function orderOfLevels(subhistory: Subhistory, set: GrowingSet, levels: L
     if (kinds[classOf[position]!] === missed) moments.add(position, call[position]!);
   }
   const bornAt = new Int32Array(count).fill(none);
-  const byClass = chains(classOf, kinds.length);
+  const byClass = buckets(classOf, kinds.length);
   const { births, reads, firstAdd, lastMiss } = levels;
   let latest = -1;
   let born = 0;
@@ -35,7 +35,8 @@ export function orderOfLevels(subhistory: Subhistory, set: GrowingSet, levels: L
     }
     latest = next;
     for (const own of reads[number]?.classes ?? []) {
-      for (let position = byClass.head[own]!; position !== none; position = byClass.next[position]!) {
+      for (let at = byClass.first[own]!; at < byClass.first[own + 1]!; at++) {
+        const position = byClass.items[at]!;
         const start = Math.max(latest, call[position]!);
         moments.add(position, start);
         next = Math.max(next, start);

@@ -1,10 +1,12 @@
 /**
  * Collects operations with the moments at which they take effect, and puts them in order.
  */
+import { buckets } from '../../../../base/buckets.ts';
 import type { Subhistory } from '../../../parts/subhistory.ts';
 
 export class Moments {
   private readonly positions: Int32Array;
+  /** By position. */
   private readonly moments: Int32Array;
   private readonly limit: number;
   private count = 0;
@@ -15,24 +17,14 @@ export class Moments {
     this.limit = events.length + 1;
   }
 
-  /** `moment`: from 0 to the number of events. */
+  /** Once for each position at most. `moment`: from 0 to the number of events. */
   add(position: number, moment: number): void {
-    this.positions[this.count] = position;
-    this.moments[this.count++] = moment;
+    this.positions[this.count++] = position;
+    this.moments[position] = moment;
   }
 
   /** Returns the positions in the order of their moments. Operations of one moment stay in the order in which they were added. */
   order(): Int32Array {
-    const { positions, moments, count, limit } = this;
-    const next = new Int32Array(limit + 1);
-    for (let index = 0; index < count; index++) next[moments[index]! + 1] = next[moments[index]! + 1]! + 1;
-    for (let moment = 1; moment <= limit; moment++) next[moment] = next[moment]! + next[moment - 1]!;
-    const order = new Int32Array(count);
-    for (let index = 0; index < count; index++) {
-      const moment = moments[index]!;
-      order[next[moment]!] = positions[index]!;
-      next[moment] = next[moment]! + 1;
-    }
-    return order;
+    return buckets(this.moments, this.limit, this.positions.subarray(0, this.count)).items;
   }
 }

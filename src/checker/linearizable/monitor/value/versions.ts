@@ -14,6 +14,7 @@
  * Only a refused cas could depend on them. Its place is sought later (`refused-cas.ts`), where a missing version is
  * never held against an order.
  */
+import { buckets } from '../../../../base/buckets.ts';
 import { showValue } from '../../../../base/text.ts';
 import { outcomeCodes } from '../../../../history/columns/columns.ts';
 import { type Classes, never, type Subhistory } from '../../../parts/subhistory.ts';
@@ -78,16 +79,10 @@ function neededValues(classes: Classes, { count, needs, leaves }: ValueNumbers):
     else if (classes.outcome[index] === outcomeCodes.info && leaves[index] !== none) infoCas.push(index);
   }
   if (infoCas.length === 0) return needed;
-  /** Linked lists of the `info` cas that leave a value: the first by value, the next by class. */
-  const first = new Int32Array(count).fill(none);
-  const next = new Int32Array(classes.length);
-  for (const index of infoCas) {
-    next[index] = first[leaves[index]!]!;
-    first[leaves[index]!] = index;
-  }
+  const { first, items: leaving } = buckets(leaves, count, Int32Array.from(infoCas));
   const waiting = infoCas.map(index => leaves[index]!).filter(value => needed[value] === 1);
   for (let value = waiting.pop(); value !== undefined; value = waiting.pop()) {
-    for (let cas = first[value]!; cas !== none; cas = next[cas]!) {
+    for (const cas of leaving.subarray(first[value], first[value + 1])) {
       if (needed[needs[cas]!] === 1) continue;
       needed[needs[cas]!] = 1;
       waiting.push(needs[cas]!);
