@@ -116,12 +116,10 @@ export function cycleAnomaly(
 ): TransactionAnomaly {
   // One cycle is told in one way, wherever it was entered.
   const first = steps.reduce((least, { node }, at) => (node < steps[least]!.node ? at : least), 0);
-  const cycle = steps.map((_, at) => {
-    const [{ node: from, reason: why }, { node: to }] = [at, at + 1].map(
-      each => steps[(first + each) % steps.length]!,
-    ) as [CycleStep, CycleStep];
-    return dependencyOf(transactions, { from, to, why }, prove);
-  });
+  const turned = [...steps.slice(first), ...steps.slice(0, first)];
+  const cycle = turned.map(({ node: from, reason: why }, at) =>
+    dependencyOf(transactions, { from, to: turned[(at + 1) % turned.length]!.node, why }, prove),
+  );
   const keys = new Set(cycle.map(({ key }) => key).filter(key => key !== null));
   const words = cycle.map(each => each.words);
   // Two writes may be in either order: it takes the read that shows which.

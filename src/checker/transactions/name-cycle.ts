@@ -3,15 +3,9 @@
  * reasons of its edges, and from whether they are about one key.
  */
 import type { Violation } from '../violations.ts';
-import type { Dependency } from './verdict.ts';
+import type { Dependency, TransactionAnomaly } from './verdict.ts';
 
-export interface CycleName {
-  readonly kind: string;
-  readonly violation: Violation;
-  readonly phenomenon: string;
-}
-
-export function nameCycle(cycle: readonly Dependency[]): CycleName {
+export function nameCycle(cycle: readonly Dependency[]): Pick<TransactionAnomaly, 'kind' | 'violation' | 'phenomenon'> {
   const [kind, violation] = kindOf(cycle);
   return { kind, violation, phenomenon: phenomenonOf(cycle) };
 }

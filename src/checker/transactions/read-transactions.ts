@@ -23,8 +23,7 @@ export function readTransactions({ operations }: History, holding: Holding): Tra
     if (outcome[t] !== ok) return asked;
     const answer = history.output[t] === absent ? null : history.values[history.output[t]!];
     const answered = accessesIn(answer, completion[t]!, holding);
-    const at = difference(answered, asked);
-    if (at >= 0) throw otherAnswer({ answered, asked, at, event: completion[t]! });
+    refuseOtherAnswer({ answered, asked }, completion[t]!);
     return answered;
   });
   return {
@@ -109,27 +108,23 @@ function accessesIn(value: unknown, event: number, holding: Holding): readonly A
   throw new UnsupportedOperation(fault, { event, hint: `for example ${example}` });
 }
 
-/** Where the answer is not to what was asked for; -1 if it is. */
-function difference(answered: readonly Access[], asked: readonly Access[]): number {
-  const isSame = ([f, key, value]: Access, other: Access | undefined): boolean =>
-    f === other?.[0] && key === other[1] && (f === 'r' || sameValue(value, other[2]));
-  const at = answered.findIndex((access, place) => !isSame(access, asked[place]));
-  return at < 0 && answered.length < asked.length ? answered.length : at;
-}
-
-interface Differing {
-  readonly answered: readonly Access[];
-  readonly asked: readonly Access[];
-  readonly at: number;
-  readonly event: number;
-}
-
-function otherAnswer({ answered, asked, at, event }: Differing): UnsupportedOperation {
-  const [got, wanted] = [answered, asked].map(list => (list[at] ? showValue(list[at]) : 'nothing more'));
-  return new UnsupportedOperation(`a transaction was answered with ${got} where ${wanted} was asked for`, {
+/** Throws unless the answer is to what was asked for. */
+function refuseOtherAnswer(
+  { answered, asked }: Readonly<Record<'answered' | 'asked', readonly Access[]>>,
+  event: number,
+): void {
+  let at = 0;
+  while (at < answered.length && isSame(answered[at]!, asked[at])) at++;
+  if (at === answered.length && at === asked.length) return;
+  const [got, wanted] = [answered[at], asked[at]].map(access => (access ? showValue(access) : 'nothing more'));
+  throw new UnsupportedOperation(`a transaction was answered with ${got} where ${wanted} was asked for`, {
     event,
     hint: 'the answer repeats the transaction, with the results of its reads',
   });
+}
+
+function isSame([f, key, value]: Access, other: Access | undefined): boolean {
+  return f === other?.[0] && key === other[1] && (f === 'r' || sameValue(value, other[2]));
 }
 
 function noTransaction(f: string, event: number, holding: Holding): UnsupportedOperation {

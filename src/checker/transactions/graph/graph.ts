@@ -12,7 +12,7 @@ export interface Graph {
   readonly reasons: Uint8Array;
 }
 
-export function graphOf(nodes: number, ...lists: readonly Edges[]): Graph {
+export function graphOf(nodes: number, ...lists: readonly Pick<Edges, 'from' | 'to' | 'reasons' | 'size'>[]): Graph {
   const first = new Int32Array(nodes + 1);
   for (const { from, size } of lists) for (let edge = 0; edge < size; edge++) first[from[edge]! + 1]!++;
   for (let node = 0; node < nodes; node++) first[node + 1]! += first[node]!;

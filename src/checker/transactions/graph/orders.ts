@@ -16,6 +16,8 @@ export interface Events {
   readonly perTransaction: 1 | 2;
   /** How many nodes there are already. New ones are numbered from here on. */
   readonly nodes: number;
+  /** Whether real time is left out. */
+  readonly onlySessions?: boolean;
 }
 
 /** Looks only at the transactions that are marked in `committed`. Returns the new number of nodes. */
@@ -23,10 +25,10 @@ export function addOrders(
   edges: Edges,
   { process, call, return: returned, count }: Transactions,
   committed: Uint8Array,
-  { perTransaction, nodes }: Events,
+  { perTransaction, nodes, onlySessions }: Events,
 ): number {
   const lastOfProcess = new Map<number, number>();
-  const returnedAt = transactionsByReturn(returned, committed);
+  const returnedAt = onlySessions ? new Int32Array() : transactionsByReturn(returned, committed);
   const commitOf = (t: number): number => (t + 1) * perTransaction - 1;
   let [event, node] = [0, nodes - 1];
   for (let t = 0; t < count; t++) {

@@ -2,20 +2,32 @@
  * Which isolation levels hold for transactions that append to lists and read them. Such reads show the order of the appends, so every
  * level can be decided, in nearly linear time. Only appends that nobody saw need a search.
  */
+
+import { assert } from '../../../base/assert.ts';
 import { enumerate } from '../../../base/text.ts';
 import type { Transactions } from '../columns.ts';
 import type { CycleStep } from '../graph/cycle.ts';
 import { type Edges, reason } from '../graph/edges.ts';
-import { graphOf } from '../graph/graph.ts';
-import { cycleAnomaly, graphOfAll, judgeGraph, orders, type Refuted, withStronger } from '../judge-graph.ts';
+import { componentsOf, graphOf, inOrder } from '../graph/graph.ts';
+import {
+  type AllDependencies,
+  cycleAnomaly,
+  fromData,
+  graphOfAll,
+  judgeGraph,
+  orderOfCommits,
+  orders,
+  type Refuted,
+  withStronger,
+} from '../judge-graph.ts';
 import { byLevel, includes, type Level } from '../levels.ts';
 import { undecidable } from '../repeated-values.ts';
 import type { IsolationVerdict, TransactionAnomaly } from '../verdict.ts';
 import { judgeWeak } from '../weak/judge-weak.ts';
 import { writesOf } from '../writes.ts';
-import { serialOrder, snapshotOrder } from './explaining-order.ts';
 import { inferLists, type ListInference } from './infer-lists.ts';
 import { orderUnseen } from './order-unseen.ts';
+import { orderFault } from './replay.ts';
 
 export function judgeLists(transactions: Transactions): IsolationVerdict {
   const writes = writesOf(transactions);
@@ -28,27 +40,38 @@ export function judgeLists(transactions: Transactions): IsolationVerdict {
   const refuted = holds('session-consistent-view')
     ? searched.refuted
     : judgeWeak(transactions, inference, searched.refuted);
-  const [serial, snapshot] = (['serializable', 'snapshot-isolation'] as const).map(level =>
-    orders.findLast(([prefix]) => holds(`${prefix}${level}`)),
-  );
-  const { nodes, edges, committed } = inference;
   return {
     levels: byLevel(level => {
       const anomaly = refuted.get(level);
       if (anomaly) return { validity: 'fails', anomaly };
       return holds(level) || !includes(level, 'consistent-view') ? { validity: 'holds' } : tooHard;
     }),
-    order: serial
-      ? serialOrder(transactions, dependencies, committed, serial)
-      : snapshot
-        ? snapshotOrder(
-            transactions,
-            graphOf(nodes, edges, ...searched.held.get(`${snapshot[0]}snapshot-isolation`)!),
-            committed,
-            snapshot,
-          )
-        : null,
+    order: explainingOrder(transactions, { ...inference, ...dependencies }, searched),
   };
+}
+
+/** An order of the commits for the strongest level that has one. Any in which all edges lead forwards will do. It is replayed. */
+function explainingOrder(
+  transactions: Transactions,
+  { nodes, edges, committed, graph, components }: ListInference & AllDependencies,
+  { held }: Searched,
+): Int32Array | null {
+  for (const isolation of ['serializable', 'snapshot-isolation'] as const) {
+    for (const [prefix, needed, order] of orders.toReversed()) {
+      const unseen = held.get(`${prefix}${isolation}`);
+      if (!unseen) continue;
+      const commits =
+        isolation === 'serializable'
+          ? inOrder(components.isCyclic ? componentsOf(graph, fromData | needed) : components, committed)
+          : orderOfCommits({ level: isolation, order: needed }, graphOf(nodes, edges, ...unseen)).filter(
+              t => committed[t] === 1,
+            );
+      const fault = orderFault(transactions, commits, { isolation, order });
+      assert(fault === null, `the order that shows that ${isolation} holds is wrong: ${fault}`);
+      return commits;
+    }
+  }
+  return null;
 }
 
 const tooHard = {

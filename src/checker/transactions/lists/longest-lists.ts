@@ -3,7 +3,7 @@
  * anybody saw, and a read is only a length from here on.
  */
 import { fail, type Transactions, unknown, valueOf, write } from '../columns.ts';
-import type { Refusals } from '../refusals.ts';
+import type { Proven, Refusals } from '../refusals.ts';
 import { keyName } from '../words.ts';
 import type { Writes } from '../writes.ts';
 
@@ -95,7 +95,7 @@ function disagreement(
   owners: Int32Array,
   reads: readonly [number, number],
   at: number,
-): ReturnType<Parameters<Refusals['add']>[1]> {
+): Proven {
   const { key, value, length, elements, call, return: end } = transactions;
   const lacks = (access: number, other: number): boolean =>
     !elements.subarray(value[access], value[access]! + length[access]!).includes(elements[value[other]! + at]!);

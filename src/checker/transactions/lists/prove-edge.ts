@@ -6,16 +6,10 @@ import { present } from '../../../base/assert.ts';
 import { ownersOf, read, type Transactions, write } from '../columns.ts';
 import { reason } from '../graph/edges.ts';
 import type { Proof } from '../inference.ts';
-import { accessWords } from '../words.ts';
+import { accessWords, type ProvenEdge } from '../words.ts';
 import type { LongestLists } from './longest-lists.ts';
 
-interface Edge {
-  readonly from: number;
-  readonly to: number;
-  readonly why: number;
-}
-
-export function proveEdge(transactions: Transactions, { place }: LongestLists, { from, to, why }: Edge): Proof {
+export function proveEdge(transactions: Transactions, { place }: LongestLists, { from, to, why }: ProvenEdge): Proof {
   const { first, kind, key } = transactions;
   const find = (
     kinds: readonly [number, number],

@@ -7,7 +7,7 @@
 import { present } from '../../../base/assert.ts';
 import type { Transactions } from '../columns.ts';
 import { cycleIn } from '../graph/cyclic-part.ts';
-import { Edges, reason } from '../graph/edges.ts';
+import { reason } from '../graph/edges.ts';
 import { type Graph, graphOf } from '../graph/graph.ts';
 import { type Path, shortestPath } from '../graph/path.ts';
 import { nobody, type Proof } from '../inference.ts';
@@ -68,7 +68,7 @@ class Proofs {
 
   /** `reader` read a version, and `writer` wrote a later one. */
   private missed(reader: number, writer: number): Proof {
-    const known = this.knownBefore(this.begin(reader), this.commit(writer), reason.rw);
+    const known = this.knownBefore(this.precedence.begin(reader), this.precedence.commit(writer), reason.rw);
     return present(
       this.olderRead(reader, writer, known, this.keysOf(writer)),
       'a missed write must follow from what was known',
@@ -83,7 +83,7 @@ class Proofs {
       if (source === writer || !keys.includes(key)) continue;
       const proof = [accesses.readOf(key, reader, source), accesses.writeOf(key, writer)] as const;
       if (source === nobody) return { accesses: proof };
-      const path = shortestPath(known, this.commit(source), node => node === this.commit(writer));
+      const path = shortestPath(known, this.precedence.commit(source), node => node === this.precedence.commit(writer));
       if (path) return { accesses: proof, because: wordsOf(this.follow(path)) };
     }
     return null;
@@ -92,8 +92,9 @@ class Proofs {
   /** Both wrote a key, and the version of `one` is the earlier one. */
   private replaced(one: number, other: number): Proof {
     const { versions, accesses } = this.reads;
-    const { perTransaction } = this.precedence;
-    const known = this.knownBefore(this.commit(one), this.begin(other), reason.ww);
+    const { precedence } = this;
+    const { perTransaction } = precedence;
+    const known = this.knownBefore(precedence.commit(one), precedence.begin(other), reason.ww);
     for (let version = versions.firstWritten[other]!; version < versions.firstWritten[other + 1]!; version++) {
       const key = versions.key[version]!;
       if (!this.keysOf(one).includes(key)) continue;
@@ -101,14 +102,16 @@ class Proofs {
       const readers = new Set(
         versions.reader.subarray(versions.firstReader[version], versions.firstReader[version + 1]),
       );
-      const seen = shortestPath(known, this.commit(one), node => readers.has(node / perTransaction));
+      const seen = shortestPath(known, precedence.commit(one), node => readers.has(node / perTransaction));
       if (seen) {
         const [reader, steps] = [this.transactionOf(seen.end), this.follow(seen)];
         this.detour = () => [{ from: reader, to: one, reason: 'rw', key, words: '' }, ...steps];
         return { accesses: proof, because: `#${reader} read the latter, and ${wordsOf(steps)}` };
       }
       const overlap =
-        perTransaction === 2 ? shortestPath(known, this.begin(one), node => node === this.commit(other)) : null;
+        perTransaction === 2
+          ? shortestPath(known, precedence.begin(one), node => node === precedence.commit(other))
+          : null;
       if (overlap) {
         const steps = this.follow(overlap);
         this.detour = () => [{ from: other, to: one, reason: 'ww', key, words: '' }, ...steps];
@@ -146,24 +149,12 @@ class Proofs {
     let edge = rounds[0]!;
     while (edges.from[edge] !== from || edges.to[edge] !== to || edges.reasons[edge] !== why) edge++;
     const size = rounds.findLast(each => each <= edge)!;
-    const graph = this.graphs.get(size) ?? graphOf(nodes, beginningOf(edges, size));
+    const graph = this.graphs.get(size) ?? graphOf(nodes, { ...edges, size });
     this.graphs.set(size, graph);
     return graph;
-  }
-
-  private begin(t: number): number {
-    return t * this.precedence.perTransaction;
-  }
-
-  private commit(t: number): number {
-    return (t + 1) * this.precedence.perTransaction - 1;
   }
 }
 
 function wordsOf(steps: readonly Dependency[]): string {
   return steps.map(({ words }) => words).join(', and ');
-}
-
-function beginningOf({ from, to, reasons }: Edges, size: number): Edges {
-  return Object.assign(new Edges(0), { from, to, reasons, size });
 }

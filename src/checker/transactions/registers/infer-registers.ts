@@ -27,7 +27,7 @@ export function readRegisters(transactions: Transactions, writes: Writes): Regis
   const from = readsFrom(transactions, writes, refusals);
   const versions = versionsOf(transactions, from);
   const accesses = new Accesses(transactions, from);
-  const next = replacements(transactions, { versions, accesses, refusals });
+  const next = replacements(transactions, { versions, accesses }, refusals);
   return { committed: from.committed, source: from.source, refusals: refusals.list(), versions, accesses, next };
 }
 
@@ -69,11 +69,8 @@ export function inferRegisters(transactions: Transactions, reads: RegisterReads)
 
 function replacements(
   transactions: Transactions,
-  {
-    versions,
-    accesses,
-    refusals,
-  }: { readonly versions: Versions; readonly accesses: Accesses; readonly refusals: Refusals },
+  { versions, accesses }: Pick<RegisterReads, 'versions' | 'accesses'>,
+  refusals: Refusals,
 ): Int32Array {
   const { key, writer, firstWritten, firstSeen, seen } = versions;
   const next = new Int32Array(versions.count).fill(-1);

@@ -14,16 +14,16 @@ import { graphOf } from '../graph/graph.ts';
 import { judgeGraph, type Refuted, withStronger } from '../judge-graph.ts';
 import { byLevel, includes, type Level, levels } from '../levels.ts';
 import { undecidable } from '../repeated-values.ts';
+import { levelOf, type Rules } from '../rules.ts';
 import type { IsolationVerdict, LevelVerdict } from '../verdict.ts';
 import { judgeWeak } from '../weak/judge-weak.ts';
 import { type Writes, writesOf } from '../writes.ts';
 import { hasConsistentView } from './consistent-view.ts';
 import { explainCycle } from './explain.ts';
-import { inferRegisters, readRegisters, type RegisterReads } from './infer-registers.ts';
-import { OrderSearch, type SearchResult } from './order-search.ts';
+import { inferRegisters, type RegisterReads, readRegisters } from './infer-registers.ts';
+import { OrderSearch } from './order-search.ts';
 import { Precedence } from './precedence.ts';
 import { orderFault } from './replay.ts';
-import { levelOf, type Rules } from '../rules.ts';
 import { saturate } from './saturate.ts';
 
 export interface JudgeMeans {
@@ -76,7 +76,7 @@ class Judgement {
   verdict(): IsolationVerdict {
     const { transactions, reads } = this;
     const isPossible = reads.refusals.length === 0;
-    if (!isPossible || !strict.some(rules => this.search(rules, null) === 'found')) {
+    if (!isPossible || !strict.some(rules => this.search(rules, null))) {
       const inference = inferRegisters(transactions, reads);
       this.refuted = judgeWeak(transactions, inference, judgeGraph(transactions, inference));
       // These need no order of versions, so they are decided.
@@ -102,20 +102,20 @@ class Judgement {
     const { committed, versions } = reads;
     const level = levelOf(rules);
     const isView = rules.isolation === 'consistent-view';
-    if (others.includes(rules) && this.search(rules, null) === 'found') return;
+    if (others.includes(rules) && this.search(rules, null)) return;
     const precedence = new Precedence(transactions, versions, committed, rules);
-    const outcome = saturate(precedence, { versions, committed, rules, isOver: limits.isOver });
+    const outcome = saturate(precedence, limits.isOver);
     if (outcome === 'cyclic') {
       const anomaly = explainCycle(transactions, reads, precedence);
       this.refuted = withStronger(new Map([...this.refuted, [level, anomaly]]));
     } else if (isView) {
-      if (hasConsistentView(precedence, versions, committed)) this.held.set(level, null);
+      if (hasConsistentView(precedence)) this.held.set(level, null);
       else
         this.hard.set(
           level,
           'nothing contradicts it, but the order in which the versions of a register followed each other is not known well enough; let more transactions read a key before they write it',
         );
-    } else if (this.search(rules, precedence) !== 'found') {
+    } else if (!this.search(rules, precedence)) {
       this.hard.set(level, this.hardship(outcome === 'stopped'));
     }
   }
@@ -126,19 +126,19 @@ class Judgement {
     return `no order was found that explains ${countOf(count, 'transaction')}, and no contradiction either: ${spent}; raise the budget, let more transactions read a key before they write it, or use fewer clients`;
   }
 
-  private search(rules: Rules, precedence: Precedence | null): SearchResult {
+  /** Returns whether an order was found. */
+  private search(rules: Rules, precedence: Precedence | null): boolean {
     const { transactions, reads, limits } = this;
     const { versions, committed } = reads;
     const known = precedence && graphOf(transactions.count * precedence.perTransaction, precedence.concluded);
     const search = new OrderSearch({ transactions, versions, committed, rules, precedence: known });
     // Without conclusions it finds an order soon or hardly ever.
-    const result = search.run(known ? limits.states : 2 * transactions.count + 100, limits.isOver);
-    if (result !== 'found') return result;
-    const { order } = search;
+    const order = search.run(known ? limits.states : 2 * transactions.count + 100, limits.isOver);
+    if (!order) return false;
     const fault = orderFault(transactions, this.writes, order, rules);
     assert(fault === null, `${levelOf(rules)}: a wrong order was found: ${fault}`);
     this.held.set(levelOf(rules), order);
-    return result;
+    return true;
   }
 }
 

@@ -11,9 +11,6 @@ import { deadlinesOf } from './deadlines.ts';
 import { Execution, type Problem } from './execution.ts';
 import { RealTime } from './real-time.ts';
 
-/** `impossible`: every order was tried. */
-export type SearchResult = 'found' | 'impossible' | 'gave-up';
-
 /** Of how many chains the heads are looked at. There are more only if the level does not ask for the order of processes. */
 const mostChains = 256;
 const triesPerLook = 1024;
@@ -29,8 +26,6 @@ export class OrderSearch {
   private readonly choices: number[] = [];
   private readonly decisions: number[] = [];
   private readonly failed = new Set<number>();
-  /** Whether some orders are left out. */
-  private isPartial = false;
   private tries = 0;
   /** The most transactions that have been in order, and the number of tries at which the patience ends. */
   private farthest = 0;
@@ -45,23 +40,21 @@ export class OrderSearch {
     this.isStrict = rules.order === 'strict';
   }
 
-  /** Goes on until `limit` choices have been tried, or `isOver` returns true, which is asked now and then. */
-  run(limit: number, isOver: () => boolean): SearchResult {
+  /**
+   * Returns the transactions in the order in which they commit. Gives up when `limit` choices have been tried, or `isOver` returns
+   * true, which is asked now and then. Some orders are left out, so null refutes nothing.
+   */
+  run(limit: number, isOver: () => boolean): Int32Array | null {
     for (;;) {
       this.decide();
-      if (this.execution.committed === this.execution.chains.total) return 'found';
+      if (this.execution.committed === this.execution.chains.total) return this.execution.order;
       do {
         const isStuck = this.decisions.length === 0 || this.tries > this.patientUntil;
         if (isStuck && !this.isStrict && this.excuse()) break;
-        if (this.decisions.length === 0) return this.isPartial ? 'gave-up' : 'impossible';
-        if (this.tries >= limit || (++this.tries % triesPerLook === 0 && isOver())) return 'gave-up';
+        if (this.decisions.length === 0) return null;
+        if (this.tries >= limit || (++this.tries % triesPerLook === 0 && isOver())) return null;
       } while (!this.tryNext());
     }
-  }
-
-  /** After `found`: the transactions in the order in which they commit. */
-  get order(): Int32Array {
-    return this.execution.order;
   }
 
   /** Lists who can be next, and does at once whatever harms nobody. */
@@ -74,10 +67,7 @@ export class OrderSearch {
       choices.length = from;
       let seen = 0;
       for (let chain = chains.first; chain !== -1 && chains.firstCall[chain]! <= time.horizon; ) {
-        if (++seen > mostChains) {
-          this.isPartial = true;
-          break;
-        }
+        if (++seen > mostChains) break;
         const following = chains.following(chain);
         for (let t = chains.head[chain]!; t !== -1 && execution.canCommit(t); t = chains.head[chain]!) {
           if (!execution.isHarmless(t)) {
@@ -118,7 +108,6 @@ export class OrderSearch {
   /** Returns false if nobody is waited for. */
   private excuse(): boolean {
     this.execution.undo(this.decisions.at(-1) ?? 0);
-    this.isPartial = true;
     this.failed.clear();
     this.patientUntil = this.tries + patience.next;
     return this.time.excuseOldest();

@@ -10,6 +10,9 @@ import { eventsOf, type Rules } from '../rules.ts';
 import type { Versions } from './versions.ts';
 
 export class Precedence {
+  readonly versions: Versions;
+  readonly committed: Uint8Array;
+  readonly rules: Rules;
   /** All of them. */
   readonly edges: Edges;
   readonly nodes: number;
@@ -21,15 +24,23 @@ export class Precedence {
 
   constructor(transactions: Transactions, versions: Versions, committed: Uint8Array, rules: Rules) {
     const perTransaction = eventsOf(rules);
+    this.versions = versions;
+    this.committed = committed;
+    this.rules = rules;
     this.perTransaction = perTransaction;
     this.edges = new Edges(transactions.count * 8);
-    this.nodes = addTimes(this.edges, transactions, committed, rules);
+    const events = {
+      perTransaction,
+      nodes: transactions.count * perTransaction,
+      onlySessions: rules.order === 'session',
+    };
+    this.nodes = rules.order === 'plain' ? events.nodes : addOrders(this.edges, transactions, committed, events);
     for (let t = 0; t < transactions.count; t++) {
       if (committed[t] === 0) continue;
       if (perTransaction === 2) this.edges.add(2 * t, 2 * t + 1, reason.link);
       for (let at = versions.firstSeen[t]!; at < versions.firstSeen[t + 1]!; at++) {
         const writer = versions.writer[versions.seen[at]!]!;
-        if (writer !== nobody) this.edges.add((writer + 1) * perTransaction - 1, t * perTransaction, reason.wr);
+        if (writer !== nobody) this.edges.add(this.commit(writer), this.begin(t), reason.wr);
       }
     }
   }
@@ -38,17 +49,12 @@ export class Precedence {
     this.edges.add(from, to, why);
     this.concluded.add(from, to, why);
   }
-}
 
-/** Returns the number of nodes. */
-function addTimes(edges: Edges, transactions: Transactions, committed: Uint8Array, rules: Rules): number {
-  const times = { perTransaction: eventsOf(rules), nodes: transactions.count * eventsOf(rules) };
-  if (rules.order === 'plain') return times.nodes;
-  if (rules.order === 'strict') return addOrders(edges, transactions, committed, times);
-  const all = new Edges(transactions.count * 4);
-  addOrders(all, transactions, committed, times);
-  for (let edge = 0; edge < all.size; edge++) {
-    if (all.reasons[edge] === reason.session) edges.add(all.from[edge]!, all.to[edge]!, reason.session);
+  begin(t: number): number {
+    return t * this.perTransaction;
   }
-  return times.nodes;
+
+  commit(t: number): number {
+    return (t + 1) * this.perTransaction - 1;
+  }
 }

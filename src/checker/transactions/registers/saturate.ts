@@ -20,30 +20,19 @@ import { nobody } from '../inference.ts';
 import { type ChainWriters, type Run, writersByChain } from './chain-writers.ts';
 import type { Precedence } from './precedence.ts';
 import { Reach } from './reach.ts';
-import type { Rules } from '../rules.ts';
 import { type Timeline, timelineOf } from './timeline.ts';
 import type { Versions } from './versions.ts';
-
-export interface SaturationOptions {
-  readonly versions: Versions;
-  readonly committed: Uint8Array;
-  readonly rules: Rules;
-  readonly isOver: () => boolean;
-}
 
 /** `stable`: nothing more can be concluded. */
 export type Saturation = 'cyclic' | 'stable' | 'stopped';
 
-export function saturate(
-  precedence: Precedence,
-  { versions, committed, rules, isOver }: SaturationOptions,
-): Saturation {
+export function saturate(precedence: Precedence, isOver: () => boolean): Saturation {
   for (;;) {
-    const timeline = timelineOf(precedence, committed);
+    const timeline = timelineOf(precedence);
     if (!timeline) return 'cyclic';
     const before = precedence.edges.size;
     precedence.rounds.push(before);
-    const round = new Round(precedence, versions, timeline, rules);
+    const round = new Round(precedence, timeline);
     for (let chain = 0; chain < timeline.chains.length; chain++) {
       if (isOver()) return 'stopped';
       round.conclude(chain);
@@ -57,21 +46,20 @@ class Round {
   private readonly precedence: Precedence;
   private readonly versions: Versions;
   private readonly timeline: Timeline;
-  private readonly perTransaction: 1 | 2;
   private readonly isView: boolean;
   private readonly writers: ChainWriters;
   private readonly spans: Spans;
   private readonly reach: Reach;
 
-  constructor(precedence: Precedence, versions: Versions, timeline: Timeline, rules: Rules) {
+  constructor(precedence: Precedence, timeline: Timeline) {
+    const { versions, rules } = precedence;
     this.precedence = precedence;
     this.versions = versions;
     this.timeline = timeline;
-    this.perTransaction = precedence.perTransaction;
     this.isView = rules.isolation === 'consistent-view';
     this.writers = writersByChain(versions, timeline);
-    this.spans = spansOf(versions, timeline, precedence);
-    this.reach = new Reach(timeline, this.perTransaction);
+    this.spans = spansOf(timeline, precedence);
+    this.reach = new Reach(timeline, precedence.perTransaction);
   }
 
   conclude(chain: number): void {
@@ -95,7 +83,7 @@ class Round {
       for (let at = writers.firstOfKey[run.key]!; at < writers.firstOfKey[run.key + 1]!; at++) {
         const version = writers.ofKey[at]!;
         this.aboutReaders(version, run);
-        if (this.perTransaction === 2) this.aboutWriter(versions.writer[version]!, run);
+        if (this.precedence.perTransaction === 2) this.aboutWriter(versions.writer[version]!, run);
       }
     }
   }
@@ -106,25 +94,26 @@ class Round {
     const { firstReader, reader, writer } = this.versions;
     if (firstReader[version] === firstReader[version + 1]) return;
     const w = writer[version]!;
-    const later = w === nobody ? this.writerAt(run.from) : this.firstWriter(run, reach.firstAfter(this.commit(w)), w);
+    const later =
+      w === nobody ? this.writerAt(run.from) : this.firstWriter(run, reach.firstAfter(precedence.commit(w)), w);
     for (let at = firstReader[version]!; at < firstReader[version + 1]!; at++) {
       const r = reader[at]!;
-      if (later !== nobody && later !== r && reach.firstAfter(this.begin(r)) > this.number(later)) {
+      if (later !== nobody && later !== r && reach.firstAfter(precedence.begin(r)) > this.number(later)) {
         const why = this.isFirst(r, later, run.key);
-        if (why !== 0) precedence.conclude(this.begin(r), this.commit(later), why);
+        if (why !== 0) precedence.conclude(precedence.begin(r), precedence.commit(later), why);
       }
       if (w === nobody) continue;
-      const v = this.lastWriter(run, reach.lastBefore(this.begin(r)), r);
-      if (v === nobody || v === w || reach.lastBefore(this.begin(w)) >= this.number(v)) continue;
+      const v = this.lastWriter(run, reach.lastBefore(precedence.begin(r)), r);
+      if (v === nobody || v === w || reach.lastBefore(precedence.begin(w)) >= this.number(v)) continue;
       // If `v` comes after `w` as well, rule 2 closes the cycle, and that is easier to understand.
-      if (reach.firstAfter(this.commit(w)) <= this.number(v)) continue;
-      precedence.conclude(this.commit(v), this.begin(w), reason.ww);
+      if (reach.firstAfter(precedence.commit(w)) <= this.number(v)) continue;
+      precedence.conclude(precedence.commit(v), precedence.begin(w), reason.ww);
     }
   }
 
   /** Why `r`, which read an older version than `later` wrote, comes before it; 0 if that does not follow at this level. */
   private isFirst(r: number, later: number, key: number): number {
-    if (!this.isView || this.reach.lastBefore(this.begin(r)) >= this.number(later)) return reason.rw;
+    if (!this.isView || this.reach.lastBefore(this.precedence.begin(r)) >= this.number(later)) return reason.rw;
     const { firstWritten, key: keys } = this.versions;
     for (let version = firstWritten[r]!; version < firstWritten[r + 1]!; version++) {
       if (keys[version] === key) return reason.ww;
@@ -134,12 +123,12 @@ class Round {
 
   /** Rule 3. */
   private aboutWriter(t: number, run: Run): void {
-    const { reach } = this;
-    const v = this.firstWriter(run, reach.firstAfter(this.begin(t)), t);
-    if (v === nobody || reach.firstAfter(this.commit(t)) < this.number(v)) return;
+    const { reach, precedence } = this;
+    const v = this.firstWriter(run, reach.firstAfter(precedence.begin(t)), t);
+    if (v === nobody || reach.firstAfter(precedence.commit(t)) < this.number(v)) return;
     // If each begins before the other one commits, one conclusion is enough to close the cycle.
-    if (t > v && reach.lastBefore(this.commit(t)) >= this.number(v) - 1) return;
-    this.precedence.conclude(this.commit(t), this.begin(v), reason.ww);
+    if (t > v && reach.lastBefore(precedence.commit(t)) >= this.number(v) - 1) return;
+    precedence.conclude(precedence.commit(t), precedence.begin(v), reason.ww);
   }
 
   /** The first writer of the run whose commit has at least this number, but not `besides`. */
@@ -162,15 +151,7 @@ class Round {
 
   /** Of the commit of a transaction, among the events of its chain. */
   private number(t: number): number {
-    return (this.timeline.rank[t]! + 1) * this.perTransaction - 1;
-  }
-
-  private begin(t: number): number {
-    return t * this.perTransaction;
-  }
-
-  private commit(t: number): number {
-    return (t + 1) * this.perTransaction - 1;
+    return this.precedence.commit(this.timeline.rank[t]!);
   }
 }
 
@@ -182,7 +163,7 @@ interface Spans {
   readonly isNew: (key: number) => boolean;
 }
 
-function spansOf(versions: Versions, { place, graph }: Timeline, { edges, rounds, perTransaction }: Precedence): Spans {
+function spansOf({ place, graph }: Timeline, { versions, edges, rounds, perTransaction }: Precedence): Spans {
   const { firstWritten, firstSeen, seen, key } = versions;
   const keys = firstWritten[0]!;
   const [from, to] = [new Int32Array(keys).fill(graph.nodes), new Int32Array(keys)];

@@ -4,8 +4,9 @@
  *
  * Chains make reachability cheap. Who comes before a place and who comes after it takes two integers for each chain.
  */
-import { type Graph, graphOf } from '../graph/graph.ts';
+
 import { reason } from '../graph/edges.ts';
+import { type Graph, graphOf } from '../graph/graph.ts';
 import { topologicalOrder } from '../graph/topological.ts';
 import type { Precedence } from './precedence.ts';
 
@@ -23,15 +24,15 @@ export interface Timeline {
 }
 
 /** Null when there is a cycle. */
-export function timelineOf({ edges, nodes, perTransaction }: Precedence, committed: Uint8Array): Timeline | null {
-  const graph = graphOf(nodes, edges);
+export function timelineOf(precedence: Precedence): Timeline | null {
+  const graph = graphOf(precedence.nodes, precedence.edges);
   const order = topologicalOrder(graph);
   if (!order) return null;
-  const place = new Int32Array(nodes);
+  const place = new Int32Array(graph.nodes);
   order.forEach((node, at) => {
     place[node] = at;
   });
-  return { graph: moved(graph, order, place), place, ...cover(graph, order, { place, committed, perTransaction }) };
+  return { graph: moved(graph, order, place), place, ...cover(graph, { order, place }, precedence) };
 }
 
 function moved({ nodes, first, to, reasons }: Graph, order: Int32Array, place: Int32Array): Graph {
@@ -45,17 +46,11 @@ function moved({ nodes, first, to, reasons }: Graph, order: Int32Array, place: I
   return line;
 }
 
-interface Layout {
-  readonly place: Int32Array;
-  readonly committed: Uint8Array;
-  readonly perTransaction: 1 | 2;
-}
-
 /** Each transaction is followed by the next one of its process, or else by the nearest that follows it and is not taken yet. */
 function cover(
   { first, to, reasons }: Graph,
-  order: Int32Array,
-  { place, committed, perTransaction }: Layout,
+  { order, place }: Readonly<Record<'order' | 'place', Int32Array>>,
+  { committed, perTransaction }: Precedence,
 ): Pick<Timeline, 'chainOf' | 'rank' | 'chains'> {
   const chainOf = new Int32Array(committed.length).fill(-1);
   const rank = new Int32Array(committed.length);

@@ -12,7 +12,7 @@ import { cycleAnomaly, type Refuted, withStronger } from '../judge-graph.ts';
 import type { TransactionAnomaly } from '../verdict.ts';
 import { concludeFromReads } from './atomic.ts';
 import { concludeFromPast } from './causal.ts';
-import { type Conclusions, createConclusions } from './conclusions.ts';
+import { createConclusions } from './conclusions.ts';
 import { givenOf } from './given.ts';
 
 const { ww, wr, rw, forced, session, realTime, link } = reason;
@@ -28,14 +28,20 @@ type WeakLevel = keyof typeof weakLevels;
 /** Adds what is refuted to what `judgeGraph` found. */
 export function judgeWeak(transactions: Transactions, inference: Inference, refuted: Refuted): Refuted {
   if (refuted.has('monotonic-atomic-view')) return refuted;
-  const { nodes } = inference;
   const known = withoutRealTime(inference);
   const given = givenOf(transactions, inference, known);
   const anomalyOf = (level: WeakLevel): TransactionAnomaly | null => {
     const conclusions = createConclusions(given);
     if (level === 'causal') concludeFromPast(given, conclusions);
     else concludeFromReads(level, given, conclusions);
-    return contradiction(transactions, { nodes, known, conclusions, level }, inference);
+    // Each rw misses what its reader must have seen, and so closes a cycle by itself. These levels allow a cycle with two.
+    const steps = cycleIn(graphOf(inference.nodes, known, conclusions.edges), ww | wr | forced | session, rw);
+    if (!steps) return null;
+    const anomaly = cycleAnomaly(transactions, steps, {
+      prove: (from, to, why) => ((why & (rw | forced)) === 0 ? inference : conclusions).prove(from, to, why),
+    });
+    if (steps.some(step => step.reason === rw)) return anomaly;
+    return { ...anomaly, kind: 'read-skew', violation: 'read-skew', phenomenon: weakLevels[level] };
   };
   // The strongest first: usually it holds, and so do the others.
   let failed: readonly [WeakLevel, TransactionAnomaly] | null = null;
@@ -57,26 +63,4 @@ function withoutRealTime({ edges, nodes }: Inference): Edges {
     if ((why & (ww | wr | session | link)) !== 0 && isMoment[from] === 0) known.add(from, edges.to[edge]!, why);
   }
   return known;
-}
-
-interface Concluded {
-  readonly level: WeakLevel;
-  readonly nodes: number;
-  readonly known: Edges;
-  readonly conclusions: Conclusions;
-}
-
-function contradiction(
-  transactions: Transactions,
-  { level, nodes, known, conclusions }: Concluded,
-  inference: Inference,
-): TransactionAnomaly | null {
-  // Each rw misses what its reader must have seen, and so closes a cycle by itself. These levels allow a cycle with two.
-  const steps = cycleIn(graphOf(nodes, known, conclusions.edges), ww | wr | forced | session, rw);
-  if (!steps) return null;
-  const anomaly = cycleAnomaly(transactions, steps, {
-    prove: (from, to, why) => ((why & (rw | forced)) === 0 ? inference : conclusions).prove(from, to, why),
-  });
-  if (steps.some(step => step.reason === rw)) return anomaly;
-  return { ...anomaly, kind: 'read-skew', violation: 'read-skew', phenomenon: weakLevels[level] };
 }
