@@ -88,11 +88,8 @@ function without(parts: readonly Part[], { valid, invalid }: Found): readonly Pa
   return parts.filter(part => !decided.has(part));
 }
 
-interface Sharing {
-  readonly columns: OperationColumns;
-  readonly grouped: GroupedColumns;
+interface Sharing extends Pick<CrewTask, 'columns' | 'grouped' | 'zeroMs'> {
   readonly threads: number;
-  readonly zeroMs: number;
   readonly all: readonly Part[];
   readonly deadline: Nanos;
 }

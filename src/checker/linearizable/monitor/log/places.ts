@@ -21,7 +21,7 @@ export function placeEntries(
   const places = placesOf(subhistory, entries, until);
   if (!places) return null;
   const { events, class: classOf, return: returns } = subhistory;
-  const { lengths, numbers } = entries;
+  const { offsets, lengths, numbers } = entries;
   /** By position of a read: how many entries there were at its call. */
   const countAtCall = new Int32Array(subhistory.length);
   for (let rank = 0; rank <= until; rank++) {
@@ -30,24 +30,17 @@ export function placeEntries(
     const shown = lengths[own]!;
     if ((events[rank]! & 1) === 0) {
       if (shown !== none) countAtCall[position] = places.count;
-      else if (!knowsOffset(entries, { own, end: returns[position]!, until })) open(places, position, numbers[own]!);
+      else if (offsets[own] === none || returns[position]! > until) open(places, position, numbers[own]!);
       continue;
     }
     if (shown !== none) {
       if (shown < countAtCall[position]! || !fill(places, { upTo: shown, rank })) return null;
     } else if (places.isWritten[position] === 0) {
-      const place = placeFor(places, { position, offset: entries.offsets[own]!, number: numbers[own]! });
+      const place = placeFor(places, { position, offset: offsets[own]!, number: numbers[own]! });
       if (!fill(places, { upTo: place + 1, rank })) return null;
     }
   }
   return places;
-}
-
-function knowsOffset(
-  { offsets }: LogEntries,
-  { own, end, until }: { readonly own: number; readonly end: number; readonly until: number },
-): boolean {
-  return offsets[own] !== none && end <= until;
 }
 
 interface Places {

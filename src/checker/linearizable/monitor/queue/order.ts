@@ -34,11 +34,14 @@ export function lineUp(items: QueueItems, timeline: Timeline): Line {
   const byDequeueCall = orderByDequeueCall(items);
   const bySegment = new Int32Array(cuts + 1);
   for (let item = 0; item < length; item++) bySegment[segment[item]!] = bySegment[segment[item]!]! + 1;
-  const ready: Ready = {
-    bounds: new Uint8Array(length),
-    next: new Int32Array(length),
-    first: new Int32Array(cuts + 1).fill(none),
-    segment,
+  /** By item: how many of the two bounds allow it to be next. */
+  const bounds = new Uint8Array(length);
+  /** The items that can be next, as a linked list for each segment. */
+  const [ready, next] = [new Int32Array(cuts + 1).fill(none), new Int32Array(length)];
+  const allow = (item: number): void => {
+    if (bounds[item]!++ === 0) return;
+    next[item] = ready[segment[item]!]!;
+    ready[segment[item]!] = item;
   };
   const gone = new Uint8Array(length);
   const line = new Int32Array(length);
@@ -53,13 +56,13 @@ export function lineUp(items: QueueItems, timeline: Timeline): Line {
       while (firstOut < byDequeueReturn.length && gone[byDequeueReturn[firstOut]!] === 1) firstOut++;
       const inBy = inserted[byInserted[firstIn]!]!;
       const outBy = firstOut < byDequeueReturn.length ? removeReturn[byDequeueReturn[firstOut]!]! : never;
-      while (called < length && insertCall[called]! < inBy) freed(ready, called++);
+      while (called < length && insertCall[called]! < inBy) allow(called++);
       while (asked < length && (removeCall[byDequeueCall[asked]!]! < outBy || outBy === never)) {
-        freed(ready, byDequeueCall[asked++]!);
+        allow(byDequeueCall[asked++]!);
       }
-      const item = ready.first[current]!;
+      const item = ready[current]!;
       if (item === none) return { overtaken: byInserted[firstIn]!, overtaker: byDequeueReturn[firstOut]! };
-      ready.first[current] = ready.next[item]!;
+      ready[current] = next[item]!;
       gone[item] = 1;
       line[count++] = item;
     }
@@ -79,21 +82,6 @@ function orderByDequeueCall({ subhistory, length, itemOf, insertion, removal }: 
     if (removal[item] === none) sorted[count++] = item;
   }
   return sorted;
-}
-
-/** The items that can be next, as a linked list for each segment. */
-interface Ready {
-  /** By item: how many of the two bounds allow it to be next. */
-  readonly bounds: Uint8Array;
-  readonly next: Int32Array;
-  readonly first: Int32Array;
-  readonly segment: Int32Array;
-}
-
-function freed({ bounds, next, first, segment }: Ready, item: number): void {
-  if (bounds[item]!++ === 0) return;
-  next[item] = first[segment[item]!]!;
-  first[segment[item]!] = item;
 }
 
 /** Returns the positions of all operations in order. */

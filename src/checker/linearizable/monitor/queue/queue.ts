@@ -48,18 +48,18 @@ function judge(subhistory: Subhistory): MonitorVerdict {
 /** Assigns `info` dequeues to left-over items. Returns the first item for which there is none in time, and its D; or null. */
 function assignDequeues(
   { subhistory, length, itemOf, removal, removeCall, removeReturn }: QueueItems,
-  { left, leftCount, leftBefore, crashed, crashedCount, segment, cuts }: Timeline,
+  { left, leftBefore, crashed, segment, cuts }: Timeline,
 ): { readonly index: number; readonly deadline: number } | null {
-  if (leftCount === 0) return null;
+  if (left.length === 0) return null;
   /** By item: the first return of a dequeue of this item, or of one whose enqueue was called later. */
   const soonest = new Int32Array(length + 1).fill(never);
   for (let item = length - 1; item >= 0; item--) soonest[item] = Math.min(soonest[item + 1]!, removeReturn[item]!);
-  for (let index = 0; index < leftCount; index++) {
+  for (let index = 0; index < left.length; index++) {
     const item = left[index]!;
     const deadline = soonest[leftBefore[index]!]!;
     if (deadline === never && segment[item] === cuts) return null;
     const taken = crashed[index]!;
-    if (index >= crashedCount || subhistory.call[taken]! > deadline) return { index, deadline };
+    if (index >= crashed.length || subhistory.call[taken]! > deadline) return { index, deadline };
     removal[item] = taken;
     removeCall[item] = subhistory.call[taken]!;
     itemOf[taken] = item;

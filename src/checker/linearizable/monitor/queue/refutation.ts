@@ -16,17 +16,15 @@ import { kinds } from '../items/items.ts';
 import type { MonitorVerdict } from '../monitor.ts';
 import type { QueueItems, Timeline } from './timeline.ts';
 
-type Invalid = Extract<MonitorVerdict, { readonly validity: 'invalid' }>;
-
 /** One item was enqueued before the other, and its dequeue was called after that of the other had returned. */
 export function refutePair(
   items: QueueItems,
-  { crashed, crashedCount }: Timeline,
+  { crashed }: Timeline,
   { overtaken, overtaker }: { readonly overtaken: number; readonly overtaker: number },
-): Invalid {
+): MonitorVerdict {
   const { insertion, removal, removeReturn, subhistory } = items;
   const taken = removeReturn[overtaker]!;
-  const isShared = crashedCount > 0 && subhistory.call[crashed[0]!]! < taken;
+  const isShared = crashed.length > 0 && subhistory.call[crashed[0]!]! < taken;
   return {
     validity: 'invalid',
     culprits: [insertion[overtaken]!, removal[overtaken]!, insertion[overtaker]!, removal[overtaker]!],
@@ -39,7 +37,7 @@ export function refuteLoss(
   items: QueueItems,
   timeline: Timeline,
   { index, deadline }: { readonly index: number; readonly deadline: number },
-): Invalid {
+): MonitorVerdict {
   const { insertion, removal, itemOf, subhistory } = items;
   const later = itemOf[subhistory.events[deadline]! >> 1]!;
   const lost = Array.from(timeline.left.subarray(0, index + 1), item => insertion[item]!);
@@ -51,16 +49,16 @@ export function refuteLoss(
 }
 
 /** Some item was inside at every moment of the dequeue `timeline.refuted`, which found nothing. */
-export function refuteEmpty(items: QueueItems, timeline: Timeline): Invalid {
+export function refuteEmpty(items: QueueItems, timeline: Timeline): MonitorVerdict {
   const { insertion, removal, removeReturn, subhistory } = items;
-  const { refuted: empty, crashed, crashedCount, left } = timeline;
+  const { refuted: empty, crashed, left } = timeline;
   const { chosen, isWhole } = cover(items, timeline);
-  const lost = isWhole ? [] : Array.from(left.subarray(0, Math.min(timeline.leftCount, crashedCount + 1)));
-  const shared = isWhole ? [] : Array.from(crashed.subarray(0, crashedCount));
+  const lost = isWhole ? [] : left.subarray(0, crashed.length + 1);
+  const shared = isWhole ? [] : crashed;
   const end = subhistory.return[empty]!;
   const taken = chosen.reduce((latest, item) => Math.max(latest, removeReturn[item]!), end);
   const sure = settled(items, end);
-  let until = crashedCount === 0 ? Math.min(sure, taken) : taken;
+  let until = crashed.length === 0 ? Math.min(sure, taken) : taken;
   if (!isWhole) until = Math.max(until, sure);
   const dequeues = chosen.map(item => removal[item]!).filter(position => position !== none);
   const enqueues = [...chosen, ...lost].map(item => insertion[item]!);
@@ -73,7 +71,7 @@ export function refuteEmpty(items: QueueItems, timeline: Timeline): Invalid {
  * are no `info` dequeues, a left-over item stays for ever.
  */
 function cover({ subhistory, inserted, removal, removeCall }: QueueItems, timeline: Timeline) {
-  const { byInserted, insertedCount, crashedCount, refuted } = timeline;
+  const { byInserted, crashed, refuted } = timeline;
   const end = subhistory.return[refuted]!;
   const chosen: number[] = [];
   let isWhole = true;
@@ -81,9 +79,9 @@ function cover({ subhistory, inserted, removal, removeCall }: QueueItems, timeli
   let index = 0;
   // A gap is what lies between an event of that rank and the next one.
   for (let gap = subhistory.call[refuted]!; gap < end; ) {
-    for (; index < insertedCount && inserted[byInserted[index]!]! <= gap; index++) {
+    for (; index < byInserted.length && inserted[byInserted[index]!]! <= gap; index++) {
       const item = byInserted[index]!;
-      if (removal[item] === none && crashedCount > 0) continue;
+      if (removal[item] === none && crashed.length > 0) continue;
       if (longest === none || removeCall[item]! > removeCall[longest]!) longest = item;
     }
     if (longest !== none && removeCall[longest]! > gap) {
@@ -91,7 +89,7 @@ function cover({ subhistory, inserted, removal, removeCall }: QueueItems, timeli
       gap = removeCall[longest]!;
     } else {
       isWhole = false;
-      gap = index < insertedCount ? inserted[byInserted[index]!]! : end;
+      gap = index < byInserted.length ? inserted[byInserted[index]!]! : end;
     }
   }
   return { chosen, isWhole };

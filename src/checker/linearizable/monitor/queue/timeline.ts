@@ -22,18 +22,14 @@ export interface QueueItems extends Items {
 export interface Timeline {
   /** The items in the order of their insertions. */
   readonly byInserted: Int32Array;
-  /** How many of them had been inserted at the end. */
-  readonly insertedCount: number;
   /** The items that completed dequeues took, in the order in which these returned. */
   readonly byDequeueReturn: Int32Array;
   /** The left-over items, in the order of their insertions. */
   readonly left: Int32Array;
-  readonly leftCount: number;
   /** By index in `left`: how many enqueues had been called when the item was inserted. */
   readonly leftBefore: Int32Array;
   /** The positions of the `info` dequeues, in the order of their calls. */
   readonly crashed: Int32Array;
-  readonly crashedCount: number;
   /** By item: how many cuts came before its insertion. */
   readonly segment: Int32Array;
   readonly cuts: number;
@@ -48,8 +44,10 @@ export interface Timeline {
 export function timelineOf(items: QueueItems): Timeline {
   const { kind, itemOf, inserted, removal, removeCall } = items;
   const { events } = items.subhistory;
-  const columns = allocate(items);
-  const { byInserted, left, leftBefore, segment, crashed, empties, cutStart } = columns;
+  const byItem = (): Int32Array => new Int32Array(items.length);
+  const [byInserted, byDequeueReturn, left, leftBefore, segment] = [byItem(), byItem(), byItem(), byItem(), byItem()];
+  const others = items.subhistory.length - items.length;
+  const [crashed, empties, cutStart] = [new Int32Array(others), new Int32Array(others), new Int32Array(others + 1)];
   let insertedCount = 0;
   let returned = 0;
   let leftCount = 0;
@@ -79,7 +77,7 @@ export function timelineOf(items: QueueItems): Timeline {
       if (!isReturn) {
         if (does === kinds.insert) called++;
         else if (inserted[item]! < rank) inside--;
-      } else if (does === kinds.remove) columns.byDequeueReturn[returned++] = item;
+      } else if (does === kinds.remove) byDequeueReturn[returned++] = item;
       if (isReturn && inserted[item] === rank) {
         byInserted[insertedCount++] = item;
         segment[item] = cuts;
@@ -95,20 +93,16 @@ export function timelineOf(items: QueueItems): Timeline {
     }
   }
   cutStart[cuts] = served;
-  const byDequeueReturn = columns.byDequeueReturn.subarray(0, returned);
-  return { ...columns, byDequeueReturn, insertedCount, leftCount, crashedCount, cuts, refuted };
-}
-
-function allocate({ subhistory, length }: QueueItems) {
-  const others = subhistory.length - length;
   return {
-    byInserted: new Int32Array(length),
-    byDequeueReturn: new Int32Array(length),
-    left: new Int32Array(length),
-    leftBefore: new Int32Array(length),
-    segment: new Int32Array(length),
-    crashed: new Int32Array(others),
-    empties: new Int32Array(others),
-    cutStart: new Int32Array(others + 1),
+    byInserted: byInserted.subarray(0, insertedCount),
+    byDequeueReturn: byDequeueReturn.subarray(0, returned),
+    left: left.subarray(0, leftCount),
+    crashed: crashed.subarray(0, crashedCount),
+    leftBefore,
+    segment,
+    cuts,
+    empties,
+    cutStart,
+    refuted,
   };
 }

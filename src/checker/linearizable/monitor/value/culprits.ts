@@ -21,13 +21,11 @@ import { initialValue } from './numbers.ts';
 import type { Versions } from './versions.ts';
 import type { Chain, Zones } from './zones.ts';
 
-type Invalid = MonitorVerdict & { readonly validity: 'invalid' };
-
 export function culpritsOf(
   subhistory: Subhistory,
   versions: Versions,
   zones: Exclude<Zones, { readonly kind: 'ordered' }>,
-): Invalid {
+): MonitorVerdict {
   const descent = descentOf(subhistory, versions);
   if (zones.kind === 'reversed') return accuse(subhistory, versions, reversedReturns(subhistory, versions, zones));
   if (zones.kind === 'crossed') {
@@ -125,7 +123,7 @@ function lateReturn(
 }
 
 /** Keeps the operations that returned at these ranks, with their origins. The rank -1 stands for version 0. */
-function accuse(subhistory: Subhistory, versions: Versions, returns: readonly number[]): Invalid {
+function accuse(subhistory: Subhistory, versions: Versions, returns: readonly number[]): MonitorVerdict {
   const { of, maker, before } = versions;
   const culprits = new Set<number>();
   let until = -1;

@@ -83,18 +83,14 @@ export function zonesOf(subhistory: Subhistory, versions: Versions): Zones {
     if (root !== initialValue) begins[Math.min(first, last)] = root + 1;
   }
   if (reached < count) return { kind: 'rootless' };
-  return reversed === null ? sweep(subhistory, { versions, firsts, lasts, begins }) : { kind: 'reversed', ...reversed };
+  return reversed === null ? sweep(subhistory, versions, { firsts, lasts, begins }) : { kind: 'reversed', ...reversed };
 }
 
 /** Orders the chains. `firsts` and `lasts` are by root: f and l of the chain. */
 function sweep(
   subhistory: Subhistory,
-  {
-    versions,
-    firsts,
-    lasts,
-    begins,
-  }: { readonly versions: Versions } & Readonly<Record<'firsts' | 'lasts' | 'begins', Int32Array>>,
+  versions: Versions,
+  { firsts, lasts, begins }: Readonly<Record<'firsts' | 'lasts' | 'begins', Int32Array>>,
 ): Zones {
   const { count, maker, reads, after } = versions;
   /** By version: where its next read goes in the order. */
