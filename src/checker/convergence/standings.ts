@@ -104,7 +104,7 @@ export function createStandings(kind: AnswerKind): Standings {
     take(statement) {
       const changed = 'copies' in statement ? takeCopies(statement) : takeAnswer(statement);
       for (const standing of changed) {
-        standing.isSplit = haveSplit(standing);
+        standing.isSplit = new Set(Array.from(standing.said.values(), ({ number }) => number)).size > 1;
         if (standing.isSplit) standing.lastSplit = statement.time;
       }
       return changed;
@@ -113,15 +113,6 @@ export function createStandings(kind: AnswerKind): Standings {
 }
 
 const ofCopies = 'replica';
-
-function haveSplit({ said }: Standing): boolean {
-  let first: number | null = null;
-  for (const { number } of said.values()) {
-    first ??= number;
-    if (number !== first) return true;
-  }
-  return false;
-}
 
 /** Unique among subjects. */
 export function subjectName({ f, key }: Subject): string {

@@ -66,10 +66,6 @@ interface Choice {
   readonly state: number;
 }
 
-interface Taken extends Choice {
-  readonly before: number;
-}
-
 /** What the search knows of an operation. */
 interface Item {
   readonly operation: Operation;
@@ -84,7 +80,8 @@ interface Item {
 }
 
 class Walk {
-  readonly taken: Taken[] = [];
+  /** Each operation with the state before it. */
+  readonly taken: { readonly operation: number; readonly before: number }[] = [];
   private readonly model: Model;
   private readonly transitions: Transitions;
   private readonly items: readonly Item[];
@@ -177,7 +174,7 @@ class Walk {
 
   private perform(operation: number, state: number): void {
     const item = this.get(operation);
-    this.taken.push({ operation, state, before: this.state });
+    this.taken.push({ operation, before: this.state });
     this.state = state;
     this.used[operation] = true;
     this.count(item, -1);

@@ -135,6 +135,15 @@ function placeRefused(
 ): Map<Operation, number> | Operation {
   const ranks = new Map(ranked.map((version, rank) => [version, rank]));
   const rankOf = (version: number): number => present(ranks.get(version));
+  /** The rank of the last version that the operation at `index` can have seen, given what its process saw or wrote next. */
+  const latestRank = (sequence: readonly Operation[], index: number): number => {
+    for (let at = index + 1; at < sequence.length; at++) {
+      const next = present(sequence[at]);
+      const seen = versionSeen(graph, assigned, next);
+      if (seen !== undefined) return rankOf(seen) - Number(valueLeft(next) !== undefined);
+    }
+    return ranked.length - 1;
+  };
   const placed = new Map(assigned);
   for (const sequence of graph.sequences) {
     let earliest = 0;
@@ -146,30 +155,11 @@ function placeRefused(
       }
       const value = valueRefused(operation);
       while (earliest < ranked.length && graph.versions[present(ranked[earliest])]?.value === value) earliest++;
-      const latest = latestRank(graph, { assigned, sequence, index, rankOf, last: ranked.length - 1 });
-      if (earliest > latest) return operation;
+      if (earliest > latestRank(sequence, index)) return operation;
       placed.set(operation, present(ranked[earliest]));
     }
   }
   return placed;
-}
-
-interface Bounds {
-  readonly assigned: Assigned;
-  readonly sequence: readonly Operation[];
-  readonly index: number;
-  readonly rankOf: (version: number) => number;
-  readonly last: number;
-}
-
-/** The rank of the last version that the operation at `index` can have seen, given what its process saw or wrote next. */
-function latestRank(graph: VersionGraph, { assigned, sequence, index, rankOf, last }: Bounds): number {
-  for (let at = index + 1; at < sequence.length; at++) {
-    const next = present(sequence[at]);
-    const seen = versionSeen(graph, assigned, next);
-    if (seen !== undefined) return rankOf(seen) - Number(valueLeft(next) !== undefined);
-  }
-  return last;
 }
 
 function operationsInOrder(
