@@ -24,32 +24,32 @@ export interface NemesisAction {
 }
 
 /** The kind of fault that each action stops. */
-const endings: Readonly<Record<string, string>> = {
-  start: 'kill',
-  restart: 'kill',
-  resume: 'pause',
-  heal: 'partition',
-  stop: 'nemesis',
-  reset: 'clock',
-  'reset-clock': 'clock',
-};
+const endings = new Map([
+  ['start', 'kill'],
+  ['restart', 'kill'],
+  ['resume', 'pause'],
+  ['heal', 'partition'],
+  ['stop', 'nemesis'],
+  ['reset', 'clock'],
+  ['reset-clock', 'clock'],
+]);
 /** The kind of fault that each action starts, where it is not the name of the action. */
-const beginnings: Readonly<Record<string, string>> = {
-  start: 'nemesis',
-  bump: 'clock',
-  'bump-clock': 'clock',
-  strobe: 'clock',
-  'strobe-clock': 'clock',
-  'skew-clock': 'clock',
-  'scramble-clock': 'clock',
-};
+const beginnings = new Map([
+  ['start', 'nemesis'],
+  ['bump', 'clock'],
+  ['bump-clock', 'clock'],
+  ['strobe', 'clock'],
+  ['strobe-clock', 'clock'],
+  ['skew-clock', 'clock'],
+  ['scramble-clock', 'clock'],
+]);
 /** What the faults of Jepsen make a node forget. Nothing is known about other kinds. */
-const forgets: Readonly<Record<string, Forgettable>> = {
-  kill: 'memory',
-  pause: 'nothing',
-  partition: 'nothing',
-  clock: 'nothing',
-};
+const forgets = new Map<string, Forgettable>([
+  ['kill', 'memory'],
+  ['pause', 'nothing'],
+  ['partition', 'nothing'],
+  ['clock', 'nothing'],
+]);
 const lasting = new Set(['kill', 'pause', 'partition', 'nemesis', 'clock']);
 const looks = new Set(['check-offsets', 'check-clock-offsets']);
 
@@ -83,10 +83,10 @@ export class NemesisWindows {
       if (window !== null) Object.assign(window, { end: index, endTime: time });
       return { f, window, isEnd: true };
     }
-    if (looks.has(f) || (endings[f] !== undefined && beginnings[f] === undefined) || f.startsWith('stop-')) {
+    if (looks.has(f) || (endings.has(f) && !beginnings.has(f)) || f.startsWith('stop-')) {
       return { f, window: null, isEnd: true };
     }
-    const kind = f.startsWith('start-') ? f.slice('start-'.length) : (beginnings[f] ?? f);
+    const kind = f.startsWith('start-') ? f.slice('start-'.length) : (beginnings.get(f) ?? f);
     if (this.open.has(kind)) return { f, window: this.open.get(kind) as Window, isEnd: false };
     const isLasting = f.startsWith('start-') || lasting.has(kind);
     const end = isLasting ? Number.POSITIVE_INFINITY : index;
@@ -99,7 +99,7 @@ export class NemesisWindows {
 
   /** Returns the kind of a fault in progress that this action stops, or null. */
   private endedBy(f: string): string | null {
-    const kind = f.startsWith('stop-') ? f.slice('stop-'.length) : endings[f];
+    const kind = f.startsWith('stop-') ? f.slice('stop-'.length) : endings.get(f);
     if (kind !== undefined && this.open.has(kind)) return kind;
     // A nemesis with only one kind of fault calls its actions "start" and "stop".
     return f === 'start' && this.open.has('pause') ? 'pause' : null;
@@ -119,7 +119,7 @@ export class NemesisWindows {
     const said = wordsOf(value);
     const description = said === '' ? f : `${f} ${said}`;
     const id = this.windows.length + 1;
-    const known = forgets[kind];
+    const known = forgets.get(kind);
     const record = { id, kind, targets: targetsOf(value), description, tookEffect: true, evidence: unmeasured };
     return known === undefined ? record : { ...record, forgets: known };
   }

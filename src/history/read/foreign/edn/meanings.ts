@@ -29,7 +29,7 @@ export function unescaped(text: string, refuse: (offset: number, escape: string)
 export function characterNamed(name: string): string | null {
   if (/^.$/su.test(name)) return name;
   if (unicode.test(name)) return String.fromCharCode(Number.parseInt(name.slice(1), 16));
-  return characters[name] ?? null;
+  return Object.hasOwn(characters, name) ? characters[name]! : null;
 }
 
 const numberToken = /^[+-]?(?:0|[1-9][0-9]*)(?:N|\/[1-9][0-9]*|(?:\.[0-9]*)?(?:[eE][+-]?[0-9]+)?M?)$/;

@@ -119,6 +119,7 @@ describe('a history in EDN', () => {
     `);
     expect(history.operations.length).toBe(1);
     expect(history.eventCount).toBe(19);
+    expect(faultsOf(readText(deed('constructor'), optional))).toEqual([expect.stringMatching(/^#1 constructor 0/)]);
   });
 });
 

@@ -65,7 +65,8 @@ describe('a value in EDN', () => {
     );
   });
 
-  test('may have a member called __proto__', () => {
+  test('may have a member called __proto__, and no character called constructor', () => {
+    expect(() => read('\\constructor')).toThrow('not EDN');
     expect(Object.entries(read('{"__proto__" 1}') as object)).toEqual([['__proto__', 1]]);
   });
 
