@@ -18,17 +18,17 @@ export function bindArrowKeys(grid: HTMLElement): void {
     target.tabIndex = 0;
   });
   grid.addEventListener('keydown', event => {
-    const step = steps[event.key];
+    const direction = directions[event.key];
     const { target } = event;
-    if (!step || !(target instanceof HTMLElement) || !target.matches('button.cell')) return;
+    if (!direction || !(target instanceof HTMLElement) || !target.matches('button.cell')) return;
     event.preventDefault();
-    nextCell(grid, target, step)?.focus();
+    nextCell(grid, target, direction)?.focus();
   });
 }
 
-type Step = readonly [rows: number, columns: number];
+type Direction = readonly [rows: number, columns: number];
 
-const steps: Readonly<Record<string, Step>> = {
+const directions: Readonly<Record<string, Direction>> = {
   ArrowUp: [-1, 0],
   ArrowDown: [1, 0],
   ArrowLeft: [0, -1],
@@ -36,7 +36,7 @@ const steps: Readonly<Record<string, Step>> = {
 };
 
 /** The nearest cell in that direction in which there are runs. */
-function nextCell(grid: HTMLElement, from: HTMLElement, [down, right]: Step): HTMLElement | null {
+function nextCell(grid: HTMLElement, from: HTMLElement, [down, right]: Direction): HTMLElement | null {
   const rows = [...grid.querySelectorAll<HTMLTableRowElement>('tr.combination')];
   const cell = from.closest('td');
   let row = rows.findIndex(one => one.contains(cell));
