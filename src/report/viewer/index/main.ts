@@ -5,6 +5,7 @@
 import { decodeIndex } from '../../page/decode.ts';
 import { openPage } from '../parts/open-page.ts';
 import { bindShortcuts, type Shortcut } from '../parts/shortcuts.ts';
+import { sharedState } from '../parts/state.ts';
 import { toggleTheme } from '../parts/theme.ts';
 import { banner } from './banner/banner.ts';
 import { filterBar } from './filter-bar/filter-bar.ts';
@@ -13,7 +14,7 @@ import { gaps } from './gaps/gaps.ts';
 import { grid } from './grid/grid.ts';
 import type { Context, CreatePanel } from './panel.ts';
 import { shownRuns } from './shown.ts';
-import { createState, unfiltered } from './state.ts';
+import { first, unfiltered } from './state.ts';
 import { table } from './table/table.ts';
 import { trends } from './trends/trends.ts';
 import { versions } from './versions/versions.ts';
@@ -40,7 +41,7 @@ const shortcuts: readonly Shortcut<Context>[] = [
 
 openPage(async (payload, main) => {
   const data = await decodeIndex(payload);
-  const state = createState();
+  const state = sharedState({ first });
   const context: Context = { data, state, shown: shownRuns(data, state) };
   main.classList.add('index');
   main.replaceChildren(...panels.map(create => create(context)).filter(panel => panel !== null));

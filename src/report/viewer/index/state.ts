@@ -2,9 +2,9 @@
  * What the reader looks at on the page of many runs. Things are identified by name, not by number, so a link still
  * means the same when the index has grown by a night.
  */
-import { type SharedState, sharedState } from '../parts/state.ts';
+import type { SharedState } from '../parts/state.ts';
 
-const first = {
+export const first = {
   /** The panel that a link leads to; "" for none. */
   at: '',
   /** The cell of the grid whose runs are listed; see `cellName`. */
@@ -32,7 +32,3 @@ export type State = SharedState<View>;
 export const filters = ['verdict', 'system', 'workload', 'nemesis', 'night', 'finding', 'text'] as const;
 
 export const unfiltered: Partial<View> = Object.fromEntries(filters.map(name => [name, '']));
-
-export function createState(): State {
-  return sharedState<View>({ first });
-}

@@ -28,7 +28,7 @@ export function openPage<V extends { readonly at: string }>(
  * Keeps the panel that a link leads to at the top while panels above it still change their size, until the reader acts.
  */
 function keepInView<V extends { readonly at: string }>(main: HTMLElement, state: SharedState<V>): void {
-  let kept = state.view.at;
+  let kept = '';
   const show = (): void => {
     if (kept !== '') document.getElementById(kept)?.scrollIntoView();
   };

@@ -17,7 +17,7 @@ export interface SharedState<V> {
   set(patch: Partial<V>): void;
   /** The listener is called in the next frame after a change. */
   subscribe(listener: Listener<V>): void;
-  /** The same, but only after a change of one of these fields. */
+  /** The listener is called at once, and in the next frame after a change of one of these fields. */
   watch(names: readonly (keyof V)[], listener: () => void): void;
   /** The address of the current view with these changes. */
   link(patch: Partial<V>): string;
@@ -59,27 +59,21 @@ export function sharedState<V extends { readonly at: string }>({
     for (const listener of listeners) listener(view, reported);
     writeAddress();
   };
-  const change = (next: V, different: readonly (keyof V)[]): void => {
+  const change = (next: V, isNewPlace: boolean): void => {
+    const different = names.filter(name => (name === 'at' ? isNewPlace : next[name] !== view[name]));
     if (different.length > 0 && changed.size === 0) requestAnimationFrame(notify);
     for (const name of different) changed.add(name);
     view = next;
   };
   const set = (patch: Partial<V>): void => {
     const next = fit({ ...view, ...patch });
-    change(
-      next,
-      names.filter(name => next[name] !== view[name] || (name === 'at' && Boolean(patch.at))),
-    );
+    change(next, next.at !== view.at || Boolean(patch.at));
   };
   window.addEventListener('hashchange', () => {
     const next = fromHash(location.hash);
     if (history.state !== written) set(next);
     // After Back, the browser scrolls to where the reader was, and not to the panel of the link.
-    else
-      change(
-        next,
-        names.filter(name => next[name] !== view[name] && name !== 'at'),
-      );
+    else change(next, false);
   });
   return {
     get view() {
@@ -87,8 +81,10 @@ export function sharedState<V extends { readonly at: string }>({
     },
     set,
     subscribe: listener => void listeners.add(listener),
-    watch: (watched, listener) =>
-      void listeners.add((_, different) => watched.some(name => different.has(name)) && listener()),
+    watch: (watched, listener) => {
+      listener();
+      listeners.add((_, different) => watched.some(name => different.has(name)) && listener());
+    },
     link: patch => toHash(fit({ ...view, ...patch })),
   };
 }

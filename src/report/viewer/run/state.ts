@@ -4,35 +4,37 @@
 import type { ReportData } from '../../data.ts';
 import { type SharedState, sharedState } from '../parts/state.ts';
 
-export interface View {
+const first = {
   /** The time range that all panels show, in nanoseconds. */
-  readonly from: number;
-  readonly to: number;
+  from: 0,
+  to: 0,
   /** The panel that a link leads to; "" for none. */
-  readonly at: string;
+  at: '',
   /** The selected operation. */
-  readonly operation: number | null;
+  operation: null as number | null,
   /** Index of the case that the first screen shows. */
-  readonly case: number;
+  case: 0,
   /** Index of the anomaly that is explained. */
-  readonly anomaly: number;
+  anomaly: 0,
   /** Index of its partial linearization that is shown. */
-  readonly order: number;
+  order: 0,
   /** How many steps of the linearization are shown; null for all. */
-  readonly step: number | null;
+  step: null as number | null,
   /** Whether the counterexample is drawn to the scale of time, or only in order. */
-  readonly axis: 'time' | 'order';
+  axis: 'order' as 'time' | 'order',
   /** What a row of the lanes stands for. */
-  readonly group: 'key' | 'process' | 'node';
+  group: 'key' as 'key' | 'process' | 'node',
   /** Filters of the operations, in the lanes and in the table; "" shows all. */
-  readonly f: string;
-  readonly key: string;
-  readonly node: string;
-  readonly outcome: string;
-  readonly process: string;
+  f: '',
+  key: '',
+  node: '',
+  outcome: '',
+  process: '',
   /** Words that must occur in the row of an operation. */
-  readonly text: string;
-}
+  text: '',
+};
+
+export type View = Readonly<typeof first>;
 
 export interface Span {
   readonly from: number;
@@ -53,24 +55,8 @@ export const leastSpan = 10_000;
 export function createState({ duration, phases }: Pick<ReportData, 'duration' | 'phases'>, anomaly: number): State {
   const whole: Span = { from: 0, to: Math.max(duration, 10) };
   const main = mainPhase(phases, whole);
-  const first: View = {
-    ...main,
-    at: '',
-    operation: null,
-    case: 0,
-    anomaly,
-    order: 0,
-    step: null,
-    axis: 'order',
-    group: 'key',
-    f: '',
-    key: '',
-    node: '',
-    outcome: '',
-    process: '',
-    text: '',
-  };
-  return Object.assign(sharedState({ first, parse, fit: view => within(view, whole) }), { whole, main });
+  const state = sharedState<View>({ first: { ...first, ...main, anomaly }, parse, fit: view => within(view, whole) });
+  return Object.assign(state, { whole, main });
 }
 
 /** The whole time if the history does not name its phases. */

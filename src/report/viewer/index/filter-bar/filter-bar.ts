@@ -74,12 +74,10 @@ function selectFor(name: Name, choices: readonly Choice[], state: State): HTMLEl
     ...choices.map(({ value, label }) => ({ value, label: showForeign(label, 60) })),
   ]);
   field.setAttribute('aria-label', name);
-  const update = (): void => {
+  state.watch([name], () => {
     field.value = state.view[name];
     field.classList.toggle('set', state.view[name] !== '');
-  };
-  update();
-  state.subscribe(update);
+  });
   field.addEventListener('change', () => state.set({ [name]: field.value }));
   return field;
 }

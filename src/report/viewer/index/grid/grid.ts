@@ -24,21 +24,19 @@ const hint =
 export function grid(context: Context): HTMLElement {
   const { state } = context;
   const scroller = element('div', { class: 'scroll-x grid-scroll' });
-  const draw = (): void => {
+  state.watch([...filters, 'cell'], () => {
     const shown = context.shown();
     const { scrollLeft } = scroller;
     const focused = document.activeElement?.getAttribute('data-cell');
     fill(scroller, shown.length === 0 ? element('p', {}, 'No run passes the filters.') : gridTable(context));
     scroller.scrollLeft = scrollLeft;
     buttonOf(scroller, focused)?.focus();
-  };
-  draw();
+  });
   requestAnimationFrame(() => {
     // The last nights are the most interesting ones.
     scroller.scrollLeft = scroller.scrollWidth;
     buttonOf(scroller, state.view.cell)?.scrollIntoView({ block: 'center' });
   });
-  state.watch([...filters, 'cell'], draw);
   bindArrowKeys(scroller);
   return frame({ id: 'grid', title: 'Results by night', hint, state }, scroller);
 }

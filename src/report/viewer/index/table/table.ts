@@ -36,7 +36,6 @@ export function table(context: Context): HTMLElement {
     limit += rowsAtFirst * 5;
     draw();
   };
-  draw();
   state.watch(filters, () => {
     limit = rowsAtFirst;
   });

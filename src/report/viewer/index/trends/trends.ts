@@ -25,14 +25,12 @@ export function trends(context: Context): HTMLElement | null {
     return trendRow(data, at, new Set(names));
   });
   const list = element('div', { class: 'trends' });
-  const draw = (): void => {
+  state.watch(filters, () => {
     const runsOf = data.combinations.map((): number[] => []);
     for (const at of context.shown()) if (isMeasured(data, at)) runsOf[data.runs[at]?.combination ?? -1]?.push(at);
     fill(list, ...rows.flatMap((row, at) => (runsOf[at]?.length ? [row.element] : [])));
     for (const [at, row] of rows.entries()) row.show(runsOf[at] ?? []);
-  };
-  draw();
-  state.watch(filters, draw);
+  });
   return frame({ id: 'trends', title: 'Trends', hint, state }, list);
 }
 

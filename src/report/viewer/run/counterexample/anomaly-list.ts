@@ -23,14 +23,12 @@ export function anomalyList({ report, state }: Context, found: readonly FoundAno
   const which = element('span', { class: 'which', 'aria-live': 'polite' });
   const list = element('ol', { class: 'list' }, ...items.map(item => element('li', {}, item)));
   const { anomalies: leftOut } = report.data.leftOut;
-  const update = (): void => {
+  state.watch(['anomaly'], () => {
     which.textContent = `Anomaly ${current() + 1} of ${found.length}`;
     items.forEach((item, index) => item.setAttribute('aria-current', String(index === current())));
     const item = items[current()];
     if (item) list.scrollTop = item.offsetTop - list.clientHeight / 2;
-  };
-  update();
-  state.watch(['anomaly'], update);
+  });
   const turns = [button('‹ previous', () => turn(-1)), button('next ›', () => turn(1))];
   return element(
     'nav',

@@ -38,23 +38,21 @@ export function detail(context: Context): null {
     length.textContent = isShort ? 'more' : 'less';
     length.setAttribute('aria-expanded', String(!isShort));
   };
-  const update = (): void => {
+  state.watch(['operation'], () => {
     const id = selectedOperation(report, state.view);
     dock.hidden = id === null;
     fill(head, ...(id === null ? [] : operationHead(context, id)));
     fill(facts, ...(id === null ? [] : operationFacts(context, id)));
     facts.scrollTop = 0;
-  };
+  });
   const updateLink = (): void => link.setAttribute('href', state.link({ at: 'lanes' }));
   state.subscribe(updateLink);
-  state.watch(['operation'], update);
   // Elements that get the focus, or are scrolled to, must not be behind the card.
   new ResizeObserver(() => {
     document.documentElement.style.scrollPaddingBottom = `${dock.offsetHeight}px`;
   }).observe(dock);
   updateLink();
   setLength(false);
-  update();
   document.body.append(dock);
   return null;
 }

@@ -46,12 +46,10 @@ function groupField({ state }: Context): HTMLElement {
     'lanes-group',
     ['key', 'process', 'node'].map(value => ({ value, label: value })),
   );
-  const show = (): void => {
+  state.watch(['group'], () => {
     field.value = state.view.group;
-  };
+  });
   field.addEventListener('input', () => state.set({ group: field.value as View['group'] }));
-  state.watch(['group'], show);
-  show();
   return element('label', {}, 'a row for each', field);
 }
 

@@ -15,17 +15,15 @@ export function filterBar(context: Context, name: string, fields: readonly Field
   const { state } = context;
   const inputs = fields.map(field => ({ field, input: createField[field](context, name) }));
   const clear = button('clear filters', () => state.set(noFilter));
-  const show = (): void => {
+  state.watch(filterFields, () => {
     for (const { field, input } of inputs) {
       const value = field === 'key' ? keyName(state.view.key) : state.view[field];
       if (input.value !== value) input.value = value;
       input.classList.toggle('used', value !== '');
     }
     clear.disabled = !isFiltered(state.view);
-  };
+  });
   for (const { field, input } of inputs) input.addEventListener('input', () => state.set({ [field]: input.value }));
-  state.watch(filterFields, show);
-  show();
   return element(
     'div',
     { class: 'filters', role: 'search' },

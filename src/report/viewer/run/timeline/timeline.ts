@@ -54,16 +54,12 @@ function strip({ report, state }: Context): { readonly chart: HTMLElement; reado
   canvas.setAttribute('role', 'slider');
   canvas.setAttribute('aria-valuemin', '0');
   canvas.setAttribute('aria-valuemax', '100');
-  const update = (): void => {
+  state.watch(['from', 'to'], () => {
     const { view, whole } = state;
     const percent = ((view.from + view.to) / 2 - whole.from) / ((whole.to - whole.from) / 100);
     label.textContent = visibleWords(state, report.data);
     canvas.setAttribute('aria-valuetext', label.textContent);
     canvas.setAttribute('aria-valuenow', percent.toFixed(1));
-  };
-  update();
-  state.watch(['from', 'to'], () => {
-    update();
     redraw();
   });
   onHoverTime(() => moveCrosshair(canvas, scale()));
