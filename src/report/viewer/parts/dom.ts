@@ -3,9 +3,9 @@
  * that a store said can become an element, a script, or an attribute with a meaning.
  */
 
-type Child = Node | string | null | undefined | false;
+export type Child = Node | string | null | undefined | false;
 
-type Attributes = {
+export type Attributes = {
   readonly class?: string;
   readonly id?: string;
   readonly title?: string | undefined;
@@ -13,6 +13,8 @@ type Attributes = {
   readonly type?: string;
   readonly value?: string;
   readonly placeholder?: string;
+  readonly list?: string;
+  readonly inputmode?: 'numeric';
   readonly role?: string;
   readonly tabindex?: number;
   readonly for?: string;
@@ -50,37 +52,29 @@ export function button(
   return node;
 }
 
-/** A list of choices: `select('filter-node', [{ value: '', label: 'all' }, ...])`. */
+/** A list of choices: `select('filter-node', [{ value: '', label: 'all' }, ...])`. A choice without a label shows its value. */
 export function select(
   id: string,
-  choices: readonly { readonly value: string; readonly label: string; readonly title?: string }[],
+  choices: readonly { readonly value: string; readonly label?: string; readonly title?: string }[],
 ): HTMLSelectElement {
-  const options = choices.map(({ value, label, title }) => element('option', { value, title }, label));
+  const options = choices.map(({ value, label = value, title }) => element('option', { value, title }, label));
   return element('select', { id }, ...options);
 }
 
 /** Replaces the content of `node`. */
 export function fill(node: Element, ...children: readonly Child[]): void {
-  node.replaceChildren(...children.filter(child => isThere(child)));
-}
-
-function complete<E extends Element>(node: E, attributes: object, children: readonly Child[]): E {
-  for (const [name, value] of Object.entries(attributes))
-    setAttribute(node, name, value as string | number | undefined);
-  fill(node, ...children);
-  return node;
-}
-
-function isThere(child: Child): child is Node | string {
-  return child !== null && child !== undefined && child !== false;
+  node.replaceChildren(...children.filter(child => child !== null && child !== undefined && child !== false));
 }
 
 /** Links lead to this page or to a relative address, and nowhere else. */
 const safeAddress = /^(#|\.{0,2}\/|[\w%.-]+(\/|$))/;
 
-function setAttribute(node: Element, name: string, value: string | number | undefined): void {
-  if (value === undefined) return;
-  if (/^on/i.test(name)) throw new Error(`${name} is a handler: use addEventListener`);
-  if (name === 'href' && !safeAddress.test(String(value))) return;
-  node.setAttribute(name, String(value));
+function complete<E extends Element>(node: E, attributes: object, children: readonly Child[]): E {
+  for (const [name, value] of Object.entries(attributes)) {
+    if (value === undefined) continue;
+    if (/^on/i.test(name)) throw new Error(`${name} is a handler: use addEventListener`);
+    if (name !== 'href' || safeAddress.test(String(value))) node.setAttribute(name, String(value));
+  }
+  fill(node, ...children);
+  return node;
 }

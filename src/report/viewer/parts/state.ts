@@ -4,7 +4,7 @@
  *
  * Panels subscribe and are called once a frame, however many changes there were.
  */
-import { element } from './dom.ts';
+import { type Attributes, element } from './dom.ts';
 
 /** `changed` has the names of the fields that changed since the last call. */
 type Listener<V> = (view: V, changed: ReadonlySet<keyof V>) => void;
@@ -96,9 +96,10 @@ export function sharedState<V extends { readonly at: string }>({
 export function viewLink<V>(
   state: Pick<SharedState<V>, 'set'>,
   patch: Partial<V>,
-  ...content: readonly (Node | string)[]
+  words: string,
+  attributes: Attributes = {},
 ): HTMLAnchorElement {
-  const link = element('a', { href: hashOf(patch) }, ...content);
+  const link = element('a', { href: hashOf(patch), ...attributes }, words);
   link.addEventListener('click', event => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();

@@ -65,13 +65,13 @@ function choicesOf(data: IndexData): readonly (readonly [Name, readonly Choice[]
 }
 
 function plain(names: readonly string[]): readonly Choice[] {
-  return [...new Set(names)].map(value => ({ value, label: value }));
+  return [...new Set(names)].map(value => ({ value }));
 }
 
 function selectFor(name: Name, choices: readonly Choice[], state: State): HTMLElement {
   const field = select(`filter-${name}`, [
     { value: '', label: `any ${name}` },
-    ...choices.map(({ value, label }) => ({ value, label: showForeign(label, 60) })),
+    ...choices.map(({ value, label = value }) => ({ value, label: showForeign(label, 60) })),
   ]);
   field.setAttribute('aria-label', name);
   state.watch([name], () => {

@@ -5,6 +5,7 @@
 import { countOf, showCount } from '../../../../base/text.ts';
 import { showForeign } from '../../../format.ts';
 import { button, element } from '../../parts/dom.ts';
+import { type Definition, definitions } from '../../parts/pairs.ts';
 import { effectWords, faultTime, faultWords } from '../chart/fault-words.ts';
 import { anomaliesOf, citations, showAnomaly } from '../operations/anomalies.ts';
 import { callText, latencyText, returnText } from '../operations/facts.ts';
@@ -46,17 +47,10 @@ export function operationHead({ report }: Context, id: number): readonly HTMLEle
 
 /** Three lists, side by side if there is room. */
 export function operationFacts(context: Context, id: number): readonly HTMLElement[] {
-  return [placeAndTime(context, id), neighbours(context, id), overlap(context, id)].map(facts => {
-    const entries = facts
-      .filter(fact => fact !== null)
-      .flatMap(([name, ...content]) => [element('dt', {}, name), element('dd', {}, ...content)]);
-    return element('dl', {}, ...entries);
-  });
+  return [placeAndTime(context, id), neighbours(context, id), overlap(context, id)].map(list => definitions('', list));
 }
 
-type Fact = readonly [name: string, ...content: readonly (Node | string)[]];
-
-function placeAndTime({ report }: Context, id: number): readonly (Fact | null)[] {
+function placeAndTime({ report }: Context, id: number): readonly Definition[] {
   const { operations, data } = report;
   const key = keyText(operations, id, uncut);
   const node = nodeText(operations, id);
@@ -74,9 +68,9 @@ function placeAndTime({ report }: Context, id: number): readonly (Fact | null)[]
   ];
 }
 
-function neighbours(context: Context, id: number): readonly (Fact | null)[] {
+function neighbours(context: Context, id: number): readonly Definition[] {
   const { operations } = context.report;
-  const next = (name: string, by: 1 | -1, column: 'process' | 'key'): Fact | null => {
+  const next = (name: string, by: 1 | -1, column: 'process' | 'key'): Definition => {
     const other = neighbour(operations, id, { by, column });
     return other === null ? null : [name, operationLink(context, other)];
   };
@@ -89,7 +83,7 @@ function neighbours(context: Context, id: number): readonly (Fact | null)[] {
   ];
 }
 
-function overlap(context: Context, id: number): readonly (Fact | null)[] {
+function overlap(context: Context, id: number): readonly Definition[] {
   const { report, state } = context;
   const { operations, data } = report;
   const { count, sameKey, sameKeyCount, stillPossible } = overlapOf(operations, id, mostListed);

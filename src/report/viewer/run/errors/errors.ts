@@ -36,10 +36,10 @@ function row({ report, state }: Context, group: ErrorGroup): HTMLElement {
   const { text, count, nodes, functions, from, to } = group;
   const words = searchWords(text);
   const isFound = words.length > 0 && report.operations.errors.some(error => words.every(word => error.includes(word)));
-  const list = viewLink(state, { ...noFilter, text: words.join(' '), at: 'table' }, showCount(count));
-  list.title = 'list these operations';
-  const time = viewLink(state, withSpace({ from, to }, state.whole, 1 / 10), timeWords({ from, to }));
-  time.title = 'show this time in all panels';
+  const filter = { ...noFilter, text: words.join(' '), at: 'table' };
+  const list = viewLink(state, filter, showCount(count), { title: 'list these operations' });
+  const span = withSpace({ from, to }, state.whole, 1 / 10);
+  const time = viewLink(state, span, timeWords({ from, to }), { title: 'show this time in all panels' });
   const isEverywhere = nodes.length > 1 && header.nodes.every(node => nodes.includes(node));
   return tableRow(
     numberCell(isFound ? list : showCount(count)),

@@ -27,8 +27,8 @@ export function columnsOf({ faults, hasTimes }: ReportData, state: State): reado
     {
       title: 'time',
       content: fault => {
-        const link = viewLink(state, spanOfFault(fault, state.whole), faultTime(fault, hasTimes));
-        link.title = 'show this time in all panels';
+        const title = 'show this time in all panels';
+        const link = viewLink(state, spanOfFault(fault, state.whole), faultTime(fault, hasTimes), { title });
         return [element('span', { class: 'when' }, link)];
       },
     },

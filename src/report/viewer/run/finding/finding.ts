@@ -9,6 +9,7 @@ import { verdicts } from '../../../verdicts.ts';
 import { command } from '../../parts/copy.ts';
 import { element, fill } from '../../parts/dom.ts';
 import { pageButtons } from '../../parts/page-buttons.ts';
+import { type Definition, definitions } from '../../parts/pairs.ts';
 import { sentence } from '../counterexample/sentence.ts';
 import { bindOperations } from '../operations/point.ts';
 import type { Context } from '../panel.ts';
@@ -95,14 +96,10 @@ function contentOf(context: Context, width: number): readonly (HTMLElement | nul
 
 function claims({ expected, actual }: ListedCase): HTMLElement | null {
   if (!expected || !actual) return null;
-  const row = (name: string, { value, source }: Claim): readonly HTMLElement[] => [
-    element('dt', {}, name),
-    element(
-      'dd',
-      {},
-      element('strong', {}, showForeign(value, 200)),
-      source === null ? null : ` (${showForeign(source, 200)})`,
-    ),
+  const row = (name: string, { value, source }: Claim): Definition => [
+    name,
+    element('strong', {}, showForeign(value, 200)),
+    source === null ? null : ` (${showForeign(source, 200)})`,
   ];
-  return element('dl', { class: 'claims' }, ...row('expected', expected), ...row('got', actual));
+  return definitions('claims', [row('expected', expected), row('got', actual)]);
 }

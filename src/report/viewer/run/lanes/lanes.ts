@@ -42,10 +42,7 @@ export function lanes(context: Context): HTMLElement | null {
 }
 
 function groupField({ state }: Context): HTMLElement {
-  const field = select(
-    'lanes-group',
-    ['key', 'process', 'node'].map(value => ({ value, label: value })),
-  );
+  const field = select('lanes-group', [{ value: 'key' }, { value: 'process' }, { value: 'node' }]);
   state.watch(['group'], () => {
     field.value = state.view.group;
   });

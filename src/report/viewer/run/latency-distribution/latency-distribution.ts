@@ -9,7 +9,7 @@ import { showDuration, showForeign, showTime } from '../../../format.ts';
 import { createCanvas } from '../../parts/canvas.ts';
 import { element, fill, select } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
-import { numberCell, numberHeading, tableHead } from '../../parts/table.ts';
+import { numberCell, numberHeading, rowHeading, tableHead } from '../../parts/table.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
 import type { Context } from '../panel.ts';
 import type { Span } from '../state.ts';
@@ -27,11 +27,7 @@ export function latencyDistribution({ report, state }: Context): HTMLElement | n
   const { data, operations } = report;
   if (!data.hasTimes || !operations.outcome.includes(0)) return null;
   const hasNodes = operations.nodes.some(name => name !== '');
-  const groupings = hasNodes ? (['function', 'node'] as const) : (['function'] as const);
-  const by = select(
-    'latency-by',
-    groupings.map(value => ({ value, label: value })),
-  );
+  const by = select('latency-by', [{ value: 'function' }, ...(hasNodes ? [{ value: 'node' }] : [])]);
   const onlyVisible = element('input', { type: 'checkbox', id: 'latency-visible' });
   const summary = element('p', { class: 'aside', 'aria-live': 'polite' });
   const table = createTable();
@@ -79,11 +75,8 @@ function createTable(): {
   axis.element.tabIndex = -1;
   const noun = element('th', { scope: 'col' });
   const numbers = ['ok', ...Object.keys(quantiles), 'maximum'];
-  const head = tableHead(
-    noun,
-    ...numbers.map(numberHeading),
-    element('th', { scope: 'col', class: 'plot' }, axis.element),
-  );
+  const plot = element('th', { scope: 'col', class: 'plot' }, axis.element);
+  const head = tableHead(noun, ...numbers.map(numberHeading), plot);
   const body = element('tbody');
   const rows: ReturnType<typeof createRow>[] = [];
   return {
@@ -115,7 +108,7 @@ function createRow(): { readonly show: (group: LatencyGroup, range: BucketRange)
         ...Object.values(quantiles).map(fraction => showDuration(quantile(group, fraction))),
         showDuration(group.most),
       ];
-      fill(row, element('th', { scope: 'row' }, name === '' ? 'no node' : name), ...numbers.map(numberCell), plot);
+      fill(row, rowHeading(name === '' ? 'no node' : name), ...numbers.map(numberCell), plot);
       return row;
     },
   };

@@ -57,11 +57,8 @@ const createField: Readonly<Record<Field, (context: Context, name: string) => HT
       })),
     ]),
   key: ({ report }, name) => keyField(report.operations, name),
-  process: (_, name) => {
-    const input = element('input', { id: `${name}-process`, type: 'search', class: 'short', placeholder: 'number' });
-    input.inputMode = 'numeric';
-    return input;
-  },
+  process: (_, name) =>
+    element('input', { id: `${name}-process`, ...shortSearch, placeholder: 'number', inputmode: 'numeric' }),
   text: () =>
     element('input', {
       id: 'filter-text',
@@ -73,6 +70,7 @@ const createField: Readonly<Record<Field, (context: Context, name: string) => HT
 };
 
 const all = { value: '', label: 'all' };
+const shortSearch = { type: 'search', class: 'short' };
 
 function nameSelect(id: string, names: readonly string[]): HTMLSelectElement {
   const known = names.filter(name => name !== '');
@@ -84,10 +82,8 @@ const mostSuggestions = 200;
 
 function keyField({ keys }: ReportOperations, name: string): HTMLInputElement {
   const list = `${name}-keys`;
-  const input = element('input', { id: `${name}-key`, type: 'search', class: 'short', placeholder: 'all' });
-  input.setAttribute('list', list);
   const suggestions = keys.filter(key => key !== '').slice(0, mostSuggestions);
   const options = suggestions.map(key => element('option', { value: keyName(key) }));
-  input.append(element('datalist', { id: list }, ...options));
-  return input;
+  const datalist = element('datalist', { id: list }, ...options);
+  return element('input', { id: `${name}-key`, ...shortSearch, placeholder: 'all', list }, datalist);
 }

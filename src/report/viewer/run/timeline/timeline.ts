@@ -95,9 +95,8 @@ function faultLinks({ report, state }: Context): HTMLElement | null {
   const { faults } = report.data;
   if (faults.length === 0) return null;
   const links = faults.slice(0, mostLinks).map(fault => {
-    const link = viewLink(state, spanOfFault(fault, state.whole), String(fault.id));
-    link.title = `${showForeign(fault.description)}: ${effectWords(fault)}`;
-    return link;
+    const title = `${showForeign(fault.description)}: ${effectWords(fault)}`;
+    return viewLink(state, spanOfFault(fault, state.whole), String(fault.id), { title });
   });
   const more = faults.length - mostLinks;
   const effects = [true, false, null].filter(effect => faults.some(({ tookEffect }) => tookEffect === effect));
