@@ -15,9 +15,8 @@ export function findingName({ signature, system }: IndexFinding): string {
 export function shownRuns(data: IndexData, state: State): () => readonly number[] {
   const texts: (string | undefined)[] = [];
   const textOf = (at: number): string => (texts[at] ??= searchedText(data, data.runs[at] as IndexRun));
-  // The arguments only decide whether the last result is still valid.
-  const selected = remembered((..._filters: readonly string[]) => select(data, state.view, textOf));
-  return () => selected(...filters.map(name => state.view[name]));
+  const inputs = () => filters.map(name => state.view[name]);
+  return remembered(() => select(data, state.view, textOf), inputs);
 }
 
 function select(data: IndexData, view: View, textOf: (at: number) => string): readonly number[] {

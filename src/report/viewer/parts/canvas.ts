@@ -3,6 +3,7 @@
  *
  * Colours come from the style sheet, so dark mode, print and high contrast are decided in one place.
  */
+import { element } from './dom.ts';
 
 export interface Paint {
   readonly context: CanvasRenderingContext2D;
@@ -31,14 +32,9 @@ interface CanvasOptions {
 export const font = '12px system-ui, sans-serif';
 
 export function createCanvas({ height: firstHeight, label, draw }: CanvasOptions): Canvas {
-  const canvas = document.createElement('canvas');
-  canvas.setAttribute('role', 'img');
-  canvas.setAttribute('aria-label', label);
-  canvas.tabIndex = 0;
+  const canvas = element('canvas', { role: 'img', 'aria-label': label, tabindex: 0 });
   let height = firstHeight;
-  let isRequested = false;
   const paint = (): void => {
-    isRequested = false;
     const width = canvas.clientWidth;
     if (width === 0) return;
     const ratio = window.devicePixelRatio || 1;
@@ -51,11 +47,7 @@ export function createCanvas({ height: firstHeight, label, draw }: CanvasOptions
     context.font = font;
     draw({ context, width, height, colour });
   };
-  const redraw = (): void => {
-    if (isRequested) return;
-    isRequested = true;
-    requestAnimationFrame(paint);
-  };
+  const redraw = inNextFrame(paint);
   const setHeight = (wanted: number): void => {
     height = wanted;
     canvas.style.height = `${wanted}px`;
@@ -65,6 +57,17 @@ export function createCanvas({ height: firstHeight, label, draw }: CanvasOptions
   new ResizeObserver(redraw).observe(canvas);
   themeListeners.add(paint);
   return { element: canvas, redraw, setHeight };
+}
+
+/** The result calls `act` in the next frame, once, however often it is called until then. */
+export function inNextFrame(act: () => void): () => void {
+  let request = 0;
+  return () => {
+    request ||= requestAnimationFrame(() => {
+      request = 0;
+      act();
+    });
+  };
 }
 
 export interface Point {

@@ -14,21 +14,17 @@ import type { Span } from '../state.ts';
 /** When operations ended, ascending. An `info` without a completion counts at its invocation. */
 export type EndTimes = Readonly<Record<OutcomeName, Float64Array>>;
 
-export const endTimes = remembered(sortEnds);
-
-function sortEnds({ length, outcome, callTime, returnTime }: ReportOperations): EndTimes {
-  const sizes: [number, number, number] = [0, 0, 0];
-  for (let id = 0; id < length; id++) sizes[outcome[id] as 0 | 1 | 2]++;
-  const [ok, fail, info] = sizes.map(size => new Float64Array(size)) as [Float64Array, Float64Array, Float64Array];
-  const byOutcome = [ok, fail, info];
-  const filled: [number, number, number] = [0, 0, 0];
-  for (let id = 0; id < length; id++) {
-    const code = outcome[id] as 0 | 1 | 2;
-    const end = returnTime[id] as number;
-    (byOutcome[code] as Float64Array)[filled[code]++] = end === Infinity ? (callTime[id] as number) : end;
-  }
-  return { ok: ok.toSorted(), fail: fail.toSorted(), info: info.toSorted() };
-}
+export const endTimes = remembered(({ length, outcome, callTime, returnTime }: ReportOperations): EndTimes => {
+  const endsOf = (code: number): Float64Array => {
+    const ends = new Float64Array(length);
+    let count = 0;
+    for (let id = 0; id < length; id++) {
+      if (outcome[id] === code) ends[count++] = (returnTime[id] === Infinity ? callTime[id] : returnTime[id]) as number;
+    }
+    return ends.subarray(0, count).toSorted();
+  };
+  return { ok: endsOf(0), fail: endsOf(1), info: endsOf(2) };
+});
 
 /** The smallest of 1, 2 and 5 times a power of ten that is not below `least`. */
 export function roundStep(least: number): number {

@@ -2,13 +2,14 @@
  * The time under the pointer, which every panel with a time axis marks. It changes all the time and is not part of a
  * link, so it is not kept in `state.ts`.
  */
+import { inNextFrame } from '../../parts/canvas.ts';
 import { isOnAxis, type TimeScale } from './time-scale.ts';
 
 type Listener = (time: number | null) => void;
 
 let hovered: number | null = null;
-let isRequested = false;
 const listeners = new Set<Listener>();
+const notify = inNextFrame(() => listeners.forEach(listener => listener(hovered)));
 
 export function hoverTime(): number | null {
   return hovered;
@@ -18,9 +19,7 @@ export function hoverTime(): number | null {
 export function setHoverTime(time: number | null): void {
   if (time === hovered) return;
   hovered = time;
-  if (isRequested) return;
-  isRequested = true;
-  requestAnimationFrame(notify);
+  notify();
 }
 
 /** The listener is called in the next frame after a change. */
@@ -38,9 +37,4 @@ export function moveCrosshair(canvas: HTMLCanvasElement, scale: TimeScale): void
     x !== null && isOnAxis(scale, x)
       ? `linear-gradient(var(--faint), var(--faint)) ${Math.round(x)}px 0 / 1px 100% no-repeat`
       : '';
-}
-
-function notify(): void {
-  isRequested = false;
-  for (const listener of listeners) listener(hovered);
 }

@@ -11,18 +11,13 @@ export function anomaliesOf({ data }: Report): readonly FoundAnomaly[] {
 }
 
 /** The operations that explain an anomaly, in order of invocation. */
-export function operationsOf({
-  operations,
-  evidence,
-}: Pick<FoundAnomaly, 'operations' | 'evidence'>): readonly number[] {
+export function operationsOf({ operations, evidence }: FoundAnomaly): readonly number[] {
   const ids = new Set([...operations, ...(evidence?.operations.map(({ id }) => id) ?? [])]);
   return [...ids].toSorted((a, b) => a - b);
 }
 
 /** By id of an operation: the anomalies that cite it. */
-export const citations = remembered(collectCitations);
-
-function collectCitations(report: Report): ReadonlyMap<number, readonly number[]> {
+export const citations = remembered((report: Report): ReadonlyMap<number, readonly number[]> => {
   const found = new Map<number, number[]>();
   for (const [number, anomaly] of anomaliesOf(report).entries()) {
     for (const id of operationsOf(anomaly)) {
@@ -32,7 +27,7 @@ function collectCitations(report: Report): ReadonlyMap<number, readonly number[]
     }
   }
   return found;
-}
+});
 
 /** Explains another anomaly, from the beginning of its first partial linearization. */
 export function showAnomaly(state: State, anomaly: number): void {

@@ -7,6 +7,7 @@
  */
 import type { Report, ReportOperations } from '../../../data.ts';
 import { showForeign } from '../../../format.ts';
+import { remembered } from '../../parts/remembered.ts';
 import type { View } from '../state.ts';
 import { searchOf } from './search.ts';
 import { outcomes } from './words.ts';
@@ -21,16 +22,10 @@ export function isFiltered(filter: Filter): boolean {
 }
 
 /** Ids of the operations that pass the filter, ascending. The array is shared and must not be changed. */
-export function matching(report: Report, filter: Filter): Int32Array {
-  const name = filterFields.map(field => filter[field].trim()).join('\u0000');
-  const last = lastMatches.get(report);
-  if (last?.name === name) return last.ids;
-  const ids = select(report.operations, filter);
-  lastMatches.set(report, { name, ids });
-  return ids;
-}
-
-const lastMatches = new WeakMap<Report, { readonly name: string; readonly ids: Int32Array }>();
+export const matching = remembered(
+  ({ operations }: Report, filter: Filter) => select(operations, filter),
+  (report, filter) => [report, ...filterFields.map(field => filter[field].trim())],
+);
 
 function select(operations: ReportOperations, filter: Filter): Int32Array {
   if (!isFiltered(filter)) return Int32Array.from({ length: operations.length }, (_, id) => id);
