@@ -63,7 +63,7 @@ export function virtualScroll(content: HTMLElement, onScroll: () => void): Virtu
     offset: () => offset,
     setHeights: next => {
       if (next.total === heights.total && next.visible === heights.visible) return;
-      heights = { ...next };
+      heights = next;
       spacer.style.height = `${room()}px`;
       scrollTo(offset);
     },

@@ -15,44 +15,42 @@ import { pageButtons } from '../../parts/page-buttons.ts';
 import { viewLink } from '../../parts/state.ts';
 import { type Context, placeName, showRuns } from '../panel.ts';
 import { findingName } from '../shown.ts';
-import type { State } from '../state.ts';
 import { verdictMark } from '../verdict-mark.ts';
 
-export function banner({ data, state }: Context): HTMLElement {
+export function banner(context: Context): HTMLElement {
+  const { data } = context;
   const { nights, runs } = data;
   const verdict = lastNightVerdict(data);
   const news = newsLines(data, outliers(data));
   const hasSeveral = nights.length > 1;
-  const lastNight = { runs: lastNightRuns(data), title: lastNightTitle(data), night: hasSeveral ? nights.at(-1) : '' };
+  const lastNight = { runs: lastNightRuns(data), title: lastNightTitle(data), night: hasSeveral ? nights.at(-1)! : '' };
   const missing = nightsWithout(data);
   return element(
     'header',
     { id: 'verdict', class: `banner ${verdicts[verdict].tone}` },
     element('p', { class: 'word' }, verdict.toUpperCase()),
     element('h1', {}, headline(data)),
-    verdictChips({ data, state, ...lastNight }),
+    verdictChips(context, lastNight),
     // A nightly job that does not run reports no error.
     missing === 0
       ? null
       : element('p', { class: 'complaint' }, `No runs in the ${countOf(missing, 'night')} between then and this page.`),
-    news.length === 0 ? null : element('ul', { class: 'news' }, ...news.map(line => newsItem(line, { data, state }))),
-    hasSeveral ? verdictChips({ data, state, runs, title: `All ${nights.length} nights`, night: '' }) : null,
+    news.length === 0 ? null : element('ul', { class: 'news' }, ...news.map(line => newsItem(line, context))),
+    hasSeveral ? verdictChips(context, { runs, title: `All ${nights.length} nights`, night: '' }) : null,
     element('p', { class: 'facts' }, facts(data)),
     element('p', { class: 'actions' }, ...pageButtons(data.markdown)),
   );
 }
 
 interface Chips {
-  readonly data: IndexData;
-  readonly state: State;
   readonly runs: IndexData['runs'];
   readonly title: string;
   /** The night whose runs a click shows; "" for all nights. */
-  readonly night: string | undefined;
+  readonly night: string;
 }
 
 /** A button for each verdict with the number of runs. A click shows these runs. */
-function verdictChips({ data, state, runs, title, night = '' }: Chips): HTMLElement {
+function verdictChips({ data, state }: Context, { runs, title, night }: Chips): HTMLElement {
   const chips = countVerdicts(runs).map(({ verdict, count }) => {
     const { tone, meaning } = verdicts[verdict];
     const label = [verdictMark(verdict), `${showCount(count)} ${verdict}${plantedWords(data, runs, verdict)}`];
@@ -68,7 +66,7 @@ function verdictChips({ data, state, runs, title, night = '' }: Chips): HTMLElem
 }
 
 /** Links to the finding or the trend that the line is about, and to the last run with the finding. */
-function newsItem({ text, weight, finding, combination }: NewsLine, { data, state }: Pick<Context, 'data' | 'state'>) {
+function newsItem({ text, weight, finding, combination }: NewsLine, { data, state }: Context): HTMLElement {
   const words = showForeign(text, 500);
   const found = data.findings[finding ?? -1];
   const about = data.combinations[combination ?? -1];

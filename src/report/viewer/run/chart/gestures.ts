@@ -2,15 +2,14 @@
  * Pointer gestures on charts with a time axis. Dragging sideways zooms in on a range, a double click resets the view,
  * the wheel with Ctrl zooms around the pointer, and a sideways wheel scrolls in time. The plain wheel scrolls the page.
  */
+import type { Point } from '../../parts/canvas.ts';
 import type { State } from '../state.ts';
 import { setHoverTime } from './hover.ts';
 import { pan, resetSpan, showSpan, zoom } from './show-span.ts';
 import { gutter, isOnAxis, margin, type TimeScale } from './time-scale.ts';
 
-export interface TimePoint {
-  /** In CSS pixels, from the corner of the canvas. */
-  readonly x: number;
-  readonly y: number;
+/** `x` and `y` are CSS pixels from the corner of the canvas. */
+export interface TimePoint extends Point {
   readonly time: number;
 }
 
@@ -35,11 +34,9 @@ export interface Selection {
 export const leastDrag = 4;
 
 export function bindGestures(gestures: Gestures): void {
-  const { canvas, state } = gestures;
   bindDrag(gestures);
   bindPinch(gestures);
-  canvas.addEventListener('dblclick', () => resetSpan(state));
-  bindWheel(gestures);
+  bindZoom(gestures);
 }
 
 export function pointOf(canvas: HTMLCanvasElement, scale: TimeScale, event: MouseEvent): TimePoint {
@@ -134,7 +131,8 @@ function bindPinch({ canvas, state, scale, onSelection }: Gestures): void {
   canvas.addEventListener('pointercancel', lift);
 }
 
-export function bindWheel({ canvas, state, scale }: Pick<Gestures, 'canvas' | 'state' | 'scale'>): void {
+/** The wheel and the double click. */
+export function bindZoom({ canvas, state, scale }: Pick<Gestures, 'canvas' | 'state' | 'scale'>): void {
   const onWheel = (event: WheelEvent): void => {
     const isZoom = event.ctrlKey || event.metaKey;
     const isSideways = event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);
@@ -152,4 +150,5 @@ export function bindWheel({ canvas, state, scale }: Pick<Gestures, 'canvas' | 's
     hoverAt(canvas, scale(), event);
   };
   canvas.addEventListener('wheel', onWheel, { passive: false });
+  canvas.addEventListener('dblclick', () => resetSpan(state));
 }

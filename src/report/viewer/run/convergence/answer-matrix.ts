@@ -11,11 +11,9 @@ import { showForeign } from '../../../format.ts';
 import { button, element, fill } from '../../parts/dom.ts';
 import { rowHeading, tableHead, tableRow } from '../../parts/table.ts';
 import { nodeName } from '../chart/node-look.ts';
-import { type ElementRow, elementRows, isElement } from './element-rows.ts';
+import { type ElementRow, elementRows, isElement, type Subject } from './element-rows.ts';
 import { type FinalPhase, showSince } from './final-phase.ts';
 import { differenceWords, elementsOf } from './list-answer.ts';
-
-type Subject = Divergence['subjects'][number];
 
 const rowsAtFirst = 20;
 /** Longer lists are shown as a number of elements. In characters. */

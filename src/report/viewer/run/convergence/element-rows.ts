@@ -5,7 +5,7 @@
 import { groupBy } from '../../../../base/group-by.ts';
 import type { Divergence } from '../../../../checker/convergence/divergence/divergence.ts';
 
-type Subject = Divergence['subjects'][number];
+export type Subject = Divergence['subjects'][number];
 
 export interface ElementRow {
   readonly elements: readonly string[];

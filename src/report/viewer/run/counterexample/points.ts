@@ -25,10 +25,7 @@ export function pointsOf(ranges: readonly Range[]): readonly number[] {
   return points;
 }
 
-function limits(ranges: readonly Range[]): {
-  readonly earliest: readonly number[];
-  readonly latest: readonly number[];
-} {
+function limits(ranges: readonly Range[]): Readonly<Record<'earliest' | 'latest', readonly number[]>> {
   const earliest: number[] = [];
   for (const { from } of ranges) earliest.push(Math.max(from, earliest.at(-1) ?? -Infinity));
   const latest: number[] = [];

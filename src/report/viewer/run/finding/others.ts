@@ -1,13 +1,12 @@
 /**
  * Everything else that was found: the other keys of the finding that is shown, and the other findings, one press away.
  */
-import type { Key } from '../../../../base/names.ts';
 import { inNumericOrder } from '../../../../base/text.ts';
 import { inOneLine } from '../../../../diagnosis/words.ts';
 import { showForeign } from '../../../format.ts';
 import { button, element } from '../../parts/dom.ts';
 import type { Context } from '../panel.ts';
-import { anomalyOfCase, casesOf, type ListedCase } from './cases.ts';
+import { anomalyOfCase, casesOf } from './cases.ts';
 
 /** So many keys are listed at once; the others unfold. */
 const mostAtOnce = 12;
@@ -18,9 +17,9 @@ export function otherCases(context: Context): HTMLElement | null {
   const groups = context.report.data.diagnosis.findings.map(finding => {
     const items = cases
       .flatMap((one, at) => (one.finding === finding ? [{ one, at }] : []))
-      .toSorted((left, right) => byKey(left.one, right.one))
+      .toSorted((left, right) => inNumericOrder(String(left.one.key), String(right.one.key)))
       .map(({ one, at }, place) =>
-        caseButton(context, at, one.key === null ? `example ${place + 1}` : keyName(one.key)),
+        caseButton(context, at, one.key === null ? `example ${place + 1}` : `key ${showForeign(String(one.key), 24)}`),
       );
     const more = items.slice(mostAtOnce);
     return element(
@@ -32,14 +31,6 @@ export function otherCases(context: Context): HTMLElement | null {
     );
   });
   return element('nav', { class: 'others', 'aria-label': 'everything that was found' }, element('ul', {}, ...groups));
-}
-
-function byKey({ key: one }: ListedCase, { key: other }: ListedCase): number {
-  return inNumericOrder(String(one), String(other));
-}
-
-function keyName(key: Key): string {
-  return `key ${showForeign(String(key), 24)}`;
 }
 
 /** Shows a case, and beside it the proof for the same key. */

@@ -9,22 +9,15 @@ import { showDuration, showStart } from '../../../format.ts';
 /** The system with its settings and versions, how it was tested, and notes. */
 export function runFacts(data: ReportData): readonly string[] {
   const { title, notes, run, ordeal, leftOut } = data;
+  const faults = run ? [run.plan.nemesis.join(' + ') || 'no faults'] : [];
+  const images = new Set(run?.environment?.images.map(({ name }) => name));
   return [
-    [title, ...faultsOf(data), ...images(data), `ordeal ${ordeal}`].join(' · '),
+    [title, ...faults, ...images, `ordeal ${ordeal}`].join(' · '),
     size(data),
     ...[...notes, ...(run?.facts.notes ?? [])].map(note => `Note: ${note}`),
     ...(leftOut.values > 0 ? [`${countOf(leftOut.values, 'long value')} cut; the history has them in full.`] : []),
     ...(leftOut.anomalies > 0 ? [`Further anomalies that are not on this page: ${showCount(leftOut.anomalies)}.`] : []),
   ];
-}
-
-function faultsOf({ run }: ReportData): readonly string[] {
-  if (!run) return [];
-  return [run.plan.nemesis.length === 0 ? 'no faults' : run.plan.nemesis.join(' + ')];
-}
-
-function images({ run }: ReportData): readonly string[] {
-  return [...new Set((run?.environment?.images ?? []).map(({ name }) => name))];
 }
 
 function size({ operationCount, hasTimes, duration, header, faults }: ReportData): string {

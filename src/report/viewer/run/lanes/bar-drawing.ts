@@ -148,7 +148,7 @@ function drawWords(
   context.font = wordsFont;
   context.textBaseline = 'middle';
   context.fillStyle = colour(isOpen ? 'ink' : outcome === 0 ? 'on-colour' : outcome === 1 ? 'faint' : 'on-info');
-  const words = cutToWidth(operationWords(operations, id, 80), room, text => context.measureText(text).width);
+  const words = cutToWidth(operationWords(operations, id, 80), room, context);
   // A few letters say nothing.
   if (words.length > 8 || !words.endsWith('…')) context.fillText(words, left + 5, y + barHeight / 2 + 0.5);
 }

@@ -87,11 +87,7 @@ function drawRows(
     }
     context.font = row === selectedRow || marked.has(row) ? `600 ${font}` : font;
     context.fillStyle = colour(row === selectedRow ? 'select' : 'ink');
-    context.fillText(
-      cutToWidth(rows.label(row), gutter - 26, text => context.measureText(text).width),
-      16,
-      y,
-    );
+    context.fillText(cutToWidth(rows.label(row), gutter - 26, context), 16, y);
   }
 }
 

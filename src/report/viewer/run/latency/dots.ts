@@ -12,14 +12,14 @@ import type { TimeScale } from '../chart/time-scale.ts';
 export interface LatencyPlace {
   readonly scale: TimeScale;
   readonly y: VerticalScale;
-  /** Height at which operations without an end are drawn. */
-  readonly noEnd: number;
 }
 
+/** Height at which operations without an end are drawn. */
+export const noEnd = 10;
 /** With more operations the dots are specks. They are drawn as squares, which takes half the time. */
 const fewDots = 2000;
 
-export function latencyY({ callTime, returnTime }: ReportOperations, id: number, { y, noEnd }: LatencyPlace): number {
+export function latencyY({ callTime, returnTime }: ReportOperations, id: number, { y }: LatencyPlace): number {
   const end = returnTime[id] as number;
   return end === Infinity ? noEnd : y(end - (callTime[id] as number));
 }

@@ -22,12 +22,11 @@ import { momentWords, withTimeTip } from '../chart/time-tip.ts';
 import { operationTip } from '../operations/operation-tip.ts';
 import type { Context } from '../panel.ts';
 import { drawLatencyBands, quantilesInBins } from './bands.ts';
-import { drawLatencyDots, type LatencyPlace, latencyY, operationNear } from './dots.ts';
+import { drawLatencyDots, type LatencyPlace, latencyY, noEnd, operationNear } from './dots.ts';
 
 /** When more operations are visible, quantiles say more than dots. */
 const mostDots = 10_000;
 const top = 32;
-const noEnd = 10;
 
 /** Null for a history without times. */
 export function latency(context: Context): HTMLElement | null {
@@ -111,7 +110,7 @@ function createPlot({ report, state }: Context) {
   let step = 1e9;
   const draw = (paint: TimePaint, nearest: number | null): void => {
     const y = yOf(paint.height);
-    const place: LatencyPlace = { scale: paint.scale, y, noEnd };
+    const place: LatencyPlace = { scale: paint.scale, y };
     drawVerticalAxis(paint, [...decadeTicks(measured(), y), { y: noEnd, label: 'no end' }], 'latency');
     drawTimeAxis(paint, report.data.hasTimes);
     const { hasDots, ...range } = visible();
@@ -119,9 +118,8 @@ function createPlot({ report, state }: Context) {
     const { left, right } = plotRange(paint.width);
     step = roundStep(((to - from) / (right - left)) * 5);
     const bins = binsOver({ from, to, step });
-    insidePlot(paint, () => {
-      if (!hasDots) drawLatencyBands(paint, quantilesInBins(operations, measured().buckets, bins), { bins, y });
-    });
+    const drawBands = () => drawLatencyBands(paint, quantilesInBins(operations, measured().buckets, bins), { bins, y });
+    if (!hasDots) insidePlot(paint, drawBands);
     const drawMarks = (): void => {
       if (hasDots) drawLatencyDots(paint, operations, { ...range, ...place });
       for (const id of [nearest, state.view.operation]) {
@@ -136,7 +134,6 @@ function createPlot({ report, state }: Context) {
     place: ({ element: { clientWidth, clientHeight } }: Canvas): LatencyPlace => ({
       scale: timeScale(state.view, clientWidth),
       y: yOf(clientHeight),
-      noEnd,
     }),
     quantilesAt: (time: number) => quantileWords(operations, measured().buckets, { time, step }),
   };

@@ -22,6 +22,7 @@ export interface Arrow {
   readonly label: string;
   /** Description for screen readers. */
   readonly sentence: string;
+  /** Whether it belongs to an operation that the reader is interested in. */
   readonly isCited: boolean;
 }
 

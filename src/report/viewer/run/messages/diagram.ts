@@ -12,7 +12,6 @@ import { timeTicks } from '../chart/time-scale.ts';
 import type { Span } from '../state.ts';
 import { type Arrow, arrowElements } from './arrows.ts';
 import type { Lifelines } from './lifelines.ts';
-import type { Fate } from './message-words.ts';
 
 interface Diagram extends Span {
   readonly width: number;
@@ -24,18 +23,12 @@ interface Diagram extends Span {
 }
 
 /** A message whose place in the drawing is not known yet. */
-export interface Flight {
-  readonly id: number;
+export interface Flight extends Pick<Arrow, 'id' | 'fate' | 'label' | 'sentence' | 'isCited'> {
   /** Numbers of lifelines. */
   readonly from: number;
   readonly to: number;
   readonly sent: number;
   readonly arrived: number;
-  readonly fate: Fate;
-  readonly label: string;
-  readonly sentence: string;
-  /** Whether it belongs to an operation that the reader is interested in. */
-  readonly isCited: boolean;
 }
 
 export interface OperationMark {
@@ -61,9 +54,9 @@ interface Place {
 export function drawDiagram(diagram: Diagram): SVGSVGElement {
   const { from, to, width, lifelines, flights } = diagram;
   const bottom = Math.min(Math.max(190, flights.length * 14 + 60), 1500);
-  const faults = visibleFaults(diagram);
+  const faults = diagram.faults.filter(({ beginTime, endTime }) => beginTime <= to && (endTime ?? to) >= from);
   // The names of the faults are to the right of the last lifeline.
-  const right = Math.max(40, ...faults.map(({ words }) => words.length * characterWidth + 26));
+  const right = Math.max(40, ...faults.map(fault => faultName(fault).length * characterWidth + 26));
   const apart = (width - axis - right - 30) / Math.max(1, lifelines.lines.length - 1);
   const place: Place = {
     x: line => axis + 30 + line * apart,
@@ -78,7 +71,7 @@ export function drawDiagram(diagram: Diagram): SVGSVGElement {
     svg(
       'svg',
       { x: 0, y: head, width, height: bottom, class: 'field' },
-      ...faultBands(diagram, place, faults),
+      ...faultBands({ ...diagram, faults }, place),
       ...timeMarks(diagram, place),
       ...lifelines.lines.map((line, at) =>
         svg('line', { class: `lifeline ${line.kind}`, x1: place.x(at), x2: place.x(at), y1: 0, y2: bottom }),
@@ -116,27 +109,14 @@ function timeMarks(diagram: Diagram, { y, bottom }: Place): readonly SVGElement[
   ]);
 }
 
-interface VisibleFault {
-  readonly fault: ReportFault;
-  readonly words: string;
+function faultName({ kind, tookEffect }: ReportFault): string {
+  return `${showForeign(kind, 30)}${tookEffect === false ? ' (no effect)' : ''}`;
 }
 
-function visibleFaults({ faults, from, to }: Diagram): readonly VisibleFault[] {
-  return faults
-    .filter(({ beginTime, endTime }) => beginTime <= to && (endTime ?? to) >= from)
-    .map(fault => ({
-      fault,
-      words: `${showForeign(fault.kind, 30)}${fault.tookEffect === false ? ' (no effect)' : ''}`,
-    }));
-}
-
-function faultBands(
-  { from, to, width }: Diagram,
-  { y }: Place,
-  faults: readonly VisibleFault[],
-): readonly SVGElement[] {
+function faultBands({ from, to, width, faults }: Diagram, { y }: Place): readonly SVGElement[] {
   let free = -Infinity;
-  return faults.flatMap(({ fault: { beginTime, endTime, tookEffect, description }, words }) => {
+  return faults.flatMap(fault => {
+    const { beginTime, endTime, tookEffect, description } = fault;
     const top = Math.max(0, y(Math.max(beginTime, from)));
     const end = y(Math.min(endTime ?? to, to));
     const line = Math.max(top + 14, free);
@@ -146,7 +126,7 @@ function faultBands(
     return [
       svg('rect', { ...box, class: kind }, svg('title', {}, showForeign(description, 200))),
       svg('line', { class: 'fault-edge', x1: axis, x2: width, y1: top, y2: top }),
-      svg('text', { class: 'fault-name', x: width - 6, y: line }, words),
+      svg('text', { class: 'fault-name', x: width - 6, y: line }, faultName(fault)),
     ];
   });
 }

@@ -10,21 +10,13 @@ import type { MessageIndex } from './select-messages.ts';
 const fates = ['arrived', 'lost', 'on its way'] as const;
 export type Fate = (typeof fates)[number];
 
-interface MessageFacts {
-  /** "" when the message has no type. */
-  readonly type: string;
-  readonly from: string;
-  readonly to: string;
-  readonly fate: Fate;
-  readonly sent: number;
-  readonly arrived: number;
-  readonly body: string;
-}
+type MessageFacts = Readonly<ReturnType<typeof messageFacts>>;
 
-export function messageFacts(index: MessageIndex, at: number): MessageFacts {
+export function messageFacts(index: MessageIndex, at: number) {
   const { messages } = index;
   const name = (id: number | undefined): string => showForeign(messages.names[id ?? -1] ?? '', 60);
   return {
+    /** "" when the message has no type. */
     type: showForeign(index.typeOf(at), 60),
     from: name(messages.from[at]),
     to: name(messages.to[at]),

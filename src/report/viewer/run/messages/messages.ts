@@ -85,9 +85,7 @@ export function messages(context: Context): HTMLElement | null {
   const refresh = whenVisible(panel, update);
   clients.addEventListener('change', refresh);
   new ResizeObserver(refresh).observe(picture);
-  bindPointing(picture, at => {
-    fill(detail, ...messageDetail(messageFacts(index, at), report.data.hasTimes));
-  });
+  bindPointing(picture, at => fill(detail, ...messageDetail(messageFacts(index, at), report.data.hasTimes)));
   state.watch(['from', 'to', 'operation', 'anomaly'], refresh);
   return panel;
 }

@@ -29,14 +29,9 @@ function spanWith({ operations }: Report, { view, whole }: State, id: number): P
 /** The time range in which these operations ran, with some space on both sides. Null without operations. */
 export function spanAround({ operations }: Report, { whole }: State, ids: readonly number[]): Span | null {
   if (ids.length === 0) return null;
-  const from = Math.min(...ids.map(id => operations.callTime[id] as number));
-  const to = Math.max(
-    ...ids.map(id => {
-      // An operation without an end would make the others too small to see.
-      const end = operations.returnTime[id] as number;
-      return Number.isFinite(end) ? end : (operations.callTime[id] as number);
-    }),
-  );
+  // An operation without an end would make the others too small to see.
+  const times = ids.flatMap(id => [operations.callTime[id]!, operations.returnTime[id]!]).filter(Number.isFinite);
+  const [from, to] = [Math.min(...times), Math.max(...times)];
   const space = Math.max((to - from) * 0.15, (whole.to - whole.from) * 1e-6, 1000);
   return { from: from - space, to: to + space };
 }

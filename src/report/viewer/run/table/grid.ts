@@ -82,11 +82,10 @@ export function createGrid({ report, onSelect, onOrder }: GridOptions): Grid {
     if (event.target !== box || event.ctrlKey || event.metaKey || event.altKey) return;
     const from = marked < 0 ? Math.floor(scroll.offset() / rowHeight) - 1 : marked;
     const page = Math.max(1, Math.floor((height - headHeight) / rowHeight));
-    const next = nextPlace(event.key, { from, page, rows: ids.length });
-    if (next === null) return;
+    const by = { ArrowUp: -1, ArrowDown: 1, PageUp: -page, PageDown: page, Home: -Infinity, End: Infinity }[event.key];
+    if (by === undefined || ids.length === 0) return;
     event.preventDefault();
-    const id = ids[next];
-    if (id !== undefined) onSelect(id);
+    onSelect(ids[Math.min(Math.max(from + by, 0), ids.length - 1)] as number);
   });
   return {
     element: box,
@@ -105,23 +104,6 @@ export function createGrid({ report, onSelect, onOrder }: GridOptions): Grid {
       draw();
     },
   };
-}
-
-/** Null for keys that have no meaning here. */
-function nextPlace(
-  key: string,
-  { from, page, rows }: { readonly from: number; readonly page: number; readonly rows: number },
-): number | null {
-  const places: Readonly<Record<string, number | undefined>> = {
-    ArrowUp: from - 1,
-    ArrowDown: from + 1,
-    PageUp: from - page,
-    PageDown: from + page,
-    Home: 0,
-    End: rows - 1,
-  };
-  const place = places[key];
-  return place === undefined || rows === 0 ? null : Math.min(Math.max(place, 0), rows - 1);
 }
 
 function rowId(at: number): string {

@@ -2,16 +2,12 @@
  * Moves the frame in the timeline. Dragging its inside moves it, dragging an edge changes its length, and dragging
  * anywhere else draws a new frame. The arrow keys move it; with Shift they move its end.
  */
-import { bindWheel, hoverAt, leastDrag, pointOf, type TimePoint } from '../chart/gestures.ts';
+import { bindZoom, type Gestures, hoverAt, leastDrag, pointOf, type TimePoint } from '../chart/gestures.ts';
 import { setHoverTime } from '../chart/hover.ts';
-import { centredOn, isZoomed, resetSpan, showSpan } from '../chart/show-span.ts';
-import type { TimeScale } from '../chart/time-scale.ts';
+import { centredOn, isZoomed, showSpan } from '../chart/show-span.ts';
 import type { Span, State } from '../state.ts';
 
-export interface Brush {
-  readonly canvas: HTMLCanvasElement;
-  readonly state: State;
-  readonly scale: () => TimeScale;
+interface Brush extends Pick<Gestures, 'canvas' | 'state' | 'scale'> {
   /** Returns whether the click had a meaning of its own; otherwise it moves the frame. */
   readonly onClick: (point: TimePoint) => boolean;
   /** Whether `onClick` would have a meaning at this point. */
@@ -22,9 +18,8 @@ type Grip = 'from' | 'to' | 'inside' | 'outside';
 
 export function bindBrush(brush: Brush): void {
   const { canvas, state } = brush;
-  bindWheel(brush);
+  bindZoom(brush);
   bindDrag(brush);
-  canvas.addEventListener('dblclick', () => resetSpan(state));
   canvas.addEventListener('keydown', event => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const next = spanAfterKey(state, event);
