@@ -14,7 +14,7 @@ interface Frame {
 }
 
 export function frame({ id, title, hint, state }: Frame, ...content: readonly (Node | null)[]): HTMLElement {
-  const link = viewLink(state, { at: id }, '#', { class: 'anchor', 'aria-label': `link to ${title}` });
+  const link = viewLink(state, { at: id }, '#', { class: 'anchor screen-only', 'aria-label': `link to ${title}` });
   return element(
     'section',
     { id, class: 'panel', 'aria-labelledby': `${id}-title` },

@@ -72,5 +72,5 @@ function contents(shown: readonly HTMLElement[], state: State): HTMLElement {
   const links = shown.flatMap(({ id, firstElementChild: title }) =>
     title?.tagName === 'H2' ? [viewLink(state, { at: id }, title.firstChild?.textContent ?? '')] : [],
   );
-  return element('nav', { class: 'contents', 'aria-label': 'on this page' }, ...links);
+  return element('nav', { class: 'contents flow screen-only', 'aria-label': 'on this page' }, ...links);
 }

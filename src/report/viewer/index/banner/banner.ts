@@ -35,7 +35,9 @@ export function banner(context: Context): HTMLElement {
     missing === 0
       ? null
       : element('p', { class: 'complaint' }, `No runs in the ${countOf(missing, 'night')} between then and this page.`),
-    news.length === 0 ? null : element('ul', { class: 'news' }, ...news.map(line => newsItem(line, context))),
+    news.length === 0
+      ? null
+      : element('ul', { class: 'news plain-list' }, ...news.map(line => newsItem(line, context))),
     hasSeveral ? verdictChips(context, { runs, title: `All ${nights.length} nights`, night: '' }) : null,
     element('p', { class: 'facts' }, facts(data)),
     element('p', { class: 'actions' }, ...pageButtons(data.markdown)),
@@ -58,7 +60,7 @@ function verdictChips({ data, state }: Context, { runs, title, night }: Chips): 
   });
   return element(
     'p',
-    { class: 'chips' },
+    { class: 'chips flow' },
     element('strong', { class: 'chips-title' }, title),
     element('span', { class: 'chips-count' }, `${countOf(runs.length, 'run')}:`),
     ...chips,

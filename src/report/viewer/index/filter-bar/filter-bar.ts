@@ -37,7 +37,7 @@ export function filterBar(context: Context): HTMLElement | null {
   state.subscribe(update);
   return element(
     'form',
-    { id: 'filters', class: 'filter-bar', role: 'search', 'aria-label': 'filter the runs' },
+    { id: 'filters', class: 'filter-bar flow screen-only', role: 'search', 'aria-label': 'filter the runs' },
     ...selects,
     text,
     count,

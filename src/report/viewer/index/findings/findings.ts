@@ -36,7 +36,7 @@ export function findings({ data, state }: Context): HTMLElement | null {
   const shown = Math.max(rowsAtFirst, linked + 1);
   const table = dataTable('findings', ['', 'what and where', 'how often', 'by night'], rows.slice(0, shown));
   const more = showMoreButton(table, rows.slice(shown), { noun: 'finding', rowOf: row => row });
-  more?.classList.add('show-more');
+  more?.classList.add('show-more', 'screen-only');
   return frame({ id: 'findings', title: 'Findings', hint, state }, element('div', { class: 'scroll-x' }, table), more);
 }
 
@@ -66,7 +66,7 @@ function findingRow(finding: IndexFinding, { data, state }: Pick<Context, 'data'
       {},
       frequencyInWords(finding),
       ...[chanceInWords(finding), statusInWords(finding)].map(line => element('div', { class: 'faint' }, line)),
-      button(`show ${countOf(runs.length, 'run')}`, showThem, { class: 'link' }),
+      button(`show ${countOf(runs.length, 'run')}`, showThem, { class: 'link screen-only' }),
     ),
     element(
       'td',

@@ -137,7 +137,7 @@ function openRow(which: readonly number[], { data, state }: Context): HTMLElemen
   const content = element(
     'div',
     { class: 'opened-runs' },
-    button('close', () => state.set({ cell: '' }), { class: 'close' }),
+    button('close', () => state.set({ cell: '' }), { class: 'close screen-only' }),
     ...sorted.slice(0, mostCards).map(run => runCard(data, run)),
     more > 0 ? element('p', { class: 'faint' }, `${countOf(more, 'more run')} in the table below.`) : null,
   );

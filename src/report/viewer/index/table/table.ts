@@ -28,7 +28,8 @@ export function table(context: Context): HTMLElement {
     const rows = sorted.slice(0, limit).flatMap(at => rowsOf(data.runs[at] as IndexRun, context));
     fill(whole, head(context), element('tbody', {}, ...rows));
     const hidden = sorted.length - limit;
-    fill(rest, ...(hidden > 0 ? [`${countOf(hidden, 'more run')}. `, button('show more', showMore)] : []));
+    const more = button('show more', showMore, { class: 'screen-only' });
+    fill(rest, ...(hidden > 0 ? [`${countOf(hidden, 'more run')}. `, more] : []));
     const buttons = [...whole.querySelectorAll<HTMLElement>('[data-focus]')];
     buttons.find(({ dataset }) => dataset['focus'] === focused)?.focus();
   };
@@ -62,7 +63,7 @@ function head({ state }: Context): HTMLElement {
 function rowsOf(run: IndexRun, { data, state }: Context): readonly HTMLElement[] {
   const isOpen = state.view.run === run.path;
   const open = button(isOpen ? '▾' : '▸', () => state.set({ run: isOpen ? '' : run.path }), {
-    class: 'open-run',
+    class: 'open-run screen-only',
     'aria-expanded': String(isOpen),
     'aria-label': 'the run in full',
     'data-focus': `run ${run.path}`,

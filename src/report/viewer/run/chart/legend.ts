@@ -16,7 +16,7 @@ export interface LegendEntry {
 export function legend(entries: readonly LegendEntry[]): HTMLElement {
   return element(
     'ul',
-    { class: 'chart-legend' },
+    { class: 'chart-legend flow plain-list' },
     ...entries.map(({ swatch, label, title }) => element('li', { title }, swatchOf(swatch), label)),
   );
 }

@@ -46,7 +46,7 @@ export function anomalyView(context: Context, anomaly: FoundAnomaly): AnomalyVie
     anomaly.cycle ? cyclePicture(context, anomaly.cycle) : sentence(anomaly.explanation, report.operations.length),
     element(
       'div',
-      { class: 'above-picture' },
+      { class: 'above-picture flow' },
       element('p', { class: 'facts' }, facts),
       bars.length === 0 ? null : toggle?.element,
     ),

@@ -11,7 +11,7 @@ export function howToRead(hasOrders: boolean): HTMLElement {
     element('ol', {}, ...(hasOrders ? [...bars, ...orders] : bars).map(words => element('li', {}, words))),
     element(
       'ul',
-      { class: 'legend' },
+      { class: 'legend flow plain-list' },
       item('succeeded', bar('bar ok')),
       item('failed, and did not happen', bar('bar fail')),
       item('outcome unknown', openBar()),

@@ -30,7 +30,7 @@ export function detail(context: Context): null {
   const dock = element(
     'aside',
     { id: 'operation', class: 'operation-dock', 'aria-label': 'the selected operation' },
-    element('div', { class: 'line' }, head, element('div', { class: 'buttons' }, ...buttons)),
+    element('div', { class: 'line' }, head, element('div', { class: 'buttons screen-only' }, ...buttons)),
     facts,
   );
   const setLength = (isShort: boolean): void => {

@@ -30,7 +30,8 @@ export function otherCases(context: Context): HTMLElement | null {
       more.length === 0 ? null : element('details', {}, element('summary', {}, `${more.length} more`), ...more),
     );
   });
-  return element('nav', { class: 'others', 'aria-label': 'everything that was found' }, element('ul', {}, ...groups));
+  const list = element('ul', { class: 'plain-list' }, ...groups);
+  return element('nav', { class: 'others', 'aria-label': 'everything that was found' }, list);
 }
 
 /** Shows a case, and beside it the proof for the same key. */

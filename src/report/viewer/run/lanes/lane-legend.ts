@@ -7,7 +7,7 @@ import { outcomeMeanings } from '../operations/words.ts';
 export function laneLegend({ hasAnomalies }: { readonly hasAnomalies: boolean }): HTMLElement {
   return element(
     'ul',
-    { class: 'lane-legend' },
+    { class: 'lane-legend flow plain-list' },
     entry(
       path('ok', 'M4 2h18a3 3 0 0 1 3 3v4a3 3 0 0 1-3 3H4a3 3 0 0 1-3-3V5a3 3 0 0 1 3-3z'),
       `ok: ${outcomeMeanings.ok}`,

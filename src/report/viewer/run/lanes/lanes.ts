@@ -29,7 +29,7 @@ export function lanes(context: Context): HTMLElement | null {
     },
     element(
       'div',
-      { class: 'lane-controls' },
+      { class: 'lane-controls flow' },
       groupField(context),
       filterBar(context, 'lanes', ['f', 'key', 'outcome']),
       anomaliesOf(report).length === 0

@@ -80,7 +80,7 @@ export function latency(context: Context): HTMLElement | null {
       hint: 'Time from invocation to completion, on a log scale. Zoom in to see each operation as a mark, and click it.',
       state,
     },
-    element('div', { class: 'chart-words' }, legends, status),
+    element('div', { class: 'chart-words flow' }, legends, status),
     chart,
   );
 }

@@ -17,7 +17,7 @@ const mostTypes = 30;
 
 export function typeFilter(onChange: () => void): TypeFilter {
   const hidden = new Set<string>();
-  const box = element('div', { class: 'chips', role: 'group', 'aria-label': 'message types' });
+  const box = element('div', { class: 'chips flow', role: 'group', 'aria-label': 'message types' });
   let shown = '';
   const chip = ([type, count]: readonly [string, number]): HTMLElement => {
     const input = element('input', { type: 'checkbox' });

@@ -26,7 +26,7 @@ export function filterBar(context: Context, name: string, fields: readonly Field
   for (const { field, input } of inputs) input.addEventListener('input', () => state.set({ [field]: input.value }));
   return element(
     'div',
-    { class: 'filters', role: 'search' },
+    { class: 'filters flow', role: 'search' },
     ...inputs.map(({ field, input }) => element('label', {}, labelOf(field), input)),
     clear,
   );

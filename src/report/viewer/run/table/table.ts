@@ -70,7 +70,7 @@ export function table(context: Context): HTMLElement | null {
     filterBar(context, 'table', ['text', 'f', 'key', 'node', 'outcome', 'process']),
     element(
       'div',
-      { class: 'table-line' },
+      { class: 'table-line flow' },
       count,
       element('label', { for: 'table-visible' }, onlyVisible, 'only the visible time'),
       copying,

@@ -69,7 +69,7 @@ export function throughput(context: Context): HTMLElement | null {
       hint: 'Operations that ended per second. ok: it happened; fail: it did not happen; info: the outcome is unknown.',
       state,
     },
-    element('div', { class: 'chart-words' }, legend(entries), status),
+    element('div', { class: 'chart-words flow' }, legend(entries), status),
     chart,
   );
 }

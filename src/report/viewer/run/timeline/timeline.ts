@@ -25,7 +25,7 @@ export function timeline(context: Context): HTMLElement {
     { id: 'timeline', class: 'timeline', 'aria-labelledby': 'timeline-title' },
     element(
       'div',
-      { class: 'timeline-words' },
+      { class: 'timeline-words flow' },
       element('h2', { id: 'timeline-title' }, 'Timeline'),
       label,
       button('zoom in', () => zoom(state, 0.5)),
