@@ -36,7 +36,7 @@ export function decadesAround(least: number, most: number): Decades {
   return { low, high: Math.max(high, low * 100) };
 }
 
-export interface VerticalTick {
+interface VerticalTick {
   readonly y: number;
   readonly label: string;
 }

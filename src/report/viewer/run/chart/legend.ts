@@ -4,7 +4,7 @@
 import { element, svg } from '../../parts/dom.ts';
 
 /** Each swatch can be recognised without its colour. */
-export type Swatch = keyof typeof shapes;
+type Swatch = keyof typeof shapes;
 
 export interface LegendEntry {
   readonly swatch: Swatch;

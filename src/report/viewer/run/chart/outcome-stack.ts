@@ -11,7 +11,7 @@ import { type Bins, countInBins, type EndTimes } from './bins.ts';
 import { hatch } from './hatch.ts';
 import type { TimeScale } from './time-scale.ts';
 
-export interface OutcomeStack {
+interface OutcomeStack {
   readonly bins: Bins;
   readonly counts: Readonly<Record<OutcomeName, Uint32Array>>;
   /** Turns the count of a bin into operations per second. The first and the last bin may be cut off by the run. */

@@ -10,7 +10,7 @@ import { showArrows } from '../operations/words.ts';
 
 export type Piece = { readonly text: string } | { readonly operation: number; readonly text: string };
 
-export type Block =
+type Block =
   | { readonly kind: 'paragraph'; readonly pieces: readonly Piece[] }
   | { readonly kind: 'list'; readonly items: readonly (readonly Piece[])[] };
 

@@ -4,7 +4,7 @@
  */
 import type { ReportFault, ReportOperations } from '../../../data.ts';
 
-export interface Overlap {
+interface Overlap {
   /** How many operations overlapped it, on any key. */
   readonly count: number;
   /** The first few of them on the same key, in order of invocation. */

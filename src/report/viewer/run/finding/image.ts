@@ -4,7 +4,7 @@
 import { textWidth } from '../chart/cut-text.ts';
 import { svg } from '../../parts/dom.ts';
 
-export interface ImageSource {
+interface ImageSource {
   readonly title: string;
   readonly sentences: readonly string[];
   /** Null for a verdict without a picture. */

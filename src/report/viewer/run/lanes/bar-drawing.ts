@@ -21,7 +21,7 @@ const jag = 4;
 /** The outcomes in a dense stretch, as bits. */
 const [okBit, failBit, infoBit] = [1, 2, 4];
 
-export interface BarDrawing extends BarSink {
+interface BarDrawing extends BarSink {
   /** Begins a lane whose bars have their upper edge at `y`. */
   readonly beginLane: (lane: number, y: number) => void;
   readonly endLane: () => void;

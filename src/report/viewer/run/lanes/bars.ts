@@ -15,7 +15,7 @@ export interface BarSink {
   dense(x: number, first: number, end: number): void;
 }
 
-export interface LanePart {
+interface LanePart {
   /** The operations of the lane are `ids[start]` to `ids[end - 1]`. */
   readonly start: number;
   readonly end: number;

@@ -5,7 +5,7 @@ import { countOf, showCount } from '../../../../base/text.ts';
 import { showForeign } from '../../../format.ts';
 import { element, fill } from '../../parts/dom.ts';
 
-export interface TypeFilter {
+interface TypeFilter {
   readonly element: HTMLElement;
   /** Types that are not drawn. */
   readonly hidden: ReadonlySet<string>;

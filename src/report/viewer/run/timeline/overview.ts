@@ -14,7 +14,7 @@ import { type TimeScale, timeScale, timeTicks } from '../chart/time-scale.ts';
 import type { Span, State } from '../state.ts';
 import { faultRows, nextInRow } from './fault-rows.ts';
 
-export interface Overview {
+interface Overview {
   readonly height: number;
   readonly scale: (width: number) => TimeScale;
   readonly draw: (paint: Paint, visible: Span) => void;
