@@ -160,6 +160,8 @@ test('filters apply to the grid, the trends and the table, and are part of the a
   await using again = await openIndex(week, { hash: hash.slice(1) });
   expect(await seeds(again.page)).toEqual(['j', 'i']);
   await page.locator('#filter-text').fill('no such run');
+  // Enter submits nothing, which the page would refuse with an error.
+  await page.keyboard.press('Enter');
   await settled(page);
   expect(await words(page, '#grid .grid-scroll')).toBe('No run passes the filters.');
   await page.locator('#filter-text').blur();

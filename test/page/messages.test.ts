@@ -58,7 +58,8 @@ test('there is an arrow for each message in the visible time', async () => {
     'heartbeat from n2 to n1, sent at 2.490 s, still on its way at the end of the run',
   ]);
   expect(await panel.locator('.lost .cross').count()).toBe(1);
-  expect(await panel.locator('.on-its-way .flight').getAttribute('stroke')).toMatch(/^url\(#fade-/);
+  const stroke = await panel.locator('.on-its-way .flight').evaluate(arrow => getComputedStyle(arrow).stroke);
+  expect(stroke).toMatch(/^url\("#fade-/);
   const names = await panel.locator('.name').evaluateAll(all => all.map(one => one.lastChild?.textContent));
   expect(names.filter((_, at) => at % 2 === 0)).toEqual(['n1', 'n2', 'n3', 'c1']);
   expect(await panel.locator('.fault-name').allTextContents()).toEqual(['partition']);

@@ -28,6 +28,8 @@ test('paper has the verdict in its colour, and no logs, messages or single opera
     'latency-distribution',
     'setup',
   ]);
+  // A pattern in a panel that is not printed would paint nothing.
+  expect(await page.locator('#no-effect').evaluateAll(all => all.map(one => one.closest('.panel')))).toEqual([null]);
   const word = page.locator('#verdict .word');
   expect(await word.evaluate(node => getComputedStyle(node).getPropertyValue('print-color-adjust'))).toBe('exact');
 });

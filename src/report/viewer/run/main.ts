@@ -7,6 +7,7 @@ import { element } from '../parts/dom.ts';
 import { openPage } from '../parts/open-page.ts';
 import { bindShortcuts } from '../parts/shortcuts.ts';
 import { viewLink } from '../parts/state.ts';
+import { hatchPattern } from './chart/hatch.ts';
 import { convergence } from './convergence/convergence.ts';
 import { counterexample } from './counterexample/counterexample.ts';
 import { detail } from './detail/detail.ts';
@@ -62,7 +63,7 @@ openPage(async (payload, main) => {
     .filter(create => hasClients || !ofClients.has(create))
     .map(create => create(context))
     .filter(panel => panel !== null);
-  main.replaceChildren(finding(context), contents(shown, state), ...shown);
+  main.replaceChildren(finding(context), contents(shown, state), ...shown, hatchPattern());
   bindShortcuts(shortcuts, context);
   return state;
 });

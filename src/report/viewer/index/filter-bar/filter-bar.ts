@@ -36,7 +36,7 @@ export function filterBar(context: Context): HTMLElement | null {
   update();
   state.subscribe(update);
   return element(
-    'form',
+    'div',
     { id: 'filters', class: 'filter-bar flow screen-only', role: 'search', 'aria-label': 'filter the runs' },
     ...selects,
     text,

@@ -33,9 +33,13 @@ export function hatch(context: CanvasRenderingContext2D, { area, box, colour, ga
   context.restore();
 }
 
-/** The same for SVG: the fill of faults that had no effect. The style sheet refers to it by `id`. */
-export function hatchPattern(id: string): SVGElement {
-  const attributes = { id, width: 8, height: 8, patternUnits: 'userSpaceOnUse', patternTransform: 'rotate(45)' };
+/** The same for SVG: the fill of faults that had no effect. The page has one, outside of the panels, which may be hidden. */
+export function hatchPattern(): SVGElement {
+  const tile = { width: 8, height: 8, patternUnits: 'userSpaceOnUse', patternTransform: 'rotate(45)' };
   const line = svg('line', { class: 'fault-hatch', x1: 0, y1: 0, x2: 0, y2: 8 });
-  return svg('defs', {}, svg('pattern', attributes, line));
+  return svg(
+    'svg',
+    { width: 0, height: 0, display: 'block', 'aria-hidden': 'true' },
+    svg('pattern', { id: 'no-effect', ...tile }, line),
+  );
 }

@@ -6,7 +6,6 @@ import { showForeign } from '../../../format.ts';
 import { element, svg } from '../../parts/dom.ts';
 import { textWidth } from '../chart/cut-text.ts';
 import { faultWords } from '../chart/fault-words.ts';
-import { hatchPattern } from '../chart/hatch.ts';
 import { gutter } from '../chart/time-scale.ts';
 import type { Attempt } from './attempt.ts';
 import type { Axis } from './axis.ts';
@@ -37,7 +36,6 @@ export function drawPicture(picture: Picture): HTMLElement {
   const drawing = svg(
     'svg',
     { width, height, viewBox: `0 0 ${width} ${height}`, role: 'group', 'aria-label': label },
-    hatchPattern('no-effect'),
     svg('g', { transform: `translate(${gutter} 0)` }, ...layers(picture, bottom), labels),
     names,
   );

@@ -54,7 +54,7 @@ export function arrowElements(arrows: readonly Arrow[]): readonly SVGGElement[] 
         'data-message': arrow.id,
       },
       svg('path', { class: 'hit', d: path }),
-      svg('path', { class: 'flight', d: path, stroke: isFading ? `url(#fade-${arrow.id})` : undefined }),
+      svg('path', { class: 'flight', d: path, stroke: isFading ? `url(#fade-${arrow.id})` : 'var(--flight)' }),
       isFading ? fade(arrow, end) : null,
       svg('circle', { class: 'head', cx: round(arrow.x1), cy: round(arrow.y1), r: 2 }),
       tip(arrow, end),

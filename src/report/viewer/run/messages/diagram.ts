@@ -6,7 +6,6 @@
 import type { ReportFault } from '../../../data.ts';
 import { showForeign } from '../../../format.ts';
 import { svg } from '../../parts/dom.ts';
-import { hatchPattern } from '../chart/hatch.ts';
 import { nodeColour } from '../chart/node-look.ts';
 import { timeTicks } from '../chart/time-scale.ts';
 import type { Span } from '../state.ts';
@@ -66,7 +65,6 @@ export function drawDiagram(diagram: Diagram): SVGSVGElement {
   return svg(
     'svg',
     { width, height: bottom + 2 * head, role: 'group', 'aria-label': `${flights.length} messages`, class: 'diagram' },
-    hatchPattern('messages-no-effect'),
     ...names(diagram, place, apart),
     svg(
       'svg',
