@@ -61,10 +61,6 @@ async function open(description: DockerDescription, settings: Settings, options:
   const noMembers = description.membership?.impossible?.(settings);
   let libraryNotes: readonly string[] = [];
   const notes: string[] = [];
-  const failWithNotes = (error: unknown): never => {
-    if (!(error instanceof OrdealError) || notes.length === 0) throw error;
-    throw error.with({ hint: [...notes, ...(error.hint ? [error.hint] : [])].join('; ') });
-  };
   const cluster = await DockerCluster.start({
     ...options,
     onNote: sentence => notes.push(sentence),
@@ -79,7 +75,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     onCreated: async created => {
       if (description.hasOwnTests) libraryNotes = await giveLibrary(created, options);
     },
-  }).catch(failWithNotes);
+  }).catch((error: unknown) => failWith(notes, error));
   const unprepared = async (signal: AbortSignal): Promise<string | null> => {
     await description.prepare?.(contextOf(cluster, signal));
     return null;
@@ -98,7 +94,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     if (description.hasOwnTests) tests = await ownTests(cluster, { ...options, notes: [...notes, ...libraryNotes] });
   } catch (error) {
     await cluster[Symbol.asyncDispose]();
-    failWithNotes(error);
+    failWith(notes, error);
   }
   const context = contextOf(cluster, neverAborted);
   const connect = connector(description, cluster, { context, options });
@@ -218,4 +214,10 @@ async function missingNow(
     signal.throwIfAborted();
     return (error as Error).message || (error as Error).name;
   }
+}
+
+/** Throws the error again. The notes may explain it, so they come first in its hint. */
+function failWith(notes: readonly string[], error: unknown): never {
+  if (!(error instanceof OrdealError) || notes.length === 0) throw error;
+  throw error.with({ hint: [...notes, ...(error.hint ? [error.hint] : [])].join('; ') });
 }

@@ -119,7 +119,8 @@ describe('a history in EDN', () => {
     `);
     expect(history.operations.length).toBe(1);
     expect(history.eventCount).toBe(19);
-    expect(faultsOf(readText(deed('constructor'), optional))).toEqual([expect.stringMatching(/^#1 constructor 0/)]);
+    const odd = readText(`${deed('constructor')}{:process 0, :type :invoke, :f :read}`, optional);
+    expect(faultsOf(odd)).toEqual([expect.stringMatching(/^#1 constructor 0/)]);
   });
 });
 
