@@ -63,7 +63,7 @@ function check(history: History): CheckResult {
     else if (statement !== null) statements.push(statement);
   }
   const [first = null, last = null] = [statements[0], statements.at(-1)];
-  const right = beginsEmpty ? null : firstRight(statements, transfers);
+  const right = beginsEmpty ? null : firstRight(statements, history);
   const isWrong = ({ total }: Statement): boolean => total !== (right?.total ?? 0);
   const finalIds = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ id }) => id));
   const finals = statements.filter(({ read }) => finalIds.has(read.id));
@@ -93,8 +93,10 @@ function check(history: History): CheckResult {
 }
 
 /** The first read with the total that counts as right. A read that no transfer can have torn outweighs any number of others. */
-function firstRight(statements: readonly Statement[], transfers: readonly Operation[]): Statement | null {
-  const undisturbed = statements.filter(({ read }) => read.return < (transfers[0]?.call ?? Infinity));
+function firstRight(statements: readonly Statement[], { operations }: History): Statement | null {
+  // A transfer that fails may leave a trace as well.
+  const begin = [...operations].find(({ f }) => f === 'transfer')?.call ?? Infinity;
+  const undisturbed = statements.filter(({ read }) => read.return < begin);
   const byTotal = groupBy(undisturbed.length > 0 ? undisturbed : statements, ({ total }) => total);
   return [...byTotal.values()].toSorted((one, other) => other.length - one.length)[0]?.[0] ?? null;
 }

@@ -142,6 +142,7 @@ test.each([
   ['ok [0,1,5]; n1 [45,50]; n1 [45,55]; n1 [45,55]', 'n1 (#1)'],
   ['ok [0,1,5]; n1 [45,55]; n1 [45,50]', 'n1 (#2)'],
   ['n1 [50,50]; ok [0,1,5]; n1 [45,50]; n1 [45,50]', 'n1 (#2), n1 (#3)'],
+  ['n1 [50,50]; fail [0,1,5]; n1 [45,50]; n1 [45,50]', 'n1 (#2), n1 (#3)'],
 ])('the right total is that from before the transfers, or else that of most reads: %s', (steps, blamed) => {
   const seen = bankOf(steps).foreign();
   expect(
