@@ -5,7 +5,7 @@
  * without final reads, if another entry has taken its place in a list, or a queue went on without it. Anything else can be either.
  */
 import { groupBy } from '../base/group-by.ts';
-import { enumerate, showValue } from '../base/text.ts';
+import { countOf, enumerate, showValue } from '../base/text.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
 import { atNode, showKey } from '../checker/findings/words.ts';
 import type { History } from '../history/history.ts';
@@ -14,7 +14,7 @@ import { sameValue, valueKey } from '../model/value.ts';
 import { causesOf } from './causes.ts';
 import type { FoundCase, Refusal } from './finding.ts';
 import { rivalLeaders } from './leaders.ts';
-import { adding, holder, isAnswer, isEmpty, isWrite, type Step, stepsOf, stepsOn } from './steps.ts';
+import { adding, holder, isAnswer, isEmpty, isWrite, type Step, stepsOf, stepsOn, taking } from './steps.ts';
 import { at, duringFault, faultAfter, node, notFoundLater } from './words.ts';
 
 /** Of the stale read that an anomaly cites: why something may be lost all the same. Nothing if it was only late. */
@@ -30,15 +30,33 @@ export function doubtsAbout(history: History, operations: readonly Operation[], 
     isFoundLater(history, change, cited),
   );
   if (!late) return [cited.some(({ f }) => f === 'remove') ? notFoundLater('the removal') : notFoundLater()];
-  const steps = stepsOn(history, late);
-  const last = plainReads(steps).at(-1);
-  const latest = last ? plainReads(steps).filter(({ operation }) => operation.return > last.operation.call) : [];
-  const [missing] = last && onlyGrows(steps) ? lackedBy(latest, last.f === 'read' ? [...steps, ...first] : steps) : [];
-  if (!last || !missing) return [];
+  const missing = missingInTheEnd(stepsOn(history, late), first);
+  return missing ? [missing, notFoundLater('that')] : [];
+}
+
+/** What the last read lacks although nothing removes it, in a sentence. `first`: what was there at first. */
+function missingInTheEnd(steps: readonly Step[], first: readonly Step[]): string | null {
+  const reads = plainReads(steps);
+  const last = reads.at(-1);
+  if (!last) return null;
+  const { id, call } = last.operation;
+  if (taking.has(last.f)) {
+    const put = first.length + steps.filter(step => isAcknowledged(step, call)).length;
+    const taken = steps.filter(step => taking.has(step.f) && (!isAnswer(step) || (step.value ?? null) !== null)).length;
+    if ((last.value ?? null) !== null || put <= taken) return null;
+    return `The last ${last.f} (#${id}) found nothing, although of ${countOf(put, 'item')} at most ${taken} ever came out.`;
+  }
+  if (steps.some(step => isWrite(step) && !adding.has(step.f))) return null;
+  const removed = new Set(steps.flatMap(({ f, value }) => (f === 'remove' ? [valueKey(value)] : [])));
+  const latest = reads.filter(({ operation }) => operation.return > call);
+  const missing = lackedBy(latest, last.f === 'read' ? [...steps, ...first] : steps).find(
+    ({ value }) => !removed.has(valueKey(value)),
+  );
+  if (!missing) return null;
   const what = first.includes(missing)
     ? `${showValue(missing.value)}, which was there at first`
     : `${missing.f} ${showValue(missing.value)} (#${missing.operation.id}), which had been acknowledged`;
-  return [`The last read (#${last.operation.id}) lacks ${what}.`, notFoundLater('that')];
+  return `The last read (#${id}) lacks ${what}.`;
 }
 
 /** Whether a cited answer lacked this write or removal, a later one has it, and nothing had done the same again. */
@@ -72,17 +90,21 @@ function shows(step: Step, change: Step): boolean | null {
   return f === 'contains' && outcome === 'ok' && sameValue(input, change.value) ? output === isAdded : null;
 }
 
-/** For each key, the first acknowledged write that is gone. */
+/** For each key that was refuted, the first acknowledged write that is gone. */
 export function lostWrites(history: History, { checker, refuted }: Refusal): readonly FoundCase[] {
   const holds = refuted?.holds ?? 'other';
   if (checker !== 'isolation' && (holds === 'value' || holds === 'other')) return [];
   const answers = lastAnswers(history, last => last.node !== null).flatMap(stepsOf);
   const finals = groupBy(answers.filter(isAnswer), ({ key }) => key);
   const steps = Array.from(history.operations, stepsOf).flat();
+  const keys = refuted && new Set(refuted.keys);
   return [...groupBy(steps, ({ key }) => key)].flatMap(([key, own]) => {
     const ends = finals.size === 0 ? null : (finals.get(key) ?? []);
+    // Without final reads, only real time shows that an item was overtaken.
+    if (keys?.has(key) === false || (holds === 'items' && !ends && checker === 'sequential')) return [];
     if (ends && history.header.nodes.some(name => ends.every(({ operation }) => operation.node !== name))) return [];
-    const loss = holds === 'items' ? neverTaken(own, ends) : ends ? goneInTheEnd(own, ends) : displaced(own);
+    const loss =
+      holds === 'items' ? neverTaken(own, ends, refuted?.initial) : ends ? goneInTheEnd(own, ends) : displaced(own);
     return loss ? [lostCase(history, loss)] : [];
   });
 }
@@ -144,12 +166,13 @@ function displaced(steps: readonly Step[]): Loss | null {
  * An item that never came out although nothing was left in the end, and that removals of unknown outcome are too few to have taken.
  * Without final reads, a queue must also have given out an item that went in later: no lag leads to that.
  */
-function neverTaken(steps: readonly Step[], finals: readonly Step[] | null): Loss | null {
+function neverTaken(steps: readonly Step[], finals: readonly Step[] | null, initial: unknown): Loss | null {
   const ends = finals ?? lastReads(steps);
   if (ends.length === 0 || ends.some(({ value }) => (value ?? null) !== null)) return null;
   const taken = new Set(steps.filter(isAnswer).map(({ value }) => valueKey(value)));
   const sources = groupBy(steps.filter(isWrite), ({ value }) => valueKey(value));
-  const newest = [...sources].findLast(([item]) => taken.has(item))?.[1][0]?.operation.call ?? -1;
+  const atFirst = new Set(Array.isArray(initial) ? initial.map(valueKey) : []);
+  const newest = [...sources].findLast(([item]) => taken.has(item) && !atFirst.has(item))?.[1][0]?.operation.call ?? -1;
   const gone = lackedBy(ends, steps).filter(
     ({ f, value, operation }) =>
       !taken.has(valueKey(value)) && (finals !== null || (f === 'enqueue' && operation.return < newest)),
@@ -187,9 +210,11 @@ function lastReads(steps: readonly Step[]): readonly Step[] {
 function lackedBy(reads: readonly Step[], steps: readonly Step[]): readonly Step[] {
   const holders = reads.map(holder);
   const asking = Math.min(...reads.map(({ operation }) => operation.call));
-  return steps
-    .filter(step => isWrite(step) && step.operation.outcome === 'ok' && step.operation.return < asking)
-    .filter(write => !holders.some(holds => holds(write)));
+  return steps.filter(step => isAcknowledged(step, asking) && !holders.some(holds => holds(step)));
+}
+
+function isAcknowledged(step: Step, before: number): boolean {
+  return isWrite(step) && step.operation.outcome === 'ok' && step.operation.return < before;
 }
 
 function lostCase(

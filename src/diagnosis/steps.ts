@@ -18,7 +18,8 @@ export interface Step {
   readonly value: unknown;
 }
 
-const reading = new Set(['r', 'read', 'get', 'dequeue', 'pop', 'take']);
+export const taking = new Set(['dequeue', 'pop', 'take']);
+const reading = new Set([...taking, 'r', 'read', 'get']);
 export const adding = new Set(['add', 'append']);
 const writing = new Set([...adding, 'w', 'write', 'cas', 'put', 'enqueue', 'push']);
 

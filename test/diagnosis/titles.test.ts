@@ -14,16 +14,14 @@ const order = 'Wrong order';
 const phantom = 'A read returned something that nobody had written';
 
 /** `steps`: `request -> answer` on key x, each by a new process, or events of p0; between them `;`. No client has a node. */
-function worst(model: string | Model, steps: string, initial?: unknown) {
+function worst(model: string | Model, steps: string, initial?: unknown, level = 'linearizable') {
   const events = steps.split('; ').map((step, at) => {
     if (step.startsWith('p0')) return step;
     const [, f, input = '', answer = f === 'txn' ? input : ''] = /^(\w+)(?: ([^- ]+))?(?: -> (.*))?$/.exec(step) ?? [];
     return `p${at + 1} invoke ${f} x ${input}\np${at + 1} ok ${answer}`;
   });
   const seen = history(events.join('\n'), { nodes: [] });
-  const [finding] = diagnose(seen, [
-    consistent(['linearizable'], { model, initial }).check(seen, defaultBudget),
-  ]).findings;
+  const [finding] = diagnose(seen, [consistent([level], { model, initial }).check(seen, defaultBudget)]).findings;
   return { title: finding?.title, sentences: finding?.cases[0].sentences };
 }
 
@@ -82,6 +80,11 @@ test('of an element that is still there, it is the removal that may be lost', ()
 test.each([
   ['cas-register', 'write 1; p0 invoke cas x [1,2]; p0 fail; read -> 2', 'Its cas (#1) had failed.'],
   ['kv', 'put "ab"; p0 invoke put x "ba"; p0 fail; get -> "ba"', 'put "ba" (#1, by process 0) failed.'],
+  [
+    'kv',
+    'p0 invoke append x "12"; p0 fail; p0 invoke append x "34"; p0 fail; p0 invoke append x "1"; p0 fail; get -> "1234"',
+    'append "12" (#0, by process 0) failed.',
+  ],
   ['kv', 'put "a"; p0 invoke append x "b"; p0 fail; get -> "ab"', 'append "b" (#1, by process 0) failed.'],
   ['kv', 'put "ab"; append "c"; p0 invoke put x "ba"; p0 fail; get -> "ba"', 'put "ba" (#2, by process 0) failed.'],
   [
@@ -164,6 +167,12 @@ test.each([
   ['set', [8, 9], 'read -> []; read -> [8]', unclear],
   ['set', [8, 9], 'add 1; read -> [8,9]; read -> [9,1]', unclear],
   ['set', [8, 9], 'remove 8; read -> [9]; read -> [8,9]', unclear],
+  ['set', [], 'add 1; add 2; read -> [1]; read -> [1,2]; remove 9; read -> []', unclear],
+  ['set', [], 'add 1; add 2; read -> [1]; read -> [1,2]; remove 2; read -> [1]', stale],
+  ['queue', [], 'enqueue 1; enqueue 2; dequeue -> null; dequeue -> 1; dequeue -> null', unclear],
+  ['queue', [], 'enqueue 1; dequeue -> null; dequeue -> 1; dequeue -> null', stale],
+  ['bag', [7, 8], 'take -> null; take -> 7; take -> null', unclear],
+  ['queue', [5], 'enqueue 1; enqueue 5; dequeue -> 5; dequeue -> null', unclear],
   ['stack', [8, 9], 'pop -> 8', order],
   ['stack', [9], 'push 1; pop -> 9', order],
   ['bag', [8, 9], 'p0 invoke take x; p0 info; take -> null; take -> 9', stale],
@@ -176,6 +185,12 @@ test('an element that was there at first and never came back is named, although 
   expect(worst('set', 'read -> []; read -> [8]', [8, 9]).sentences).toContain(
     'The last read (#1) lacks 9, which was there at first.',
   );
+});
+
+test('without real time, an item that a later one has overtaken is not called lost, nor is a key that passes', () => {
+  const overtaken = 'enqueue 1; enqueue 2; p0 invoke dequeue x; p0 ok 2; p0 invoke dequeue x; p0 ok null';
+  const wrong = 'p0 invoke enqueue y 7; p0 ok; p0 invoke dequeue y; p0 ok null';
+  expect(worst('queue', `${overtaken}; ${wrong}`, undefined, 'sequential').title).toBe('Wrong answers');
 });
 
 test('a write that is read later is never the one that is called lost', () => {

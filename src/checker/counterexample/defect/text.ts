@@ -37,7 +37,7 @@ function spells({ late, initial = '' }: Question, writes: readonly Operation[]):
   return ends.has(text.length);
 }
 
-/** The failed writes that would make the text that was read: each alone, or else only together. */
+/** The failed writes that would make the text that was read: each alone, or else those without which the others do not. */
 function failedSources(question: Question, written: readonly Operation[]): readonly Operation[] {
   const { late, part } = question;
   const failed = part.filter(
@@ -48,7 +48,10 @@ function failedSources(question: Question, written: readonly Operation[]): reado
       String(late.output).includes(String(one.input)),
   );
   const alone = failed.slice(-fewCited).filter(one => spells(question, [...written, one]));
-  return alone.length > 0 || !spells(question, [...written, ...failed]) ? alone : failed;
+  if (alone.length > 0 || !spells(question, [...written, ...failed])) return alone;
+  return failed
+    .slice(-fewCited)
+    .filter(one => !spells(question, [...written, ...failed.filter(other => other !== one)]));
 }
 
 function neverMade(question: Question, written: readonly Operation[]): Defect | null {
