@@ -110,8 +110,9 @@ export class ForeignOperations {
     if (date !== null) this.clock ??= { origin: date, nanos: 1 };
     // EDN keeps a number with many digits as text.
     const time = date ?? (typeof raw.time === 'string' && raw.time !== '' ? Number(raw.time) : raw.time);
-    if (!isTimed) raw.time = this.lines;
-    else if (Number.isFinite(time)) raw.time = this.inOrder(time as number);
+    if (isTimed && !Number.isFinite(time))
+      throw badTime('must be a number, or a date such as 2026-01-31T10:00:00.123Z');
+    raw.time = isTimed ? this.inOrder(time as number) : this.lines;
     if (!isIndexed) raw.index = this.lines;
     this.lines++;
     this.lineNumbers.add(Number(raw.index), raw.line);
@@ -121,6 +122,7 @@ export class ForeignOperations {
   private inOrder(given: number): number {
     this.clock ??= clockOf(given);
     const time = (given - this.clock.origin) * this.clock.nanos;
+    if (time > Number.MAX_SAFE_INTEGER) throw badTime('is more than 104 days after the beginning');
     if (time < this.latest) this.stepsBack++;
     else this.latest = time;
     return this.latest;
@@ -218,6 +220,10 @@ function clockOf(first: number): { readonly origin: number; readonly nanos: numb
   const units = Number.isInteger(first) ? [1e6, 1e3] : [1e9, 1e6, 1e3];
   const nanos = units.find(unit => first * unit > 1.4e18 && first * unit < 4e18) ?? 1;
   return { origin: first < 0 || first * nanos > 1e12 ? first : 0, nanos };
+}
+
+function badTime(why: string): Malformed {
+  return new Malformed(`"time" ${why}`, { key: 'time', hint: 'it is only for figures: leave it out of every line' });
 }
 
 function notOnEvery(key: 'time' | 'index', isNew: boolean): Malformed {

@@ -67,7 +67,8 @@ describe('the history of another tool', () => {
     for (const times of twoSeconds) expect(readText(timed(...times), optional).duration).toBe(2e9);
     expect(readText('{:process 0 :type :invoke :f :read :time 1700000000000000001}', optional).duration).toBe(0);
     for (const time of ['1e400', '"10:00:00"'])
-      expect(() => readText(timed('1', time), optional)).toThrow('a number of nanoseconds');
+      expect(() => readText(timed('1', time), optional)).toThrow('"time" must be a number, or a date');
+    expect(() => readText(timed('"2026-01-31T10:00Z"', '"2026-06-30T10:00Z"'), optional)).toThrow('more than 104 days');
   });
 
   test('may have a key on some lines only; then the reader says that those without are judged by themselves', () => {

@@ -187,7 +187,7 @@ describe('a damaged file in EDN', () => {
         "history:1:44 (key key): "key" must be a string, a number or null",
         "history:1:14: the member "process" is a duplicate",
         "history:1:14: not EDN: "type" has no value in its map",
-        "history:1:45 (key time): "time" must be a number of nanoseconds from 0",
+        "history:1:45 (key time): "time" must be a number, or a date such as 2026-01-31T10:00:00.123Z (it is only for figures: leave it out of every line)",
         "history:1:48 (key time): "time" is missing, but is on the lines before (it must be on every line or on none)",
         "history:2:46 (key index): index 5 comes after 5 (events must come in the order in which they happened)",
         "history:1:41: expected an operation like {:process 0, :type :invoke, ...}, but found "5"",

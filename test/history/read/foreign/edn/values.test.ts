@@ -66,7 +66,7 @@ describe('a value in EDN', () => {
   });
 
   test('may have a member called __proto__, and no character called constructor', () => {
-    expect(() => read('\\constructor')).toThrow('not EDN');
+    for (const name of ['constructor', '\n']) expect(() => read(`\\${name}`)).toThrow('not EDN');
     expect(Object.entries(read('{"__proto__" 1}') as object)).toEqual([['__proto__', 1]]);
   });
 
