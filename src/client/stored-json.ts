@@ -1,7 +1,13 @@
-/** A value that a store keeps as JSON text. Text that is not JSON was not written by us: it is returned as it is, so that a checker sees it. */
+import { jsonHindrance } from '../history/json/storable.ts';
+
+/**
+ * A value that a store keeps as the text of `JSON.stringify`. Any other text, even `1.0`, was not written by us: it is returned as it is,
+ * so that a checker sees it.
+ */
 export function parsed(text: string): unknown {
   try {
-    return JSON.parse(text) as unknown;
+    const value: unknown = JSON.parse(text);
+    return jsonHindrance(value, '') === null && JSON.stringify(value) === text ? value : text;
   } catch {
     return text;
   }

@@ -81,7 +81,9 @@ async function lookUp(connection: NatsConnection, subject: string): Promise<Held
   try {
     const { message } = await ask(connection, `STREAM.MSG.GET.${streams['lin-kv'].name}`, { last_by_subj: subject });
     if (!isJsonObject(message)) throw new Error('the answer contains no message');
-    const text = Buffer.from(String(message['data']), 'base64').toString();
+    // An empty message has no data.
+    const { data } = message;
+    const text = typeof data === 'string' ? Buffer.from(data, 'base64').toString() : '';
     return { value: parsed(text), sequence: Number(message['seq']) };
   } catch (error) {
     if (hasCode(error, noMessageFound)) return { value: null, sequence: 0 };

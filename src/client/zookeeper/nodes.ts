@@ -4,6 +4,7 @@
  *
  * Names are escaped as in a URL, because they must not contain a slash.
  */
+import { unescape } from 'node:querystring';
 import type { Key } from '../../base/names.ts';
 import { parsed } from '../stored-json.ts';
 
@@ -28,7 +29,5 @@ export function elementsIn(names: readonly string[]): readonly unknown[] {
 }
 
 function decoded(names: readonly string[], prefix: string): unknown[] {
-  return names
-    .filter(name => name.startsWith(prefix))
-    .map(name => parsed(decodeURIComponent(name.slice(prefix.length))));
+  return names.filter(name => name.startsWith(prefix)).map(name => parsed(unescape(name.slice(prefix.length))));
 }

@@ -5,6 +5,7 @@
  * Compare-and-set refuses the list if somebody else has written in between. A plain write overwrites what the other has added, and an
  * acknowledged element is lost. So a store fails unless it offers compare-and-set and keeps its promise.
  */
+import { showValue } from '../../base/text.ts';
 import type { Invocation } from '../../history/event.ts';
 import { elementAccounts } from '../accounts.ts';
 import type { CarryOut, Workload } from '../workload.ts';
@@ -30,8 +31,9 @@ function byWriting(writeBack: (held: unknown, list: readonly unknown[]) => Invoc
     const { value: held = null, ...read } = await ask({ f: 'read', key, value: null });
     // Nothing has been written yet.
     if (read.type !== 'ok') return { ...read, type: 'fail' };
-    const list = (held ?? []) as readonly unknown[];
+    const list = held ?? [];
     if (f === 'read') return { ...read, value: list };
-    return await ask(writeBack(held, [...list, element]));
+    if (!Array.isArray(list)) return { type: 'fail', error: `the list is ${showValue(list)}` };
+    return await ask(writeBack(held, [...(list as readonly unknown[]), element]));
   };
 }

@@ -31,8 +31,9 @@ async function byComparing({ f }: Invocation, ask: Parameters<CarryOut>[1]): Pro
   const { value: held = null, ...read } = await ask({ f: 'read', key, value: null });
   // Nothing has been written yet.
   if (read.type !== 'ok') return { ...read, type: 'fail' };
-  const number = Number(held ?? 0);
-  if (f === 'read') return { ...read, value: number };
+  const number = held ?? 0;
+  // The checker must see a damaged value.
+  if (f === 'read' || typeof number !== 'number') return { ...read, value: number };
   const written = await ask({ f: 'cas', key, value: [held, number + 1] });
   return written.type === 'ok' ? { ...written, value: number + 1 } : written;
 }

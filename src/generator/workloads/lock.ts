@@ -61,7 +61,9 @@ async function byParity({ f, key, value: token }: Invocation, ask: Ask): Promise
   if (f === 'release') return await ask({ f: 'cas', key, value: [token, Number(token) + 1] });
   const { value: held = null, ...read } = await ask({ f: 'read', key, value: null });
   if (read.type !== 'ok') return { ...read, type: 'fail' };
-  const number = Number(held ?? 0);
+  const number = held ?? 0;
+  // The checker must see a damaged value.
+  if (typeof number !== 'number') return { ...read, value: number };
   if (number % 2 === 1) return { type: 'fail', value: 'refused', error: 'another client holds the lock' };
   const taken = await ask({ f: 'cas', key, value: [held, number + 1] });
   return taken.type === 'ok' ? { ...taken, value: number + 1 } : taken;

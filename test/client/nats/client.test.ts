@@ -48,6 +48,7 @@ describe('an operation', () => {
   test.each([
     [read, [stored(5)], 'ok 5'],
     [read, [stored('é\r\n')], 'ok "é\\r\\n"'],
+    [read, ['{"message":{"seq":7}}'], 'ok ""'],
     [read, [refused(10_037)], 'ok null'],
     [read, [noResponders], 'fail: no responders: nobody has received the request'],
     [read, [{ raw: 'close' }], 'fail: closed by the server (EOF)'],

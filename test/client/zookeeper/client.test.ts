@@ -123,7 +123,7 @@ describe('an operation on a set', () => {
   });
 
   test('an element that is not JSON is returned as it is', async () => {
-    expect((await ask(readAll, [children('element-x')], { workload })).outcome).toBe('ok ["x"]');
+    expect((await ask(readAll, [children('element-x', 'element-1%2')], { workload })).outcome).toBe('ok ["x","1%2"]');
   });
 
   test('reads only the nodes of its elements', async () => {

@@ -25,6 +25,7 @@ describe('cas-counter', () => {
 
   test.each<[string, readonly Completion[], Completion, unknown]>([
     ['the first one', [holds(null), ok], holds(1), [[0, [null, 1]]]],
+    ['the value is damaged', [holds('139.')], holds('139.'), []],
     ['a later one', [holds(7), ok], holds(8), [[0, [7, 8]]]],
     ['somebody was faster', [holds(7), refused], refused, [[0, [7, 8]]]],
     ['nobody knows', [holds(7), unknown], unknown, [[0, [7, 8]]]],
@@ -44,6 +45,7 @@ describe('lock', () => {
 
   test.each<[string, readonly Completion[], Completion, unknown]>([
     ['nobody has had it', [holds(null), ok], holds(1), [[3, [null, 1]]]],
+    ['the value is damaged', [holds('2.')], holds('2.'), []],
     ['it was released', [holds(2), ok], holds(3), [[3, [2, 3]]]],
     ['it is held', [holds(3)], { type: 'fail', value: 'refused', error: 'another client holds the lock' }, []],
     ['somebody was faster', [holds(2), refused], refused, [[3, [2, 3]]]],

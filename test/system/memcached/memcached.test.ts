@@ -48,10 +48,10 @@ describe('an operation', () => {
     expect(server.heard).toEqual(['version', ...heard].map(request => `1 ${request}`));
   });
 
-  test('says so when the value is not JSON', async () => {
+  test('returns a value that is not JSON as it is', async () => {
     const { client } = await served(found('x'), found('x'));
-    expect(await outcome(client, read)).toMatch(/^fail: .* is not valid JSON$/);
-    expect(await outcome(client, cas)).toMatch(/^info: .* is not valid JSON$/);
+    expect(await outcome(client, read)).toBe('ok "x"');
+    expect(await outcome(client, cas)).toContain('the value is "x"');
   });
 
   test('that compares shows the value when it is another', async () => {
