@@ -4,16 +4,7 @@
  */
 import type { OrdealError } from '../../base/errors.ts';
 import { dangerOf } from '../../runtime/docker/container/copies.ts';
-import {
-  elementsOf,
-  type Field,
-  invalidAt,
-  invalidKey,
-  invalidValue,
-  type Members,
-  someTextOf,
-  textOf,
-} from '../yaml/field.ts';
+import { elementsOf, type Field, invalidAt, invalidKey, invalidValue, type Members, textOf } from '../yaml/field.ts';
 import { type DeclaredNetworks, networksOf } from './networks.ts';
 import { type Mount, mountText } from './volumes.ts';
 
@@ -51,7 +42,10 @@ export function allCapabilities(field: Field | undefined): OrdealError | null {
 
 /** The error about a name that Docker would refuse, such as `store:` or `/store`. The finer rules are left to the engine. */
 export function invalidImage(field: Field | undefined): OrdealError | null {
-  if (!field || /^(\w[\w.-]*|\[[\da-f:]+\])([/:@]\w[\w.-]*)*$/i.test(someTextOf(field))) return null;
-  const hint = 'write NAME or NAME:TAG; only a compose file has variables here, and one that is not set is empty text';
+  if (!field) return null;
+  const name = textOf(field).trim();
+  const hasCapitals = /(^|\/)[^/:@[]*[A-Z][^/]*$/.test(name);
+  if (/^(\w[\w.-]*|\[[\da-f:]+\])([/:@]\w[\w.-]*)*$/i.test(name) && !hasCapitals) return null;
+  const hint = 'write name or name:TAG; only a compose file has variables here, and one that is not set is empty text';
   return invalidValue(field, `${JSON.stringify(field.value)} is not the name of an image`, hint);
 }

@@ -112,7 +112,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
   const granted = grantedFiles(present, context);
   refuseUndeclared(present.get('networks'), context.networks);
   // Other containers find this one by these names as well.
-  const names = [present.get('container_name'), present.get('hostname')].flatMap(named => named ?? []).map(someTextOf);
+  const names = ['container_name', 'hostname'].flatMap(key => optional(present, key, textOf) || []);
   const aliases = [...new Set([...names, ...namesOf(present.get('networks'))])].filter(
     name => name !== context.service,
   );
@@ -202,13 +202,13 @@ export function containerOf(
       entrypoint: optional(members, 'entrypoint', wordsOf),
       command: optional(members, 'command', wordsOf),
       environment: Object.keys(environment).length > 0 ? environment : undefined,
-      user: optional(members, 'user', someTextOf),
-      workingDirectory: optional(members, 'working_dir', someTextOf),
+      user: optional(members, 'user', textOf) || undefined,
+      workingDirectory: optional(members, 'working_dir', textOf) || undefined,
       init: optional(members, 'init', booleanOf),
       capAdd: optional(members, 'cap_add', capabilitiesOf),
       tmpfs: Object.keys(allTmpfs).length > 0 ? allTmpfs : undefined,
       ulimits: optional(members, 'ulimits', ulimitsOf),
-      hostname: optional(members, 'hostname', someTextOf),
+      hostname: optional(members, 'hostname', textOf) || undefined,
     }),
   };
   return { container, mounts, ports: portsOf(members) };
@@ -218,7 +218,7 @@ function imageOf(members: Members, owner: Field, context: ImageContext): ImageSp
   const build = members.get('build');
   const image = members.get('image');
   if (build) return { name: context.imageName, build: buildOf(build, context) };
-  if (image) return { name: someTextOf(image) };
+  if (image) return { name: textOf(image).trim() };
   throw invalidValue(owner, 'has neither image nor build', 'image: NAME, or build: FOLDER');
 }
 

@@ -1,6 +1,7 @@
 /**
  * Variables in a compose file: `$NAME`, `${NAME}`, `${NAME:-default}` (also when empty), `${NAME-default}` (when not
- * set), `${NAME:?message}`, `${NAME?message}`, and `$$` for a dollar sign. Defaults and messages may contain variables.
+ * set), and likewise `${NAME:?message}` and `${NAME:+instead}`. These texts may contain variables. `$$` is a dollar sign, and so is a `$`
+ * that begins no variable.
  *
  * How it can mislead: as in Docker Compose, a variable that is not set is replaced by empty text.
  */
@@ -19,40 +20,43 @@ export class VariableError extends Error {
   }
 }
 
-const forms = 'write ${NAME}, ${NAME:-default}, ${NAME-default}, ${NAME:?message}, ${NAME?message}, or $$ for a dollar';
+const forms = 'write ${NAME}, ${NAME:-default}, ${NAME:?message}, ${NAME:+instead}, or $$ for a dollar';
 
 /** `required`: a variable without a default must be set. Throws `VariableError`. */
 export function interpolate(text: string, lookup: Lookup, { required = false } = {}): string {
   let result = '';
   let from = 0;
   for (let at = text.indexOf('$'); at >= 0; at = text.indexOf('$', from)) {
-    const plain = /^(?:\$|[A-Za-z_]\w*)/.exec(text.slice(at + 1))?.[0];
-    const end = text[at + 1] === '{' ? closing(text, at + 1) : at + (plain?.length ?? 0);
-    if (end <= at) throw new VariableError(`${JSON.stringify(text)} has a $ without a variable`, forms);
+    const isBraced = text[at + 1] === '{';
+    const plain = /^(?:\$|[A-Za-z_]\w*)/.exec(text.slice(at + 1))?.[0] ?? '';
+    const end = isBraced ? closing(text, at + 1) : at + plain.length;
+    if (end < at) throw new VariableError(`${JSON.stringify(text)} has a \${ that is not closed`, forms);
+    const isSign = !isBraced && (plain === '' || plain === '$');
     result += text.slice(from, at);
-    result += plain === '$' ? plain : expand(plain ?? text.slice(at + 2, end), lookup, required);
+    result += isSign ? '$' : expand(isBraced ? text.slice(at + 2, end) : plain, lookup, required);
     from = end + 1;
   }
   return result + text.slice(from);
 }
 
-/** The position of the brace that closes the one at `open`; -1 when there is none. */
+/** The position of the brace that closes the one at `open`, or else of the last one in the text. */
 function closing(text: string, open: number): number {
   let depth = 0;
   for (let index = open; index < text.length; index++) {
-    if (text[index] === '{' && (index === open || text[index - 1] === '$')) depth++;
+    if (text[index] === '{') depth++;
     else if (text[index] === '}' && --depth === 0) return index;
   }
-  return -1;
+  return text.lastIndexOf('}');
 }
 
 /** Expands the text between the braces. */
 function expand(inner: string, lookup: Lookup, required: boolean): string {
-  const match = /^([A-Za-z_]\w*)(?:(:?[-?])([\s\S]*))?$/.exec(inner);
+  const match = /^([A-Za-z_]\w*)(?:(:?[-?+])([\s\S]*))?$/.exec(inner);
   if (!match) throw new VariableError(`\${${inner}} is not a valid variable`, forms);
   const [, name = '', operator = '', rest = ''] = match;
   const value = lookup(name);
   const missing = value === undefined || (operator.startsWith(':') && value === '');
+  if (operator.endsWith('+')) return missing ? '' : interpolate(rest, lookup, { required });
   if (!missing) return value;
   if (operator.endsWith('-')) return interpolate(rest, lookup, { required });
   if (!operator.endsWith('?') && !required) return '';

@@ -313,7 +313,7 @@ services:
       'services: {s: {image: "${A:?is needed}"}}',
       'the variable A is not set: is needed at docker-compose.yml:1:23 (key services.s.image); set A',
     ],
-    ['services: {s: {image: "${A:+b}"}}', '${A:+b} is not a valid variable at docker-compose.yml:1:23'],
+    ['services: {s: {image: "${A:=b}"}}', '${A:=b} is not a valid variable at docker-compose.yml:1:23'],
     [
       'services: {s: {image: a, ports: [http]}}',
       'ports: "http" is not a port at docker-compose.yml:1:34 (key services.s.ports[0])',
@@ -439,11 +439,14 @@ describe('variables', () => {
     ['${SET:?no}${EMPTY?no}', 'x'],
     ['${GONE}', ''],
     ['${GONE:-{"a": 1}', '{"a": 1'],
+    ['${SET:-{"a": 1}} ${GONE:-{"a": 1}}', 'x {"a": 1}'],
+    ['${SET:+a}${SET+b}${EMPTY:+c}${EMPTY+d}${GONE:+e}${GONE+f}', 'abd'],
+    ['$(hostname) $1 $.value ^ok$', '$(hostname) $1 $.value ^ok$'],
   ])('%s', (text, expected) => {
     expect(interpolate(text, lookup)).toBe(expected);
   });
 
-  test.each(['${EMPTY:?must be set to $SET}', '${GONE?}', '$', '$1', '${', '${SET', '${1}'])('%s is refused', text => {
+  test.each(['${EMPTY:?must be set to $SET}', '${GONE?}', '${', '${SET', '${1}'])('%s is refused', text => {
     expect(() => interpolate(text, lookup)).toThrow(VariableError);
   });
 });
@@ -466,7 +469,7 @@ describe('files of variables', () => {
   test('refuse any other line, with its number and without its text, which may be secret', () => {
     expect(() => entries('A=1\nhunter 2\n')).toThrow(/^line 2 is not NAME=value$/);
     const message = /^line 1: the value of A has a variable that is malformed or missing$/;
-    expect(() => entries('A=hunter$2')).toThrow(message);
+    expect(() => entries('A=hunter${2')).toThrow(message);
   });
 });
 
@@ -476,6 +479,8 @@ describe('the name of an image', () => {
   test.each([
     ['store:${TAG}', 'store:'],
     ['${REGISTRY}/store', '/store'],
+    ['${IMAGE}', ''],
+    ['${REGISTRY}Store', 'Store'],
     ['store:${TAG}-alpine', 'store:-alpine'],
   ])('%s is refused when its variable is not set', (written, name) => {
     expect(complaint(() => startWith(`image: "${written}"`))).toMatch(
@@ -489,6 +494,8 @@ describe('the name of an image', () => {
     'image: "[::1]:5000/store"',
     'image: "store:${TAG}", profiles: [tools]',
     'image: "store:${TAG}", build: .',
+    'image: "${IMAGE}", profiles: [tools]',
+    'image: a, user: "${WHO}", hostname: "", working_dir: ""',
   ])('is accepted if it is valid, or not needed: %s', other => {
     expect(() => startWith(other)).not.toThrow();
   });
