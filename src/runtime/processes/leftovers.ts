@@ -5,8 +5,9 @@
  * known to be dead. It also carries the mark of its reaper, by which that finds the daemons of its own cluster. Other processes are
  * never touched.
  *
- * How it can mislead: only Linux shows the environment of processes; elsewhere nothing is found. Nodes in a container end with
- * it, and are left alone until then, because nobody outside can tell whether their harness lives.
+ * How it can mislead: only Linux shows the environment of processes; elsewhere nothing is found, nor is a process that has written
+ * its title over it. Nodes in a container end with it, and are left alone until then, because nobody outside can tell whether their
+ * harness lives.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { ownerState } from './owner.ts';

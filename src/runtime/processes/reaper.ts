@@ -15,6 +15,7 @@ import { endLeftovers, findLeftovers } from './leftovers.ts';
 import { ownerOf } from './owner.ts';
 import { signalGroup, startTime } from './process-group.ts';
 
+const mostRounds = 10;
 const watched = new Map<number, string>();
 let rest = '';
 
@@ -39,5 +40,10 @@ async function endAll(): Promise<void> {
     const reused = started !== '' && current !== '' && current !== started;
     if (!reused) signalGroup(pid, 'SIGKILL');
   }
-  endLeftovers((await findLeftovers(ownerOf(process.pid))) ?? []);
+  // A daemon may start another process just before it is killed.
+  for (let round = 0; round < mostRounds; round++) {
+    const left = await findLeftovers(ownerOf(process.pid));
+    if (!left?.length) return;
+    endLeftovers(left);
+  }
 }
