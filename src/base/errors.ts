@@ -72,6 +72,12 @@ export function withHintInMessage(error: unknown): unknown {
   return error.with({ message: `${error.message}\n\n${error.hint}`, hint: null });
 }
 
+/** Throws the error again. The notes may explain it, so they come first in its hint. */
+export function throwWithNotes(notes: readonly string[], error: unknown): never {
+  if (!(error instanceof OrdealError) || notes.length === 0) throw error;
+  throw error.with({ hint: [...notes, ...(error.hint ? [error.hint] : [])].join('; ') });
+}
+
 /** `file:line:column (key a.b)`, without the parts that are unknown. */
 export function formatPlace(place: Place): string {
   const position = [place.file, place.line, place.column].filter(part => part !== undefined).join(':');

@@ -5,6 +5,7 @@
  * A run records and never judges. However it ends (in time, by an error, by Ctrl-C, because a node died), the same steps
  * follow: heal, stop the nodes, close the history. Nothing waits without a deadline.
  */
+import { throwWithNotes } from '../base/errors.ts';
 import type { ProcessId } from '../base/names.ts';
 import { Random } from '../base/random.ts';
 import { hideIn } from '../base/secrets/secrets.ts';
@@ -264,5 +265,5 @@ async function checkClient({ plan, system, open, ...acts }: Acts, test: SelfTest
     convergenceDeadlineMs,
     connect: open.connect.bind(open),
     connectInVain: open.connectInVain?.bind(open),
-  });
+  }).catch((error: unknown) => throwWithNotes(open.notes ?? [], error));
 }

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
+import type { OrdealError } from '../../src/base/errors.ts';
 import { sleep, systemClock } from '../../src/base/time.ts';
 import { set } from '../../src/checker/workloads/set/set.ts';
 import type { Client } from '../../src/client/client.ts';
@@ -130,13 +131,15 @@ describe('a run', () => {
       invoke: async ({ f }) => ({ type: 'ok', ...(f === 'read' && { value: null }) }),
       [Symbol.asyncDispose]: async () => undefined,
     };
-    const system = externalSystem({ name: 'map', workloads: ['lin-kv'], open: () => () => obliging });
+    const inner = externalSystem({ name: 'map', workloads: ['lin-kv'], open: () => () => obliging });
+    const notes = ['./conf does not exist'];
+    const system: System = { ...inner, open: async opening => Object.assign(await inner.open(opening), { notes }) };
     const given = { ...options({ ...plan, workload: 'append' }), clock, workload: append };
     const ended = run({ ...given, system }).then(
       () => 'ended',
-      (error: Error) => error.message,
+      (error: OrdealError) => `${error.hint}\n${error.message}`,
     );
-    expect(await clock.run(ended)).toContain('the client does not work with this store');
+    expect(await clock.run(ended)).toMatch(/^\.\/conf does not exist; .*the client does not work with this store/s);
   });
 
   test('is refused before its nodes start when the nemesis cannot be carried out on this host', async () => {

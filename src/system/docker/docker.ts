@@ -3,7 +3,7 @@
  * it has formed, and connects clients to it.
  */
 import { present } from '../../base/assert.ts';
-import { exitCode, OrdealError } from '../../base/errors.ts';
+import { exitCode, OrdealError, throwWithNotes } from '../../base/errors.ts';
 import type { NodeName, ProcessId } from '../../base/names.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
 import type { Client } from '../../client/client.ts';
@@ -75,7 +75,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     onCreated: async created => {
       if (description.hasOwnTests) libraryNotes = await giveLibrary(created, options);
     },
-  }).catch((error: unknown) => failWith(notes, error));
+  }).catch((error: unknown) => throwWithNotes(notes, error));
   const unprepared = async (signal: AbortSignal): Promise<string | null> => {
     await description.prepare?.(contextOf(cluster, signal));
     return null;
@@ -94,7 +94,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     if (description.hasOwnTests) tests = await ownTests(cluster, { ...options, notes: [...notes, ...libraryNotes] });
   } catch (error) {
     await cluster[Symbol.asyncDispose]();
-    failWith(notes, error);
+    throwWithNotes(notes, error);
   }
   const context = contextOf(cluster, neverAborted);
   const connect = connector(description, cluster, { context, options });
@@ -214,10 +214,4 @@ async function missingNow(
     signal.throwIfAborted();
     return (error as Error).message || (error as Error).name;
   }
-}
-
-/** Throws the error again. The notes may explain it, so they come first in its hint. */
-function failWith(notes: readonly string[], error: unknown): never {
-  if (!(error instanceof OrdealError) || notes.length === 0) throw error;
-  throw error.with({ hint: [...notes, ...(error.hint ? [error.hint] : [])].join('; ') });
 }
