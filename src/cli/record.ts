@@ -13,7 +13,7 @@ import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import { compiledFile } from '../base/package-files.ts';
 import { shellWord } from '../base/text.ts';
 import { makeFolder } from '../run/make-folder.ts';
-import { runInForeground } from '../runtime/processes/foreground.ts';
+import { type ForegroundEnding, runInForeground } from '../runtime/processes/foreground.ts';
 import { checkSession } from './check/check-session.ts';
 import { printError } from './failure.ts';
 
@@ -52,7 +52,7 @@ async function record(command: readonly string[], out: string): Promise<number> 
       NODE_OPTIONS: [process.env['NODE_OPTIONS'], '--import', recorder].filter(Boolean).join(' '),
     });
     if (!existsSync(sealOf(own))) return exitOf(printError(incomplete(out)), status);
-    if (!existsSync(own)) return exitOf(printError(nothingRecorded(status, out)), status);
+    if (!existsSync(own)) return exitOf(printError(nothingRecorded({ status, isInterrupted }, out)), status);
     const flags = { format: 'guess', independent: 'guess', checker: [], budget: '60s' } as const;
     const remarks = isInterrupted ? ['interrupted: the command may not have run to its end'] : [];
     return exitOf(await checkSession([out], flags, { keptIn: own, remarks }), status);
@@ -83,8 +83,9 @@ function incomplete(out: string): OrdealError {
   });
 }
 
-function nothingRecorded(status: number, out: string): OrdealError {
-  const ended = status === 0 ? '' : `, and the command ended with exit code ${status}`;
+function nothingRecorded({ status, isInterrupted }: ForegroundEnding, out: string): OrdealError {
+  const failed = status === 0 ? '' : `, and the command ended with exit code ${status}`;
+  const ended = isInterrupted ? ' before the interruption' : failed;
   const stale = existsSync(out) ? `; ${out} is the recording of an earlier call` : '';
   return new OrdealError(`no transaction was recorded${ended}${stale}`, {
     code: 'NOTHING_RECORDED',

@@ -95,6 +95,12 @@ test('a call that records nothing says that the recording is an earlier one', as
   expect(stderr).toContain('no transaction was recorded; last is the recording of an earlier call');
 });
 
+test('a call that is interrupted before any transaction says so', async () => {
+  using workplace = new Workplace();
+  const { exit, stderr } = await workplace.ordeal('record', '--', 'sh', '-c', 'kill -INT $PPID');
+  expect([exit, stderr]).toEqual([130, expect.stringContaining('was recorded before the interruption')]);
+});
+
 test('a command that was killed does not look interrupted', async () => {
   using workplace = new Workplace();
   expect((await workplace.ordeal('record', '--', 'sh', '-c', 'kill -9 $$')).exit).toBe(137);

@@ -14,7 +14,7 @@ import { exitCode, OrdealError } from '../../base/errors.ts';
 import { repeatUntil, sleep, systemClock } from '../../base/time.ts';
 import { processStatus, processTree } from './process-group.ts';
 
-interface ForegroundEnding {
+export interface ForegroundEnding {
   /** As in a shell: 128 and its number when a signal ended the command. 130 after a signal to this process, however it ended. */
   readonly status: number;
   readonly isInterrupted: boolean;
