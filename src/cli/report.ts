@@ -22,7 +22,7 @@ import {
   titleOf,
   writePage,
 } from '../report/run-report/run-report.ts';
-import { caseResults, exitOfRun, surprisesIn } from '../report/run-exit.ts';
+import { caseResults, damageOfCases, exitOfRun, surprisesIn } from '../report/run-exit.ts';
 import { remarksOn } from '../report/terminal/remarks.ts';
 import { textReport } from '../report/terminal/terminal.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
@@ -82,7 +82,9 @@ export function reportCommand(): Command {
 
 /** Names the cases that did not come out as expected, because the verdict of their run may be a pass. */
 function exitAndWhy(directory: RunDirectory, flags: ReportFlags): ExitCode {
-  for (const { sentence } of flags.exitCode ? surprisesIn(caseResults(directory)) : [])
+  const damage = damageOfCases(directory);
+  const surprises = damage === null ? surprisesIn(caseResults(directory)) : [{ sentence: damage }];
+  for (const { sentence } of flags.exitCode ? surprises : [])
     process.stderr.write(`✗ ${sentence} (${shownPath(directory.path)})\n`);
   return exitOfRun(directory);
 }

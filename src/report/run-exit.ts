@@ -9,7 +9,7 @@ import { runVerdicts } from '../gate/run-verdict.ts';
 import { gravest } from '../gate/verdict.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
 import { readJsonFile } from './many-runs/read-files.ts';
-import { exitSchema, verdictSchema } from './run-report/stored.ts';
+import { exitSchema, planSchema, verdictSchema } from './run-report/stored.ts';
 
 const casesSchema = z.array(
   z.object({
@@ -23,6 +23,11 @@ const casesSchema = z.array(
   }),
 );
 export type CaseResult = z.infer<typeof casesSchema>[number];
+
+/** Null unless `cases.json` is there and cannot be read. */
+export function damageOfCases({ cases }: RunDirectory): string | null {
+  return existsSync(cases) ? readJsonFile(cases, casesSchema).problem : null;
+}
 
 /** Several cases may judge the same run. Empty for a single run without cases. */
 export function caseResults(directory: RunDirectory): readonly CaseResult[] {
@@ -41,8 +46,9 @@ export function surprisesIn(cases: readonly CaseResult[]): readonly (CaseResult 
 
 export function exitOfRun(directory: RunDirectory): ExitCode {
   const cases = caseResults(directory).filter(({ kind }) => kind !== 'retried');
-  const exit = readJsonFile(directory.verdict, verdictSchema).value?.exit;
-  const withoutVerdict = existsSync(directory.verdict) ? exitCode.usage : exitCode.software;
-  if (exit === undefined) return gravest([withoutVerdict, ...cases.map(each => each.exit)]);
-  return cases.length > 0 ? gravest(cases.map(each => each.exit)) : exit;
+  const [plan, verdict] = [readJsonFile(directory.plan, planSchema), readJsonFile(directory.verdict, verdictSchema)];
+  const exits = cases.length > 0 || !verdict.value ? cases.map(each => each.exit) : [verdict.value.exit];
+  if (!existsSync(directory.plan) || !existsSync(directory.verdict)) return gravest([exitCode.software, ...exits]);
+  const damage = plan.problem ?? verdict.problem ?? damageOfCases(directory);
+  return gravest(damage === null ? exits : [exitCode.usage, ...exits]);
 }

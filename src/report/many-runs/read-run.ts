@@ -9,7 +9,7 @@ import { countOf, cut, shellWord } from '../../base/text.ts';
 import { nodeDied } from '../../checker/violations.ts';
 import type { Reach } from '../../run/run.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
-import { caseResults, surprisesIn } from '../run-exit.ts';
+import { caseResults, damageOfCases, surprisesIn } from '../run-exit.ts';
 import { runAgain } from '../run-report/run-report.ts';
 import { environmentSchema, planSchema, type ReadPlan, type ReadVerdict, verdictSchema } from '../run-report/stored.ts';
 import type { Combination, IndexRun, SmallPlan, Version } from './data.ts';
@@ -68,8 +68,9 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
     reproduce: plan.value === null ? null : runAgain(directory.plan),
     startedAt: verdict.value?.history.startedAt ?? startInHistory(directory.history) ?? startInName(directory.path),
   };
-  if (plan.value === null || verdict.value === null) {
-    return { ...common, ...noResult, reasons: [cut(plan.problem ?? verdict.problem ?? '', longestReason)] };
+  const problem = plan.problem ?? verdict.problem ?? damageOfCases(directory);
+  if (plan.value === null || verdict.value === null || problem !== null) {
+    return { ...common, ...noResult, reasons: [cut(problem ?? '', longestReason)] };
   }
   const [own, result] = [plan.value, resultOf(verdict.value, plan.value)];
   if (verdict.value.exit === exitCode.interrupted && result.verdict !== 'fail') {

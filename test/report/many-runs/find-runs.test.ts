@@ -231,3 +231,10 @@ test('a damaged verdict has one exit code, whether its run is read alone or with
   expect(exitOfRun(run)).toBe(64);
   expect(exitOfRun(runDirectory(directory('no verdict', { 'plan.json': plan })))).toBe(70);
 });
+
+test.each(['plan.json', 'cases.json'])('a run whose %s is damaged does not pass', name => {
+  const passed = { ...verdict, verdict: 'pass', exit: 0 };
+  const run = runDirectory(directory(`damaged ${name}`, { 'plan.json': plan, 'verdict.json': passed, [name]: '{' }));
+  expect(exitOfRun(run)).toBe(64);
+  expect(readRunForIndex(run)).toMatchObject({ verdict: 'unfinished', reasons: [expect.stringContaining(name)] });
+});
