@@ -119,10 +119,8 @@ describe('several valid orders', () => {
   test('are shown one at a time, the clearest first', async () => {
     await using opened = await openReport(log);
     const { page } = opened;
-    expect(await page.textContent('.turns .which')).toBe('Order 1 of 5 explains 0 of 1 operation');
-    expect(await page.textContent('.orders .hint')).toBe(
-      'Operations that the contradiction does not need are left out.',
-    );
+    expect(await page.textContent('.turns .which')).toBe('Order 1 of 5 explains 0 of 1 completed operation');
+    expect(await page.textContent('.orders .hint')).toBe('Only the operations of the counterexample are ordered here.');
     expect(await page.textContent('.stands')).toContain('the log is ["b","a"]');
     expect(await texts(page, '.bar.weakened .caption')).toEqual(['at any time, or never', 'at any time, or never']);
     await page.getByRole('button', { name: 'next order' }).click();

@@ -292,7 +292,7 @@ test('versions stand side by side, and a click on a gap shows the command that f
   await using opened = await openIndex({ ...indexOf([run('3.5.4'), run('3.5.5')]), tested });
   const { page } = opened;
   expect(await page.locator('#versions td:first-child').allInnerTexts()).toEqual(['3.5.4', '3.5.5']);
-  expect(await words(page, '#gaps summary')).toBe('etcd: tested in 2 of 4 combinations; never the workload g-set');
+  expect(await words(page, '#gaps summary')).toBe('etcd: tested in 2 of 4 combinations; none with the workload g-set');
   await page.locator('#gaps summary').click();
   await page.getByLabel('kill, on a follower under g-set was never tested').click();
   expect(await words(page, '#gaps code')).toBe(

@@ -24,7 +24,7 @@ test('the summary has the same facts as the terminal', () => {
     process 0 on n1  ├ #0 write 1 ┤ ├ #1 write 2 ┤
     process 2 on n3                                ├ #3 read -> 1 ┤
 
-    longest valid order of these operations, from any state:
+    longest valid order of the counterexample, from any state:
       #0 write 1     the value is 1
       #1 write 2     the value is 2
     ✗ #3 read -> 1   invalid: the value is 2

@@ -64,7 +64,7 @@ test('a stale read is shown with its operations, a drawing, the reason and the f
       process 0 on n1  ├ #0 write 1 ┤ ├ #1 write 2 ┤
       process 2 on n3                                ├ #3 read -> 1 ┤
 
-      longest valid order of these operations, from any state:
+      longest valid order of the counterexample, from any state:
         #0 write 1     the value is 1
         #1 write 2     the value is 2
       ✗ #3 read -> 1   invalid: the value is 2
@@ -100,7 +100,7 @@ test('an anomaly without a known cause is shown with the longest order of its op
       process 1 on n2  ├ #1 cas 2 to 3 ╌╌
       process 3 on n1    ├ #3 read -> 3 ┤
 
-      longest valid order of these operations:
+      longest valid order of the counterexample:
         start                             the value is null
       ✗ #3 read -> 3                      invalid: the value is null
       ✗ #1 cas 2 to 3 (outcome unknown)   invalid: the value is null

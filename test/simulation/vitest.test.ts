@@ -45,7 +45,7 @@ test('a failure says what happened, as ordeal check does', () => {
     process 0  ├ #0 write 1 ┤
     process 1                 ├ #1 read -> null ┤
 
-    longest valid order of these operations, from any state:
+    longest valid order of the counterexample, from any state:
       #0 write 1        the value is 1
     ✗ #1 read -> null   invalid: the value is 1"
   `);

@@ -88,7 +88,8 @@ export function failedLastNight(data: Runs): readonly FailedCell[] {
       const counts = countVerdicts(runs);
       const gravest = countVerdicts(runsThatCount(runs))[0]?.verdict ?? 'pass';
       if (gravest === 'pass') return [];
-      const reason = runs.find(({ verdict }) => verdict === gravest)?.reasons.join('; ') ?? '';
+      const { reasons = [], reasonsLeftOut = 0 } = runs.find(({ verdict }) => verdict === gravest) ?? {};
+      const reason = [...reasons, ...(reasonsLeftOut > 0 ? [`and ${reasonsLeftOut} more`] : [])].join('; ');
       return [{ combination: data.combinations[at] as Combination, counts, reason }];
     })
     .toSorted((left, right) => gravityOf(left) - gravityOf(right));

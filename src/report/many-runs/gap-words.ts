@@ -36,14 +36,14 @@ export function gapCommand({ commands, workloads }: Tested, { workload, fault }:
 
 const mostNames = 4;
 
-/** `tested in 6 of 84 combinations; never the workload g-set; never the faults cpu, clock and 9 more` */
+/** `tested in 6 of 84 combinations; none with the workload g-set; none with the faults cpu, clock and 9 more` */
 export function testedInWords(tested: Tested): string {
   const { workloads, faults } = tested;
   const all = workloads.length * faults.length;
   const never = (what: string, names: readonly string[]): readonly string[] => {
     const more = names.length > mostNames ? [`${names.length - mostNames + 1} more`] : [];
     const shown = enumerate([...names.slice(0, mostNames - more.length), ...more]);
-    return names.length === 0 ? [] : [`never the ${what}${names.length > 1 ? 's' : ''} ${shown}`];
+    return names.length === 0 ? [] : [`none with the ${what}${names.length > 1 ? 's' : ''} ${shown}`];
   };
   const usedKinds = new Set(faults.flatMap(({ kind, runs }) => (runs.some(count => count > 0) ? [kind] : [])));
   const unusedWorkloads = workloads.filter((_, column) => faults.every(({ runs }) => runs[column] === 0));

@@ -2,7 +2,7 @@
  * The longest valid order of a counterexample as a table: an operation with the state after it in each line, and at the
  * end the operations that would have to come next but are invalid.
  *
- *     longest valid order of these operations, from any state:
+ *     longest valid order of the counterexample, from any state:
  *       #63 write 8     the value is 8
  *     ✗ #66 read -> 4   invalid: the value is 8
  */
@@ -42,7 +42,7 @@ function usesOnly(cited: readonly number[], { operations }: Evidence, { steps, n
 function title({ anyStart, farthest, complete }: Evidence, order: PartialLinearization): string {
   const start = anyStart ? `, from ${order.start === null ? 'any state' : 'the state that suits it best'}` : '';
   const others = farthest > 1 ? ` (one of ${farthest})` : '';
-  return `longest valid order${complete ? '' : ' found'} of these operations${start}${others}`;
+  return `longest valid order${complete ? '' : ' found'} of the counterexample${start}${others}`;
 }
 
 function stepRows({ operations }: Evidence, { start, earlierSteps, steps }: PartialLinearization): readonly Row[] {

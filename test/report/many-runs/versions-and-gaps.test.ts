@@ -70,7 +70,7 @@ test('a gap is a workload, a fault that the cluster can have and a role, and the
     tested && [testedInWords(tested), ...gapsOf(tested).map(gap => `${gap.fault.role}: ${gapCommand(tested, gap)}`)],
   ).toMatchInlineSnapshot(`
     [
-      "tested in 1 of 12 combinations; never the workload g-set; never the faults kill and restart-loop",
+      "tested in 1 of 12 combinations; none with the workload g-set; none with the faults kill and restart-loop",
       "leader: npx ordeal run etcd --workload lin-kv --nemesis pause-primary --episodes 10",
       "leader: npx ordeal run etcd --workload lin-kv --nemesis kill-by-role --episodes 10",
       "follower: npx ordeal run etcd --workload lin-kv --nemesis kill-by-role --episodes 10",

@@ -241,7 +241,7 @@ describe('the longest order as a table', () => {
     ];
     expect(tableOf('mutex', list)).toMatchInlineSnapshot(`
       "
-      longest valid order of these operations, from the state that suits it best:
+      longest valid order of the counterexample, from the state that suits it best:
         start        the lock is free
         #2 acquire   the lock is held by process 1
       ✗ #3 acquire   invalid: the lock is held by process 1
@@ -266,7 +266,7 @@ describe('the longest order as a table', () => {
     ];
     expect(tableOf('log', list)).toMatchInlineSnapshot(`
       "
-      longest valid order of these operations (one of 5):
+      longest valid order of the counterexample (one of 5):
         start                         the log is []
         #1 append "b" (at any time)   the log is ["b"]
         #0 append "a" (at any time)   the log is ["b","a"]
@@ -281,7 +281,7 @@ describe('the longest order as a table', () => {
     const ids = operations.map(({ id }) => id);
     expect(`\n${orderTable(shown, ids)}\n`).toMatchInlineSnapshot(`
       "
-      longest valid order of these operations:
+      longest valid order of the counterexample:
         start           the counter is 0
         ... 8 more      ...
         #8 increment    the counter is 9

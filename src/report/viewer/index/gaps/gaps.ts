@@ -13,7 +13,7 @@ import type { Context } from '../panel.ts';
 
 const hint =
   'In how many runs each fault took effect, under each workload. Click "never" for the command that tests it. A system need not ' +
-  'survive every fault: first read what it promises.';
+  'survive every fault: first read what it promises. A fault that began while no leader was known counts for neither role.';
 
 export function gaps({ data, state }: Context): HTMLElement | null {
   if (data.tested.length === 0) return null;

@@ -44,7 +44,7 @@ export function orderWalk(evidence: Evidence, state: State): OrderWalk {
     const { index, order, step } = current();
     const completed = evidence.operations.filter(one => one.completed).length;
     const name = orders.length === 1 ? 'It explains' : `Order ${index + 1} of ${orders.length} explains`;
-    which.textContent = `${name} ${order.explained} of ${countOf(completed, 'operation')}`;
+    which.textContent = `${name} ${order.explained} of ${countOf(completed, 'completed operation')}`;
     stands.textContent = whereItStands(evidence, order, step);
     stands.classList.toggle('end', step === null);
     fill(place, orderTable(evidence, order, step));
@@ -88,7 +88,7 @@ function notes({ anyStart, starts, complete, farthest, partials, leftOut }: Evid
   const others = Math.max(leftOut.partials, farthest - listed);
   const tried = [...starts, ...(leftOut.starts === 0 ? [] : [`${leftOut.starts} more`])].join('; ');
   return [
-    'Operations that the contradiction does not need are left out.',
+    'Only the operations of the counterexample are ordered here.',
     anyStart ? `The initial state does not matter. Tried: ${tried}.` : '',
     complete
       ? 'All orders of these operations were tried. None is longer.'
