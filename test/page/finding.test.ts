@@ -70,6 +70,7 @@ test('the keyboard keeps its place among the keys, and a narrow window shows the
   await expect
     .poll(() => page.evaluate(() => document.querySelector('.finding-picture .wrong')?.getBoundingClientRect().right))
     .toBeLessThan(390);
+  await expect.poll(async () => (await page.locator('.finding-picture .names').boundingBox())?.x).toBeGreaterThan(0);
   await page.locator('.others [aria-current="false"]').first().press('Enter');
   await expect.poll(() => page.locator('.others [aria-current="true"]:focus').count()).toBe(1);
 });

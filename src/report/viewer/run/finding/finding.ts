@@ -89,9 +89,16 @@ function contentOf(context: Context, width: number): readonly (HTMLElement | nul
     heading,
     sentence(shown.sentences.join('\n'), report.operations.length),
     claims(shown),
-    picture && element('div', { class: 'scroll' }, picture),
+    picture && scrolling(picture),
     otherCases(context),
   ];
+}
+
+/** The names of the nodes stay in place while the rest scrolls. */
+function scrolling(picture: SVGElement): HTMLElement {
+  const frame = element('div', { class: 'scroll' }, picture);
+  frame.addEventListener('scroll', () => frame.style.setProperty('--scrolled', `${frame.scrollLeft}px`));
+  return frame;
 }
 
 function claims({ expected, actual }: ListedCase): HTMLElement | null {

@@ -30,8 +30,6 @@ export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGEleme
       class: 'finding-picture',
       'aria-label': 'what happened, by node',
     },
-    svg('text', { class: 'scale', x: 0, y: 14 }, 'not to scale'),
-    ...rows.flatMap(row => nameOf(row, labels.roleOf(row.node))),
     svg(
       'g',
       { transform: `translate(${nameWidth} 0)` },
@@ -43,6 +41,13 @@ export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGEleme
       ...(healed === null ? [] : healMark(healed, scene, labels)),
       ...scene.bars.map(operation),
       ...faults.map(({ fault, from, row }) => faultLabel(fault, { x: from, row, hasTimes: labels.hasTimes })),
+    ),
+    svg(
+      'g',
+      { class: 'names' },
+      svg('rect', { width: nameWidth, height: size.height }),
+      svg('text', { class: 'scale', x: 0, y: 14 }, 'not to scale'),
+      ...rows.flatMap(row => nameOf(row, labels.roleOf(row.node))),
     ),
   );
 }
