@@ -47,10 +47,16 @@ function missingInTheEnd(steps: readonly Step[], first: readonly Step[]): string
     return `The last ${last.f} (#${id}) found nothing, although of ${countOf(put, 'item')} at most ${taken} ever came out.`;
   }
   if (steps.some(step => isWrite(step) && !adding.has(step.f))) return null;
-  const removed = new Set(steps.flatMap(({ f, value }) => (f === 'remove' ? [valueKey(value)] : [])));
-  const latest = reads.filter(({ operation }) => operation.return > call);
-  const missing = lackedBy(latest, last.f === 'read' ? [...steps, ...first] : steps).find(
-    ({ value }) => !removed.has(valueKey(value)),
+  const removals = groupBy(
+    steps.filter(({ f }) => f === 'remove'),
+    ({ value }) => valueKey(value),
+  );
+  const mayBeRemoved = ({ value, operation }: Step) =>
+    removals.get(valueKey(value))?.some(removal => removal.operation.return > operation.call);
+  // A read that overlaps the last one may be the later of the two.
+  const latest = reads.filter(({ operation }) => operation.return > call).map(holder);
+  const missing = (last.f === 'read' ? [...steps, ...first] : steps).find(
+    step => isAcknowledged(step, call) && !mayBeRemoved(step) && !latest.some(holds => holds(step)),
   );
   if (!missing) return null;
   const what = first.includes(missing)

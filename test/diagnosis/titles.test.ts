@@ -170,6 +170,9 @@ test.each([
   ['set', [], 'add 1; add 2; read -> [1]; read -> [1,2]; remove 9; read -> []', unclear],
   ['set', [], 'add 1; add 2; read -> [1]; read -> [1,2]; remove 2; read -> [1]', stale],
   ['queue', [], 'enqueue 1; enqueue 2; dequeue -> null; dequeue -> 1; dequeue -> null', unclear],
+  ['set', [], 'add 1; read -> []; remove 2; add 2; read -> [1]', unclear],
+  ['set', [], 'add 1; read -> []; p0 invoke read x; add 2; read -> [1]; p0 ok [1]', unclear],
+  ['set', [], 'add 1; read -> []; p0 invoke read x; add 2; read -> [1]; p0 ok [1,2]', stale],
   ['queue', [], 'enqueue 1; dequeue -> null; dequeue -> 1; dequeue -> null', stale],
   ['bag', [7, 8], 'take -> null; take -> 7; take -> null', unclear],
   ['queue', [5], 'enqueue 1; enqueue 5; dequeue -> 5; dequeue -> null', unclear],
@@ -185,6 +188,15 @@ test('an element that was there at first and never came back is named, although 
   expect(worst('set', 'read -> []; read -> [8]', [8, 9]).sentences).toContain(
     'The last read (#1) lacks 9, which was there at first.',
   );
+});
+
+test.each([
+  [['put x "a"', 'put x "a"', 'append x "b"'], 'ab'],
+  [['a', 'a', 'b', 'b'].map(letter => `append x "${letter}"`), 'ab'],
+  [Array.from('abcdefghi', letter => `append x "${letter}"`), 'abcdefghi'],
+])('a text that only several failed writes spell is not called unwritten: %j', (writes, text) => {
+  const failed = writes.map(write => `p0 invoke ${write}; p0 fail`).join('; ');
+  expect(worst('kv', `${failed}; get -> "${text}"`).title).toBe('A read returned a write that never took hold');
 });
 
 test('without real time, an item that a later one has overtaken is not called lost, nor is a key that passes', () => {

@@ -37,7 +37,7 @@ function spells({ late, initial = '' }: Question, writes: readonly Operation[]):
   return ends.has(text.length);
 }
 
-/** The failed writes that would make the text that was read: each alone, or else those without which the others do not. */
+/** The failed writes that would make the text that was read: each alone, or else some together, of which none can be left out. */
 function failedSources(question: Question, written: readonly Operation[]): readonly Operation[] {
   const { late, part } = question;
   const failed = part.filter(
@@ -49,9 +49,12 @@ function failedSources(question: Question, written: readonly Operation[]): reado
   );
   const alone = failed.slice(-fewCited).filter(one => spells(question, [...written, one]));
   if (alone.length > 0 || !spells(question, [...written, ...failed])) return alone;
-  return failed
-    .slice(-fewCited)
-    .filter(one => !spells(question, [...written, ...failed.filter(other => other !== one)]));
+  const needed = new Set(failed);
+  for (const one of failed) {
+    needed.delete(one);
+    if (!spells(question, [...written, ...needed])) needed.add(one);
+  }
+  return [...needed];
 }
 
 function neverMade(question: Question, written: readonly Operation[]): Defect | null {

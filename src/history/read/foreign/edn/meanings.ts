@@ -27,7 +27,7 @@ export function unescaped(text: string, refuse: (offset: number, escape: string)
 
 /** Returns the character that is written after a backslash by itself or by name; null when there is none. */
 export function characterNamed(name: string): string | null {
-  if (/^[^\n]$/u.test(name)) return name;
+  if (/^[^\r\n]$/u.test(name)) return name;
   if (unicode.test(name)) return String.fromCharCode(Number.parseInt(name.slice(1), 16));
   return Object.hasOwn(characters, name) ? characters[name]! : null;
 }
