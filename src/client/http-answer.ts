@@ -169,7 +169,7 @@ function pathOf(text: string): JsonPath {
 }
 
 /** Parses the body on the first call. Returns undefined when it is not JSON. */
-function jsonOf({ body }: HttpAnswer, parse: (text: string) => unknown = JSON.parse): () => unknown {
+function jsonOf({ body }: Pick<HttpAnswer, 'body'>, parse: (text: string) => unknown = JSON.parse): () => unknown {
   let parsed: { readonly value: unknown } | null = null;
   return () => {
     if (parsed === null) {
@@ -183,8 +183,10 @@ function jsonOf({ body }: HttpAnswer, parse: (text: string) => unknown = JSON.pa
   };
 }
 
+/** A store that keeps text answers `"101"` for a number, and `"[1,2]"` for a list. */
 function asWritten(value: unknown): unknown {
-  return mapElements(value, each =>
+  const list = typeof value === 'string' && value.startsWith('[') ? jsonOf({ body: value }, parseWithMarks)() : null;
+  return mapElements(list ?? value, each =>
     typeof each === 'string' && /^-?\d{1,15}$/.test(each) ? Number(each) : withoutMark(each),
   );
 }

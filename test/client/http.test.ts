@@ -294,6 +294,8 @@ describe('outcomes', () => {
   test('can take the value from the whole body', () => {
     const whole = declared({ outcome: 'ok', status: [], value: 'body' });
     expect(completionOf(whole, 'read', { status: 200, headers: {}, body: ' 12\n' })).toEqual({ type: 'ok', value: 12 });
+    const valueOf = (body: string) => completionOf(whole, 'read', { status: 200, headers: {}, body }).value;
+    expect(['[0,1]', '[0, "1"]', '[0,'].map(valueOf)).toEqual([[0, 1], [0, 1], '[0,']);
     expect(completionOf(whole, 'read', { status: 200, headers: {}, body: 'red' })).toEqual({
       type: 'ok',
       value: 'red',
