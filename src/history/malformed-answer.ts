@@ -1,6 +1,6 @@
 /**
- * The errors of operations whose answer broke the protocol. Such an operation is `info`, but unlike one without an answer it may have been
- * answered wrongly. A history has only the text of the error, so the client writes it here, and `coverage` recognises it here.
+ * The errors of operations whose answer broke the protocol, or showed a damaged value. No checker sees such an answer, although it may be
+ * wrong. A history has only the text of the error, so the client writes it here, and `coverage` recognises it here.
  */
 import { showValue } from '../base/text.ts';
 
@@ -15,7 +15,14 @@ export function malformedAnswer({ node, type }: Expected, why: string): string {
   return `malformed ${type} of ${node}: ${why}`;
 }
 
-/** Whether the error is one of these two. */
+/** The error of an operation that reads a value in order to change it, and fails because no client can have written that. */
+export function damagedValue(value: unknown): string {
+  return `the store holds a damaged value: ${showValue(value)}`;
+}
+
+/** Whether the error is one of these three. */
 export function isMalformedAnswer(error: string): boolean {
-  return /^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/.test(error);
+  return /^the store holds a damaged value: |^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/.test(
+    error,
+  );
 }

@@ -12,6 +12,7 @@
  * How it can mislead: it only counts. One success of each function is enough.
  */
 import { countOf, cut, enumerate, showCount } from '../../base/text.ts';
+import { columnsOf } from '../../history/columns/columns.ts';
 import { describeFault, isForeign } from '../../history/event.ts';
 import { isMalformedAnswer } from '../../history/malformed-answer.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
@@ -101,11 +102,11 @@ function check(history: History, expected: Expectation): CheckResult {
 
 /** A sentence about them; null when there are none. */
 function unreadAnswers(history: History): string | null {
-  if (Object.values(availabilityOf(history).byFunction).every(({ info }) => info === 0)) return null;
+  const whyUnread = (error: string) => (isMalformedAnswer(error) ? error : whyUnrecorded(error));
+  if (columnsOf(history.operations).errors.every(error => whyUnread(error) === null)) return null;
   const found: string[] = [];
   for (const { id, f, outcome, error } of history.operations) {
-    if (outcome !== 'info' || error === null) continue;
-    const why = isMalformedAnswer(error) ? error : whyUnrecorded(error);
+    const why = outcome === 'ok' || error === null ? null : whyUnread(error);
     // The path into a value may have hundreds of steps.
     if (why !== null) found.push(`${f} #${id}: ${why.replace(/^\S+/, path => cut(path, 40))}`);
   }

@@ -14,6 +14,7 @@ import { type JsonObject } from '../../base/json-object.ts';
 import type { Random } from '../../base/random.ts';
 import { sleep } from '../../base/time.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
+import { damagedValue } from '../../history/malformed-answer.ts';
 import { completionOfError, DefiniteError, withoutEffect } from '../client.ts';
 import { parsed } from '../stored-json.ts';
 import { base64, guardedList, type KeyValue, keyValues, lockName } from './keys.ts';
@@ -44,8 +45,9 @@ async function add(element: unknown, options: LockedListOptions): Promise<Comple
   let mayComeLate = false;
   try {
     const seen = await readList(options, options.fenced ? { key } : null);
+    if (!Array.isArray(seen.elements)) throw new DefiniteError(damagedValue(seen.elements));
     await sleep(clock, random.integer(0, longestHoldMs));
-    return await write([...seen.elements, element], seen.lock, options);
+    return await write([...(seen.elements as readonly unknown[]), element], seen.lock, options);
   } catch (error) {
     mayComeLate = !(error instanceof DefiniteError);
     throw error;
@@ -56,7 +58,8 @@ async function add(element: unknown, options: LockedListOptions): Promise<Comple
 }
 
 interface SeenList {
-  readonly elements: readonly unknown[];
+  /** A list, unless it is damaged. */
+  readonly elements: unknown;
   /** The key of the lock as it was at the same moment as the list; null when nobody asked for it. */
   readonly lock: KeyValue | null;
 }
@@ -75,11 +78,9 @@ async function readList(options: LockedListOptions, lock: JsonObject | null = nu
   return { elements: elementsOf(list?.response_range ?? {}), lock: held };
 }
 
-function elementsOf(range: JsonObject): readonly unknown[] {
+function elementsOf(range: JsonObject): unknown {
   const [pair] = keyValues(range);
-  const list = pair ? parsed(pair.value) : [];
-  if (!Array.isArray(list)) throw new DefiniteError(`the list is ${pair?.value}`);
-  return list;
+  return pair ? parsed(pair.value) : [];
 }
 
 async function write(

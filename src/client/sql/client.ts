@@ -5,6 +5,7 @@
 import type { Random } from '../../base/random.ts';
 import { type Access, accessesOf } from '../../history/access.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
+import { damagedValue } from '../../history/malformed-answer.ts';
 import { type Client, DefiniteError, withoutEffect } from '../client.ts';
 import { connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
@@ -38,7 +39,7 @@ const operations: Operations<Numbered> = {
       const found: number[] = [];
       const look = (key: number) => async (draw: Random) => {
         const balance = await balanceOf(options, key, draw);
-        if (typeof balance !== 'number') throw new DefiniteError(`account ${key} holds ${JSON.stringify(balance)}`);
+        if (typeof balance !== 'number') throw new DefiniteError(damagedValue(balance));
         found.push(balance);
       };
       const change = (key: number, at: number, by: number) => async (draw: Random) =>

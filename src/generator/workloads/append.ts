@@ -5,8 +5,8 @@
  * Compare-and-set refuses the list if somebody else has written in between. A plain write overwrites what the other has added, and an
  * acknowledged element is lost. So a store fails unless it offers compare-and-set and keeps its promise.
  */
-import { showValue } from '../../base/text.ts';
 import type { Invocation } from '../../history/event.ts';
+import { damagedValue } from '../../history/malformed-answer.ts';
 import { elementAccounts } from '../accounts.ts';
 import type { CarryOut, Workload } from '../workload.ts';
 import { addsToSet } from './growing.ts';
@@ -33,7 +33,7 @@ function byWriting(writeBack: (held: unknown, list: readonly unknown[]) => Invoc
     if (read.type !== 'ok') return { ...read, type: 'fail' };
     const list = held ?? [];
     if (f === 'read') return { ...read, value: list };
-    if (!Array.isArray(list)) return { type: 'fail', error: `the list is ${showValue(list)}` };
+    if (!Array.isArray(list)) return { type: 'fail', error: damagedValue(list) };
     return await ask(writeBack(held, [...(list as readonly unknown[]), element]));
   };
 }

@@ -6,6 +6,7 @@
  * older one again.
  */
 import type { Completion, Invocation } from '../../history/event.ts';
+import { damagedValue } from '../../history/malformed-answer.ts';
 import { generate } from '../values.ts';
 import type { CarryOut, Workload } from '../workload.ts';
 import { readAll } from './growing.ts';
@@ -32,8 +33,13 @@ async function byComparing({ f }: Invocation, ask: Parameters<CarryOut>[1]): Pro
   // Nothing has been written yet.
   if (read.type !== 'ok') return { ...read, type: 'fail' };
   const number = held ?? 0;
-  // The checker must see a damaged value.
-  if (f === 'read' || typeof number !== 'number') return { ...read, value: number };
+  if (f === 'read') return { ...read, value: number };
+  if (!isCount(number)) return { type: 'fail', error: damagedValue(number) };
   const written = await ask({ f: 'cas', key, value: [held, number + 1] });
   return written.type === 'ok' ? { ...written, value: number + 1 } : written;
+}
+
+/** Whether counting from 0 leads to this value, and can go on from it. */
+export function isCount(value: unknown): value is number {
+  return typeof value === 'number' && value >= 0 && Number.isSafeInteger(value) && Number.isSafeInteger(value + 2);
 }

@@ -8,11 +8,13 @@
  */
 import type { Key, ProcessId } from '../../base/names.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
+import { damagedValue } from '../../history/malformed-answer.ts';
 import { folded } from '../folded.ts';
 import type { Generator } from '../generator.ts';
 import { onNumberedKeys } from '../keys.ts';
 import { accepted, unusedNumber } from '../trial.ts';
 import type { CarryOut, Workload } from '../workload.ts';
+import { isCount } from './cas-counter.ts';
 
 const usualLocks = 2;
 const operationsPerLock = 120;
@@ -62,8 +64,7 @@ async function byParity({ f, key, value: token }: Invocation, ask: Ask): Promise
   const { value: held = null, ...read } = await ask({ f: 'read', key, value: null });
   if (read.type !== 'ok') return { ...read, type: 'fail' };
   const number = held ?? 0;
-  // The checker must see a damaged value.
-  if (typeof number !== 'number') return { ...read, value: number };
+  if (!isCount(number)) return { type: 'fail', error: damagedValue(number) };
   if (number % 2 === 1) return { type: 'fail', value: 'refused', error: 'another client holds the lock' };
   const taken = await ask({ f: 'cas', key, value: [held, number + 1] });
   return taken.type === 'ok' ? { ...taken, value: number + 1 } : taken;

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { coverage, coverageChecker, coverageOf } from '../../../src/checker/measure/coverage.ts';
 import { historyFromEvents } from '../../../src/history/assemble.ts';
 import { unknownHeader } from '../../../src/history/event.ts';
+import { damagedValue } from '../../../src/history/malformed-answer.ts';
 import { Story } from '../story.ts';
 import { shortVerdict, verdictOf } from '../verdicts.ts';
 
@@ -138,6 +139,14 @@ describe('covered', () => {
 test('that we have asked for the assertions of tests is no success of the system', () => {
   const story = new Story('own-tests').run('n1', 'assertions', { output: [] });
   expect(verdictOf(coverage, story.history()).summary).toBe('there were no faults');
+});
+
+test('an operation that failed because it found a damaged value keeps the run from passing', () => {
+  const story = new Story('lin-kv').run('n1', 'read').run('n1', 'read', { outcome: 'fail', error: damagedValue('2x') });
+  expect(verdictOf(coverage, story.history())).toMatchObject({
+    validity: 'unknown',
+    detail: expect.stringContaining('read #1: the store holds a damaged value: "2x"') as unknown,
+  });
 });
 
 test('an answer that could not be recorded may have been wrong, so the verdict is unknown', () => {

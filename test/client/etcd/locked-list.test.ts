@@ -125,8 +125,8 @@ describe.each(modes)('%s', (_, fenced) => {
     await using etcd = await FakeEtcd.start();
     await using one = holder(etcd, fenced);
     etcd.set(listKey, '{}');
-    expect(await one.add(3)).toEqual({ type: 'fail', error: 'the list is {}' });
-    expect(await one.read()).toEqual({ type: 'fail', error: 'the list is {}' });
+    expect(await one.add(3)).toEqual({ type: 'fail', error: 'the store holds a damaged value: {}' });
+    expect(await one.read()).toEqual({ type: 'ok', value: {} });
   });
 
   /** Gives the write a special treatment. With a fence, it is the second transaction. */

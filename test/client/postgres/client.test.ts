@@ -134,7 +134,7 @@ test('a damaged balance is read as it is, and no transfer replaces it', async ()
   expect([
     await outcome(client, { f: 'read', value: [0, 1] }),
     await outcome(client, { f: 'transfer', value: [0, 1, 5] }),
-  ]).toEqual(['ok ["5-","5-"]', 'fail: account 0 holds "5-"']);
+  ]).toEqual(['ok ["5-","5-"]', 'fail: the store holds a damaged value: "5-"']);
 });
 
 test('a standby, which knows no serializable transactions, is asked for repeatable reads and no writes', async () => {

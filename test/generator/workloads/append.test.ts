@@ -22,7 +22,13 @@ const held: Completion = { type: 'ok', value: [5] };
 test.each<[string, string, readonly Completion[], Completion, unknown]>([
   ['the list is created', 'lin-kv', [none, { type: 'ok' }], { type: 'ok' }, [['cas', [null, [7]]]]],
   ['the list is longer', 'lin-kv', [held, { type: 'ok' }], { type: 'ok' }, [['cas', [[5], [5, 7]]]]],
-  ['the list is damaged', 'rw-kv', [{ type: 'ok', value: '[5' }], { type: 'fail', error: 'the list is "[5"' }, []],
+  [
+    'the list is damaged',
+    'rw-kv',
+    [{ type: 'ok', value: '[5' }],
+    { type: 'fail', error: 'the store holds a damaged value: "[5"' },
+    [],
+  ],
   ['it is overwritten', 'rw-kv', [held, { type: 'ok' }], { type: 'ok' }, [['write', [5, 7]]]],
   [
     'somebody was faster',

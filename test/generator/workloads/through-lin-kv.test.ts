@@ -5,6 +5,7 @@ import type { Workload } from '../../../src/generator/workload.ts';
 import { casCounter } from '../../../src/generator/workloads/cas-counter.ts';
 import { lock } from '../../../src/generator/workloads/lock.ts';
 import type { Completion, Invocation } from '../../../src/history/event.ts';
+import { damagedValue } from '../../../src/history/malformed-answer.ts';
 
 async function carriedOut(workload: Workload, invocation: Invocation, answers: readonly Completion[]) {
   const asked: unknown[] = [];
@@ -19,13 +20,14 @@ const ok: Completion = { type: 'ok' };
 const refused: Completion = { type: 'fail', value: 'refused', error: 'another' };
 const unknown: Completion = { type: 'info', error: 'x' };
 const holds = (value: unknown): Completion => ({ type: 'ok', value });
+const damaged = (value: unknown): Completion => ({ type: 'fail', error: damagedValue(value) });
 
 describe('cas-counter', () => {
   const increment: Invocation = { f: 'increment', key: null, value: null };
 
   test.each<[string, readonly Completion[], Completion, unknown]>([
     ['the first one', [holds(null), ok], holds(1), [[0, [null, 1]]]],
-    ['the value is damaged', [holds('139.')], holds('139.'), []],
+    ['the value is damaged', [holds('139.')], damaged('139.'), []],
     ['a later one', [holds(7), ok], holds(8), [[0, [7, 8]]]],
     ['somebody was faster', [holds(7), refused], refused, [[0, [7, 8]]]],
     ['nobody knows', [holds(7), unknown], unknown, [[0, [7, 8]]]],
@@ -37,6 +39,7 @@ describe('cas-counter', () => {
   test('a counter that nobody has increased is 0', async () => {
     const read: Invocation = { f: 'read', key: null, value: null };
     expect(await carriedOut(casCounter, read, [holds(null)])).toEqual({ completion: holds(0), asked: [] });
+    expect(await carriedOut(casCounter, read, [holds('1.')])).toEqual({ completion: holds('1.'), asked: [] });
   });
 });
 
@@ -45,7 +48,8 @@ describe('lock', () => {
 
   test.each<[string, readonly Completion[], Completion, unknown]>([
     ['nobody has had it', [holds(null), ok], holds(1), [[3, [null, 1]]]],
-    ['the value is damaged', [holds('2.')], holds('2.'), []],
+    ['the value is damaged', [holds('2.')], damaged('2.'), []],
+    ['the value is no count', [holds(2.5)], damaged(2.5), []],
     ['it was released', [holds(2), ok], holds(3), [[3, [2, 3]]]],
     ['it is held', [holds(3)], { type: 'fail', value: 'refused', error: 'another client holds the lock' }, []],
     ['somebody was faster', [holds(2), refused], refused, [[3, [2, 3]]]],
