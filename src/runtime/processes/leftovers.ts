@@ -11,7 +11,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { ownerState } from './owner.ts';
-import { processStatus, sendSignal, signalGroup } from './process-group.ts';
+import { processStatus, sendSignal } from './process-group.ts';
 
 /** Variables in the environment of every child. */
 export const childVariables = { name: 'ORDEAL_NODE', harness: 'ORDEAL_HARNESS', reaper: 'ORDEAL_REAPER' } as const;
@@ -46,7 +46,7 @@ export async function findLeftovers(reaper?: string): Promise<readonly Leftover[
 /** Sends SIGKILL to each process and to the group that it may lead. */
 export function endLeftovers(leftovers: readonly Leftover[]): void {
   for (const { pid } of leftovers) {
-    signalGroup(pid, 'SIGKILL');
+    sendSignal(-pid, 'SIGKILL');
     sendSignal(pid, 'SIGKILL');
   }
 }

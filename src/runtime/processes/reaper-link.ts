@@ -11,7 +11,8 @@ import { ownerOf } from './owner.ts';
 import { startTime } from './process-group.ts';
 import { type Reaper, startReaper } from './start-reaper.ts';
 
-const graceMs = 2_000;
+/** The reaper ends by itself when it has killed all daemons. */
+const graceMs = 10_000;
 
 export class ReaperLink implements AsyncDisposable {
   /** The reaper ends every process that has this in its environment. */
