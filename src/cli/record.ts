@@ -89,6 +89,6 @@ function nothingRecorded({ status, isInterrupted }: ForegroundEnding, out: strin
   const stale = existsSync(out) ? `; ${out} is the recording of an earlier call` : '';
   return new OrdealError(`no transaction was recorded${ended}${stale}`, {
     code: 'NOTHING_RECORDED',
-    hint: 'only what goes through the npm package pg is seen, and not through pg-native',
+    hint: isInterrupted ? null : 'only what goes through the npm package pg is seen, and not through pg-native',
   });
 }

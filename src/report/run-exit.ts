@@ -11,17 +11,19 @@ import type { RunDirectory } from '../run/run-directory.ts';
 import { readJsonFile } from './many-runs/read-files.ts';
 import { exitSchema, planSchema, verdictSchema } from './run-report/stored.ts';
 
-const casesSchema = z.array(
-  z.object({
-    name: z.string(),
-    /** `fail (lost-write)` */
-    expected: z.string(),
-    verdict: z.enum(runVerdicts).optional(),
-    exit: exitSchema,
-    /** `short`: an episode or a run of a regression plan, which may test nothing by chance. `retried`: a later run counts instead. */
-    kind: z.enum(['short', 'retried']).optional(),
-  }),
-);
+const casesSchema = z
+  .array(
+    z.object({
+      name: z.string(),
+      /** `fail (lost-write)` */
+      expected: z.string(),
+      verdict: z.enum(runVerdicts).optional(),
+      exit: exitSchema,
+      /** `short`: an episode or a run of a regression plan, which may test nothing by chance. `retried`: a later run counts instead. */
+      kind: z.enum(['short', 'retried']).optional(),
+    }),
+  )
+  .min(1);
 export type CaseResult = z.infer<typeof casesSchema>[number];
 
 /** Null unless `cases.json` is there and cannot be read. */
