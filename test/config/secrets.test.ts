@@ -1,7 +1,7 @@
 /**
  * What a described system takes from the environment: a plan has the names of the variables, and a run their values.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -105,7 +105,10 @@ describe('a plan', () => {
     expect(choice.secrets).toEqual([
       { name: 'DB_PASSWORD' },
       { name: 'DB_URL', from: { file: join(folder, '.env'), variable: 'DB_URL' } },
-      { name: 'DB_PASSWORD_2', from: { file: join(folder, 'b.env'), variable: 'DB_PASSWORD' } },
+      {
+        name: 'DB_PASSWORD_2',
+        from: { file: join(folder, 'b.env'), variable: 'DB_PASSWORD', defaults: join(folder, '.env') },
+      },
       { name: 'TOKEN' },
     ]);
   });
@@ -142,6 +145,17 @@ test('a variable keeps its name in the environment, whatever others are called',
     environments: [{ TOKEN: 'of the file', ONE: 'token 1', TWO: 'token 2' }],
     headers: { authorization: 'Bearer token 0' },
   });
+});
+
+test('a value of an env_file keeps what it takes from .env, also when the plan is run', () => {
+  mkdirSync(join(folder, 'both'));
+  save('both/.env', 'PW=s3cretPassw0rd\nSHORT=5\n');
+  save('both/app.env', 'URL=db://app:${PW}@db/$SHORT\n');
+  save('both/c.yml', 'services:\n  a: {image: a, env_file: app.env}\n');
+  const environment = { TOKEN: 'token 0' };
+  const choice = planned(`system:\n  compose: both/c.yml\n  nodes: [a]${client}`, environment);
+  expect(JSON.stringify(choice)).not.toContain('s3cret');
+  expect(textsOf(withValues(choice, environment)).environments).toEqual([{ URL: 'db://app:s3cretPassw0rd@db/5' }]);
 });
 
 test('a header with a variable that is not set is refused', () => {

@@ -6,7 +6,6 @@
  * `x-` are supported.
  */
 
-import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { suggestion } from '../../base/by-name.ts';
 import { OrdealError, type Place } from '../../base/errors.ts';
@@ -30,7 +29,6 @@ import {
   withEachText,
 } from '../yaml/field.ts';
 import type { FixedAddresses } from '../../runtime/docker/spec.ts';
-import { parseEnvironmentFile } from '../environment/env-file.ts';
 import { interpolate, type Lookup, VariableError } from '../environment/variables.ts';
 import { declaredFiles } from './granted-files.ts';
 import { oneFileHint, withInherited } from './inherited.ts';
@@ -70,7 +68,9 @@ export function loadCompose(source: ComposeFile): Compose {
   const { file, environment, namedAt = { file } } = source;
   const text = readText(file, `the compose file ${basename(file)}`, { code: 'CANNOT_READ_COMPOSE', place: namedAt });
   environment.show(text);
-  const lookup = lookupFor(source);
+  const directory = dirname(resolve(file));
+  const defaults = join(directory, '.env');
+  const lookup = lookupWith(defaults, environment);
   const top = fieldOf(parseYaml(text, file, { merge: true }), code);
   const members = new Map(
     Array.from(entriesOf(top), ([key, member]) => [key, key.startsWith('x-') ? member : interpolated(member, lookup)]),
@@ -79,7 +79,6 @@ export function loadCompose(source: ComposeFile): Compose {
     if (!topKeys.includes(key) && !key.startsWith('x-')) throw unknownKey(member, key, topKeys);
     if (key === 'include') throw invalidKey(member, 'include: other files are not read', oneFileHint);
   }
-  const directory = dirname(resolve(file));
   const name = optional(members, 'name', someTextOf) ?? basename(directory);
   const volumes = entriesIfAny(members.get('volumes'));
   const networks = declaredNetworks(members.get('networks'));
@@ -87,6 +86,7 @@ export function loadCompose(source: ComposeFile): Compose {
     directory,
     environment,
     lookup,
+    defaults,
     named: new Set(volumes.keys()),
     networks,
     configs: declaredFiles(members.get('configs'), { directory, environment, lookup }),
@@ -129,21 +129,11 @@ function replicasWith(
   );
 }
 
-/** Looks up a variable in the user's environment, and then in the `.env` beside the file. */
-function lookupFor({ file, environment }: ComposeFile): Lookup {
-  const path = join(dirname(resolve(file)), '.env');
-  const ofUser = environment.lookup;
-  let text: string;
+function lookupWith(defaults: string, environment: UserEnvironment): Lookup {
   try {
-    text = readFileSync(path, 'utf8');
-  } catch {
-    return ofUser;
-  }
-  try {
-    const values = parseEnvironmentFile(text, ofUser);
-    return name => ofUser(name) ?? environment.take(name, values.get(name) ?? undefined, path);
+    return environment.withDefaults(defaults);
   } catch (error) {
-    throw new OrdealError((error as Error).message, { code, place: { file: path } });
+    throw new OrdealError((error as Error).message, { code, place: { file: defaults } });
   }
 }
 

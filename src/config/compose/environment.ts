@@ -25,6 +25,8 @@ import type { Lookup } from '../environment/variables.ts';
 export interface EnvironmentContext extends FileContext {
   /** Looks up a variable in the environment, and then in the `.env` beside the file. */
   readonly lookup: Lookup;
+  /** The path of that `.env`. */
+  readonly defaults?: string;
 }
 
 /** The variables of `env_file`, overridden by those of `environment`. */
@@ -38,7 +40,10 @@ export function environmentOf(members: Members, context: EnvironmentContext): Re
   };
 }
 
-function environmentFile(field: Field, { directory, environment, lookup }: EnvironmentContext): EnvironmentFile {
+function environmentFile(
+  field: Field,
+  { directory, environment, lookup, defaults }: EnvironmentContext,
+): EnvironmentFile {
   const members = isJsonObject(field.value) ? membersOf(field, ['path', 'required']) : null;
   const path = members?.get('path') ?? field;
   const needed = members?.get('required');
@@ -52,7 +57,8 @@ function environmentFile(field: Field, { directory, environment, lookup }: Envir
   }
   try {
     const values = parseEnvironmentFile(text, lookup);
-    for (const [name, value] of values) environment.take(name, value ?? undefined, file);
+    for (const [name, value] of values)
+      environment.take(name, value ?? undefined, { file, ...(defaults && { defaults }) });
     return values;
   } catch (error) {
     throw invalidValue(path, (error as Error).message);

@@ -107,12 +107,12 @@ const serviceKeys: readonly string[] = [
 
 /** Reads a service. Throws for a key that does not exist. */
 export function serviceOf(field: Field, context: ServiceContext): Service {
-  const present = membersOf(field, serviceKeys, { anchors: true });
+  const present = withoutEmpty(membersOf(field, serviceKeys, { anchors: true }));
   const { container, mounts, ports } = containerOf(present, field, context);
   const granted = grantedFiles(present, context);
   refuseUndeclared(present.get('networks'), context.networks);
   // Other containers find this one by these names as well.
-  const names = ['container_name', 'hostname'].flatMap(key => optional(present, key, textOf) || []);
+  const names = ['container_name', 'hostname'].flatMap(key => optional(present, key, someTextOf) ?? []);
   const aliases = [...new Set([...names, ...namesOf(present.get('networks'))])].filter(
     name => name !== context.service,
   );
@@ -147,6 +147,13 @@ export function replicasOf(field: Field): number {
   return count ? wholeNumberOf(count, { low: 0, high: 99 }) : 1;
 }
 
+/** A variable that is not set leaves empty text, which counts like a missing key, except where it means something. */
+function withoutEmpty(members: Members): Members {
+  return new Map(
+    [...members].filter(([key, { value }]) => value !== '' || ['image', 'command', 'entrypoint'].includes(key)),
+  );
+}
+
 function withoutEffectIn(members: Members): readonly WithoutEffect[] {
   const build = members.get('build')?.value;
   const ofBuild = Object.entries(buildKeysWithoutEffect)
@@ -164,7 +171,9 @@ function withoutEffectIn(members: Members): readonly WithoutEffect[] {
 }
 
 function postStartOf(field: Field, { lookup }: ServiceContext): PostStart {
-  const members = membersOf(field, ['command', 'user', 'working_dir', 'environment', 'privileged', 'per_replica']);
+  const members = withoutEmpty(
+    membersOf(field, ['command', 'user', 'working_dir', 'environment', 'privileged', 'per_replica']),
+  );
   const [user, directory, environment] = ['user', 'working_dir', 'environment'].map(key => members.get(key));
   return {
     command: wordsOf(required(members, field, 'command')),
@@ -202,13 +211,13 @@ export function containerOf(
       entrypoint: optional(members, 'entrypoint', wordsOf),
       command: optional(members, 'command', wordsOf),
       environment: Object.keys(environment).length > 0 ? environment : undefined,
-      user: optional(members, 'user', textOf) || undefined,
-      workingDirectory: optional(members, 'working_dir', textOf) || undefined,
+      user: optional(members, 'user', someTextOf),
+      workingDirectory: optional(members, 'working_dir', someTextOf),
       init: optional(members, 'init', booleanOf),
       capAdd: optional(members, 'cap_add', capabilitiesOf),
       tmpfs: Object.keys(allTmpfs).length > 0 ? allTmpfs : undefined,
       ulimits: optional(members, 'ulimits', ulimitsOf),
-      hostname: optional(members, 'hostname', textOf) || undefined,
+      hostname: optional(members, 'hostname', someTextOf),
     }),
   };
   return { container, mounts, ports: portsOf(members) };
@@ -225,7 +234,7 @@ function imageOf(members: Members, owner: Field, context: ImageContext): ImageSp
 function buildOf(field: Field, { directory, lookup }: ImageContext): NonNullable<ImageSpec['build']> {
   if (!isJsonObject(field.value)) return { directory: contextOf(field, directory) };
   const known = ['context', 'dockerfile', 'target', 'args'];
-  const members = membersOf(field, [...known, ...Object.keys(buildKeysWithoutEffect)]);
+  const members = withoutEmpty(membersOf(field, [...known, ...Object.keys(buildKeysWithoutEffect)]));
   const [context, dockerfile, target, args] = known.map(key => members.get(key));
   return {
     directory: context ? contextOf(context, directory) : directory,

@@ -15,6 +15,8 @@ import { interpolate, type Lookup } from './variables.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
+type Source = NonNullable<StoredSecret['from']>;
+
 interface Taken extends StoredSecret {
   readonly value: string;
 }
@@ -38,12 +40,24 @@ export class UserEnvironment {
     this.clear += `${text}\n`;
   }
 
+  /** Looks up a variable here, and then in this `.env` if there is one. Throws an `Error` when that is malformed. */
+  withDefaults(file: string): Lookup {
+    let text: string;
+    try {
+      text = readFileSync(file, 'utf8');
+    } catch {
+      return this.lookup;
+    }
+    const values = parseEnvironmentFile(text, this.lookup);
+    return name => this.lookup(name) ?? this.take(name, values.get(name) ?? undefined, { file });
+  }
+
   /** Returns the value, which comes from this file if one is given. */
-  take(variable: string, value: string | undefined, file?: string): string | undefined {
+  take(variable: string, value: string | undefined, source?: Omit<Source, 'variable'>): string | undefined {
     if (value === undefined || value.length < shortestSecret || this.clear.includes(value)) return value;
     if (this.publicNames.includes(variable) || this.taken.some(other => other.value === value)) return value;
-    const name = file === undefined ? variable : this.nameFor(variable.replaceAll(/\W/g, '_'), value);
-    this.taken.push({ name, value, ...(file === undefined ? {} : { from: { file, variable } }) });
+    const name = source === undefined ? variable : this.nameFor(variable.replaceAll(/\W/g, '_'), value);
+    this.taken.push({ name, value, ...(source && { from: { ...source, variable } }) });
     keepSecret(name, value);
     return value;
   }
@@ -89,7 +103,7 @@ export function withValues(choice: DescribedChoice, variables: Variables): Descr
 }
 
 function valueOf({ name, from }: StoredSecret, environment: UserEnvironment): string {
-  const value = environment.lookup(name) || (from && environment.take(name, valueIn(from, environment), from.file));
+  const value = environment.lookup(name) || (from && environment.take(name, valueIn(from, environment), from));
   if (value) return value;
   throw new OrdealError(`the variable ${name} is not set, and the plan has only its name`, {
     code: 'MISSING_VARIABLE',
@@ -98,11 +112,9 @@ function valueOf({ name, from }: StoredSecret, environment: UserEnvironment): st
 }
 
 /** Undefined when the file cannot be read any more. */
-function valueIn(
-  { file, variable }: NonNullable<StoredSecret['from']>,
-  { lookup }: UserEnvironment,
-): string | undefined {
+function valueIn({ file, variable, defaults }: Source, environment: UserEnvironment): string | undefined {
   try {
+    const lookup = defaults === undefined ? environment.lookup : environment.withDefaults(defaults);
     return parseEnvironmentFile(readFileSync(file, 'utf8'), lookup).get(variable) ?? undefined;
   } catch {
     return undefined;

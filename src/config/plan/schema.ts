@@ -27,7 +27,9 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
         .array(
           z.strictObject({
             name: z.string().min(1),
-            from: z.strictObject({ file: z.string(), variable: z.string() }).exactOptional(),
+            from: z
+              .strictObject({ file: z.string(), variable: z.string(), defaults: z.string().exactOptional() })
+              .exactOptional(),
           }),
         )
         .exactOptional(),

@@ -47,8 +47,8 @@ export interface DescribedChoice {
 /** A variable of the environment whose value must not stand in a plan. */
 export interface StoredSecret {
   readonly name: string;
-  /** Where to look when the environment does not have it. */
-  readonly from?: { readonly file: string; readonly variable: string };
+  /** Where to look when the environment does not have it. `defaults`: the `.env` whose variables that file may use. */
+  readonly from?: { readonly file: string; readonly variable: string; readonly defaults?: string };
 }
 
 export interface DescribedSystem extends NetworkWishes {

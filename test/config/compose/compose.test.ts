@@ -466,9 +466,22 @@ describe('files of variables', () => {
     ]);
   });
 
+  test('have escapes and line breaks in quotes as Docker Compose reads them', () => {
+    const text = ['A="pa\\$word \\${HOME} C:\\dir \\\\$HOME"', 'B="1', '# 2" # c', "C='it\\'s\r", "$A'", "D=it's"].join(
+      '\n',
+    );
+    expect(entries(text)).toEqual([
+      ['A', 'pa$word ${HOME} C:\\dir \\/h'],
+      ['B', '1\n# 2'],
+      ['C', "it's\n$A"],
+      ['D', "it's"],
+    ]);
+    expect(() => entries('A="1\n2"\nB="3\nC="4"')).toThrow('line 3: ');
+  });
+
   test('refuse any other line, with its number and without its text, which may be secret', () => {
     expect(() => entries('A=1\nhunter 2\n')).toThrow(/^line 2 is not NAME=value$/);
-    const message = /^line 1: the value of A has a variable that is malformed or missing$/;
+    const message = /^line 1: the value of A is malformed, or has a variable that is missing$/;
     expect(() => entries('A=hunter${2')).toThrow(message);
   });
 });
@@ -495,7 +508,8 @@ describe('the name of an image', () => {
     'image: "store:${TAG}", profiles: [tools]',
     'image: "store:${TAG}", build: .',
     'image: "${IMAGE}", profiles: [tools]',
-    'image: a, user: "${WHO}", hostname: "", working_dir: ""',
+    'image: a, user: "${WHO}", hostname: "", working_dir: "", network_mode: ""',
+    'build: {context: "", target: "${TARGET}", dockerfile: ""}, post_start: [{command: a, user: ""}]',
   ])('is accepted if it is valid, or not needed: %s', other => {
     expect(() => startWith(other)).not.toThrow();
   });
