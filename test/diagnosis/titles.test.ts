@@ -199,6 +199,18 @@ test.each([
   expect(worst('kv', `${failed}; get -> "${text}"`).title).toBe('A read returned a write that never took hold');
 });
 
+test('kv names a failed write where an acknowledged one has the same text, and among thousands', () => {
+  const failed = (text: string) => `p0 invoke append x "${text}"; p0 fail`;
+  const said = (steps: string) => worst('kv', steps).sentences?.join(' ');
+  expect(said(`append "b"; ${failed('a')}; ${failed('b')}; get -> "bab"`)).toContain(
+    'append "b" (#2, by process 0) failed',
+  );
+  expect(said(`${failed('ab')}; ${failed('a')}; append "b"; ${failed('b')}; get -> "abbb"`)).toContain(
+    'append "ab" (#0',
+  );
+  expect(said(`${`${failed('a')}; ${failed('b')}; `.repeat(15_000)}get -> "ab"`)).toContain('failed');
+});
+
 test('without real time, an item that a later one has overtaken is not called lost, nor is a key that passes', () => {
   const overtaken = 'enqueue 1; enqueue 2; p0 invoke dequeue x; p0 ok 2; p0 invoke dequeue x; p0 ok null';
   const wrong = 'p0 invoke enqueue y 7; p0 ok; p0 invoke dequeue y; p0 ok null';

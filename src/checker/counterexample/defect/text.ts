@@ -16,51 +16,56 @@ export function textDefect(question: Question): Defect | null {
   }
   const written = part.filter(one => one.f !== 'get' && mayHaveHappened(one) && one.call < late.return);
   return (
-    unwritten(question, written) ??
-    neverMade(question, written) ??
-    missing(question, written) ??
-    replaced(question, written)
+    unwritten(question, written) ?? neverMade(question) ?? missing(question, written) ?? replaced(question, written)
   );
 }
 
-/** Whether a put with any appends after it, in whichever order and however often, makes the text that was read. */
-function spells({ late, initial = '' }: Question, writes: readonly Operation[]): boolean {
+/** The beginning of a text, as its last write and what came before. `cost` counts the writes, and a failed one outweighs all others. */
+interface Spelling {
+  readonly write: Operation | null;
+  readonly before: Spelling | null;
+  readonly cost: number;
+}
+
+/**
+ * The fewest failed writes with which a put and any appends after it, in whichever order and however often, make the text that was read.
+ * Null if there are none that do.
+ */
+function failedSources({ late, part, initial = '' }: Question): readonly Operation[] | null {
   const text = String(late.output);
-  const textsOf = (f: string) => writes.flatMap(one => (one.f === f ? [String(one.input)] : []));
-  const appended = new Set(textsOf('append'));
-  const lengths = new Set(Array.from(appended, ({ length }) => length));
-  const ends = new Set([String(initial), ...textsOf('put')].flatMap(put => (text.startsWith(put) ? [put.length] : [])));
-  for (const end of ends) {
-    for (const length of lengths)
-      if (end + length <= text.length && appended.has(text.slice(end, end + length))) ends.add(end + length);
+  const asked = part.filter(one => one.f !== 'get' && one.call < late.return);
+  const best = new Map<number, Spelling>();
+  const offer = (end: number, write: Operation | null, before: Spelling | null): void => {
+    const cost = (before?.cost ?? 0) + (write === null || mayHaveHappened(write) ? 1 : text.length + 2);
+    if (cost <= (best.get(end)?.cost ?? Infinity)) best.set(end, { write, before, cost });
+  };
+  if (text.startsWith(String(initial))) offer(String(initial).length, null, null);
+  const appends = new Map<string, Operation>();
+  for (const write of asked) {
+    const piece = String(write.input);
+    const other = appends.get(piece);
+    if (write.f === 'put' && text.startsWith(piece)) offer(piece.length, write, null);
+    if (write.f === 'append' && piece !== '' && !(other && mayHaveHappened(other))) appends.set(piece, write);
   }
-  return ends.has(text.length);
+  const lengths = new Set(Array.from(appends.keys(), ({ length }) => length));
+  for (let end = 0; end < text.length; end++) {
+    const before = best.get(end);
+    for (const length of before ? lengths : []) {
+      const write = end + length <= text.length && appends.get(text.slice(end, end + length));
+      if (write && before) offer(end + length, write, before);
+    }
+  }
+  const failed: Operation[] = [];
+  for (let at = best.get(text.length) ?? null; at; at = at.before)
+    if (at.write && !mayHaveHappened(at.write)) failed.push(at.write);
+  return best.has(text.length) ? failed : null;
 }
 
-/** The failed writes that would make the text that was read: each alone, or else some together, of which none can be left out. */
-function failedSources(question: Question, written: readonly Operation[]): readonly Operation[] {
-  const { late, part } = question;
-  const failed = part.filter(
-    one =>
-      !mayHaveHappened(one) &&
-      one.f !== 'get' &&
-      one.call < late.return &&
-      String(late.output).includes(String(one.input)),
-  );
-  const alone = failed.slice(-fewCited).filter(one => spells(question, [...written, one]));
-  if (alone.length > 0 || !spells(question, [...written, ...failed])) return alone;
-  const needed = new Set(failed);
-  for (const one of failed) {
-    needed.delete(one);
-    if (!spells(question, [...written, ...needed])) needed.add(one);
-  }
-  return [...needed];
-}
-
-function neverMade(question: Question, written: readonly Operation[]): Defect | null {
-  if (spells(question, written)) return null;
+function neverMade(question: Question): Defect | null {
+  const failed = failedSources(question);
+  if (failed?.length === 0) return null;
   const sentence = 'nothing that had been put or appended by then makes that text';
-  return fromNowhere(question, { noun: 'text', sentence }, failedSources(question, written).at(-1));
+  return fromNowhere(question, { noun: 'text', sentence }, failed?.[0]);
 }
 
 /** Acknowledged before the get began, and no put may have wiped it out since. */
@@ -97,7 +102,7 @@ function replaced({ late, words }: Question, written: readonly Operation[]): Def
 
 /** A letter occurs more often than in all that may have been written. */
 function unwritten(question: Question, written: readonly Operation[]): Defect | null {
-  const { late, initial = '' } = question;
+  const { late, part, initial = '' } = question;
   const available = countEach(
     [initial, ...written.map(({ input }) => input)].flatMap(text => Array.from(String(text))),
   );
@@ -107,7 +112,16 @@ function unwritten(question: Question, written: readonly Operation[]): Defect | 
     const often =
       most === 0 ? ', and in nothing' : ` ${countOf(count, 'time')}, and only ${countOf(most, 'time')} in all`;
     const sentence = `${showValue(letter)} is in it${often} that ${initial === '' ? '' : 'was there at first or '}had been put or appended by then`;
-    const source = failedSources(question, written).findLast(({ input }) => String(input).includes(letter));
+    const needed = failedSources(question);
+    // A failed write may also have the same text as one that took effect.
+    const others = part.filter(
+      one =>
+        one.f !== 'get' &&
+        !mayHaveHappened(one) &&
+        one.call < late.return &&
+        String(late.output).includes(String(one.input)),
+    );
+    const source = needed ? [...needed, ...others].find(({ input }) => String(input).includes(letter)) : undefined;
     const defect = fromNowhere(question, { noun: 'text', sentence }, source);
     return { ...defect, operations: [...(most > 0 ? written.slice(-fewCited) : []), ...defect.operations] };
   }
