@@ -69,6 +69,8 @@ function withOwnStyles(picture: SVGSVGElement): SVGSVGElement {
     const style = getComputedStyle(originals[at] as SVGElement);
     for (const name of drawnProperties) node.setAttribute(name, style.getPropertyValue(name));
   }
+  // It only hides what scrolls behind the names.
+  copy.querySelector('.names rect')?.remove();
   return copy;
 }
 

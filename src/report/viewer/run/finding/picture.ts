@@ -4,6 +4,7 @@
 import type { ReportFault } from '../../../data.ts';
 import { showTime } from '../../../format.ts';
 import { svg } from '../../parts/dom.ts';
+import { textWidth } from '../chart/cut-text.ts';
 import { faultTime, faultWords } from '../chart/fault-words.ts';
 import { barHeight, type FindingScene, labelRow } from './scene.ts';
 
@@ -21,6 +22,8 @@ export const nameWidth = 92;
 export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGElement {
   const { width, height, rows, faults, cuts, healed } = scene;
   const size = { width: nameWidth + width, height: height + 8 };
+  // Longer names would cover operations if they stayed in place. They are bold, and so wider than measured.
+  const namesStay = rows.every(({ node }) => 1.25 * textWidth(node) <= nameWidth);
   return svg(
     'svg',
     {
@@ -44,8 +47,8 @@ export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGEleme
     ),
     svg(
       'g',
-      { class: 'names' },
-      svg('rect', { width: nameWidth, height: size.height }),
+      { class: namesStay ? 'names' : undefined },
+      namesStay && svg('rect', { width: nameWidth, height: size.height }),
       svg('text', { class: 'scale', x: 0, y: 14 }, 'not to scale'),
       ...rows.flatMap(row => nameOf(row, labels.roleOf(row.node))),
     ),
