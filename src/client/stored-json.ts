@@ -1,9 +1,9 @@
+/**
+ * Reads a value that a store keeps as the text of `JSON.stringify`. Any other text, even `1.0`, was not written by us: it is returned as it
+ * is, so that a checker sees it.
+ */
 import { jsonHindrance } from '../history/json/storable.ts';
 
-/**
- * A value that a store keeps as the text of `JSON.stringify`. Any other text, even `1.0`, was not written by us: it is returned as it is,
- * so that a checker sees it.
- */
 export function parsed(text: string): unknown {
   try {
     const value: unknown = JSON.parse(text);

@@ -158,6 +158,21 @@ test('a value of an env_file keeps what it takes from .env, also when the plan i
   expect(textsOf(withValues(choice, environment)).environments).toEqual([{ URL: 'db://app:s3cretPassw0rd@db/5' }]);
 });
 
+test('what one line of .env takes from another is a secret, too', () => {
+  mkdirSync(join(folder, 'inner'));
+  save('inner/.env', 'INNER=innerPassw0rd\nDSN=pg://u:${INNER}@db\n');
+  save('inner/c.yml', 'services:\n  a: {image: a, environment: [DSN]}\n');
+  const choice = planned(`system:\n  compose: inner/c.yml\n  nodes: [a]${client}`, { TOKEN: 'token 0' });
+  expect(choice.secrets?.map(({ name }) => name)).toEqual(['INNER', 'DSN', 'TOKEN']);
+});
+
+test('a value that is too long to be kept secret is refused, unless it is public', () => {
+  save('long.env', `CERTS=${'abcdefgh'.repeat(2_001)}\n`);
+  const text = `system:\n  image: a\n  user: ""\n  env_file: long.env${client}`;
+  expect(complaint(() => planned(text, { TOKEN: 'token 0' }))).toContain('CERTS has more than 16,000 bytes');
+  expect(() => planned(`${text}public: CERTS\n`, { TOKEN: 'token 0' })).not.toThrow();
+});
+
 test('a header with a variable that is not set is refused', () => {
   expect(complaint(() => planned(`system:\n  image: a${client}`, {})).replace(`${folder}/`, '')).toBe(
     'INVALID_CONFIGURATION: client: the variable TOKEN is not set at run.yaml:4:5 (key system.client); set TOKEN',

@@ -14,6 +14,8 @@ import { isJsonObject } from '../json-object.ts';
 
 /** Shorter values stand in too many texts by chance. */
 export const shortestSecret = 6;
+/** In hexadecimal, more would exceed the longest text that a regular expression can have. */
+export const mostSecretBytes = 16_000;
 
 interface Secret {
   readonly name: string;

@@ -133,7 +133,9 @@ function lookupWith(defaults: string, environment: UserEnvironment): Lookup {
   try {
     return environment.withDefaults(defaults);
   } catch (error) {
-    throw new OrdealError((error as Error).message, { code, place: { file: defaults } });
+    throw error instanceof OrdealError
+      ? error
+      : new OrdealError((error as Error).message, { code, place: { file: defaults } });
   }
 }
 

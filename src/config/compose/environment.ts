@@ -4,6 +4,7 @@
 
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import type { FileContext } from '../forms.ts';
 import {
@@ -61,7 +62,7 @@ function environmentFile(
       environment.take(name, value ?? undefined, { file, ...(defaults && { defaults }) });
     return values;
   } catch (error) {
-    throw invalidValue(path, (error as Error).message);
+    throw error instanceof OrdealError ? error : invalidValue(path, (error as Error).message);
   }
 }
 

@@ -191,10 +191,11 @@ function extraHostsOf(field: Field): readonly string[] {
 
 /** Reads everything that does not refer to other services. */
 export function containerOf(
-  members: Members,
+  given: Members,
   owner: Field,
   context: ImageContext,
 ): Pick<Service, 'container' | 'mounts' | 'ports'> {
+  const members = withoutEmpty(given);
   const volumes = members.get('volumes');
   const { mounts, tmpfs } = volumes ? mountsOf(volumes, context) : { mounts: [], tmpfs: {} };
   const own = members.get('tmpfs');

@@ -4,6 +4,7 @@
  * A comment begins with `#` at the start of a line or after a blank. `export` is ignored. Text in quotes may have several lines. In
  * single quotes it is taken literally, except for `\'`; double quotes allow `\n`, `\"`, `\\`, `\$` and variables.
  */
+import { OrdealError } from '../../base/errors.ts';
 import { interpolate, type Lookup } from './variables.ts';
 
 export type EnvironmentFile = ReadonlyMap<string, string | null>;
@@ -13,34 +14,43 @@ const entries = /(?:[^\n=#]*=[ \t]*(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"))?[^\n
 
 /**
  * The values by name; null for a name without a value. Throws an `Error` with the number of the line, and without its text,
- * which may be secret.
+ * which may be secret. `onUse` is called for each value that a later line takes.
  */
-export function parseEnvironmentFile(text: string, lookup: Lookup): EnvironmentFile {
+export function parseEnvironmentFile(
+  text: string,
+  lookup: Lookup,
+  onUse?: (name: string, value: string) => void,
+): EnvironmentFile {
   const values = new Map<string, string | null>();
+  const known: Lookup = name => {
+    const [outer, own] = [lookup(name), values.get(name)];
+    if (outer === undefined && own) onUse?.(name, own);
+    return outer ?? own ?? undefined;
+  };
   let next = 1;
   for (const [entry] of text.replaceAll('\r\n', '\n').matchAll(entries)) {
     const line = next;
     next += entry.split('\n').length - 1;
     const trimmed = entry.trim();
     if (trimmed === '' || trimmed.startsWith('#')) continue;
-    const match = /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*(?:=\s*(.*))?$/s.exec(trimmed);
+    const match = /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*(?:=(.*))?$/s.exec(trimmed);
     if (!match) throw new Error(`line ${line} is not NAME=value`);
     const [, name = '', raw] = match;
-    const known: Lookup = other => lookup(other) ?? values.get(other) ?? undefined;
     try {
       values.set(name, raw === undefined ? null : valueOf(raw, known));
-    } catch {
-      throw new Error(`line ${line}: the value of ${name} is malformed, or has a variable that is missing`);
+    } catch (error) {
+      const message = `line ${line}: the value of ${name} is malformed, or has a variable that is missing`;
+      throw error instanceof OrdealError ? error : new Error(message);
     }
   }
   return values;
 }
 
 function valueOf(raw: string, lookup: Lookup): string {
-  const [, quote, inner = ''] = /^(['"])((?:(?!\1)[^\\]|\\.)*)\1\s*(?:#.*)?$/s.exec(raw) ?? [];
+  const [, quote, inner = ''] = /^\s*(['"])((?:(?!\1)[^\\]|\\.)*)\1\s*(?:#.*)?$/s.exec(raw) ?? [];
   if (quote === "'") return inner.replaceAll("\\'", "'");
-  if (quote === undefined && raw.includes('\n')) throw new Error('the quotes do not match');
-  if (quote === undefined) return interpolate(raw.replace(/(^|\s+)#.*$/, '').trim(), lookup);
+  if (quote === undefined && /^\s*['"]/.test(raw)) throw new Error('the quotes do not match');
+  if (quote === undefined) return interpolate(raw.replace(/ #.*$/, '').trim(), lookup);
   const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', $: '$$' };
   return interpolate(
     inner.replaceAll(/\\([ntr$"\\])/g, (_, letter: string) => escapes[letter] ?? letter),

@@ -7,7 +7,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
-import { hide, keepSecret, shortestSecret } from '../../base/secrets/secrets.ts';
+import { hide, keepSecret, mostSecretBytes, shortestSecret } from '../../base/secrets/secrets.ts';
+import { showCount } from '../../base/text.ts';
 import type { DescribedChoice, StoredSecret } from '../../system/described/described.ts';
 import { withTexts } from '../../system/described/texts.ts';
 import { parseEnvironmentFile } from './env-file.ts';
@@ -48,14 +49,15 @@ export class UserEnvironment {
     } catch {
       return this.lookup;
     }
-    const values = parseEnvironmentFile(text, this.lookup);
+    const values = parseEnvironmentFile(text, this.lookup, (name, value) => this.take(name, value, { file }));
     return name => this.lookup(name) ?? this.take(name, values.get(name) ?? undefined, { file });
   }
 
-  /** Returns the value, which comes from this file if one is given. */
+  /** Returns the value, which comes from this file if one is given. Throws `SECRET_TOO_LONG`. */
   take(variable: string, value: string | undefined, source?: Omit<Source, 'variable'>): string | undefined {
     if (value === undefined || value.length < shortestSecret || this.clear.includes(value)) return value;
     if (this.publicNames.includes(variable) || this.taken.some(other => other.value === value)) return value;
+    if (Buffer.byteLength(value) > mostSecretBytes) throw tooLong(variable);
     const name = source === undefined ? variable : this.nameFor(variable.replaceAll(/\W/g, '_'), value);
     this.taken.push({ name, value, ...(source && { from: { ...source, variable } }) });
     keepSecret(name, value);
@@ -90,6 +92,13 @@ export class UserEnvironment {
       secrets: used.map(({ name, from }) => ({ name, ...(from ? { from } : {}) })),
     };
   }
+}
+
+function tooLong(variable: string): OrdealError {
+  return new OrdealError(`${variable} has more than ${showCount(mostSecretBytes)} bytes, and cannot be kept secret`, {
+    code: 'SECRET_TOO_LONG',
+    hint: `mount it as a file, or write public: [${variable}] if anybody may see it`,
+  });
 }
 
 /** Puts the values in place of their names. Throws `MISSING_VARIABLE`. */

@@ -477,6 +477,12 @@ describe('files of variables', () => {
       ['D', "it's"],
     ]);
     expect(() => entries('A="1\n2"\nB="3\nC="4"')).toThrow('line 3: ');
+    expect(() => entries('A="1')).toThrow('line 1: ');
+    expect(entries('A=#a\nB= #b\nC=c\t#c')).toEqual([
+      ['A', '#a'],
+      ['B', ''],
+      ['C', 'c\t#c'],
+    ]);
   });
 
   test('refuse any other line, with its number and without its text, which may be secret', () => {
