@@ -11,6 +11,7 @@
  * text that looks like a whole number is read as one. A result that is too large for a number of JavaScript is read as text.
  */
 import { isUtf8 } from 'node:buffer';
+import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject } from '../base/json-object.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
@@ -140,7 +141,7 @@ function matches({ status, json, body }: HttpOutcome, answer: HttpAnswer, parsed
     // An answer that is not JSON proves nothing, not even that a value is missing.
     if (document === undefined) return false;
     const found = atJsonPath(document, pathOf(path)) ?? null;
-    return found === wanted || asWritten(found) === wanted;
+    return found === wanted || isDeepStrictEqual(asWritten(found), wanted);
   });
 }
 
@@ -152,13 +153,13 @@ function valueIn(source: HttpSource, answer: HttpAnswer, parsed: () => unknown):
   return new RegExp(source.body).exec(answer.body)?.[1];
 }
 
-/** Undefined for what is not text in base64. */
+/** What is not text in base64 stays as it is, so that a checker sees it. */
 function fromBase64(encoded: unknown): unknown {
-  if (typeof encoded !== 'string') return undefined;
+  if (typeof encoded !== 'string') return encoded ?? undefined;
   const bytes = Buffer.from(encoded, 'base64');
   // Node skips what does not belong to base64.
   const isBase64 = bytes.toString('base64').replace(/=+$/, '') === encoded.replace(/=+$/, '');
-  return isBase64 && isUtf8(bytes) ? bytes.toString() : undefined;
+  return isBase64 && isUtf8(bytes) ? bytes.toString() : encoded;
 }
 
 /**

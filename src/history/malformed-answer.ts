@@ -3,6 +3,7 @@
  * wrong. A history has only the text of the error, so the client writes it here, and `coverage` recognises it here.
  */
 import { showValue } from '../base/text.ts';
+import { whyUnrecorded } from './record/unrecordable.ts';
 
 /** Which node answered, and the type of the answer that it should have given: `read_ok`. */
 type Expected = Readonly<Record<'node' | 'type', string>>;
@@ -17,12 +18,17 @@ export function malformedAnswer({ node, type }: Expected, why: string): string {
 
 /** The error of an operation that reads a value in order to change it, and fails because no client can have written that. */
 export function damagedValue(value: unknown): string {
-  return `the store holds a damaged value: ${showValue(value)}`;
+  return `the store holds a damaged value: ${typeof value === 'number' ? value : showValue(value)}`;
 }
 
-/** Whether the error is one of these three. */
-export function isMalformedAnswer(error: string): boolean {
-  return /^the store holds a damaged value: |^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/.test(
-    error,
-  );
+/** Whether the value is a list of whole numbers, as clients write it. */
+export function isWholeList(value: unknown): value is readonly number[] {
+  return Array.isArray(value) && value.every(Number.isSafeInteger);
+}
+
+/** Why no checker has seen the answer of an operation with this error: one of those above, or that it could not be recorded. */
+export function whyUnjudged(error: string): string | null {
+  const isMalformed =
+    /^the store holds a damaged value: |^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/;
+  return isMalformed.test(error) ? error : whyUnrecorded(error);
 }

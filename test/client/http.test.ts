@@ -391,6 +391,18 @@ describe('outcomes', () => {
     });
   });
 
+  test('can expect a list, also where the store keeps it as text', () => {
+    const rules = declared({ outcome: 'ok', status: [], json: { '$.v': [0, 1] as never } });
+    const typeOf = (body: string) => completionOf(rules, 'cas', { status: 200, headers: {}, body }).type;
+    expect(['{"v":[0,1]}', '{"v":"[0,1]"}', '{"v":[0]}'].map(typeOf)).toEqual(['ok', 'ok', 'info']);
+  });
+
+  test('give a value that is not text in base64 as it is, so that a checker sees it', () => {
+    const rules = declared({ outcome: 'ok', status: [], value: { base64: '$.v' } });
+    const given = { status: 200, headers: {}, body: '{"v":"tw=="}' };
+    expect(completionOf(rules, 'read', given)).toEqual({ type: 'ok', value: 'tw==' });
+  });
+
   test('can require a pattern in the body', () => {
     const rules = declared({ outcome: 'fail', status: [503], body: 'no leader' });
     expect(completionOf(rules, 'write', { status: 503, headers: {}, body: 'there is no leader' }).type).toBe('fail');

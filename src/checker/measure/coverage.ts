@@ -14,12 +14,11 @@
 import { countOf, cut, enumerate, showCount } from '../../base/text.ts';
 import { columnsOf } from '../../history/columns/columns.ts';
 import { describeFault, isForeign } from '../../history/event.ts';
-import { isMalformedAnswer } from '../../history/malformed-answer.ts';
+import { whyUnjudged } from '../../history/malformed-answer.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { commandKind } from '../../history/own-tests/test-command.ts';
 import type { FaultWindow, History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { whyUnrecorded } from '../../history/record/unrecordable.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import type { OtherRuns } from '../properties/properties.ts';
 import { finalOperations } from '../convergence/final-reads.ts';
@@ -102,11 +101,10 @@ function check(history: History, expected: Expectation): CheckResult {
 
 /** A sentence about them; null when there are none. */
 function unreadAnswers(history: History): string | null {
-  const whyUnread = (error: string) => (isMalformedAnswer(error) ? error : whyUnrecorded(error));
-  if (columnsOf(history.operations).errors.every(error => whyUnread(error) === null)) return null;
+  if (columnsOf(history.operations).errors.every(error => whyUnjudged(error) === null)) return null;
   const found: string[] = [];
   for (const { id, f, outcome, error } of history.operations) {
-    const why = outcome === 'ok' || error === null ? null : whyUnread(error);
+    const why = outcome === 'ok' || error === null ? null : whyUnjudged(error);
     // The path into a value may have hundreds of steps.
     if (why !== null) found.push(`${f} #${id}: ${why.replace(/^\S+/, path => cut(path, 40))}`);
   }

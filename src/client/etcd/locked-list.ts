@@ -14,7 +14,7 @@ import { type JsonObject } from '../../base/json-object.ts';
 import type { Random } from '../../base/random.ts';
 import { sleep } from '../../base/time.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { damagedValue } from '../../history/malformed-answer.ts';
+import { damagedValue, isWholeList } from '../../history/malformed-answer.ts';
 import { completionOfError, DefiniteError, withoutEffect } from '../client.ts';
 import { parsed } from '../stored-json.ts';
 import { base64, guardedList, type KeyValue, keyValues, lockName } from './keys.ts';
@@ -45,9 +45,9 @@ async function add(element: unknown, options: LockedListOptions): Promise<Comple
   let mayComeLate = false;
   try {
     const seen = await readList(options, options.fenced ? { key } : null);
-    if (!Array.isArray(seen.elements)) throw new DefiniteError(damagedValue(seen.elements));
+    if (!isWholeList(seen.elements)) throw new DefiniteError(damagedValue(seen.elements));
     await sleep(clock, random.integer(0, longestHoldMs));
-    return await write([...(seen.elements as readonly unknown[]), element], seen.lock, options);
+    return await write([...seen.elements, element], seen.lock, options);
   } catch (error) {
     mayComeLate = !(error instanceof DefiniteError);
     throw error;

@@ -89,21 +89,24 @@ async function transaction(options: Numbered, invocation: Invocation): Promise<C
 }
 
 async function carryOut(options: Numbered, access: Access, draw: Random): Promise<Access> {
-  const { settings, workload } = options;
+  const { workload } = options;
   const [f, key, value] = access;
   const text = JSON.stringify(value);
   if (f === 'w') await changeText(options, { key, first: text, draw });
   if (f === 'append') await changeText(options, { key, first: text, added: `,${text}`, draw });
   if (f !== 'r') return access;
-  const suffix = settings.lock === 'for-update' ? ' FOR UPDATE' : '';
-  const found = await readText(options, { key, draw, suffix });
+  const found = await textOf(options, key, draw);
   if (found === null) return [f, key, null];
   // A damaged list becomes the only element of one.
   return [f, key, workload === 'list-append' ? [parsed(`[${found}]`)].flat() : parsed(found)];
 }
 
+function textOf(options: Numbered, key: Access[1], draw: Random): Promise<string | null> {
+  return readText(options, { key, draw, suffix: options.settings.lock === 'for-update' ? ' FOR UPDATE' : '' });
+}
+
 /** A number, unless the row is damaged. An account that was never used has nothing. */
 async function balanceOf(options: Numbered, key: number, draw: Random): Promise<unknown> {
-  const [, , balance] = await carryOut(options, ['r', key, null], draw);
-  return balance ?? 0;
+  const found = await textOf(options, key, draw);
+  return found === null ? 0 : parsed(found);
 }

@@ -148,6 +148,15 @@ describe('silent replicas', () => {
     });
   });
 
+  test('one whose answers cannot be recorded is not silent', () => {
+    const error = 'the completion of process 2 cannot be recorded: value is Infinity';
+    const story = round(worked(), 5, 5).run('n3', 'get', { key: 'x', outcome: 'info', error });
+    expect(verdictOf(convergence, story.history())).toMatchObject({
+      validity: 'unknown',
+      detail: expect.stringContaining('the answers of n3 could not be judged') as unknown,
+    });
+  });
+
   test('one that answers at last is not silent, but late', () => {
     const story = healed().run('n3', 'get', { key: 'x', outcome: 'info' });
     expect(explanations(convergence, round(story, 5, 5, 5).history())).toEqual([

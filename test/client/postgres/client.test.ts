@@ -137,6 +137,12 @@ test('a damaged balance is read as it is, and no transfer replaces it', async ()
   ]).toEqual(['ok ["5-","5-"]', 'fail: the store holds a damaged value: "5-"']);
 });
 
+test('a balance that is the text null is no empty account', async () => {
+  await using server = await scriptedServer({ SELECT: { rows: ['null'] } });
+  await using client = await connect(server, 'bank');
+  expect(await outcome(client, { f: 'read', value: [0] })).toBe('ok [null]');
+});
+
 test('a standby, which knows no serializable transactions, is asked for repeatable reads and no writes', async () => {
   await using server = await scriptedServer({ 'SELECT pg_is_in_recovery': { rows: ['true'] } });
   await using _ = await connect(server, 'list-append', { isolation: 'serializable' });

@@ -29,6 +29,13 @@ test.each<[string, string, readonly Completion[], Completion, unknown]>([
     { type: 'fail', error: 'the store holds a damaged value: "[5"' },
     [],
   ],
+  [
+    'an element is damaged',
+    'rw-kv',
+    [{ type: 'ok', value: ['2x'] }],
+    { type: 'fail', error: 'the store holds a damaged value: ["2x"]' },
+    [],
+  ],
   ['it is overwritten', 'rw-kv', [held, { type: 'ok' }], { type: 'ok' }, [['write', [5, 7]]]],
   [
     'somebody was faster',
