@@ -75,6 +75,19 @@ test('the keyboard keeps its place among the keys, and a narrow window shows the
   await expect.poll(() => page.locator('.others [aria-current="true"]:focus').count()).toBe(1);
 });
 
+test('long names of nodes have a row each, and room beside the operations', async () => {
+  const host = 'ip-10-0-12-34.eu-central-1.compute.internal';
+  const nodes = [`${host}-1`, `${host}-2`];
+  const story = `p0@${nodes[0]} invoke write x 1\np0 ok\np1@${nodes[1]} invoke read x\np1 ok null`;
+  await using opened = await openReport(reportOfStory(story));
+  const picture = opened.page.locator('.finding-picture');
+  expect((await picture.locator('.node').allTextContents()).filter(name => name.startsWith('ip'))).toEqual(nodes);
+  const [name, bar] = await Promise.all(
+    ['.node >> nth=-1', '.cited >> nth=0'].map(one => picture.locator(one).boundingBox()),
+  );
+  expect(bar?.x).toBeGreaterThan((name?.x ?? 0) + (name?.width ?? Infinity));
+});
+
 test('the operations around it open where the wrong one is', async () => {
   const reads = 'p1@n1 invoke read x\np1 ok 1\n'.repeat(20);
   const report = reportOfStory(`p0@n1 invoke write x 1\np0 ok\n${reads}p1@n1 invoke read x\np1 ok 7`);

@@ -9,7 +9,7 @@ import { textWidth } from '../chart/cut-text.ts';
 import { type Bar, barsOf } from '../counterexample/bars.ts';
 import type { Context } from '../panel.ts';
 import type { ListedCase } from './cases.ts';
-import { findingPicture, nameWidth } from './picture.ts';
+import { findingPicture, nameWidthFor } from './picture.ts';
 import { findingScene } from './scene.ts';
 
 /** The likeliest causes; more would hide the operations. */
@@ -53,11 +53,16 @@ export function casePicture(
     faults.flatMap(id => data.faults.find(fault => fault.id === id) ?? []),
   );
   const scene = findingScene({
-    bars: bars.map(bar => ({ ...bar, ...present(cited.get(bar.id)), words: wordsOf(bar, present(cited.get(bar.id))) })),
+    bars: bars.map(bar => {
+      const part = present(cited.get(bar.id));
+      // The whole name, by which its row is found.
+      const node = report.operations.nodes[report.operations.node[bar.id] as number] ?? '';
+      return { ...bar, ...part, node, words: wordsOf(bar, part) };
+    }),
     faults: causes,
     nodes: data.header.nodes,
     heal: heal?.index ?? null,
-    room: room - nameWidth,
+    room: room - nameWidthFor(data.header.nodes),
     widthOf: textWidth,
   });
   const moment = Math.min(...causes.map(({ end }) => end ?? last), last);

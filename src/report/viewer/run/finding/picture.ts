@@ -2,7 +2,7 @@
  * Draws the picture of a finding.
  */
 import type { ReportFault } from '../../../data.ts';
-import { showTime } from '../../../format.ts';
+import { showForeign, showTime } from '../../../format.ts';
 import { svg } from '../../parts/dom.ts';
 import { textWidth } from '../chart/cut-text.ts';
 import { faultTime, faultWords } from '../chart/fault-words.ts';
@@ -16,14 +16,23 @@ export interface Labels {
   readonly roleOf: (node: string) => string;
 }
 
-/** Space for the names of the nodes. */
-export const nameWidth = 92;
+const usualNameWidth = 92;
+const longestName = 60;
+
+/** Space for the names of these nodes. They are bold, and so wider than measured. */
+export function nameWidthFor(nodes: readonly string[]): number {
+  return nodes.reduce(
+    (most, node) => Math.max(most, Math.ceil(1.3 * textWidth(showForeign(node, longestName)))),
+    usualNameWidth,
+  );
+}
 
 export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGElement {
   const { width, height, rows, faults, cuts, healed } = scene;
+  const nameWidth = nameWidthFor(rows.map(({ node }) => node));
   const size = { width: nameWidth + width, height: height + 8 };
-  // Longer names would cover operations if they stayed in place. They are bold, and so wider than measured.
-  const namesStay = rows.every(({ node }) => 1.25 * textWidth(node) <= nameWidth);
+  // Longer names would leave no room in a narrow window if they stayed in place.
+  const namesStay = nameWidth <= 1.5 * usualNameWidth;
   return svg(
     'svg',
     {
@@ -58,7 +67,7 @@ export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGEleme
 function nameOf({ node, y, height }: FindingScene['rows'][number], role: string): readonly SVGElement[] {
   const middle = y + height / 2 + 4;
   return [
-    svg('text', { class: 'node', x: 0, y: role === '' ? middle : middle - 7 }, node),
+    svg('text', { class: 'node', x: 0, y: role === '' ? middle : middle - 7 }, showForeign(node, longestName)),
     ...(role === '' ? [] : [svg('text', { class: 'role', x: 0, y: middle + 8 }, role)]),
   ];
 }
