@@ -163,13 +163,24 @@ test('what one line of .env takes from another is a secret, too', () => {
   save('inner/.env', 'INNER=innerPassw0rd\nDSN=pg://u:${INNER}@db\n');
   save('inner/c.yml', 'services:\n  a: {image: a, environment: [DSN]}\n');
   const choice = planned(`system:\n  compose: inner/c.yml\n  nodes: [a]${client}`, { TOKEN: 'token 0' });
-  expect(choice.secrets?.map(({ name }) => name)).toEqual(['INNER', 'DSN', 'TOKEN']);
+  expect(choice.secrets?.map(({ name }) => name)).toEqual(['DSN', 'INNER', 'TOKEN']);
+});
+
+test('a line of .env keeps the value that it took, and unused lines make no secrets', () => {
+  mkdirSync(join(folder, 'twice'));
+  save('twice/.env', `PW=first-pw\nOLD=\${PW}\nPW=the-second\nCA=${'x'.repeat(40_000)}\nB=\${CA}\n`);
+  save('twice/c.yml', 'services:\n  a: {image: a, environment: [OLD]}\n');
+  const environment = { TOKEN: 'token 0' };
+  const choice = planned(`system:\n  compose: twice/c.yml\n  nodes: [a]${client}`, environment);
+  expect(textsOf(withValues(choice, environment)).environments).toEqual([{ OLD: 'first-pw' }]);
 });
 
 test('a value that is too long to be kept secret is refused, unless it is public', () => {
-  save('long.env', `CERTS=${'abcdefgh'.repeat(2_001)}\n`);
+  save('long.env', `CERTS=${'abcdefgh'.repeat(4_001)}\n`);
   const text = `system:\n  image: a\n  user: ""\n  env_file: long.env${client}`;
-  expect(complaint(() => planned(text, { TOKEN: 'token 0' }))).toContain('CERTS has more than 16,000 bytes');
+  expect(complaint(() => planned(text, { TOKEN: 'token 0' }))).toContain(
+    'with CERTS, the secrets have more than 32,000 bytes',
+  );
   expect(() => planned(`${text}public: CERTS\n`, { TOKEN: 'token 0' })).not.toThrow();
 });
 

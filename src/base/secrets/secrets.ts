@@ -14,8 +14,6 @@ import { isJsonObject } from '../json-object.ts';
 
 /** Shorter values stand in too many texts by chance. */
 export const shortestSecret = 6;
-/** In hexadecimal, more would exceed the longest text that a regular expression can have. */
-export const mostSecretBytes = 16_000;
 
 interface Secret {
   readonly name: string;
@@ -109,7 +107,7 @@ function searchFor(wanted: readonly Secret[]): Search | null {
   // A node may print a certificate line by line, and without the white space at the ends.
   const textsOf = (value: string) => new Set([value, ...value.split(/\r?\n/)].flatMap(text => [text, text.trim()]));
   const parts = wanted
-    .flatMap(({ name, value }) => Array.from(textsOf(value), text => ({ name, text })))
+    .flatMap(({ name, value }) => [...textsOf(value)].flatMap(piecesOf).map(text => ({ name, text })))
     .filter(({ text }) => text.length >= shortestSecret)
     .toSorted((left, right) => right.text.length - left.text.length);
   const patterns = parts.map(
@@ -122,6 +120,11 @@ function searchFor(wanted: readonly Secret[]): Search | null {
     .filter(({ value }) => value.length > 8);
   if (parts.length === 0) return null;
   return { names: parts.map(({ name }) => name), pattern: RegExp(patterns.join('|'), 'g'), encoded };
+}
+
+/** The pattern of a longer text would be more than a regular expression can hold. No piece is too short to be a secret. */
+function piecesOf(text: string): readonly string[] {
+  return text.match(/.{1,1000}(?:.{1,100}$)?/gsu) ?? [];
 }
 
 /** A pattern for the text, in which every character but letters and digits may be escaped in one of the usual ways. */

@@ -14,26 +14,18 @@ const entries = /(?:[^\n=#]*=[ \t]*(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"))?[^\n
 
 /**
  * The values by name; null for a name without a value. Throws an `Error` with the number of the line, and without its text,
- * which may be secret. `onUse` is called for each value that a later line takes.
+ * which may be secret.
  */
-export function parseEnvironmentFile(
-  text: string,
-  lookup: Lookup,
-  onUse?: (name: string, value: string) => void,
-): EnvironmentFile {
+export function parseEnvironmentFile(text: string, lookup: Lookup): EnvironmentFile {
   const values = new Map<string, string | null>();
-  const known: Lookup = name => {
-    const [outer, own] = [lookup(name), values.get(name)];
-    if (outer === undefined && own) onUse?.(name, own);
-    return outer ?? own ?? undefined;
-  };
+  const known: Lookup = name => lookup(name) ?? values.get(name) ?? undefined;
   let next = 1;
   for (const [entry] of text.replaceAll('\r\n', '\n').matchAll(entries)) {
     const line = next;
     next += entry.split('\n').length - 1;
     const trimmed = entry.trim();
     if (trimmed === '' || trimmed.startsWith('#')) continue;
-    const match = /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*(?:=(.*))?$/s.exec(trimmed);
+    const match = /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*(?:=\s*(.*))?$/s.exec(trimmed);
     if (!match) throw new Error(`line ${line} is not NAME=value`);
     const [, name = '', raw] = match;
     try {
@@ -47,9 +39,9 @@ export function parseEnvironmentFile(
 }
 
 function valueOf(raw: string, lookup: Lookup): string {
-  const [, quote, inner = ''] = /^\s*(['"])((?:(?!\1)[^\\]|\\.)*)\1\s*(?:#.*)?$/s.exec(raw) ?? [];
+  const [, quote, inner = ''] = /^(['"])((?:(?!\1)[^\\]|\\.)*)\1\s*(?:#.*)?$/s.exec(raw) ?? [];
   if (quote === "'") return inner.replaceAll("\\'", "'");
-  if (quote === undefined && /^\s*['"]/.test(raw)) throw new Error('the quotes do not match');
+  if (quote === undefined && /^['"]/.test(raw)) throw new Error('the quotes do not match');
   if (quote === undefined) return interpolate(raw.replace(/ #.*$/, '').trim(), lookup);
   const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', $: '$$' };
   return interpolate(

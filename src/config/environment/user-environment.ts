@@ -7,7 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
-import { hide, keepSecret, mostSecretBytes, shortestSecret } from '../../base/secrets/secrets.ts';
+import { hide, keepSecret, shortestSecret } from '../../base/secrets/secrets.ts';
 import { showCount } from '../../base/text.ts';
 import type { DescribedChoice, StoredSecret } from '../../system/described/described.ts';
 import { withTexts } from '../../system/described/texts.ts';
@@ -21,6 +21,9 @@ type Source = NonNullable<StoredSecret['from']>;
 interface Taken extends StoredSecret {
   readonly value: string;
 }
+
+/** Of all secrets together, which must fit into one regular expression. */
+const mostBytes = 32_000;
 
 export class UserEnvironment {
   private readonly variables: Variables;
@@ -49,15 +52,22 @@ export class UserEnvironment {
     } catch {
       return this.lookup;
     }
-    const values = parseEnvironmentFile(text, this.lookup, (name, value) => this.take(name, value, { file }));
-    return name => this.lookup(name) ?? this.take(name, values.get(name) ?? undefined, { file });
+    const values = parseEnvironmentFile(text, this.lookup);
+    const fromFile = (name: string): string | undefined => {
+      const value = this.take(name, values.get(name) ?? undefined, { file });
+      const secret = this.taken.find(other => other.value === value)?.value ?? '';
+      // It may have been put together from other lines, as a URL is from a password.
+      for (const [other, part] of values) if (part && secret.includes(part)) this.take(other, part, { file });
+      return value;
+    };
+    return name => this.lookup(name) ?? fromFile(name);
   }
 
   /** Returns the value, which comes from this file if one is given. Throws `SECRET_TOO_LONG`. */
   take(variable: string, value: string | undefined, source?: Omit<Source, 'variable'>): string | undefined {
     if (value === undefined || value.length < shortestSecret || this.clear.includes(value)) return value;
     if (this.publicNames.includes(variable) || this.taken.some(other => other.value === value)) return value;
-    if (Buffer.byteLength(value) > mostSecretBytes) throw tooLong(variable);
+    if (Buffer.byteLength(value + this.taken.map(other => other.value).join('')) > mostBytes) throw tooLong(variable);
     const name = source === undefined ? variable : this.nameFor(variable.replaceAll(/\W/g, '_'), value);
     this.taken.push({ name, value, ...(source && { from: { ...source, variable } }) });
     keepSecret(name, value);
@@ -95,10 +105,13 @@ export class UserEnvironment {
 }
 
 function tooLong(variable: string): OrdealError {
-  return new OrdealError(`${variable} has more than ${showCount(mostSecretBytes)} bytes, and cannot be kept secret`, {
-    code: 'SECRET_TOO_LONG',
-    hint: `mount it as a file, or write public: [${variable}] if anybody may see it`,
-  });
+  return new OrdealError(
+    `with ${variable}, the secrets have more than ${showCount(mostBytes)} bytes, and cannot be hidden`,
+    {
+      code: 'SECRET_TOO_LONG',
+      hint: `mount it as a file, or write public: [${variable}] if anybody may see it`,
+    },
+  );
 }
 
 /** Puts the values in place of their names. Throws `MISSING_VARIABLE`. */

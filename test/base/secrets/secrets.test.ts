@@ -6,6 +6,12 @@ import { hide, hideInOwnWords, hideIn, keepSecret } from '../../../src/base/secr
 const password = 'p@ss "w/rd"+ü\n7';
 
 describe('a secret', () => {
+  test.each(['a.', 'é'])('is replaced piece by piece if it is long: %s', unit => {
+    const long = unit.repeat(16_000);
+    using _ = keepSecret('LONG', long);
+    expect(hide(`<${long}>`)).toMatch(/^<(\$\{LONG\})+>$/);
+  });
+
   test.each([
     ['in clear', password],
     ['as JSON', JSON.stringify(password).slice(1, -1)],

@@ -480,7 +480,7 @@ describe('files of variables', () => {
     expect(() => entries('A="1')).toThrow('line 1: ');
     expect(entries('A=#a\nB= #b\nC=c\t#c')).toEqual([
       ['A', '#a'],
-      ['B', ''],
+      ['B', '#b'],
       ['C', 'c\t#c'],
     ]);
   });
