@@ -13,10 +13,11 @@
 import { isUtf8 } from 'node:buffer';
 import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject } from '../base/json-object.ts';
-import { hide } from '../base/secrets/secrets.ts';
+import { hide, hideIn } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
 import { maximumDepth } from '../history/json/intern.ts';
 import { parseWithMarks, withoutMark } from '../runtime/stdio/message.ts';
+import { notBase64 } from '../history/malformed-answer.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';
@@ -113,6 +114,9 @@ export function keptFrom(keep: Readonly<Record<string, HttpSource>>, answer: Htt
 }
 
 function missing(source: HttpSource, answer: HttpAnswer): string {
+  const encoded =
+    typeof source === 'object' && 'base64' in source ? valueIn(source.base64, answer, jsonOf(answer)) : null;
+  if ((encoded ?? null) !== null) return notBase64(hideIn(encoded));
   const where = typeof source === 'string' ? source : Object.values(source).join();
   return `no value at ${where}: ${inWords(answer)}`;
 }
@@ -153,13 +157,13 @@ function valueIn(source: HttpSource, answer: HttpAnswer, parsed: () => unknown):
   return new RegExp(source.body).exec(answer.body)?.[1];
 }
 
-/** What is not text in base64 stays as it is, so that a checker sees it. */
+/** Undefined for what is neither text in base64 nor null. */
 function fromBase64(encoded: unknown): unknown {
-  if (typeof encoded !== 'string') return encoded ?? undefined;
+  if (typeof encoded !== 'string') return encoded === null ? null : undefined;
   const bytes = Buffer.from(encoded, 'base64');
   // Node skips what does not belong to base64.
-  const isBase64 = bytes.toString('base64').replace(/=+$/, '') === encoded.replace(/=+$/, '');
-  return isBase64 && isUtf8(bytes) ? bytes.toString() : encoded;
+  const isBase64 = bytes.toString('base64').replace(/=+$/, '') === encoded.replaceAll(/[\r\n]/g, '').replace(/=+$/, '');
+  return isBase64 && isUtf8(bytes) ? bytes.toString() : undefined;
 }
 
 /**

@@ -9,7 +9,6 @@ import { showValue } from '../base/text.ts';
 import type { Key } from '../base/names.ts';
 import { type Completion, type Invocation, isRefusal } from '../history/event.ts';
 import { isOverlooked, type Model } from '../model/model.ts';
-import { sameValue } from '../model/value.ts';
 
 export interface Trial {
   readonly invocation: Invocation;
@@ -56,7 +55,7 @@ export function plain(invocation: Invocation, model: Model): Trial {
 export function returned({ f, key }: Pick<Invocation, 'f' | 'key'>, written: unknown): Trial {
   return {
     invocation: { f, key, value: null },
-    fits: ({ type, value }) => type === 'ok' && sameValue(value, written),
+    fits: ({ type, value }) => type === 'ok' && value === written,
     otherwise: `${showValue(written)} was written, but ${f} never returns it`,
     isUnaware: isNothing,
   };

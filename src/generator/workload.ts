@@ -9,7 +9,7 @@ import type { TestCommand } from '../history/own-tests/test-command.ts';
 import type { Model } from '../model/model.ts';
 import type { Accounts } from './accounts.ts';
 import type { Generator } from './generator.ts';
-import type { SelfTest, Trial } from './trial.ts';
+import type { SelfTest } from './trial.ts';
 
 export interface WorkloadOptions {
   readonly random: Random;
@@ -58,8 +58,6 @@ export interface Workload extends Importable {
   main(options: WorkloadOptions): Generator<Invocation>;
   /** Finds mistakes in the client before the first fault. @default that of `operationsOf`, or none. With `through`, that of the other workload */
   readonly selfTest?: SelfTest;
-  /** Added to the self-test of the workload through which it is carried out. */
-  trialsThrough?(through: string, round: number): readonly Trial[];
   /** Reads that show all data. After healing, every node is asked for them until all agree. `keys` are those that `main` used. */
   finalReads(keys: readonly Key[]): readonly Invocation[];
   /**

@@ -18,7 +18,14 @@ export function malformedAnswer({ node, type }: Expected, why: string): string {
 
 /** The error of an operation that reads a value in order to change it, and fails because no client can have written that. */
 export function damagedValue(value: unknown): string {
-  return `the store holds a damaged value: ${typeof value === 'number' ? value : showValue(value)}`;
+  const [part = value] = Array.isArray(value)
+    ? (value as readonly unknown[]).filter(each => !Number.isSafeInteger(each))
+    : [];
+  return `the store holds a damaged value: ${typeof part === 'number' ? part : showValue(part)}`;
+}
+
+export function notBase64(value: unknown): string {
+  return `the value is not text in base64: ${showValue(value)}`;
 }
 
 /** Whether the value is a list of whole numbers, as clients write it. */
@@ -29,6 +36,6 @@ export function isWholeList(value: unknown): value is readonly number[] {
 /** Why no checker has seen the answer of an operation with this error: one of those above, or that it could not be recorded. */
 export function whyUnjudged(error: string): string | null {
   const isMalformed =
-    /^the store holds a damaged value: |^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/;
+    /^the store holds a damaged value: |^the value is not text in base64: |^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/;
   return isMalformed.test(error) ? error : whyUnrecorded(error);
 }

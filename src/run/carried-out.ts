@@ -29,15 +29,7 @@ export function askedOperations(workload: Workload, system: System): AskedOperat
   const found = Object.entries(workload.through ?? like?.through ?? {}).find(([each]) =>
     system.workloads.includes(each),
   );
-  if (found) {
-    const [through, carryOut] = found;
-    const test = builtIn(through)?.selfTest;
-    const trials = (round: number) => [
-      ...(test?.trials(round) ?? []),
-      ...(workload.trialsThrough?.(through, round) ?? []),
-    ];
-    return { of: through, carryOut, selfTest: test ? { ...test, trials } : null };
-  }
+  if (found) return { of: found[0], carryOut: found[1], selfTest: builtIn(found[0])?.selfTest ?? null };
   throw new OrdealError(`${system.name} cannot run the workload ${name}`, {
     code: 'WORKLOAD_NOT_SUPPORTED',
     hint: `${name} needs ${enumerate(workload.functions)}; it can run: ${system.workloads.join(', ')}`,

@@ -12,6 +12,7 @@ import { completionOf, type HttpOutcome } from '../../src/client/http-answer.ts'
 import { partsOf, requestFor } from '../../src/client/http-request.ts';
 import { atJsonPath, parseJsonPath } from '../../src/client/json-path.ts';
 import type { Invocation } from '../../src/history/event.ts';
+import { whyUnjudged } from '../../src/history/malformed-answer.ts';
 
 const servers: (Server | TcpServer)[] = [];
 afterEach(() => {
@@ -397,10 +398,16 @@ describe('outcomes', () => {
     expect(['{"v":[0,1]}', '{"v":"[0,1]"}', '{"v":[0]}'].map(typeOf)).toEqual(['ok', 'ok', 'info']);
   });
 
-  test('give a value that is not text in base64 as it is, so that a checker sees it', () => {
+  test('read base64 with line breaks, and say what is no text in base64, so that the run does not pass', () => {
     const rules = declared({ outcome: 'ok', status: [], value: { base64: '$.v' } });
-    const given = { status: 200, headers: {}, body: '{"v":"tw=="}' };
-    expect(completionOf(rules, 'read', given)).toEqual({ type: 'ok', value: 'tw==' });
+    const ending = (v: unknown) =>
+      completionOf(rules, 'read', { status: 200, headers: {}, body: JSON.stringify({ v }) });
+    expect(['MT\r\nAx\n', null].map(v => ending(v).value)).toEqual([101, null]);
+    expect(['tw==', '101', 101].map(v => whyUnjudged(ending(v).error ?? ''))).toEqual([
+      'the value is not text in base64: "tw=="',
+      'the value is not text in base64: "101"',
+      'the value is not text in base64: 101',
+    ]);
   });
 
   test('can require a pattern in the body', () => {

@@ -124,28 +124,6 @@ describe('a run', () => {
     expect(shortVerdict(set, readHistory(given.directory.history))).toBe(verdict);
   });
 
-  test('refuses a client of append that cannot compare lists, since the run would pass with one element', async () => {
-    const clock = new FakeClock();
-    const values = new Map<unknown, unknown>();
-    const byIdentity: Client = {
-      async invoke({ f, key, value }) {
-        if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
-        const [from, to] = f === 'cas' ? (value as readonly unknown[]) : [values.get(key), value];
-        if (from !== values.get(key)) return { type: 'fail', value: 'refused' };
-        values.set(key, structuredClone(to));
-        return { type: 'ok' };
-      },
-      [Symbol.asyncDispose]: async () => undefined,
-    };
-    const system = externalSystem({ name: 'map', workloads: ['lin-kv'], open: () => () => byIdentity });
-    const given = { ...options({ ...plan, workload: 'append' }), clock, workload: append };
-    const ended = run({ ...given, system }).then(
-      () => 'ended',
-      (error: Error) => error.message,
-    );
-    expect(await clock.run(ended)).toContain('cas is never answered with ok');
-  });
-
   test('tests the clients of append with the operations that they are asked for', async () => {
     const clock = new FakeClock();
     const obliging: Client = {

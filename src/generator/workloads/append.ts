@@ -8,7 +8,6 @@
 import type { Invocation } from '../../history/event.ts';
 import { damagedValue, isWholeList } from '../../history/malformed-answer.ts';
 import { elementAccounts } from '../accounts.ts';
-import { accepted, returned, type Trial, unusedNumber } from '../trial.ts';
 import type { CarryOut, Workload } from '../workload.ts';
 import { addsToSet } from './growing.ts';
 
@@ -20,22 +19,11 @@ export const append: Workload = {
     'lin-kv': byWriting((held, list) => ({ f: 'cas', key, value: [held, list] })),
     'rw-kv': byWriting((_, list) => ({ f: 'write', key, value: list })),
   },
-  trialsThrough: listTrials,
   checkers: ['set', 'convergence'],
   accounts: () => elementAccounts('add'),
 };
 
 const key = 0;
-
-/** A client that cannot compare lists would refuse all but the first element, and the run would pass. */
-function listTrials(through: string, round: number): readonly Trial[] {
-  const [unused, list] = [unusedNumber - 1 - round, [101, 102]];
-  return [
-    accepted({ f: 'write', key: unused, value: list }),
-    returned({ f: 'read', key: unused }, list),
-    ...(through === 'lin-kv' ? [accepted({ f: 'cas', key: unused, value: [list, [103]] })] : []),
-  ];
-}
 
 /** `held` is what was read: null when there is no list yet. */
 function byWriting(writeBack: (held: unknown, list: readonly unknown[]) => Invocation): CarryOut {

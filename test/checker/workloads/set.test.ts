@@ -14,6 +14,19 @@ function ending(...finals: readonly (readonly unknown[])[]): Story {
 }
 
 describe('acknowledged elements', () => {
+  test('one alone, while all others were refused, does not show whether updates are lost', () => {
+    const story = new Story('append').phase('main').run('n1', 'add', { input: 0 });
+    for (let input = 1; input <= 10; input++) story.run('n1', 'add', { input, outcome: 'fail' });
+    story
+      .phase('heal')
+      .phase('final-reads')
+      .run('n1', 'read', { output: [0] });
+    expect(verdictOf(set, story.history())).toMatchObject({
+      validity: 'unknown',
+      detail: 'only 1 of 11 additions succeeded, so none can have replaced another',
+    });
+  });
+
   test('a set that keeps every element is valid', () => {
     const result = verdictOf(set, ending([1, 2], [2, 1], [1, 2]).history());
     expect(result).toEqual({

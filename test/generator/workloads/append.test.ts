@@ -32,8 +32,8 @@ test.each<[string, string, readonly Completion[], Completion, unknown]>([
   [
     'an element is damaged',
     'rw-kv',
-    [{ type: 'ok', value: ['2x'] }],
-    { type: 'fail', error: 'the store holds a damaged value: ["2x"]' },
+    [{ type: 'ok', value: [1, '2x'] }],
+    { type: 'fail', error: 'the store holds a damaged value: "2x"' },
     [],
   ],
   ['it is overwritten', 'rw-kv', [held, { type: 'ok' }], { type: 'ok' }, [['write', [5, 7]]]],

@@ -14,7 +14,7 @@
  * not judged here, but by `convergence`.
  */
 import { present } from '../../../base/assert.ts';
-import { countOf, enumerate, showValue } from '../../../base/text.ts';
+import { countOf, showCount, enumerate, showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
@@ -58,8 +58,17 @@ function check(history: History): CheckResult {
   return findings.result({
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}`,
-    missing: finals.length > 0 ? nothingWritten(history, promised) : withAdvice(history, noFinalRead),
+    missing:
+      finals.length > 0
+        ? (nothingWritten(history, promised) ?? onlyOne(history, promised))
+        : withAdvice(history, noFinalRead),
   });
+}
+
+/** A store or a client that cannot compare lists refuses every addition but the first. */
+function onlyOne({ operations }: History, promised: number): string | null {
+  const asked = promised === 1 ? [...operations].filter(({ f }) => f === 'add').length : 0;
+  return asked > 10 ? `only 1 of ${showCount(asked)} additions succeeded, so none can have replaced another` : null;
 }
 
 export const noFinalRead = 'no final read was answered, so lost elements cannot be found';
