@@ -116,7 +116,8 @@ export function keptFrom(keep: Readonly<Record<string, HttpSource>>, answer: Htt
 function missing(source: HttpSource, answer: HttpAnswer): string {
   const encoded =
     typeof source === 'object' && 'base64' in source ? valueIn(source.base64, answer, jsonOf(answer)) : null;
-  if ((encoded ?? null) !== null) return notBase64(hideIn(encoded));
+  const wrong: unknown = [encoded].flat().find(each => fromBase64(each) === undefined);
+  if (wrong !== undefined) return notBase64(hideIn(wrong));
   const where = typeof source === 'string' ? source : Object.values(source).join();
   return `no value at ${where}: ${inWords(answer)}`;
 }
@@ -153,7 +154,10 @@ function valueIn(source: HttpSource, answer: HttpAnswer, parsed: () => unknown):
   if (source === 'body') return answer.body.trim();
   if (typeof source === 'string') return atJsonPath(parsed(), pathOf(source));
   if ('header' in source) return answer.headers[source.header.toLowerCase()];
-  if ('base64' in source) return mapElements(valueIn(source.base64, answer, parsed), fromBase64);
+  if ('base64' in source) {
+    const decoded = mapElements(valueIn(source.base64, answer, parsed), fromBase64);
+    return Array.isArray(decoded) && decoded.includes(undefined) ? undefined : decoded;
+  }
   return new RegExp(source.body).exec(answer.body)?.[1];
 }
 

@@ -18,10 +18,11 @@ export function malformedAnswer({ node, type }: Expected, why: string): string {
 
 /** The error of an operation that reads a value in order to change it, and fails because no client can have written that. */
 export function damagedValue(value: unknown): string {
-  const [part = value] = Array.isArray(value)
-    ? (value as readonly unknown[]).filter(each => !Number.isSafeInteger(each))
-    : [];
-  return `the store holds a damaged value: ${typeof part === 'number' ? part : showValue(part)}`;
+  const odd = Array.isArray(value) ? (value as readonly unknown[]).filter(each => !Number.isSafeInteger(each)) : [];
+  const [part = value] = odd;
+  // JSON would show Infinity as null.
+  const shown = typeof part === 'number' ? part : showValue(part);
+  return `the store holds a damaged value: ${odd.length > 0 ? 'a list with ' : ''}${shown}`;
 }
 
 export function notBase64(value: unknown): string {

@@ -403,10 +403,11 @@ describe('outcomes', () => {
     const ending = (v: unknown) =>
       completionOf(rules, 'read', { status: 200, headers: {}, body: JSON.stringify({ v }) });
     expect(['MT\r\nAx\n', null].map(v => ending(v).value)).toEqual([101, null]);
-    expect(['tw==', '101', 101].map(v => whyUnjudged(ending(v).error ?? ''))).toEqual([
+    expect(['tw==', '101', 101, ['MQ==', 'tw==']].map(v => whyUnjudged(ending(v).error ?? ''))).toEqual([
       'the value is not text in base64: "tw=="',
       'the value is not text in base64: "101"',
       'the value is not text in base64: 101',
+      'the value is not text in base64: "tw=="',
     ]);
   });
 

@@ -14,17 +14,18 @@ function ending(...finals: readonly (readonly unknown[])[]): Story {
 }
 
 describe('acknowledged elements', () => {
-  test('one alone, while all others were refused, does not show whether updates are lost', () => {
-    const story = new Story('append').phase('main').run('n1', 'add', { input: 0 });
-    for (let input = 1; input <= 10; input++) story.run('n1', 'add', { input, outcome: 'fail' });
+  test.each([
+    [11, 'refused', expect.stringMatching(/^11 of 13 additions were refused after the last one that was acknowledged/)],
+    [10, 'refused', undefined],
+    [11, null, undefined],
+  ])('show nothing about lost updates if most additions after them were refused: %d %s', (count, output, detail) => {
+    const story = new Story('append').phase('main').run('n1', 'add', { input: 0 }).run('n1', 'add', { input: 1 });
+    for (let input = 2; input < 2 + count; input++) story.run('n1', 'add', { input, outcome: 'fail', output });
     story
       .phase('heal')
       .phase('final-reads')
-      .run('n1', 'read', { output: [0] });
-    expect(verdictOf(set, story.history())).toMatchObject({
-      validity: 'unknown',
-      detail: 'only 1 of 11 additions succeeded, so none can have replaced another',
-    });
+      .run('n1', 'read', { output: [0, 1] });
+    expect((verdictOf(set, story.history()) as { detail?: string }).detail).toEqual(detail);
   });
 
   test('a set that keeps every element is valid', () => {

@@ -33,7 +33,7 @@ test.each<[string, string, readonly Completion[], Completion, unknown]>([
     'an element is damaged',
     'rw-kv',
     [{ type: 'ok', value: [1, '2x'] }],
-    { type: 'fail', error: 'the store holds a damaged value: "2x"' },
+    { type: 'fail', error: 'the store holds a damaged value: a list with "2x"' },
     [],
   ],
   ['it is overwritten', 'rw-kv', [held, { type: 'ok' }], { type: 'ok' }, [['write', [5, 7]]]],

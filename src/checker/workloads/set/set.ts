@@ -59,16 +59,20 @@ function check(history: History): CheckResult {
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}`,
     missing:
-      finals.length > 0
-        ? (nothingWritten(history, promised) ?? onlyOne(history, promised))
-        : withAdvice(history, noFinalRead),
+      finals.length > 0 ? (nothingWritten(history, promised) ?? stuck(history)) : withAdvice(history, noFinalRead),
   });
 }
 
-/** A store or a client that cannot compare lists refuses every addition but the first. */
-function onlyOne({ operations }: History, promised: number): string | null {
-  const asked = promised === 1 ? [...operations].filter(({ f }) => f === 'add').length : 0;
-  return asked > 10 ? `only 1 of ${showCount(asked)} additions succeeded, so none can have replaced another` : null;
+/** In `append`, a store or a client that cannot compare lists soon refuses every addition, and so never loses one. */
+function stuck({ operations }: History): string | null {
+  let [asked, refused] = [0, 0];
+  for (const { f, outcome, output } of operations) {
+    if (f === 'read') continue;
+    asked++;
+    refused = outcome === 'ok' ? 0 : refused + Number(output === 'refused');
+  }
+  if (refused <= 10 || 2 * refused <= asked) return null;
+  return `${showCount(refused)} of ${showCount(asked)} additions were refused after the last one that was acknowledged; see whether the store and its client can compare lists`;
 }
 
 export const noFinalRead = 'no final read was answered, so lost elements cannot be found';
