@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { hide, replaceSecrets } from '../../src/base/secrets/secrets.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
@@ -160,10 +161,13 @@ test('a value of an env_file keeps what it takes from .env, also when the plan i
 
 test('what one line of .env takes from another is a secret, too', () => {
   mkdirSync(join(folder, 'inner'));
-  save('inner/.env', 'INNER=innerPassw0rd\nDSN=pg://u:${INNER}@db\n');
+  save('inner/.env', 'INNER=innerPassw0rd\nUSER=u:$INNER\nDSN=pg://$USER@leader\nINNER=another\nUNUSED=leader\n');
   save('inner/c.yml', 'services:\n  a: {image: a, environment: [DSN]}\n');
   const choice = planned(`system:\n  compose: inner/c.yml\n  nodes: [a]${client}`, { TOKEN: 'token 0' });
-  expect(choice.secrets?.map(({ name }) => name)).toEqual(['DSN', 'INNER', 'TOKEN']);
+  expect(hide('innerPassw0rd leader')).toBe('${INNER} leader');
+  replaceSecrets([]);
+  withValues(choice, { TOKEN: 'token 0' });
+  expect(hide('innerPassw0rd leader')).toBe('${INNER} leader');
 });
 
 test('a line of .env keeps the value that it took, and unused lines make no secrets', () => {

@@ -5,6 +5,7 @@
  * single quotes it is taken literally, except for `\'`; double quotes allow `\n`, `\"`, `\\`, `\$` and variables.
  */
 import { OrdealError } from '../../base/errors.ts';
+import type { Secret } from '../../base/secrets/search.ts';
 import { interpolate, type Lookup } from './variables.ts';
 
 export type EnvironmentFile = ReadonlyMap<string, string | null>;
@@ -14,11 +15,14 @@ const entries = /(?:[^\n=#]*=[ \t]*(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"))?[^\n
 
 /**
  * The values by name; null for a name without a value. Throws an `Error` with the number of the line, and without its text,
- * which may be secret.
+ * which may be secret. `parts` gets for each name the earlier lines from which its value was put together.
  */
-export function parseEnvironmentFile(text: string, lookup: Lookup): EnvironmentFile {
+export function parseEnvironmentFile(
+  text: string,
+  lookup: Lookup,
+  parts = new Map<string, readonly Secret[]>(),
+): EnvironmentFile {
   const values = new Map<string, string | null>();
-  const known: Lookup = name => lookup(name) ?? values.get(name) ?? undefined;
   let next = 1;
   for (const [entry] of text.replaceAll('\r\n', '\n').matchAll(entries)) {
     const line = next;
@@ -28,8 +32,16 @@ export function parseEnvironmentFile(text: string, lookup: Lookup): EnvironmentF
     const match = /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*(?:=\s*(.*))?$/s.exec(trimmed);
     if (!match) throw new Error(`line ${line} is not NAME=value`);
     const [, name = '', raw] = match;
+    const used = new Set<Secret>();
+    const known: Lookup = other => {
+      const [outer, value] = [lookup(other), values.get(other)];
+      if (outer === undefined && value)
+        for (const part of [{ name: other, value }, ...(parts.get(other) ?? [])]) used.add(part);
+      return outer ?? value ?? undefined;
+    };
     try {
       values.set(name, raw === undefined ? null : valueOf(raw, known));
+      parts.set(name, [...used]);
     } catch (error) {
       const message = `line ${line}: the value of ${name} is malformed, or has a variable that is missing`;
       throw error instanceof OrdealError ? error : new Error(message);

@@ -7,7 +7,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
-import { hide, keepSecret, shortestSecret } from '../../base/secrets/secrets.ts';
+import { type Secret, shortestSecret } from '../../base/secrets/search.ts';
+import { hide, keepSecret } from '../../base/secrets/secrets.ts';
 import { showCount } from '../../base/text.ts';
 import type { DescribedChoice, StoredSecret } from '../../system/described/described.ts';
 import { withTexts } from '../../system/described/texts.ts';
@@ -52,21 +53,30 @@ export class UserEnvironment {
     } catch {
       return this.lookup;
     }
-    const values = parseEnvironmentFile(text, this.lookup);
-    const fromFile = (name: string): string | undefined => {
-      const value = this.take(name, values.get(name) ?? undefined, { file });
-      const secret = this.taken.find(other => other.value === value)?.value ?? '';
-      // It may have been put together from other lines, as a URL is from a password.
-      for (const [other, part] of values) if (part && secret.includes(part)) this.take(other, part, { file });
+    const own = this.lookupIn(text, this.lookup);
+    return name => this.lookup(name) ?? this.take(name, own(name), { file });
+  }
+
+  /** Looks up a variable in the text of a file. Other lines that a secret is made of, as a URL is of a password, are hidden too. */
+  lookupIn(text: string, outer: Lookup): Lookup {
+    const parts = new Map<string, readonly Secret[]>();
+    const values = parseEnvironmentFile(text, outer, parts);
+    return name => {
+      const value = values.get(name) ?? undefined;
+      const used = this.isSecret(name, value ?? '') ? (parts.get(name) ?? []) : [];
+      for (const part of used) if (this.isSecret(part.name, part.value)) keepSecret(part.name, part.value);
       return value;
     };
-    return name => this.lookup(name) ?? fromFile(name);
+  }
+
+  private isSecret(variable: string, value: string): boolean {
+    return value.length >= shortestSecret && !this.clear.includes(value) && !this.publicNames.includes(variable);
   }
 
   /** Returns the value, which comes from this file if one is given. Throws `SECRET_TOO_LONG`. */
   take(variable: string, value: string | undefined, source?: Omit<Source, 'variable'>): string | undefined {
-    if (value === undefined || value.length < shortestSecret || this.clear.includes(value)) return value;
-    if (this.publicNames.includes(variable) || this.taken.some(other => other.value === value)) return value;
+    if (value === undefined || !this.isSecret(variable, value) || this.taken.some(other => other.value === value))
+      return value;
     if (Buffer.byteLength(value + this.taken.map(other => other.value).join('')) > mostBytes) throw tooLong(variable);
     const name = source === undefined ? variable : this.nameFor(variable.replaceAll(/\W/g, '_'), value);
     this.taken.push({ name, value, ...(source && { from: { ...source, variable } }) });
@@ -137,7 +147,7 @@ function valueOf({ name, from }: StoredSecret, environment: UserEnvironment): st
 function valueIn({ file, variable, defaults }: Source, environment: UserEnvironment): string | undefined {
   try {
     const lookup = defaults === undefined ? environment.lookup : environment.withDefaults(defaults);
-    return parseEnvironmentFile(readFileSync(file, 'utf8'), lookup).get(variable) ?? undefined;
+    return environment.lookupIn(readFileSync(file, 'utf8'), lookup)(variable);
   } catch {
     return undefined;
   }

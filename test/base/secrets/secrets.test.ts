@@ -6,6 +6,15 @@ import { hide, hideInOwnWords, hideIn, keepSecret } from '../../../src/base/secr
 const password = 'p@ss "w/rd"+ü\n7';
 
 describe('a secret', () => {
+  test('that is long leaves nothing of itself, nor of a secret within it, wherever the text ends', () => {
+    const token = Array.from({ length: 900 }, (_, at) => at.toString(36)).join('');
+    using _ = keepSecret('TOKEN', token);
+    using _url = keepSecret('URL', `https://vault/?token=${token}&v=1`);
+    expect(hide(`<https://vault/?token=${token}>`)).toBe('<${URL}>');
+    expect(hide(`<${token}>`)).toBe('<${TOKEN}>');
+    expect(hide(Buffer.from(token).toString('base64'))).toMatch(/^\$\{TOKEN\}.{0,3}$/);
+  });
+
   test.each(['a.', 'é'])('is replaced piece by piece if it is long: %s', unit => {
     const long = unit.repeat(16_000);
     using _ = keepSecret('LONG', long);

@@ -1,0 +1,127 @@
+/**
+ * Finds secrets in a text: as they are, URL-encoded, escaped as in JSON or HTML, in hexadecimal and in base64, each alone or in a longer
+ * text. Every secret is looked for in the original text, so that replacing one cannot leave half of another.
+ */
+
+/** Shorter values stand in too many texts by chance. */
+export const shortestSecret = 6;
+
+export interface Secret {
+  readonly name: string;
+  readonly value: string;
+}
+
+export interface Search {
+  readonly patterns: readonly { readonly name: string; readonly pattern: RegExp }[];
+  /** The values in base64. */
+  readonly encoded: readonly Secret[];
+  /** Every eight characters that follow each other in one of those. */
+  readonly fragments: ReadonlySet<string>;
+}
+
+export function searchFor(secrets: readonly Secret[]): Search {
+  const patterns = secrets.flatMap(({ name, value }) => {
+    // A node may print a certificate line by line, and without the white space at the ends.
+    const texts = [value, ...value.split(/\r?\n/)].flatMap(text => [text, text.trim()]);
+    return [...new Set(texts.flatMap(piecesOf))]
+      .filter(({ length }) => length >= shortestSecret)
+      .map(text => ({
+        name,
+        pattern: RegExp([...[text, ...base64Of(text)].map(spellingsOf), hexOf(text)].join('|'), 'g'),
+      }));
+  });
+  const encoded = secrets
+    .flatMap(({ name, value }) =>
+      [...new Set([value, value.trim()])].flatMap(base64Of).map(text => ({ name, value: text })),
+    )
+    .filter(({ value }) => value.length > 8);
+  const fragments = encoded.flatMap(({ value }) => Array.from(value, (_, at) => value.slice(at, at + 8)));
+  return { patterns, encoded, fragments: new Set(fragments) };
+}
+
+/** The text with `${NAME}` in place of each secret. */
+export function replaced(text: string, { patterns, encoded, fragments }: Search): string {
+  if (text.length < shortestSecret) return text;
+  const found: { readonly name: string; readonly begin: number; readonly end: number }[] = [];
+  for (const { name, pattern } of patterns) {
+    for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
+      found.push({ name, begin: match.index, end: pattern.lastIndex });
+    }
+  }
+  let [result, done] = ['', 0];
+  for (const { name, begin, end } of found.toSorted((one, other) => one.begin - other.begin || other.end - one.end)) {
+    // What overlaps gets one name, that of its beginning.
+    if (begin >= done) result += `${text.slice(done, begin)}\${${name}}`;
+    done = Math.max(done, end);
+  }
+  return (result + text.slice(done)).replace(/(?<!\\)[\w+/-]{8,}/g, line => {
+    const whole = fragments.has(line.slice(0, 8)) && encoded.find(({ value }) => value.includes(line));
+    return whole ? `\${${whole.name}}` : encoded.reduce(withoutEnds, line);
+  });
+}
+
+/** Base64 is often broken into lines. A line that does not lie within a value may end with its beginning, or begin with its end. */
+function withoutEnds(line: string, { name, value }: Secret): string {
+  const [begin, end] = [line.indexOf(value.slice(0, 8)), line.lastIndexOf(value.slice(-8)) + 8];
+  const rest = begin >= 0 && value.startsWith(line.slice(begin)) ? `${line.slice(0, begin)}\${${name}}` : line;
+  return end >= 8 && value.endsWith(rest.slice(0, end)) ? `\${${name}}${rest.slice(end)}` : rest;
+}
+
+const pieceLength = 500;
+const pieceStep = 480;
+
+/** The pattern of a long text would be more than a regular expression can hold. */
+function piecesOf(text: string): readonly string[] {
+  const characters = Array.from(text);
+  const last = Math.max(0, characters.length - pieceLength);
+  return Array.from({ length: Math.ceil(last / pieceStep) + 1 }, (_, index) => {
+    const begin = Math.min(index * pieceStep, last);
+    return characters.slice(begin, begin + pieceLength).join('');
+  });
+}
+
+/** A pattern for the text, in which every character but letters and digits may be escaped in one of the usual ways. */
+function spellingsOf(text: string): string {
+  return text.replaceAll(/[^A-Za-z0-9]/gu, character => {
+    const percent = hexOf(character, '%');
+    const code = character.codePointAt(0) as number;
+    const entity = `&#(?:0*${code}|[xX]0*${inEitherCase(code, 1)});`;
+    const unicode = character
+      .split('')
+      .map(unit => `\\\\+u${inEitherCase(unit.charCodeAt(0), 4)}`)
+      .join('');
+    const short = Object.hasOwn(shortEscapes, character) ? `|${shortEscapes[character]}` : '';
+    return `(?:\\\\*\\${character}|${percent}|${unicode}|${entity}${short})`;
+  });
+}
+
+/** As patterns. */
+const shortEscapes: Readonly<Record<string, string>> = {
+  ...{ '\n': '\\\\+n', '\r': '\\\\+r', '\t': '\\\\+t', ' ': '\\+' },
+  ...{ '"': '&quot;', "'": '&apos;', '&': '&amp;', '<': '&lt;', '>': '&gt;' },
+};
+
+/** The bytes of the text as a pattern, each after the prefix. */
+function hexOf(text: string, prefix = ''): string {
+  return [...Buffer.from(text)].map(byte => `${prefix}${inEitherCase(byte, 2)}`).join('');
+}
+
+/** Hexadecimal digits as a pattern: `2[fF]`. */
+function inEitherCase(code: number, digits: number): string {
+  const hex = code.toString(16).padStart(digits, '0');
+  return hex.replaceAll(/[a-f]/g, digit => `[${digit}${digit.toUpperCase()}]`);
+}
+
+/**
+ * In base64 a text has three spellings, by its distance from the beginning. The characters at both ends that depend on the
+ * neighbours as well are left out.
+ */
+function base64Of(text: string): readonly string[] {
+  const { length } = Buffer.from(text);
+  const spellings = [0, 1, 2].flatMap(distance => {
+    const whole = Buffer.from('\0'.repeat(distance) + text).toString('base64');
+    const core = whole.slice(Math.ceil((distance * 8) / 6), Math.floor(((distance + length) * 8) / 6));
+    return [core, core.replaceAll('+', '-').replaceAll('/', '_')];
+  });
+  return [...new Set(spellings)];
+}
