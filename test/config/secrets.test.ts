@@ -161,13 +161,17 @@ test('a value of an env_file keeps what it takes from .env, also when the plan i
 
 test('what one line of .env takes from another is a secret, too', () => {
   mkdirSync(join(folder, 'inner'));
-  save('inner/.env', 'INNER=innerPassw0rd\nUSER=u:$INNER\nDSN=pg://$USER@leader\nINNER=another\nUNUSED=leader\n');
+  save(
+    'inner/.env',
+    'INNER=innerPassw0rd\nUSER=u:$INNER\nSTAGE=staging\nDSN=pg://$USER@leader/$STAGE\nINNER=another\nUNUSED=leader$REGION\n',
+  );
+  const environment = { TOKEN: 'token 0', REGION: 'frankfurt' };
   save('inner/c.yml', 'services:\n  a: {image: a, environment: [DSN]}\n');
-  const choice = planned(`system:\n  compose: inner/c.yml\n  nodes: [a]${client}`, { TOKEN: 'token 0' });
-  expect(hide('innerPassw0rd leader')).toBe('${INNER} leader');
+  const choice = planned(`system:\n  compose: inner/c.yml\n  nodes: [a]${client}public: STAGE\n`, environment);
+  expect(hide('innerPassw0rd leader staging frankfurt')).toBe('${INNER} leader staging frankfurt');
   replaceSecrets([]);
-  withValues(choice, { TOKEN: 'token 0' });
-  expect(hide('innerPassw0rd leader')).toBe('${INNER} leader');
+  withValues(choice, environment);
+  expect(hide('innerPassw0rd leader staging frankfurt')).toBe('${INNER} leader staging frankfurt');
 });
 
 test('a line of .env keeps the value that it took, and unused lines make no secrets', () => {

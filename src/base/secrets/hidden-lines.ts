@@ -4,7 +4,7 @@
  */
 import { hide } from './secrets.ts';
 
-/** Of a line that does not end, all but the last part is passed on. That part is longer than any secret. */
+/** Of a line that does not end, all but the last part is passed on. That part may be the beginning of a secret. */
 const longestLine = 256 * 1024;
 const lastPart = 16 * 1024;
 
@@ -22,9 +22,13 @@ export class HiddenLines {
     if (whole > 0) this.take(hide(this.begun + piece.slice(0, whole)));
     this.begun = whole > 0 ? piece.slice(whole) : this.begun + piece;
     if (this.begun.length <= longestLine) return;
-    const line = hide(this.begun);
-    this.take(line.slice(0, -lastPart));
-    this.begun = line.slice(-lastPart);
+    const { begun } = this;
+    const hidden = hide(begun);
+    // Not in the middle of a secret.
+    let cut = begun.length - lastPart;
+    while (cut > 0 && hide(begun.slice(0, cut)) + hide(begun.slice(cut)) !== hidden) cut -= lastPart;
+    this.take(cut > 0 ? hide(begun.slice(0, cut)) : hidden);
+    this.begun = cut > 0 ? begun.slice(cut) : '';
   }
 
   /** Passes on a last line that has no end. */

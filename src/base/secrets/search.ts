@@ -39,32 +39,47 @@ export function searchFor(secrets: readonly Secret[]): Search {
   return { patterns, encoded, fragments: new Set(fragments) };
 }
 
-/** The text with `${NAME}` in place of each secret. */
-export function replaced(text: string, { patterns, encoded, fragments }: Search): string {
+interface Found {
+  readonly name: string;
+  readonly begin: number;
+  readonly end: number;
+}
+
+/** The text with `${NAME}` in place of each secret. What overlaps gets one name, that of its beginning. */
+export function replaced(text: string, search: Search): string {
   if (text.length < shortestSecret) return text;
-  const found: { readonly name: string; readonly begin: number; readonly end: number }[] = [];
-  for (const { name, pattern } of patterns) {
-    for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
-      found.push({ name, begin: match.index, end: pattern.lastIndex });
-    }
-  }
+  const found = [...spelledIn(text, search), ...wrappedIn(text, search)];
   let [result, done] = ['', 0];
   for (const { name, begin, end } of found.toSorted((one, other) => one.begin - other.begin || other.end - one.end)) {
-    // What overlaps gets one name, that of its beginning.
     if (begin >= done) result += `${text.slice(done, begin)}\${${name}}`;
     done = Math.max(done, end);
   }
-  return (result + text.slice(done)).replace(/(?<!\\)[\w+/-]{8,}/g, line => {
-    const whole = fragments.has(line.slice(0, 8)) && encoded.find(({ value }) => value.includes(line));
-    return whole ? `\${${whole.name}}` : encoded.reduce(withoutEnds, line);
-  });
+  return result + text.slice(done);
 }
 
-/** Base64 is often broken into lines. A line that does not lie within a value may end with its beginning, or begin with its end. */
-function withoutEnds(line: string, { name, value }: Secret): string {
-  const [begin, end] = [line.indexOf(value.slice(0, 8)), line.lastIndexOf(value.slice(-8)) + 8];
-  const rest = begin >= 0 && value.startsWith(line.slice(begin)) ? `${line.slice(0, begin)}\${${name}}` : line;
-  return end >= 8 && value.endsWith(rest.slice(0, end)) ? `\${${name}}${rest.slice(end)}` : rest;
+function* spelledIn(text: string, { patterns }: Search): Iterable<Found> {
+  for (const { name, pattern } of patterns) {
+    pattern.lastIndex = 0;
+    for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
+      yield { name, begin: match.index, end: pattern.lastIndex };
+      // The pieces of a secret that repeats itself overlap.
+      pattern.lastIndex = match.index + 1;
+    }
+  }
+}
+
+/** Base64 is often broken into lines. A line may lie within a value, end with its beginning, or begin with its end. */
+function* wrappedIn(text: string, { encoded, fragments }: Search): Iterable<Found> {
+  for (const { 0: line, index } of text.matchAll(/(?<!\\)[\w+/-]{8,}/g)) {
+    const mayBeWithin = fragments.has(line.slice(0, 8));
+    for (const { name, value } of encoded) {
+      const [begin, end] = [line.indexOf(value.slice(0, 8)), line.lastIndexOf(value.slice(-8)) + 8];
+      if (mayBeWithin && value.includes(line)) yield { name, begin: index, end: index + line.length };
+      if (begin >= 0 && value.startsWith(line.slice(begin)))
+        yield { name, begin: index + begin, end: index + line.length };
+      if (end >= 8 && value.endsWith(line.slice(0, end))) yield { name, begin: index, end: index + end };
+    }
+  }
 }
 
 const pieceLength = 500;

@@ -5,22 +5,27 @@
  * single quotes it is taken literally, except for `\'`; double quotes allow `\n`, `\"`, `\\`, `\$` and variables.
  */
 import { OrdealError } from '../../base/errors.ts';
-import type { Secret } from '../../base/secrets/search.ts';
 import { interpolate, type Lookup } from './variables.ts';
 
 export type EnvironmentFile = ReadonlyMap<string, string | null>;
+
+/** A variable that a line has used: its value if that came from an earlier line, or else null. */
+export interface Part {
+  readonly name: string;
+  readonly value: string | null;
+}
 
 /** A line, and the following ones as long as the quotes of its value are open. */
 const entries = /(?:[^\n=#]*=[ \t]*(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"))?[^\n]*\n?/gs;
 
 /**
  * The values by name; null for a name without a value. Throws an `Error` with the number of the line, and without its text,
- * which may be secret. `parts` gets for each name the earlier lines from which its value was put together.
+ * which may be secret. `parts` gets for each name the variables from which its value was put together.
  */
 export function parseEnvironmentFile(
   text: string,
   lookup: Lookup,
-  parts = new Map<string, readonly Secret[]>(),
+  parts = new Map<string, readonly Part[]>(),
 ): EnvironmentFile {
   const values = new Map<string, string | null>();
   let next = 1;
@@ -32,11 +37,11 @@ export function parseEnvironmentFile(
     const match = /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*(?:=\s*(.*))?$/s.exec(trimmed);
     if (!match) throw new Error(`line ${line} is not NAME=value`);
     const [, name = '', raw] = match;
-    const used = new Set<Secret>();
+    const used = new Set<Part>();
     const known: Lookup = other => {
-      const [outer, value] = [lookup(other), values.get(other)];
-      if (outer === undefined && value)
-        for (const part of [{ name: other, value }, ...(parts.get(other) ?? [])]) used.add(part);
+      const outer = lookup(other);
+      const value = outer === undefined ? (values.get(other) ?? null) : null;
+      for (const part of [{ name: other, value }, ...(value === null ? [] : (parts.get(other) ?? []))]) used.add(part);
       return outer ?? value ?? undefined;
     };
     try {

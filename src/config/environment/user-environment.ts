@@ -5,14 +5,14 @@
  * A plan has only the names of secrets. `storedByName` puts them into the description of a system, and `withValues` looks
  * up their values when the plan is run.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
-import { type Secret, shortestSecret } from '../../base/secrets/search.ts';
+import { shortestSecret } from '../../base/secrets/search.ts';
 import { hide, keepSecret } from '../../base/secrets/secrets.ts';
 import { showCount } from '../../base/text.ts';
 import type { DescribedChoice, StoredSecret } from '../../system/described/described.ts';
 import { withTexts } from '../../system/described/texts.ts';
-import { parseEnvironmentFile } from './env-file.ts';
+import { type Part, parseEnvironmentFile } from './env-file.ts';
 import { interpolate, type Lookup } from './variables.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -23,7 +23,7 @@ interface Taken extends StoredSecret {
   readonly value: string;
 }
 
-/** Of all secrets together, which must fit into one regular expression. */
+/** Of all secrets together, so that searching for them stays affordable. */
 const mostBytes = 32_000;
 
 export class UserEnvironment {
@@ -53,20 +53,41 @@ export class UserEnvironment {
     } catch {
       return this.lookup;
     }
-    const own = this.lookupIn(text, this.lookup);
-    return name => this.lookup(name) ?? this.take(name, own(name), { file });
+    const parts = new Map<string, readonly Part[]>();
+    const values = parseEnvironmentFile(text, name => this.variables[name], parts);
+    const fromFile = (name: string): string | undefined => {
+      const hidden = new Set<string>();
+      const value = values.get(name) ?? undefined;
+      // What a secret is made of, as a URL is of a password, is a secret as well.
+      for (const part of parts.get(name) ?? []) {
+        if (part.value === null) this.lookup(part.name);
+        else if (this.isSecret(name, value ?? '') && this.isSecret(part.name, part.value)) {
+          keepSecret(part.name, part.value);
+          hidden.add(part.name);
+        }
+      }
+      return this.take(name, value, { file, ...(hidden.size > 0 && { parts: [...hidden] }) });
+    };
+    return name => this.lookup(name) ?? fromFile(name);
   }
 
-  /** Looks up a variable in the text of a file. Other lines that a secret is made of, as a URL is of a password, are hidden too. */
-  lookupIn(text: string, outer: Lookup): Lookup {
-    const parts = new Map<string, readonly Secret[]>();
-    const values = parseEnvironmentFile(text, outer, parts);
-    return name => {
-      const value = values.get(name) ?? undefined;
-      const used = this.isSecret(name, value ?? '') ? (parts.get(name) ?? []) : [];
-      for (const part of used) if (this.isSecret(part.name, part.value)) keepSecret(part.name, part.value);
-      return value;
-    };
+  /** Reads a secret of a plan from its file again, and hides its parts. Undefined when the file cannot be read any more. */
+  valueIn({ file, variable, defaults, parts: hidden = [] }: Source): string | undefined {
+    const outer: Lookup = name => this.variables[name];
+    try {
+      const below = parseEnvironmentFile(defaults && existsSync(defaults) ? readFileSync(defaults, 'utf8') : '', outer);
+      const parts = new Map<string, readonly Part[]>();
+      const values = parseEnvironmentFile(
+        readFileSync(file, 'utf8'),
+        name => outer(name) ?? below.get(name) ?? undefined,
+        parts,
+      );
+      for (const { name, value } of parts.get(variable) ?? [])
+        if (value && hidden.includes(name)) keepSecret(name, value);
+      return values.get(variable) ?? undefined;
+    } catch {
+      return undefined;
+    }
   }
 
   private isSecret(variable: string, value: string): boolean {
@@ -135,20 +156,10 @@ export function withValues(choice: DescribedChoice, variables: Variables): Descr
 }
 
 function valueOf({ name, from }: StoredSecret, environment: UserEnvironment): string {
-  const value = environment.lookup(name) || (from && environment.take(name, valueIn(from, environment), from));
+  const value = environment.lookup(name) || (from && environment.take(name, environment.valueIn(from), from));
   if (value) return value;
   throw new OrdealError(`the variable ${name} is not set, and the plan has only its name`, {
     code: 'MISSING_VARIABLE',
     hint: from ? `set it, or write ${from.variable} into ${from.file} again` : 'set it as it was for the first run',
   });
-}
-
-/** Undefined when the file cannot be read any more. */
-function valueIn({ file, variable, defaults }: Source, environment: UserEnvironment): string | undefined {
-  try {
-    const lookup = defaults === undefined ? environment.lookup : environment.withDefaults(defaults);
-    return environment.lookupIn(readFileSync(file, 'utf8'), lookup)(variable);
-  } catch {
-    return undefined;
-  }
 }

@@ -28,7 +28,12 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
           z.strictObject({
             name: z.string().min(1),
             from: z
-              .strictObject({ file: z.string(), variable: z.string(), defaults: z.string().exactOptional() })
+              .strictObject({
+                file: z.string(),
+                variable: z.string(),
+                defaults: z.string().exactOptional(),
+                parts: z.array(z.string()).exactOptional(),
+              })
               .exactOptional(),
           }),
         )

@@ -47,8 +47,15 @@ export interface DescribedChoice {
 /** A variable of the environment whose value must not stand in a plan. */
 export interface StoredSecret {
   readonly name: string;
-  /** Where to look when the environment does not have it. `defaults`: the `.env` whose variables that file may use. */
-  readonly from?: { readonly file: string; readonly variable: string; readonly defaults?: string };
+  /** Where to look when the environment does not have it. */
+  readonly from?: {
+    readonly file: string;
+    readonly variable: string;
+    /** The `.env` whose variables that file may use. */
+    readonly defaults?: string;
+    /** Earlier lines of the file that it is made of, and that are secrets, too. */
+    readonly parts?: readonly string[];
+  };
 }
 
 export interface DescribedSystem extends NetworkWishes {

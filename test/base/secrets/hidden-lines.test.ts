@@ -29,3 +29,10 @@ test('a line without end is passed on before it ends', () => {
   const pieces = Array.from({ length: 4000 }, () => `${'x'.repeat(100)}hunter2`.match(/.{1,53}/g) ?? []).flat();
   expect(shown(pieces)).toBe(`${`${'x'.repeat(100)}\${PASSWORD}`.repeat(4000)}\n`);
 });
+
+test('a long secret is hidden where a line without end is cut', () => {
+  const long = Array.from({ length: 500 }, (_, at) => at.toString(36)).join('');
+  using _secret = keepSecret('LONG', long);
+  const dots = '.'.repeat(261_544);
+  expect(shown([dots + long.slice(0, 700), long.slice(700)]).slice(dots.length)).toBe('${LONG}\n');
+});

@@ -6,6 +6,18 @@ import { hide, hideInOwnWords, hideIn, keepSecret } from '../../../src/base/secr
 const password = 'p@ss "w/rd"+ü\n7';
 
 describe('a secret', () => {
+  test('with another one within it is hidden in base64, wherever the lines are broken', () => {
+    const url = 'pg://app:Zq8vLm2Xw9Kd@database.internal/app';
+    using _ = keepSecret('HOST', 'database.internal');
+    using _url = keepSecret('URL', url);
+    for (let before = 0; before < 57; before++) {
+      const lines = Buffer.from(`${'\0'.repeat(before)}${url}`)
+        .toString('base64')
+        .replace(/.{76}/g, '$&\n');
+      expect(hide(lines).replaceAll(/\$\{\w+\}|[A\n=]/g, '').length).toBeLessThan(11);
+    }
+  });
+
   test('that is long leaves nothing of itself, nor of a secret within it, wherever the text ends', () => {
     const token = Array.from({ length: 900 }, (_, at) => at.toString(36)).join('');
     using _ = keepSecret('TOKEN', token);
@@ -16,7 +28,7 @@ describe('a secret', () => {
   });
 
   test.each(['a.', 'é'])('is replaced piece by piece if it is long: %s', unit => {
-    const long = unit.repeat(16_000);
+    const long = unit.repeat(15_950);
     using _ = keepSecret('LONG', long);
     expect(hide(`<${long}>`)).toMatch(/^<(\$\{LONG\})+>$/);
   });
