@@ -116,7 +116,7 @@ export function keptFrom(keep: Readonly<Record<string, HttpSource>>, answer: Htt
 function missing(source: HttpSource, answer: HttpAnswer): string {
   const encoded =
     typeof source === 'object' && 'base64' in source ? valueIn(source.base64, answer, jsonOf(answer)) : null;
-  const wrong: unknown = [encoded].flat().find(each => fromBase64(each) === undefined);
+  const [wrong] = undecodable(encoded);
   if (wrong !== undefined) return notBase64(hideIn(wrong));
   const where = typeof source === 'string' ? source : Object.values(source).join();
   return `no value at ${where}: ${inWords(answer)}`;
@@ -155,10 +155,16 @@ function valueIn(source: HttpSource, answer: HttpAnswer, parsed: () => unknown):
   if (typeof source === 'string') return atJsonPath(parsed(), pathOf(source));
   if ('header' in source) return answer.headers[source.header.toLowerCase()];
   if ('base64' in source) {
-    const decoded = mapElements(valueIn(source.base64, answer, parsed), fromBase64);
-    return Array.isArray(decoded) && decoded.includes(undefined) ? undefined : decoded;
+    const encoded = valueIn(source.base64, answer, parsed);
+    return undecodable(encoded).length > 0 ? undefined : mapElements(encoded, fromBase64);
   }
   return new RegExp(source.body).exec(answer.body)?.[1];
+}
+
+function undecodable(encoded: unknown): readonly unknown[] {
+  const found: unknown[] = [];
+  mapElements(encoded, each => fromBase64(each) === undefined && found.push(each));
+  return found;
 }
 
 /** Undefined for what is neither text in base64 nor null. */
@@ -209,7 +215,7 @@ function mapElements(value: unknown, change: (element: unknown) => unknown, dept
 export const longestQuote = 120;
 
 export function inWords({ status, headers: { location }, body }: HttpAnswer): string {
-  const text = hide(body.replace(/\s+/g, ' ').trim());
+  const text = hide(body).replace(/\s+/g, ' ').trim();
   const to = status < 300 || location === undefined ? '' : ` to ${hide(location)}`;
   return `status ${status}${to}${text === '' ? '' : `, ${text.slice(0, longestQuote)}`}`;
 }

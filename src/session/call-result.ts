@@ -22,7 +22,7 @@ export function callResult(
 /** Much smaller than the outcome, which has everything that the checkers found. */
 export function callRun(outcome: CaseOutcome): CallRun {
   const { name, plan, got, expect, asExpected, exit, seconds, run, directory, error } = outcome;
-  const warnings = run ? unlistedAnswers(run.judgement) : [];
+  const warnings = run ? unlistedAnswers(run.judgement, plan.workload) : [];
   return {
     name,
     ...choicesIn(plan),

@@ -4,10 +4,16 @@
  */
 import { showCount } from '../base/text.ts';
 import { reportsAnError, timeout, unlisted } from '../client/http-answer.ts';
+import { workloads } from '../generator/workloads/catalogue.ts';
 import type { Judgement } from '../judge/judging.ts';
 
 /** A sentence for each gap: what it was taken for, and which line says what it means. */
-export function unlistedAnswers({ coverage, diagnosis }: Pick<Judgement, 'coverage' | 'diagnosis'>): readonly string[] {
+export function unlistedAnswers(
+  { coverage, diagnosis }: Pick<Judgement, 'coverage' | 'diagnosis'>,
+  workload: string,
+): readonly string[] {
+  // Its operations may be done by requests of other names.
+  const isIndirect = workloads.some(({ name, through }) => name === workload && through !== undefined);
   return diagnosis.errors.flatMap(({ text, count, functions }) => {
     const prefix = [unlisted, reportsAnError].find(each => text.startsWith(each));
     if (prefix === undefined) return [];
@@ -16,10 +22,12 @@ export function unlistedAnswers({ coverage, diagnosis }: Pick<Judgement, 'covera
     if (Number(status) >= 500 || status === '408' || timeout.test(answer)) return [];
     const asked = functions.reduce((sum, name) => sum + (coverage.functions[name]?.asked ?? 0), 0);
     const names = functions.join(' and ');
-    const outcome = names === 'cas' ? 'refused' : 'fail';
-    const line = `${outcome}: ${status.startsWith('2') ? "{body: 'a part of it'}" : status}`;
+    const rule = status.startsWith('2') ? "{body: 'a part of it'}" : status;
+    const line = isIndirect
+      ? `the request that got it: fail: ${rule}; or refused: ${rule}, if a cas found another value`
+      : `${names}: ${names === 'cas' ? 'refused' : 'fail'}: ${rule}`;
     return [
-      `${showCount(count)} of ${showCount(asked)} ${names} operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: ${answer}. Only if it proves that nothing was changed or ever will be, add to ${names}: ${line}`,
+      `${showCount(count)} of ${showCount(asked)} ${names} operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: ${answer}. Only if it proves that nothing was changed or ever will be, add to ${line}`,
     ];
   });
 }

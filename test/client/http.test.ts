@@ -5,6 +5,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Server as TcpServer } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
+import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { DefiniteError } from '../../src/client/client.ts';
 import { type HttpClientSpec, httpClient } from '../../src/client/http.ts';
@@ -403,12 +404,19 @@ describe('outcomes', () => {
     const ending = (v: unknown) =>
       completionOf(rules, 'read', { status: 200, headers: {}, body: JSON.stringify({ v }) });
     expect(['MT\r\nAx\n', null].map(v => ending(v).value)).toEqual([101, null]);
-    expect(['tw==', '101', 101, ['MQ==', 'tw==']].map(v => whyUnjudged(ending(v).error ?? ''))).toEqual([
+    expect(['tw==', '101', 101, [['MQ=='], ['tw==']]].map(v => whyUnjudged(ending(v).error ?? ''))).toEqual([
       'the value is not text in base64: "tw=="',
       'the value is not text in base64: "101"',
       'the value is not text in base64: 101',
       'the value is not text in base64: "tw=="',
     ]);
+  });
+
+  test('hide a secret before they put the answer into one line', () => {
+    using _ = keepSecret('PHRASE', 'two  spaces');
+    expect(completionOf([], 'read', { status: 401, headers: {}, body: 'bad two  spaces' }).error).toContain(
+      'bad ${PHRASE}',
+    );
   });
 
   test('can require a pattern in the body', () => {

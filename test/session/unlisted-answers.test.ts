@@ -12,15 +12,16 @@ function said(
   f: string,
   answers: readonly (readonly [status: number, body: string])[],
   outcomes: readonly HttpOutcome[] = [],
+  workload = 'lin-kv',
 ) {
-  const story = new Story('lin-kv', ['n1']);
+  const story = new Story(workload, ['n1']);
   for (const [status, body] of answers) {
     const { error = '' } = completionOf(outcomes, f, { status, body, headers: {} });
     story.run('n1', f, { key: 1, input: 1, outcome: 'info', error });
   }
   for (let count = 0; count < answers.length; count++) story.run('n1', f, { key: 1, input: 1 });
   const history = story.history();
-  return unlistedAnswers({ coverage: coverageOf(history), diagnosis: diagnose(history, []) });
+  return unlistedAnswers({ coverage: coverageOf(history), diagnosis: diagnose(history, []) }, workload);
 }
 
 test('a cas whose refusal is not listed', () => {
@@ -34,6 +35,12 @@ test('a cas whose refusal is not listed', () => {
       "2 of 4 cas operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: status 409, it was 3. Only if it proves that nothing was changed or ever will be, add to cas: refused: 409",
     ]
   `);
+});
+
+test('an addition that is done by a cas is not said to be a function of the client', () => {
+  expect(said('add', [[409, '']], [], 'append')[0]).toMatch(
+    /add to the request that got it: fail: 409; or refused: 409, if a cas found another value$/,
+  );
 });
 
 test('answers that differ only in their status are two', () => {

@@ -15,18 +15,30 @@ function ending(...finals: readonly (readonly unknown[])[]): Story {
 
 describe('acknowledged elements', () => {
   test.each([
-    [11, 'refused', expect.stringMatching(/^11 of 13 additions were refused after the last one that was acknowledged/)],
-    [10, 'refused', undefined],
-    [11, null, undefined],
-  ])('show nothing about lost updates if most additions after them were refused: %d %s', (count, output, detail) => {
-    const story = new Story('append').phase('main').run('n1', 'add', { input: 0 }).run('n1', 'add', { input: 1 });
-    for (let input = 2; input < 2 + count; input++) story.run('n1', 'add', { input, outcome: 'fail', output });
-    story
-      .phase('heal')
-      .phase('final-reads')
-      .run('n1', 'read', { output: [0, 1] });
-    expect((verdictOf(set, story.history()) as { detail?: string }).detail).toEqual(detail);
-  });
+    [2, 11, 0, 'none of the 11 additions that began after 2 had been acknowledged is known to have succeeded'],
+    [2, 10, 0, undefined],
+    [20, 100, 0, undefined],
+    [20, 100, 20, undefined],
+    [20, 100, 21, 'none of the 121 additions that began after 20 had been acknowledged is known to have succeeded'],
+  ])(
+    'show nothing about lost updates if append gets stuck: %d, then %d fail, %d are refused',
+    (ok, failed, refused, detail) => {
+      const story = new Story('append').phase('main');
+      const elements = Array.from({ length: ok + failed + refused }, (_, at) => at);
+      for (const input of elements) {
+        story.run(
+          'n1',
+          'add',
+          input < ok ? { input } : { input, outcome: 'fail', output: input < ok + failed ? null : 'refused' },
+        );
+      }
+      story
+        .phase('heal')
+        .phase('final-reads')
+        .run('n1', 'read', { output: elements.slice(0, ok) });
+      expect((verdictOf(set, story.history()) as { detail?: string }).detail?.split(';')[0]).toBe(detail);
+    },
+  );
 
   test('a set that keeps every element is valid', () => {
     const result = verdictOf(set, ending([1, 2], [2, 1], [1, 2]).history());

@@ -63,16 +63,18 @@ function check(history: History): CheckResult {
   });
 }
 
-/** In `append`, a store or a client that cannot compare lists soon refuses every addition, and so never loses one. */
-function stuck({ operations }: History): string | null {
-  let [asked, refused] = [0, 0];
-  for (const { f, outcome, output } of operations) {
-    if (f === 'read') continue;
-    asked++;
-    refused = outcome === 'ok' ? 0 : refused + Number(output === 'refused');
-  }
-  if (refused <= 10 || 2 * refused <= asked) return null;
-  return `${showCount(refused)} of ${showCount(asked)} additions were refused after the last one that was acknowledged; see whether the store and its client can compare lists`;
+/**
+ * In `append`, a store or a client that cannot compare lists turns down every addition from some length on, and so never loses one.
+ * Faults make additions fail as well, so beyond the first two elements only refusals count.
+ */
+function stuck({ header, operations }: History): string | null {
+  const additions = header.workload === 'append' ? [...operations].filter(({ f }) => f === 'add') : [];
+  const added = additions.filter(({ outcome }) => outcome === 'ok');
+  const end = added.reduce((last, addition) => Math.max(last, addition.return), -1);
+  const later = additions.filter(({ call }) => call > end);
+  const telling = added.length <= 2 ? later : later.filter(({ output }) => output === 'refused');
+  if (telling.length <= Math.max(10, added.length)) return null;
+  return `none of the ${showCount(later.length)} additions that began after ${showCount(added.length)} had been acknowledged is known to have succeeded; see whether the store and its client can compare lists`;
 }
 
 export const noFinalRead = 'no final read was answered, so lost elements cannot be found';
