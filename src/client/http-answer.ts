@@ -215,7 +215,8 @@ function mapElements(value: unknown, change: (element: unknown) => unknown, dept
 export const longestQuote = 120;
 
 export function inWords({ status, headers: { location }, body }: HttpAnswer): string {
-  const text = hide(body).replace(/\s+/g, ' ').trim();
+  // Joining the lines may break a secret, or put one together.
+  const text = hide(hide(body).replace(/\s+/g, ' ').trim());
   const to = status < 300 || location === undefined ? '' : ` to ${hide(location)}`;
   return `status ${status}${to}${text === '' ? '' : `, ${text.slice(0, longestQuote)}`}`;
 }

@@ -412,7 +412,9 @@ describe('outcomes', () => {
     ]);
   });
 
-  test('hide a secret before they put the answer into one line', () => {
+  test('hide a secret before and after they put the answer into one line', () => {
+    using _words = keepSecret('WORDS', 'two words');
+    expect(completionOf([], 'read', { status: 401, headers: {}, body: 'two\nwords' }).error).toContain('${WORDS}');
     using _ = keepSecret('PHRASE', 'two  spaces');
     expect(completionOf([], 'read', { status: 401, headers: {}, body: 'bad two  spaces' }).error).toContain(
       'bad ${PHRASE}',

@@ -2,7 +2,7 @@
  * Hides secrets in text that arrives in pieces, such as the output of a program. The end of a piece may cut a secret in two,
  * so only whole lines are passed on.
  */
-import { hide } from './secrets.ts';
+import { cutBeforeSecret, hide } from './secrets.ts';
 
 /** Of a line that does not end, all but the last part is passed on. That part may be the beginning of a secret. */
 const longestLine = 256 * 1024;
@@ -22,13 +22,11 @@ export class HiddenLines {
     if (whole > 0) this.take(hide(this.begun + piece.slice(0, whole)));
     this.begun = whole > 0 ? piece.slice(whole) : this.begun + piece;
     if (this.begun.length <= longestLine) return;
-    const { begun } = this;
-    const hidden = hide(begun);
-    // Not in the middle of a secret.
-    let cut = begun.length - lastPart;
-    while (cut > 0 && hide(begun.slice(0, cut)) + hide(begun.slice(cut)) !== hidden) cut -= lastPart;
-    this.take(cut > 0 ? hide(begun.slice(0, cut)) : hidden);
-    this.begun = cut > 0 ? begun.slice(cut) : '';
+    const wanted = this.begun.length - lastPart;
+    // A secret that repeats itself may fill the whole line.
+    const cut = cutBeforeSecret(this.begun, wanted) || wanted;
+    this.take(hide(this.begun.slice(0, cut)));
+    this.begun = this.begun.slice(cut);
   }
 
   /** Passes on a last line that has no end. */

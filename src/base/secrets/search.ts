@@ -45,14 +45,25 @@ interface Found {
   readonly end: number;
 }
 
-/** The text with `${NAME}` in place of each secret. What overlaps gets one name, that of its beginning. */
+/** Where secrets stand in the text, in order. What overlaps is one place, with the name of its beginning. */
+export function foundIn(text: string, search: Search): readonly Found[] {
+  if (text.length < shortestSecret) return [];
+  const all = [...spelledIn(text, search), ...wrappedIn(text, search)];
+  const joined: Found[] = [];
+  for (const found of all.toSorted((one, other) => one.begin - other.begin || other.end - one.end)) {
+    const last = joined.at(-1);
+    if (last && found.begin < last.end) joined[joined.length - 1] = { ...last, end: Math.max(last.end, found.end) };
+    else joined.push(found);
+  }
+  return joined;
+}
+
+/** The text with `${NAME}` in place of each secret. */
 export function replaced(text: string, search: Search): string {
-  if (text.length < shortestSecret) return text;
-  const found = [...spelledIn(text, search), ...wrappedIn(text, search)];
   let [result, done] = ['', 0];
-  for (const { name, begin, end } of found.toSorted((one, other) => one.begin - other.begin || other.end - one.end)) {
-    if (begin >= done) result += `${text.slice(done, begin)}\${${name}}`;
-    done = Math.max(done, end);
+  for (const { name, begin, end } of foundIn(text, search)) {
+    result += `${text.slice(done, begin)}\${${name}}`;
+    done = end;
   }
   return result + text.slice(done);
 }

@@ -9,7 +9,7 @@
  * only text.
  */
 import { isJsonObject } from '../json-object.ts';
-import { replaced, type Search, type Secret, searchFor, shortestSecret } from './search.ts';
+import { foundIn, replaced, type Search, type Secret, searchFor, shortestSecret } from './search.ts';
 
 let secrets: readonly Secret[] = [];
 /** Made when they are first needed. */
@@ -37,6 +37,12 @@ export function splitSecret(text: string, parts: readonly string[]): string | un
 /** The text with `${NAME}` in place of each secret. For everything that others may have said. */
 export function hide(text: string): string {
   return hasSecrets() ? replaced(text, (forAll ??= searchFor(secrets))) : text;
+}
+
+/** This place in the text, or the beginning of the secret that a cut there would divide. */
+export function cutBeforeSecret(text: string, at: number): number {
+  const found = hasSecrets() ? foundIn(text, (forAll ??= searchFor(secrets))) : [];
+  return found.find(({ begin, end }) => begin < at && at < end)?.begin ?? at;
 }
 
 /** `hide` for every text in a JSON value. */

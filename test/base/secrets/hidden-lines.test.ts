@@ -36,3 +36,10 @@ test('a long secret is hidden where a line without end is cut', () => {
   const dots = '.'.repeat(261_544);
   expect(shown([dots + long.slice(0, 700), long.slice(700)]).slice(dots.length)).toBe('${LONG}\n');
 });
+
+test('a line without end that consists of secrets is cut between two of them', () => {
+  const token = 'Zq8vLm2Xw9KdZq7vLm3Xw1KdAq8vLm2Xw9Kd0123';
+  using _secret = keepSecret('T', token);
+  const pieces = `${token},`.repeat(10_000).match(/.{1,16384}/g) ?? [];
+  expect(shown(pieces).replaceAll('${T},', '')).toBe('\n');
+});
