@@ -15,11 +15,11 @@ function ending(...finals: readonly (readonly unknown[])[]): Story {
 
 describe('acknowledged elements', () => {
   test.each([
-    [2, 11, 0, 'none of the 11 additions that began after 2 had been acknowledged is known to have succeeded'],
+    [2, 11, 0, 'after 2 additions, none of the next 11 was acknowledged'],
     [2, 10, 0, undefined],
     [20, 100, 0, undefined],
     [20, 100, 20, undefined],
-    [20, 100, 21, 'none of the 121 additions that began after 20 had been acknowledged is known to have succeeded'],
+    [20, 100, 21, 'after 20 additions, none of the next 121 was acknowledged'],
   ])(
     'show nothing about lost updates if append gets stuck: %d, then %d fail, %d are refused',
     (ok, failed, refused, detail) => {

@@ -73,8 +73,8 @@ function stuck({ header, operations }: History): string | null {
   const end = added.reduce((last, addition) => Math.max(last, addition.return), -1);
   const later = additions.filter(({ call }) => call > end);
   const telling = added.length <= 2 ? later : later.filter(({ output }) => output === 'refused');
-  if (telling.length <= Math.max(10, added.length)) return null;
-  return `none of the ${showCount(later.length)} additions that began after ${showCount(added.length)} had been acknowledged is known to have succeeded; see whether the store and its client can compare lists`;
+  if (added.length === 0 || telling.length <= Math.max(10, added.length)) return null;
+  return `after ${countOf(added.length, 'addition')}, none of the next ${showCount(later.length)} was acknowledged; see how they ended, and whether lists can be compared`;
 }
 
 export const noFinalRead = 'no final read was answered, so lost elements cannot be found';
