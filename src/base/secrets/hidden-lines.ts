@@ -23,7 +23,7 @@ export class HiddenLines {
     this.begun = whole > 0 ? piece.slice(whole) : this.begun + piece;
     if (this.begun.length <= longestLine) return;
     const wanted = this.begun.length - lastPart;
-    // A secret that repeats itself may fill the whole line.
+    // Overlapping copies of a secret may fill the whole line. Then it is cut all the same, and a part of one copy shows.
     const cut = cutBeforeSecret(this.begun, wanted) || wanted;
     this.take(hide(this.begun.slice(0, cut)));
     this.begun = this.begun.slice(cut);
