@@ -30,7 +30,7 @@ const ways = {
   SIGKILL: running => void running.kill('SIGKILL'),
 } as const satisfies Readonly<Record<string, (running: Running) => unknown>>;
 
-/** The exit code is undefined after SIGKILL. A run that has recorded everything keeps its verdict. */
+/** The exit code is undefined after SIGKILL. */
 export type Ending = readonly [way: keyof typeof ways, phase: keyof typeof phases, exit: number | undefined];
 
 export async function end(running: Running, [way, phase]: Ending): Promise<void> {

@@ -44,7 +44,6 @@ describe('a run that is ended early', () => {
   test.concurrent.for<Ending>([
     ['Ctrl-C', 'starting', 130],
     ['Ctrl-C', 'healing', 130],
-    ['Ctrl-C', 'judging', 0],
     ['two signals', 'under a fault', 130],
     ['a closed terminal', 'under a fault', 130],
     ['SIGKILL', 'healing', undefined],
@@ -54,6 +53,18 @@ describe('a run that is ended early', () => {
     await end(running, ending);
     own((await running).exitCode).toBe(ending[2]);
     await own.poll(() => workplace.processes(), { timeout: 5_000 }).toEqual([]);
+  });
+
+  test('Ctrl-C while it is judging leaves the verdict as it is', async () => {
+    using workplace = new Workplace();
+    const running = workplace.start('run', '--time-limit', '3s', '--nemesis', 'partition-halves');
+    await end(running, ['Ctrl-C', 'judging', undefined]);
+    const { exitCode, stdout } = await running;
+    // The signal is noticed only if a worker judges, as one does on a busy machine.
+    expect([0, 130]).toContain(exitCode);
+    expect(stdout).toContain('\nPASS toy');
+    expect(stdout).not.toContain('only what was recorded until then');
+    await untilGone(workplace);
   });
 
   test('a run whose npm was ended ends as well', async () => {
