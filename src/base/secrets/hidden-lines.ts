@@ -2,7 +2,7 @@
  * Hides secrets in text that arrives in pieces, such as the output of a program. The end of a piece may cut a secret in two,
  * so only whole lines are passed on.
  */
-import { cutBeforeSecret, hide } from './secrets.ts';
+import { hide, hideUpTo } from './secrets.ts';
 
 /** Of a line that does not end, all but the last part is passed on. That part may be the beginning of a secret. */
 const longestLine = 256 * 1024;
@@ -22,11 +22,9 @@ export class HiddenLines {
     if (whole > 0) this.take(hide(this.begun + piece.slice(0, whole)));
     this.begun = whole > 0 ? piece.slice(whole) : this.begun + piece;
     if (this.begun.length <= longestLine) return;
-    const wanted = this.begun.length - lastPart;
-    // Overlapping copies of a secret may fill the whole line. Then it is cut all the same, and a part of one copy shows.
-    const cut = cutBeforeSecret(this.begun, wanted) || wanted;
-    this.take(hide(this.begun.slice(0, cut)));
-    this.begun = this.begun.slice(cut);
+    const [hidden, rest] = hideUpTo(this.begun, this.begun.length - lastPart);
+    this.take(hidden);
+    this.begun = rest;
   }
 
   /** Passes on a last line that has no end. */

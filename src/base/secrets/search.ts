@@ -45,12 +45,17 @@ interface Found {
   readonly end: number;
 }
 
-/** Where secrets stand in the text, in order. What overlaps is one place, with the name of its beginning. */
-export function foundIn(text: string, search: Search): readonly Found[] {
+/** Where secrets stand in the text, in order. They may overlap. */
+export function copiesIn(text: string, search: Search): readonly Found[] {
   if (text.length < shortestSecret) return [];
   const all = [...spelledIn(text, search), ...wrappedIn(text, search)];
+  return all.toSorted((one, other) => one.begin - other.begin || other.end - one.end);
+}
+
+/** The same, but what overlaps is one place, with the name of its beginning. */
+export function foundIn(text: string, search: Search): readonly Found[] {
   const joined: Found[] = [];
-  for (const found of all.toSorted((one, other) => one.begin - other.begin || other.end - one.end)) {
+  for (const found of copiesIn(text, search)) {
     const last = joined.at(-1);
     if (last && found.begin < last.end) joined[joined.length - 1] = { ...last, end: Math.max(last.end, found.end) };
     else joined.push(found);

@@ -9,7 +9,7 @@
  * only text.
  */
 import { isJsonObject } from '../json-object.ts';
-import { foundIn, replaced, type Search, type Secret, searchFor, shortestSecret } from './search.ts';
+import { copiesIn, foundIn, replaced, type Search, type Secret, searchFor, shortestSecret } from './search.ts';
 
 let secrets: readonly Secret[] = [];
 /** Made when they are first needed. */
@@ -39,10 +39,14 @@ export function hide(text: string): string {
   return hasSecrets() ? replaced(text, (forAll ??= searchFor(secrets))) : text;
 }
 
-/** This place in the text, or the beginning of the secret that a cut there would divide. */
-export function cutBeforeSecret(text: string, at: number): number {
-  const found = hasSecrets() ? foundIn(text, (forAll ??= searchFor(secrets))) : [];
-  return found.find(({ begin, end }) => begin < at && at < end)?.begin ?? at;
+/** Cuts the text at this place, or before it, so that no secret is divided. Secrets are hidden in the first part. */
+export function hideUpTo(text: string, at: number): readonly [hidden: string, rest: string] {
+  const search = (forAll ??= searchFor(secrets));
+  const isDivided = ({ begin, end }: { readonly begin: number; readonly end: number }) => begin < at && at < end;
+  const { begin, name } = foundIn(text, search).find(isDivided) ?? { begin: at };
+  if (begin > 0) return [hide(text.slice(0, begin)), text.slice(begin)];
+  // Overlapping copies fill the text up to there. The rest begins with a whole one, so it is recognised again.
+  return [`\${${name}}`, text.slice(copiesIn(text, search).find(isDivided)?.begin)];
 }
 
 /** `hide` for every text in a JSON value. */

@@ -43,3 +43,12 @@ test('a line without end that consists of secrets is cut between two of them', (
   const pieces = `${token},`.repeat(10_000).match(/.{1,16384}/g) ?? [];
   expect(shown(pieces).replaceAll('${T},', '')).toBe('\n');
 });
+
+test.each([
+  ['Zq8vLm2Xw9Kd', 'Zq8vLm2Xw9KdZq8'],
+  ['0', '000000'],
+])('nothing shows of overlapping copies that fill a line without end: %s', (period, secret) => {
+  using _secret = keepSecret('T', secret);
+  const pieces = `${period.repeat(600_000 / period.length)}${secret}.`.match(/.{1,16381}/g) ?? [];
+  expect(shown(pieces)).toMatch(/^(\$\{T\}){3}\.\n$/);
+});
