@@ -43,13 +43,13 @@ function check(history: History): CheckResult {
   const answered = [...history.operations].filter(
     ({ f, outcome }) => outcome === 'ok' && (f === 'increment' || f === 'read'),
   );
-  for (const operation of answered.filter(one => !isCount(one))) {
+  for (const operation of answered.filter(one => !givesCount(one))) {
     findings.add('malformed-answer', () => malformed(operation));
   }
-  const increments = answered.filter(isCount).filter(({ f }) => f === 'increment');
-  const reads = answered.filter(isCount).filter(({ f }) => f === 'read');
+  const increments = answered.filter(givesCount).filter(({ f }) => f === 'increment');
+  const reads = answered.filter(givesCount).filter(({ f }) => f === 'read');
   const attempts = attemptsIn(history);
-  for (const operation of answered.filter(isCount)) {
+  for (const operation of answered.filter(givesCount)) {
     const most = countWhile(attempts.length, index => (attempts[index]?.call ?? 0) < operation.return);
     if (numberOf(operation) > most) findings.add('excess-number', () => excess(operation, most));
   }
@@ -79,7 +79,7 @@ function check(history: History): CheckResult {
 }
 
 /** Whether the answer is a number that a counter can give at all. */
-function isCount(operation: Operation): operation is Given {
+function givesCount(operation: Operation): operation is Given {
   const number = Number(numberOf(operation));
   return Number.isInteger(number) && number >= leastOf(operation);
 }
