@@ -10,7 +10,7 @@
  * the other one has answered.
  */
 import { cut } from '../base/text.ts';
-import type { Completion } from '../history/event.ts';
+import type { Completion, Invocation } from '../history/event.ts';
 import type { Endpoint } from '../runtime/docker/spec.ts';
 import { type Client, DefiniteError, messageOf, type Transcript, withoutEffect } from './client.ts';
 import {
@@ -34,7 +34,7 @@ export interface HttpClientSpec {
   readonly tls?: TlsSpec;
   /** Sent with every request. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The steps of each operation: `read`, `write`, `cas`, `add`. */
+  /** The steps of each operation: `read`, `write`, `cas`, `add`; and those of `create`, which does a `cas` from null. */
   readonly functions: Readonly<Record<string, readonly HttpStep[]>>;
 }
 
@@ -78,8 +78,7 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
   return {
     async invoke(invocation, { signal }) {
       const { f } = invocation;
-      const steps = Object.hasOwn(spec.functions, f) ? (spec.functions[f] ?? []) : [];
-      let parts = partsOf(invocation);
+      let { steps, parts } = declaredFor(invocation, spec);
       let mayHaveChanged = false;
       for (const step of steps) {
         const isLast = step === steps.at(-1);
@@ -97,6 +96,18 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
     transcript: () => last && transcriptOf(last),
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
   };
+}
+
+/** Many stores have a request of its own for writing a key that does not exist yet. */
+function declaredFor(
+  invocation: Invocation,
+  { functions }: HttpClientSpec,
+): { steps: readonly HttpStep[]; parts: Parts } {
+  const { f } = invocation;
+  const parts = partsOf(invocation);
+  const create = f === 'cas' && parts.from === null && functions['create'];
+  if (create) return { steps: create, parts: { ...parts, value: parts.to } };
+  return { steps: (Object.hasOwn(functions, f) && functions[f]) || [], parts };
 }
 
 interface Ended {

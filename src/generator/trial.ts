@@ -27,6 +27,8 @@ export interface SelfTest {
   readonly isRecorded: boolean;
   /** Each trial may rely on those before it. Every round has a key or a value of its own, counted from 0. */
   trials(round: number): readonly Trial[];
+  /** More of them, for a run that carries out another workload through this one. */
+  trialsThrough?(round: number): readonly Trial[];
 }
 
 /** Greater than every key and value that `main` gets to, and small enough for 32 bits. */

@@ -20,7 +20,7 @@ export interface AskedOperations {
 }
 
 /** Throws `WORKLOAD_NOT_SUPPORTED`. */
-export function askedOperations(workload: Workload, system: System): AskedOperations {
+export function askedOperations(workload: Workload, system: Pick<System, 'name' | 'workloads'>): AskedOperations {
   const builtIn = (wanted?: string): Workload | undefined => workloads.find(({ name }) => name === wanted);
   const { name, operationsOf = name } = workload;
   const like = builtIn(operationsOf);
@@ -29,11 +29,15 @@ export function askedOperations(workload: Workload, system: System): AskedOperat
   const found = Object.entries(workload.through ?? like?.through ?? {}).find(([each]) =>
     system.workloads.includes(each),
   );
-  if (found) return { of: found[0], carryOut: found[1], selfTest: builtIn(found[0])?.selfTest ?? null };
+  if (found) return { of: found[0], carryOut: found[1], selfTest: testThrough(builtIn(found[0])?.selfTest) };
   throw new OrdealError(`${system.name} cannot run the workload ${name}`, {
     code: 'WORKLOAD_NOT_SUPPORTED',
     hint: `${name} needs ${enumerate(workload.functions)}; it can run: ${system.workloads.join(', ')}`,
   });
+}
+
+function testThrough(test: SelfTest | undefined): SelfTest | null {
+  return test ? { ...test, trials: round => [...test.trials(round), ...(test.trialsThrough?.(round) ?? [])] } : null;
 }
 
 /** From now on, every client of the system does each operation by means of others. */

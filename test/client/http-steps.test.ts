@@ -11,8 +11,11 @@ import { type HttpClientOptions, httpClient } from '../../src/client/http.ts';
 import { httpClientOf } from '../../src/config/described/http-client.ts';
 import { parseYaml } from '../../src/config/yaml/document.ts';
 import { fieldOf } from '../../src/config/yaml/field.ts';
+import type { Workload } from '../../src/generator/workload.ts';
+import { casCounter } from '../../src/generator/workloads/cas-counter.ts';
 import { linKv } from '../../src/generator/workloads/lin-kv.ts';
 import type { Invocation } from '../../src/history/event.ts';
+import { askedOperations } from '../../src/run/carried-out.ts';
 import { testClient } from '../../src/run/self-test/self-test.ts';
 
 const servers: Server[] = [];
@@ -62,6 +65,7 @@ const etcd: Face = ({ request, query, held, put }) => {
     return [200, { action: 'get', node: { value: held.value, modifiedIndex: held.version } }];
   }
   const expected = query.get('prevIndex');
+  if (query.has('prevExist') && held) return [412, { errorCode: 105 }];
   if (expected !== null && Number(expected) !== held?.version) return [412, { errorCode: 101 }];
   return [200, { action: 'set', node: { modifiedIndex: put(query.get('value') ?? '') } }];
 };
@@ -70,6 +74,7 @@ const tagged: Face = ({ request, body, held, put }) => {
   if (request.method === 'GET') return held ? [200, Number(held.value), { ETag: `"v${held.version}"` }] : [404, ''];
   const expected = request.headers['if-match'];
   if (expected !== undefined && expected !== `"v${held?.version}"`) return [412, ''];
+  if (request.headers['if-none-match'] === '*' && held) return [412, ''];
   put(body);
   return [204, ''];
 };
@@ -111,7 +116,8 @@ const descriptions = {
         keep: {version: '$[0].ModifyIndex'}
       - request: {method: PUT, path: '/v1/kv/{key}?cas={version}', body: '{to}'}
         ok: {body: 'true'}
-        fail: {body: 'false'}`,
+        fail: {body: 'false'}
+    create: {request: {method: PUT, path: '/v1/kv/{key}?cas=0', body: '{to}'}, ok: {body: 'true'}, refused: {body: 'false'}}`,
   etcd: `
     read: {request: 'GET /v2/keys/{key}?quorum=true', ok: {status: 200, value: $.node.value}, not-found: null}
     write: {request: 'PUT /v2/keys/{key}?value={value}', ok: [200, 201]}
@@ -121,13 +127,15 @@ const descriptions = {
         refused: 200
         not-found: null
         keep: {index: $.node.modifiedIndex}
-      - {request: 'PUT /v2/keys/{key}?prevIndex={index}&value={to}', ok: 200, fail: 412}`,
+      - {request: 'PUT /v2/keys/{key}?prevIndex={index}&value={to}', ok: 200, fail: 412}
+    create: {request: 'PUT /v2/keys/{key}?prevExist=false&value={value}', ok: 200, refused: 412}`,
   tagged: `
     read: {request: 'GET /{key}', ok: {status: 200, value: body}, not-found: null}
     write: {request: {method: PUT, path: '/{key}', body: '{value}'}, ok: 204}
     cas:
       - {request: 'GET /{key}', ok: {body: '^{from}$'}, refused: 200, not-found: null, keep: {tag: {header: ETag}}}
-      - {request: {method: PUT, path: '/{key}', headers: {if-match: '{tag}'}, body: '{to}'}, ok: 204, fail: 412}`,
+      - {request: {method: PUT, path: '/{key}', headers: {if-match: '{tag}'}, body: '{to}'}, ok: 204, fail: 412}
+    create: {request: {method: PUT, path: '/{key}', headers: {if-none-match: '*'}, body: '{value}'}, ok: 204, refused: 412}`,
 };
 
 const clock = systemClock();
@@ -149,7 +157,7 @@ async function ending(client: Client, invocation: Invocation) {
 
 const write: Invocation = { f: 'write', key: 'a b', value: 7 };
 const read: Invocation = { f: 'read', key: 'a b', value: null };
-const cas = (from: number, to: number): Invocation => ({ f: 'cas', key: 'a b', value: [from, to] });
+const cas = (from: number | null, to: number): Invocation => ({ f: 'cas', key: 'a b', value: [from, to] });
 
 describe.each([
   ['consul', consul],
@@ -182,19 +190,46 @@ describe.each([
     expect(await ending(client, read)).toMatchObject({ type: 'ok', value: 7 });
   });
 
-  test('passes the test of the client before a run', async () => {
+  test('from null creates the key, once', async () => {
+    await using client = await clientFor(descriptions[name], (await store(face)).port);
+    expect(await ending(client, cas(null, 7))).toEqual({ type: 'ok' });
+    expect(await ending(client, cas(null, 8))).toMatchObject({ type: 'fail', value: 'refused' });
+    expect(await ending(client, read)).toEqual({ type: 'ok', value: 7 });
+  });
+
+  async function selfTest(workload: Workload, functions: string): Promise<unknown> {
     const { port } = await store(face);
-    const tested = testClient({
-      test: linKv.selfTest ?? expect.fail(),
+    return await testClient({
+      test: askedOperations(workload, { name, workloads: ['lin-kv'] }).selfTest ?? expect.fail(),
       nodes: ['n1', 'n2'],
-      connect: () => clientFor(descriptions[name], port),
+      connect: () => clientFor(functions, port),
       recorder: null,
       clock,
       operationTimeoutMs: 1_000,
       convergenceDeadlineMs: 100,
+      patience: { firstMs: 5_000, othersMs: 300 },
       signal: new AbortController().signal,
     });
-    await expect(tested).resolves.toBeGreaterThan(0);
+  }
+
+  const withoutCreate = descriptions[name].replace(/\n +create:.*/, '');
+
+  test('passes the test of the client before a run; lin-kv needs no create', async () => {
+    await expect(selfTest(linKv, withoutCreate)).resolves.toBeGreaterThan(0);
+    await expect(selfTest(casCounter, descriptions[name])).resolves.toBeGreaterThan(0);
+  });
+
+  test('a create that is missing, or that overwrites, is found before a run that needs it', async () => {
+    const hint = expect.stringContaining('client.functions.create');
+    await expect(selfTest(casCounter, withoutCreate)).rejects.toMatchObject({
+      message: expect.stringContaining('a cas from null never creates a key'),
+      hint,
+    });
+    const overwriting = `${withoutCreate}\n    create:${/write:(.*)/.exec(withoutCreate)?.[1]}`;
+    await expect(selfTest(casCounter, overwriting)).rejects.toMatchObject({
+      message: expect.stringContaining('cas is answered with ok, although'),
+      hint,
+    });
   });
 });
 

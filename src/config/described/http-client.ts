@@ -54,7 +54,7 @@ export function httpClientOf(field: Field, directory: string): HttpClientSpec {
   const functions = entriesOf(
     required(members, field, 'functions', 'write the request and the outcomes of each operation'),
   );
-  const known = [...new Set(workloads.flatMap(workload => workload.functions))];
+  const known = [...new Set(workloads.flatMap(workload => workload.functions)), 'create'];
   for (const [name, member] of functions) if (!known.includes(name)) throw unknownKey(member, name, known);
   return {
     port: portOf(required(members, field, 'port')),

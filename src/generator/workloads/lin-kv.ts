@@ -43,6 +43,7 @@ export const linKv: Workload = {
         returned({ f: 'read', key }, 102),
         refused({ f: 'cas', key, value: [103, 104] }),
       ]),
+    trialsThrough: round => creating(unusedNumber - 1 - round),
   },
   finalReads: keys => keys.map(key => ({ f: 'read', key, value: null })),
 };
@@ -71,6 +72,16 @@ function trials(round: number, more: (key: Key) => readonly Trial[]): readonly T
     notFound({ f: 'read', key: key + 1 }),
     plain({ f: 'write', key, value: 105 }, casRegister),
     ...Array.from({ length: usualKeys }, (_, used) => untouched({ f: 'read', key: used })),
+  ];
+}
+
+/** A workload that changes values only by cas begins with one from null. */
+function creating(key: Key): readonly Trial[] {
+  const otherwise = 'a cas from null never creates a key, which this workload needs';
+  return [
+    { ...accepted({ f: 'cas', key, value: [null, 106] }), otherwise },
+    returned({ f: 'read', key }, 106),
+    refused({ f: 'cas', key, value: [null, 107] }),
   ];
 }
 

@@ -49,13 +49,21 @@ function inWords({ type, value, error }: Completion): string {
   return value === undefined ? type : `${type} with the value ${showValue(value)}`;
 }
 
-function hintFor({ invocation: { f }, completion: { type, value }, transcript, isLate }: Attempt): string {
+function hintFor({
+  invocation: { f, value: input },
+  completion: { type, value },
+  transcript,
+  isLate,
+}: Attempt): string {
   if (transcript === null)
     return 'correct the client; if the store only needs longer, say with ready: when it can be used';
   if (transcript.program !== undefined) {
     return isLate
       ? 'an answer is one line of JSON on standard output, flushed at once; one that takes long needs a longer timeout'
       : 'correct the client program; ordeal client shows which rule it breaks (docs/client-protocol.md)';
+  }
+  if (f === 'cas' && Array.isArray(input) && input[0] === null) {
+    return 'declare in client.functions.create the request that writes a key only if it does not exist (docs/your-own-store.md)';
   }
   const functions = `client.functions.${f}`;
   if (type === 'ok' && value === '') return `${functions} needs not-found: {body: '^$'} before ok`;
