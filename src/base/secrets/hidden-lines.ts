@@ -22,7 +22,9 @@ export class HiddenLines {
     if (whole > 0) this.take(hide(this.begun + piece.slice(0, whole)));
     this.begun = whole > 0 ? piece.slice(whole) : this.begun + piece;
     if (this.begun.length <= longestLine) return;
-    const [hidden, rest] = hideUpTo(this.begun, this.begun.length - lastPart);
+    const at = this.begun.length - lastPart;
+    const isWithinCharacter = (this.begun.codePointAt(at - 1) as number) > 0xffff;
+    const [hidden, rest] = hideUpTo(this.begun, isWithinCharacter ? at - 1 : at);
     this.take(hidden);
     this.begun = rest;
   }

@@ -86,16 +86,23 @@ function* spelledIn(text: string, { patterns }: Search): Iterable<Found> {
 
 /** Base64 is often broken into lines. A line may lie within a value, end with its beginning, or begin with its end. */
 function* wrappedIn(text: string, { encoded, fragments }: Search): Iterable<Found> {
-  for (const { 0: line, index } of text.matchAll(/(?<!\\)[\w+/-]{8,}/g)) {
+  for (const { 0: line, index } of text.matchAll(/(?<!\\)[\w+/-]{8}[\w+/-]*/g)) {
     const mayBeWithin = fragments.has(line.slice(0, 8));
     for (const { name, value } of encoded) {
-      const [begin, end] = [line.indexOf(value.slice(0, 8)), line.lastIndexOf(value.slice(-8)) + 8];
       if (mayBeWithin && value.includes(line)) yield { name, begin: index, end: index + line.length };
-      if (begin >= 0 && value.startsWith(line.slice(begin)))
-        yield { name, begin: index + begin, end: index + line.length };
-      if (end >= 8 && value.endsWith(line.slice(0, end))) yield { name, begin: index, end: index + end };
+      const [head, tail] = [overlap(line, value), overlap(value, line)];
+      if (head > 0) yield { name, begin: index + line.length - head, end: index + line.length };
+      if (tail > 0) yield { name, begin: index, end: index + tail };
     }
   }
+}
+
+/** The length of the longest end of `first` with which `second` begins; 0 if that has fewer than eight characters. */
+function overlap(first: string, second: string): number {
+  const beginning = second.slice(0, 8);
+  let at = first.indexOf(beginning, first.length - second.length);
+  while (at >= 0 && !second.startsWith(first.slice(at))) at = first.indexOf(beginning, at + 1);
+  return at < 0 ? 0 : first.length - at;
 }
 
 const pieceLength = 500;
@@ -119,16 +126,19 @@ function spellingsOf(text: string): string {
     const entity = `&#(?:0*${code}|[xX]0*${inEitherCase(code, 1)});`;
     const unicode = character
       .split('')
-      .map(unit => `\\\\+u${inEitherCase(unit.charCodeAt(0), 4)}`)
+      .map(unit => `${backslashes}u${inEitherCase(unit.charCodeAt(0), 4)}`)
       .join('');
     const short = Object.hasOwn(shortEscapes, character) ? `|${shortEscapes[character]}` : '';
-    return `(?:\\\\*\\${character}|${percent}|${unicode}|${entity}${short})`;
+    return `(?:(?:${backslashes})?\\${character}|${percent}|${unicode}|${entity}${short})`;
   });
 }
 
+/** Enough for JSON within JSON, five levels deep. Without a limit, a long row of them would take quadratic time. */
+const backslashes = '\\\\{1,32}';
+
 /** As patterns. */
 const shortEscapes: Readonly<Record<string, string>> = {
-  ...{ '\n': '\\\\+n', '\r': '\\\\+r', '\t': '\\\\+t', ' ': '\\+' },
+  ...{ '\n': `${backslashes}n`, '\r': `${backslashes}r`, '\t': `${backslashes}t`, ' ': '\\+' },
   ...{ '"': '&quot;', "'": '&apos;', '&': '&amp;', '<': '&lt;', '>': '&gt;' },
 };
 

@@ -4,8 +4,10 @@
  * Their environment names them, the harness and their reaper, so that `leftovers.ts` recognises those that are left.
  */
 import { writeSync } from 'node:fs';
+import { StringDecoder } from 'node:string_decoder';
 import { execa } from 'execa';
-import { hasSecrets, hide } from '../../base/secrets/secrets.ts';
+import { HiddenLines } from '../../base/secrets/hidden-lines.ts';
+import { hasSecrets } from '../../base/secrets/secrets.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
 import { childVariables } from './leftovers.ts';
 import { ownerOf } from './owner.ts';
@@ -51,9 +53,17 @@ export function describeEnding({ exitCode, signal }: Ending): string {
 function errorsTo(file: number) {
   // The types allow only the descriptors 3 to 9, but every open one works.
   if (!hasSecrets()) return file as 3;
-  return function* (line: unknown): Generator<string> {
-    writeSync(file, `${hide(String(line))}\n`);
-    yield* [];
+  const [lines, decoder] = [new HiddenLines(text => writeSync(file, text)), new StringDecoder()];
+  return {
+    binary: true,
+    *transform(chunk: unknown): Generator<never> {
+      yield* [];
+      lines.add(decoder.write(chunk as Uint8Array));
+    },
+    *final(): Generator<never> {
+      yield* [];
+      lines.end();
+    },
   };
 }
 

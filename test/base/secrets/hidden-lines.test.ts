@@ -52,3 +52,9 @@ test.each([
   const pieces = `${period.repeat(600_000 / period.length)}${secret}.`.match(/.{1,16381}/g) ?? [];
   expect(shown(pieces)).toMatch(/^(\$\{T\}){3}\.\n$/);
 });
+
+test('a line without end is not cut within a character', () => {
+  const written: string[] = [];
+  new HiddenLines(text => written.push(text)).add(`${'😀'.repeat(131_072)}a`);
+  expect(written.map(text => text.replaceAll('😀', ''))).toEqual(['']);
+});

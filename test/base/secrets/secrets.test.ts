@@ -73,6 +73,29 @@ describe('a secret', () => {
     }
   });
 
+  test('is replaced in lines of base64 that have its beginning or its end twice', () => {
+    const secrets = ['sk_live_razyv6bwtb_the_end', 'sk_live_d19TQrevRsB4yPYrS1j0thyI3Lhis_the_end'];
+    using _one = keepSecret('ONE', secrets[0] as string);
+    using _two = keepSecret('TWO', secrets[1] as string);
+    for (let before = 0; before < 180; before++) {
+      const all = [...secrets, ...secrets, secrets[0]].join('\0'.repeat(1 + (before % 3)));
+      const text = Buffer.from(`${'\0'.repeat(Math.floor(before / 3))}${all}`).toString('base64');
+      const rests = (text.match(/.{1,76}/g) ?? []).flatMap(line =>
+        hide(line)
+          .replace(/^A+/, '')
+          .split(/\$\{\w+\}/),
+      );
+      expect(rests.filter(rest => rest.length > 20)).toEqual([]);
+    }
+  });
+
+  test('is found beside a word of megabytes, and beside many backslashes', () => {
+    using _secret = keepSecret('T', '/q8vLm2Xw9Kd');
+    for (const other of ['a'.repeat(8e6), '\\'.repeat(400_000)]) {
+      expect(hide(`${other} /q8vLm2Xw9Kd`).slice(other.length)).toBe(' ${T}');
+    }
+  });
+
   test.each(['hunter2\r', ' hunter2\t', 'hunter2 \n'])('%j is replaced without the white space at its ends', value => {
     using _secret = keepSecret('PASSWORD', value);
     expect(hide('<hunter2>')).toBe('<${PASSWORD}>');

@@ -59,6 +59,16 @@ test('a client program may print secrets: its log has their names', async () => 
   });
 });
 
+test('with secrets, a line without end reaches the log while it is written', async () => {
+  using _secret = keepSecret('PASSWORD', 'hunter2');
+  const logs = mkdtempSync(join(directory, 'logs-'));
+  await using clients = new LocalClientProcesses(systemClock(), logs);
+  clients.spawn('client-3', { command: ['sh', '-c', 'printf "hunter2%600000s" "" >&2; cat'], directory });
+  await expect
+    .poll(() => readFileSync(join(logs, 'client-3.log'), 'utf8').slice(0, 12), { timeout: 10_000 })
+    .toBe('${PASSWORD} ');
+});
+
 test('a line that is not in UTF-8 is an error, and no line with other characters', async () => {
   expect(await outcomeOf('printf', '"\\xc3\\xa4\\xe2\\x80\\xa8"\\n"\\xff"\\n')).toEqual({
     lines: ['"ä\u2028"'],

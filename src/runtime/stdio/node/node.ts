@@ -9,6 +9,7 @@
  */
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
+import { hide } from '../../../base/secrets/secrets.ts';
 import { countOf } from '../../../base/text.ts';
 import { type Clock, DeadlineError, repeatUntil, withDeadline } from '../../../base/time.ts';
 import type { ProcessState } from '../../cluster.ts';
@@ -144,7 +145,7 @@ export class StdioNode {
       this.failStart = reject;
     });
     failed.catch(() => undefined);
-    this.log.mark(`${name} starts: ${this.command.join(' ')}`, 'begin');
+    this.log.mark(`${name} starts: ${hide(this.command.join(' '))}`, 'begin');
     const child = this.spawn();
     const deadline = { clock: options.clock, deadlineMs: options.readyDeadlineMs, what: name };
     try {
