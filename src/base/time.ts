@@ -109,6 +109,12 @@ export function yieldToEventLoop(): Promise<void> {
   return new Promise(resolve => nextTurn(resolve));
 }
 
+/** Lets the handlers of signals run that arrived during synchronous work. The first turn may end before they are polled. */
+export async function noticeSignals(): Promise<void> {
+  await yieldToEventLoop();
+  await yieldToEventLoop();
+}
+
 /** Thrown by `withDeadline`. `what` names the task. */
 export class DeadlineError extends Error {
   override readonly name = 'DeadlineError';

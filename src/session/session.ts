@@ -7,7 +7,7 @@
 import { AssertionError } from '../base/assert.ts';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { refuseRunDuringImport } from '../base/imports.ts';
-import { type Clock, nanosPerSecond, systemClock } from '../base/time.ts';
+import { type Clock, nanosPerSecond, noticeSignals, systemClock } from '../base/time.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { type RunFacts, run } from '../run/run.ts';
@@ -74,6 +74,7 @@ export async function runAndJudge(planned: PlannedRun, options: SessionOptions =
     options.onProgress?.('writing the report');
     const isBrief = options.keep === 'failures' && judged.verdict.verdict === 'pass';
     const reportError = writeReport(directory, judged, isBrief);
+    await noticeSignals();
     const seconds = (clock.now() - begin) / nanosPerSecond;
     return { ...planned, ...judged, directory, seconds, reportError };
   } catch (thrown) {

@@ -11,7 +11,6 @@ const phases = {
   starting: 'start: starting the nodes',
   'under a fault': 'fault #1 begins',
   healing: 'heal: undoing every fault',
-  judging: 'judging',
 } as const;
 
 const ways = {

@@ -1,7 +1,7 @@
 /**
  * Whatever happens to the harness, the history can be read, no node survives, and the next run starts clean.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
@@ -55,16 +55,40 @@ describe('a run that is ended early', () => {
     await own.poll(() => workplace.processes(), { timeout: 5_000 }).toEqual([]);
   });
 
-  test('Ctrl-C while it is judging leaves the verdict as it is', async () => {
+  test.concurrent.for(['judging', 'writing the report'])(
+    'Ctrl-C while it is %s: the run keeps its verdict, no other begins, and the exit code is 130',
+    async (step, { expect: own }) => {
+      using workplace = new Workplace();
+      // The step is over too soon for a signal from outside.
+      const signalling = join(workplace.out, 'signalling.cjs');
+      writeFileSync(
+        signalling,
+        `const write = process.stderr.write.bind(process.stderr);
+        process.stderr.write = text => (text.includes('${step}') && process.kill(process.pid, 'SIGINT'), write(text));`,
+      );
+      const run = ['run', '--time-limit', '3s', '--nemesis', 'none', '--runs', '2', '--out', workplace.out];
+      const { exitCode } = await execa(process.execPath, ['-r', signalling, entry, ...run], workplace.options);
+      own([exitCode, readdirSync(join(workplace.out, 'runs')).length]).toEqual([130, 1]);
+      own(workplace.json('verdict.json')).toMatchObject({ verdict: 'pass' });
+      await own.poll(() => workplace.processes(), { timeout: 5_000 }).toEqual([]);
+    },
+  );
+
+  test('a secret that a module puts into the command of the nodes is in no file', async () => {
     using workplace = new Workplace();
-    const running = workplace.start('run', '--time-limit', '3s', '--nemesis', 'partition-halves');
-    await end(running, ['Ctrl-C', 'judging', undefined]);
-    const { exitCode, stdout } = await running;
-    // The signal is noticed only if a worker judges, as one does on a busy machine.
-    expect([0, 130]).toContain(exitCode);
-    expect(stdout).toContain('\nPASS toy');
-    expect(stdout).not.toContain('only what was recorded until then');
-    await untilGone(workplace);
+    const configuration = join(workplace.out, 'run.mjs');
+    const bin = `python3 ${join(entry, '../../examples/node.py')} \${process.env.TOKEN}`;
+    writeFileSync(configuration, `export default { bin: \`${bin}\`, nodes: 1, nemesis: 'none', 'time-limit': '1s' };`);
+    const { options } = workplace;
+    await execa(process.execPath, [entry, 'run', configuration, '--workload', 'lin-kv', '--out', workplace.out], {
+      ...options,
+      env: { ...options.env, TOKEN: 'sk_live_1234' },
+    });
+    const files = ['nodes/n0.log', 'history.jsonl', 'report.html', 'plan.json'];
+    const texts = files.map(file => readFileSync(workplace.latest(file), 'utf8'));
+    expect(texts.map(text => [text.includes('${TOKEN}'), text.includes('sk_live')])).toEqual(
+      files.map(() => [true, false]),
+    );
   });
 
   test('a run whose npm was ended ends as well', async () => {

@@ -4,6 +4,7 @@
  */
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { noticeSignals } from '../../base/time.ts';
 import { decisiveIn } from '../../checker/anomalies.ts';
 import { defaultBudget } from '../../checker/checker.ts';
 import { conclude, gravest } from '../../gate/verdict.ts';
@@ -86,7 +87,8 @@ export async function checkSession(
   const exits: ExitCode[] = [];
   for (const name of files) {
     const exit = await checkFile(name).catch((error: unknown) => (interrupt.signal.aborted ? null : printError(error)));
-    if (exit === null) return exitCode.interrupted;
+    await noticeSignals();
+    if (exit === null || interrupt.signal.aborted) return exitCode.interrupted;
     exits.push(exit);
   }
   return gravest(exits);

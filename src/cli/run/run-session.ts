@@ -75,7 +75,7 @@ export async function runSession(
   if (flags.dryRun) return exitCode.pass;
 
   let show: (sentence: string) => void = () => undefined;
-  using interrupt = onInterrupt(() => show('interrupted: undoing the faults, then judging what was recorded'));
+  using interrupt = onInterrupt(() => show('interrupted: any faults are undone, and what was recorded is judged'));
   const { signal } = interrupt;
   const clock = systemClock();
   using time = signalAfter(clock, flags.for);
