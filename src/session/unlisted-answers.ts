@@ -1,5 +1,5 @@
 /**
- * Answers that the description of an HTTP client does not list. Each makes an operation `info`, which is right where nobody knows
+ * Answers that the description of an HTTP client does not list. Each makes a change `info`, which is right where nobody knows
  * what the answer means: after a timeout, or an error of the server. Any other is a gap in the description, and a run finds less.
  */
 import { showCount } from '../base/text.ts';
@@ -7,7 +7,7 @@ import { reportsAnError, timeout, unlisted } from '../client/http-answer.ts';
 import { workloads } from '../generator/workloads/catalogue.ts';
 import type { Judgement } from '../judge/judging.ts';
 
-/** A sentence for each gap: what it was taken for, and which line says what it means. */
+/** A sentence for each gap: the answer, and the line that would say what it means. */
 export function unlistedAnswers(
   { coverage, diagnosis }: Pick<Judgement, 'coverage' | 'diagnosis'>,
   workload: string,
@@ -23,11 +23,10 @@ export function unlistedAnswers(
     const asked = functions.reduce((sum, name) => sum + (coverage.functions[name]?.asked ?? 0), 0);
     const names = functions.join(' and ');
     const rule = status.startsWith('2') ? "{body: 'a part of it'}" : status;
-    const line = isIndirect
-      ? `the request that got it: fail: ${rule}; or refused: ${rule}, if a cas found another value`
-      : `${names}: ${names === 'cas' ? 'refused' : 'fail'}: ${rule}`;
+    const mayBeCas = isIndirect || functions.includes('cas');
+    const otherwise = mayBeCas ? `; or refused: ${rule}, if it also proves that a cas found another value` : '';
     return [
-      `${showCount(count)} of ${showCount(asked)} ${names} operations had an answer that the client does not list, so their outcome counts as unknown, which can hide bugs: ${answer}. Only if it proves that nothing was changed or ever will be, add to ${line}`,
+      `${showCount(count)} of ${showCount(asked)} ${names} operations had an answer that the client does not list, which can hide bugs: ${answer}. Only if it proves that nothing was changed or ever will be, add to the request that got it: fail: ${rule}${otherwise}`,
     ];
   });
 }

@@ -63,7 +63,7 @@ function hintFor({
       : 'correct the client program; ordeal client shows which rule it breaks (docs/client-protocol.md)';
   }
   if (f === 'cas' && Array.isArray(input) && input[0] === null) {
-    return 'declare in client.functions.create the request that writes a key only if it does not exist (docs/your-own-store.md)';
+    return 'a cas from null must write the key if, and only if, it does not exist; client.functions.create is the request for that';
   }
   const functions = `client.functions.${f}`;
   if (type === 'ok' && value === '') return `${functions} needs not-found: {body: '^$'} before ok`;

@@ -73,6 +73,8 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
     let before: Attempt | null = null;
     let writer: NodeName | null = null;
     for (const [position, trial] of trials.entries()) {
+      // Another key may have another leader.
+      if (changes(trial) && trial.invocation.key !== before?.invocation.key) writer = null;
       // Half of the time, so that a write that was lost for good gets a successor.
       const until = Math.min(deadline, clock.now() + (patience.othersMs / 2) * nanosPerMs);
       const attempt = await askAll({ ...options, nodes: nodesFor(trial, writer, options.nodes), asker, trial, until });
@@ -138,7 +140,7 @@ function notShared(trial: Trial, writer: NodeName, alone: NodeName): Trial {
   };
 }
 
-/** Once a node has accepted a change, the next one goes there, too: another node may refuse every change. */
+/** Once a node has accepted a change, the next one of that key goes there, too: another node may refuse every change. */
 function nodesFor(trial: Trial, writer: NodeName | null, nodes: readonly NodeName[]): readonly NodeName[] {
   if (writer === null) return nodes;
   return changes(trial) ? [writer] : [writer, ...nodes.filter(node => node !== writer)];

@@ -3,6 +3,8 @@ import { sleep } from '../../../src/base/time.ts';
 import type { Client } from '../../../src/client/client.ts';
 import { echo } from '../../../src/generator/workloads/echo.ts';
 import type { SelfTest } from '../../../src/generator/trial.ts';
+import { lock } from '../../../src/generator/workloads/lock.ts';
+import { askedOperations } from '../../../src/run/carried-out.ts';
 import { testClient } from '../../../src/run/self-test/self-test.ts';
 import { FakeClock } from '../../fake-clock.ts';
 
@@ -30,4 +32,27 @@ test('a client that is connected too late is closed', async () => {
   expect(await clock.run(testing)).toBe(2);
   await clock.advance(10_000);
   expect(open).toEqual(new Set());
+});
+
+test('a store in which each key has a leader of its own can create keys', async () => {
+  const clock = new FakeClock();
+  const nodes = ['n0', 'n1', 'n2'];
+  const values = new Map<unknown, unknown>();
+  const connect = async (node: string): Promise<Client> => ({
+    async invoke({ f, key, value }) {
+      const held = values.get(key) ?? null;
+      if (f === 'read') return { type: 'ok', value: held };
+      const [from, to] = f === 'cas' ? (value as unknown[]) : [held, value];
+      if (node !== nodes[Number(key) % 3] || from !== held) return { type: 'fail' };
+      values.set(key, to);
+      return { type: 'ok' };
+    },
+    [Symbol.asyncDispose]: async () => undefined,
+  });
+  const testing = testClient({
+    test: askedOperations(lock, { name: 'store', workloads: ['lin-kv'] }).selfTest as SelfTest,
+    ...{ nodes, connect, recorder: null, clock, operationTimeoutMs: 1_000, convergenceDeadlineMs: 10_000 },
+    signal: new AbortController().signal,
+  });
+  expect(await clock.run(testing)).toBe(3);
 });
