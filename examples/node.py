@@ -28,6 +28,8 @@ def apply(body):
     if body["type"] == "write":
         data[key] = body["value"]
         return {"type": "write_ok"}
+    if body.get("create_if_not_exists"):
+        data.setdefault(key, body["from"])
     if key not in data:
         return {"type": "error", "code": 20, "text": "there is no such key"}
     if body["type"] == "read":

@@ -47,7 +47,7 @@ const linKv: Readonly<Record<string, Exchange>> = {
   cas: {
     request({ key, value }) {
       const [from, to] = value as readonly [unknown, unknown];
-      return { type: 'cas', key, from, to };
+      return { type: 'cas', key, from, to, ...(from === null && { create_if_not_exists: true }) };
     },
     reply: 'cas_ok',
     observed: refusedCas,

@@ -22,6 +22,13 @@ test.each([
   expect(exit, stdout + stderr).toBe(expected);
 });
 
+test('the node in Python creates a key by cas, so it can count', async () => {
+  using workplace = new Workplace();
+  const flags = ['--workload', 'cas-counter', '--nodes', '1', '--nemesis', 'none', '--time-limit', '1s'];
+  const { exit, stdout } = await workplace.ordeal('run', '--bin', `python3 ${example}`, ...flags);
+  expect(exit, stdout).toBe(0);
+});
+
 const clients = fileURLToPath(new URL('../../examples/clients/', import.meta.url));
 
 test.each([
