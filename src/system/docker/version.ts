@@ -31,9 +31,9 @@ export function chosenImage(setting: string, builtIn: ImageSpec): ImageSpec {
 export function versionSetting(product: string): z.ZodDefault<z.ZodString> {
   return z
     .string()
-    .regex(/^(image|\d+\.\d+\.\d+(-[\w.]+)?)$/, 'must be a version, such as 3.5.4')
+    .regex(/^(image|\d+\.\d+\.\d+(-[\w.]+)?)$/, 'must be a version: X.Y.Z')
     .default(imageVersion)
-    .describe(`${imageVersion}: what the image has; 3.5.4: this version of ${product}, compiled here with Go`);
+    .describe(`${imageVersion}: what the image has; X.Y.Z: this version of ${product}, compiled here with Go`);
 }
 
 export function upgradeSetting(product: string): z.ZodDefault<z.ZodString> {
@@ -42,7 +42,7 @@ export function upgradeSetting(product: string): z.ZodDefault<z.ZodString> {
     .min(1)
     .default(noUpgrade)
     .describe(
-      `what rolling-upgrade changes the nodes to: 3.5.5: this version of ${product}, compiled here with Go; or an image`,
+      `what rolling-upgrade changes the nodes to: X.Y.Z: this version of ${product}, compiled here with Go; or an image`,
     );
 }
 
