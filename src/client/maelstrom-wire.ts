@@ -146,7 +146,9 @@ export const maelstromWorkloads: readonly string[] = Object.keys(exchanges);
  */
 function refusedCas(error: ProtocolError['name'], { value }: Invocation): Completion | null {
   const [from] = value as readonly [unknown, unknown];
-  const refused = error === 'precondition-failed' || (error === 'key-does-not-exist' && from !== null);
+  if (error === 'key-does-not-exist' && from === null)
+    return { type: 'fail', error: 'the node ignores create_if_not_exists' };
+  const refused = error === 'precondition-failed' || error === 'key-does-not-exist';
   return refused ? { type: 'fail', value: 'refused' } : null;
 }
 

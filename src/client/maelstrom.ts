@@ -73,7 +73,7 @@ function failure(answer: { reply: Body; exchange: Exchange; invocation: Invocati
   const { name, definite } = errorOfCode(code);
   const error = `${name} (${code})${typeof text === 'string' && text !== '' ? `: ${text}` : ''}`;
   const observed = answer.exchange.observed?.(name, answer.invocation);
-  if (observed) return observed.type === 'fail' ? { ...observed, error } : observed;
+  if (observed) return observed.type === 'fail' ? { ...observed, error: observed.error ?? error } : observed;
   if (definite) throw new DefiniteError(error);
   return { type: 'info', error };
 }

@@ -2,7 +2,7 @@
  * Answers that the description of an HTTP client does not list. Each makes a change `info`, which is right where nobody knows
  * what the answer means: after a timeout, or an error of the server. Any other is a gap in the description, and a run finds less.
  */
-import { showCount } from '../base/text.ts';
+import { enumerate, showCount } from '../base/text.ts';
 import { reportsAnError, timeout, unlisted } from '../client/http-answer.ts';
 import { workloads } from '../generator/workloads/catalogue.ts';
 import type { Judgement } from '../judge/judging.ts';
@@ -21,12 +21,12 @@ export function unlistedAnswers(
     const [status = ''] = /\d+/.exec(answer) ?? [];
     if (Number(status) >= 500 || status === '408' || timeout.test(answer)) return [];
     const asked = functions.reduce((sum, name) => sum + (coverage.functions[name]?.asked ?? 0), 0);
-    const names = functions.join(' and ');
+    const names = enumerate(functions);
     const rule = status.startsWith('2') ? "{body: 'a part of it'}" : status;
     const mayBeCas = isIndirect || functions.includes('cas');
     const otherwise = mayBeCas ? `; or refused: ${rule}, if it also proves that a cas found another value` : '';
     return [
-      `${showCount(count)} of ${showCount(asked)} ${names} operations had an answer that the client does not list, which can hide bugs: ${answer}. Only if it proves that nothing was changed or ever will be, add to the request that got it: fail: ${rule}${otherwise}`,
+      `${showCount(count)} of ${showCount(asked)} ${names} operations had an answer that the client does not list, which can hide bugs: ${answer}. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: ${rule}${otherwise}`,
     ];
   });
 }

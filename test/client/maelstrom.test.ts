@@ -195,7 +195,7 @@ describe('errors', () => {
 
   test('about a missing key observe nothing for a cas that expected null', async () => {
     expect(await outcome({ ...cas, value: [null, 2], reply: { type: 'error', code: 20 } })).toBe(
-      'fail: key-does-not-exist (20)',
+      'fail: the node ignores create_if_not_exists',
     );
   });
 

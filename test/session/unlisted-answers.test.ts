@@ -32,14 +32,14 @@ test('a cas whose refusal is not listed', () => {
     ]),
   ).toMatchInlineSnapshot(`
     [
-      "2 of 4 cas operations had an answer that the client does not list, which can hide bugs: status 409, it was 3. Only if it proves that nothing was changed or ever will be, add to the request that got it: fail: 409; or refused: 409, if it also proves that a cas found another value",
+      "2 of 4 cas operations had an answer that the client does not list, which can hide bugs: status 409, it was 3. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 409; or refused: 409, if it also proves that a cas found another value",
     ]
   `);
 });
 
 test('an addition that is done by a cas is not said to be a function of the client', () => {
   expect(said('add', [[409, '']], [], 'append')[0]).toMatch(
-    /add to the request that got it: fail: 409; or refused: 409, if it also proves that a cas found another value$/,
+    /add to each request that can get it: fail: 409; or refused: 409, if it also proves that a cas found another value$/,
   );
 });
 
@@ -51,8 +51,8 @@ test('answers that differ only in their status are two', () => {
     ]),
   ).toMatchInlineSnapshot(`
     [
-      "1 of 4 write operations had an answer that the client does not list, which can hide bugs: status 400. Only if it proves that nothing was changed or ever will be, add to the request that got it: fail: 400",
-      "1 of 4 write operations had an answer that the client does not list, which can hide bugs: status 403. Only if it proves that nothing was changed or ever will be, add to the request that got it: fail: 403",
+      "1 of 4 write operations had an answer that the client does not list, which can hide bugs: status 400. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 400",
+      "1 of 4 write operations had an answer that the client does not list, which can hide bugs: status 403. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 403",
     ]
   `);
 });
@@ -60,7 +60,7 @@ test('answers that differ only in their status are two', () => {
 test('where the status is that of a success, the body must tell', () => {
   expect(said('cas', [[200, '{"swapped":false}']])).toMatchInlineSnapshot(`
     [
-      "1 of 2 cas operations had an answer that the client does not list, which can hide bugs: status 200, {"swapped":false}. Only if it proves that nothing was changed or ever will be, add to the request that got it: fail: {body: 'a part of it'}; or refused: {body: 'a part of it'}, if it also proves that a cas found another value",
+      "1 of 2 cas operations had an answer that the client does not list, which can hide bugs: status 200, {"swapped":false}. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: {body: 'a part of it'}; or refused: {body: 'a part of it'}, if it also proves that a cas found another value",
     ]
   `);
 });

@@ -57,13 +57,15 @@ function hintFor({
 }: Attempt): string {
   if (transcript === null)
     return 'correct the client; if the store only needs longer, say with ready: when it can be used';
+  if (f === 'cas' && Array.isArray(input) && input[0] === null && !isLate) {
+    const where =
+      transcript.program === undefined ? 'declare or correct client.functions.create' : 'correct the client program';
+    return `${where}: a cas from null must write the key if, and only if, it does not exist`;
+  }
   if (transcript.program !== undefined) {
     return isLate
       ? 'an answer is one line of JSON on standard output, flushed at once; one that takes long needs a longer timeout'
       : 'correct the client program; ordeal client shows which rule it breaks (docs/client-protocol.md)';
-  }
-  if (f === 'cas' && Array.isArray(input) && input[0] === null) {
-    return 'a cas from null must write the key if, and only if, it does not exist; client.functions.create is the request for that';
   }
   const functions = `client.functions.${f}`;
   if (type === 'ok' && value === '') return `${functions} needs not-found: {body: '^$'} before ok`;

@@ -79,6 +79,13 @@ test('a refusal by a node that refuses everything does not hide a client that al
   expect(await told(halfRight)).toContain('cas is answered with ok, although');
 });
 
+test('nor does it hide a write that is answered with a value', async () => {
+  const chatty = program((answer, pipe, _, node) =>
+    pipe.say(node === 'n1' ? { value: 'OK', ...answer } : { ...answer, type: 'fail' }),
+  );
+  expect(await told(chatty)).toContain('write is answered with a value');
+});
+
 test('nodes that were never told of each other are found', async () => {
   const stores = new Map<string, Map<unknown, unknown>>([
     ['n1', new Map()],
