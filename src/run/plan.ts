@@ -5,6 +5,7 @@
 import type { NetworkKind } from '../runtime/docker/spec.ts';
 import type { Import } from '../base/imports.ts';
 import type { NodeName } from '../base/names.ts';
+import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { OtherRuns } from '../checker/properties/properties.ts';
 import type { FaultKind, ScheduledFault } from '../fault/fault.ts';
@@ -93,8 +94,9 @@ export interface PlannedRun {
 
 /** `toy with stale-read`: the system of a plan, for people. */
 export function describeSystem({ system }: Plan): string {
-  if ('command' in system) return system.command.join(' ');
+  if ('command' in system) return hideInOwnWords(system.command.join(' '));
   const { name, bugs, settings = {} } = system;
   const chosen = 'chosen' in system ? (system.chosen ?? []) : [];
-  return [name, ...bugs.map(bug => `with ${bug}`), ...chosen.map(key => `${key}=${settings[key]}`)].join(' ');
+  const values = chosen.map(key => hideInOwnWords(`${key}=${settings[key]}`));
+  return [name, ...bugs.map(bug => `with ${bug}`), ...values].join(' ');
 }

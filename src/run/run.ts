@@ -8,7 +8,7 @@
 import { throwWithNotes } from '../base/errors.ts';
 import type { ProcessId } from '../base/names.ts';
 import { Random } from '../base/random.ts';
-import { hideIn, hideInOwnWords } from '../base/secrets/secrets.ts';
+import { hideIn } from '../base/secrets/secrets.ts';
 import { type Clock, wallTime, withDeadline } from '../base/time.ts';
 import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
@@ -114,7 +114,7 @@ async function record(options: RunOptions): Promise<{ facts: RunFacts; recorded:
     onLines: options.onLines,
     header: {
       ordeal: 1,
-      system: hideInOwnWords(describeSystem(plan)),
+      system: describeSystem(plan),
       workload: plan.workload,
       model: workload.model?.name ?? null,
       answers: workload.answers,

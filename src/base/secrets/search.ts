@@ -120,7 +120,8 @@ function piecesOf(text: string): readonly string[] {
 
 /** A pattern for the text, in which every character but letters and digits may be escaped in one of the usual ways. */
 function spellingsOf(text: string): string {
-  return text.replaceAll(/[^A-Za-z0-9]/gu, character => {
+  return text.replaceAll(/(\\)+|[^A-Za-z0-9]/gu, (row, backslash?: string) => {
+    const character = backslash ?? row;
     const percent = hexOf(character, '%');
     const code = character.codePointAt(0) as number;
     const entity = `&#(?:0*${code}|[xX]0*${inEitherCase(code, 1)});`;
@@ -128,6 +129,9 @@ function spellingsOf(text: string): string {
       .split('')
       .map(unit => `${backslashes}u${inEitherCase(unit.charCodeAt(0), 4)}`)
       .join('');
+    // One pattern for each backslash of a row could divide the same text in exponentially many ways.
+    if (backslash)
+      return `(?:\\\\{${row.length},${32 * row.length}}|(?:${percent}|${unicode}|${entity}){${row.length}})`;
     const short = Object.hasOwn(shortEscapes, character) ? `|${shortEscapes[character]}` : '';
     return `(?:(?:${backslashes})?\\${character}|${percent}|${unicode}|${entity}${short})`;
   });

@@ -96,6 +96,13 @@ describe('a secret', () => {
     }
   });
 
+  test('with a row of backslashes is found in each spelling, also beside many others', () => {
+    const secret = `${'\\'.repeat(8)}srv\\"q8vLm2X`;
+    using _secret = keepSecret('T', secret);
+    const spellings = [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret)];
+    expect(hide(`${'\\'.repeat(300)} ${spellings.join(' ')}`).slice(300)).toBe(' ${T} ${T} ${T}');
+  });
+
   test.each(['hunter2\r', ' hunter2\t', 'hunter2 \n'])('%j is replaced without the white space at its ends', value => {
     using _secret = keepSecret('PASSWORD', value);
     expect(hide('<hunter2>')).toBe('<${PASSWORD}>');
