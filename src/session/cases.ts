@@ -9,7 +9,7 @@
 import { join } from 'node:path';
 import { present } from '../base/assert.ts';
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
-import { type Clock, nanosPerSecond } from '../base/time.ts';
+import { type Clock, nanosPerSecond, noticeSignals } from '../base/time.ts';
 import { decisiveIn } from '../checker/anomalies.ts';
 import type { Property } from '../checker/checker.ts';
 import { nodeDied } from '../checker/violations.ts';
@@ -161,6 +161,7 @@ async function judgeAgain(
   const plan = { ...run.plan, ...(consistency === undefined ? {} : { consistency }) };
   const judged = await judgeRun({ ...run, plan });
   writeVerdict(join(run.directory.path, `verdict-${name.replace(/[^\w.-]/g, '_')}.json`), judged);
+  await noticeSignals();
   return { ...run, ...judged, plan };
 }
 

@@ -74,6 +74,24 @@ describe('a run that is ended early', () => {
     },
   );
 
+  test('Ctrl-C while a history is judged again is noticed, too', async () => {
+    using workplace = new Workplace();
+    const [signalling, configuration] = [join(workplace.out, 'signalling.cjs'), join(workplace.out, 'cases.yaml')];
+    writeFileSync(
+      signalling,
+      `const write = process.stdout.write.bind(process.stdout);
+      process.stdout.write = text => (text.includes('first: pass') && process.kill(process.pid, 'SIGINT'), write(text));`,
+    );
+    const cases = '[{name: first}, {name: again, same-history-as: first, consistency: sequential}]';
+    writeFileSync(configuration, `{nemesis: none, time-limit: 3s, cases: ${cases}}`);
+    const { exitCode } = await execa(
+      process.execPath,
+      ['-r', signalling, entry, 'run', configuration],
+      workplace.options,
+    );
+    expect(exitCode).toBe(130);
+  });
+
   test('a secret that a module puts into the command of the nodes is in no file', async () => {
     using workplace = new Workplace();
     const configuration = join(workplace.out, 'run.mjs');

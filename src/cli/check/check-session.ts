@@ -88,7 +88,9 @@ export async function checkSession(
   for (const name of files) {
     const exit = await checkFile(name).catch((error: unknown) => (interrupt.signal.aborted ? null : printError(error)));
     await noticeSignals();
-    if (exit === null || interrupt.signal.aborted) return exitCode.interrupted;
+    // A race in a recording counts for more than the signal.
+    if (exit === null || (interrupt.signal.aborted && !(recording && exit === exitCode.fail)))
+      return exitCode.interrupted;
     exits.push(exit);
   }
   return gravest(exits);
