@@ -114,6 +114,7 @@ export function settingLines({ shape }: z.ZodObject): readonly string[] {
   return Object.entries(shape).map(([name, schema]) => {
     const inner = schema instanceof z.ZodDefault ? schema.unwrap() : schema;
     const words = inner instanceof z.ZodEnum ? inner.options.join('|') : '...';
-    return `--set ${name}=${words}  ${(schema as z.ZodType).description ?? ''}`;
+    const usual = schema instanceof z.ZodDefault ? String(schema.parse(undefined)) : '';
+    return `--set ${name}=${words}  ${(schema as z.ZodType).description ?? ''}${usual && ` (default: ${usual})`}`;
   });
 }

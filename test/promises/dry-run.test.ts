@@ -30,3 +30,9 @@ test.each([
   const note = `note: the flags override what some cases differ in: ${choices}`;
   expect([exit, stderr]).toEqual([0, choices === null ? '' : note]);
 });
+
+test('a workload that the system cannot run is refused as by a run', async () => {
+  using workplace = new Workplace();
+  const { exit, stderr } = await workplace.ordeal('run', 'etcd', '--workload', 'kafka', '--dry-run');
+  expect([exit, stderr]).toEqual([64, expect.stringContaining('etcd cannot run the workload kafka')]);
+});
