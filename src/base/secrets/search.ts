@@ -127,22 +127,26 @@ function spellingsOf(text: string): string {
     const entity = `&#(?:0*${code}|[xX]0*${inEitherCase(code, 1)});`;
     const unicode = character
       .split('')
-      .map(unit => `${backslashes}u${inEitherCase(unit.charCodeAt(0), 4)}`)
+      .map(unit => `${escape}u${inEitherCase(unit.charCodeAt(0), 4)}`)
       .join('');
-    // One pattern for each backslash of a row could divide the same text in exponentially many ways.
-    if (backslash)
-      return `(?:\\\\{${row.length},${32 * row.length}}|(?:${percent}|${unicode}|${entity}){${row.length}})`;
+    const encoded = `${percent}|${unicode}|${entity}`;
+    if (backslash) return `(?:(?<!\\\\)\\\\{${row.length}}\\\\*(?!\\\\)|(?:${encoded}){${row.length}})`;
     const short = Object.hasOwn(shortEscapes, character) ? `|${shortEscapes[character]}` : '';
-    return `(?:(?:${backslashes})?\\${character}|${percent}|${unicode}|${entity}${short})`;
+    return `(?:${backslashes}\\${character}|${encoded}${short})`;
   });
 }
 
-/** Enough for JSON within JSON, five levels deep. Without a limit, a long row of them would take quadratic time. */
-const backslashes = '\\\\{1,32}';
+/**
+ * A row of backslashes in the text is matched whole, by one part of the pattern. If it could be divided, a text that nearly matches
+ * would take exponential time.
+ */
+const backslashes = String.raw`(?:(?<!\\)\\+)?`;
+/** The row may have been matched already, as a part of the secret. */
+const escape = String.raw`${backslashes}(?<=\\)`;
 
 /** As patterns. */
 const shortEscapes: Readonly<Record<string, string>> = {
-  ...{ '\n': `${backslashes}n`, '\r': `${backslashes}r`, '\t': `${backslashes}t`, ' ': '\\+' },
+  ...{ '\n': `${escape}n`, '\r': `${escape}r`, '\t': `${escape}t`, ' ': '\\+' },
   ...{ '"': '&quot;', "'": '&apos;', '&': '&amp;', '<': '&lt;', '>': '&gt;' },
 };
 

@@ -103,6 +103,14 @@ describe('a secret', () => {
     expect(hide(`${'\\'.repeat(300)} ${spellings.join(' ')}`).slice(300)).toBe(' ${T} ${T} ${T}');
   });
 
+  test('that is JSON within JSON is found at every depth, and a text that is nearly the same is left at once', () => {
+    const secret = `Q${'\\"a'.repeat(60)}Zz`;
+    using _secret = keepSecret('T', secret);
+    for (let [depth, text] = [0, secret]; depth < 8; [depth, text] = [depth + 1, JSON.stringify(text).slice(1, -1)]) {
+      expect([hide(text), hide(text.slice(0, -2))]).toEqual(['${T}', text.slice(0, -2)]);
+    }
+  });
+
   test.each(['hunter2\r', ' hunter2\t', 'hunter2 \n'])('%j is replaced without the white space at its ends', value => {
     using _secret = keepSecret('PASSWORD', value);
     expect(hide('<hunter2>')).toBe('<${PASSWORD}>');
