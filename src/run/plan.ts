@@ -97,6 +97,6 @@ export function describeSystem({ system }: Plan): string {
   if ('command' in system) return hideInOwnWords(system.command.join(' '));
   const { name, bugs, settings = {} } = system;
   const chosen = 'chosen' in system ? (system.chosen ?? []) : [];
-  const values = chosen.map(key => hideInOwnWords(`${key}=${settings[key]}`));
-  return [name, ...bugs.map(bug => `with ${bug}`), ...values].join(' ');
+  const words = [name, ...bugs.map(bug => `with ${bug}`), ...chosen.map(key => `${key}=${settings[key]}`)];
+  return hideInOwnWords(words.join(' '));
 }

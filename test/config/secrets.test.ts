@@ -197,3 +197,9 @@ test('a header with a variable that is not set is refused', () => {
     'INVALID_CONFIGURATION: client: the variable TOKEN is not set at run.yaml:4:5 (key system.client); set TOKEN',
   );
 });
+
+test('the name of a compose project is hidden, also when nothing else is taken from the environment', () => {
+  save('named.yml', 'name: ${PROJECT}\nservices: {a: {image: store, expose: [6379]}}\n');
+  const text = 'system: {compose: named.yml, nodes: [a], client: {command: [./client]}}';
+  expect(planned(text, { PROJECT: 'acme_x7k2q9' }).name).toBe('${PROJECT}');
+});

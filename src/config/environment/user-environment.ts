@@ -122,13 +122,13 @@ export class UserEnvironment {
       return text;
     });
     const used = this.taken.filter(({ value }) => texts.some(text => text.includes(value)));
-    if (used.length === 0) return choice;
+    const hidden = { ...choice, name: hide(choice.name) };
+    if (used.length === 0) return hidden;
     const names = new Map(used.map(({ name, value }) => [value, `\${${name}}`]));
     const longestFirst = [...names.keys()].toSorted((left, right) => right.length - left.length);
     const pattern = RegExp([...longestFirst, '$'].map(text => text.replaceAll(/[^A-Za-z0-9]/g, '\\$&')).join('|'), 'g');
     return {
-      ...choice,
-      name: hide(choice.name),
+      ...hidden,
       described: withTexts(choice.described, text => text.replace(pattern, found => names.get(found) ?? '$$')),
       secrets: used.map(({ name, from }) => ({ name, ...(from ? { from } : {}) })),
     };
