@@ -54,10 +54,11 @@ function hintFor({
   completion: { type, value },
   transcript,
   isLate,
+  isNonsense,
 }: Attempt): string {
   if (transcript === null)
     return 'correct the client; if the store only needs longer, say with ready: when it can be used';
-  if (f === 'cas' && Array.isArray(input) && input[0] === null && !isLate) {
+  if (f === 'cas' && Array.isArray(input) && input[0] === null && !isLate && !isNonsense) {
     const where =
       transcript.program === undefined ? 'declare or correct client.functions.create' : 'correct the client program';
     return `${where}: a cas from null must write the key if, and only if, it does not exist`;

@@ -71,11 +71,9 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
   for (let round = 0; ; round++) {
     const trials = test.trials(round);
     let before: Attempt | null = null;
-    let written: Attempt | null = null;
+    const writers = new Map<unknown, NodeName>();
     for (const [position, trial] of trials.entries()) {
-      // Another key may have another leader.
-      const isNewKey: boolean = changes(trial) && trial.invocation.key !== written?.invocation.key;
-      const writer: NodeName | null = isNewKey ? null : (written?.node ?? null);
+      const writer = writers.get(trial.invocation.key) ?? null;
       // Half of the time, so that a write that was lost for good gets a successor.
       const until = Math.min(deadline, clock.now() + (patience.othersMs / 2) * nanosPerMs);
       const attempt = await askAll({ ...options, nodes: nodesFor(trial, writer, options.nodes), asker, trial, until });
@@ -93,7 +91,7 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
         deadline += clock.now() - asked;
       }
       before = attempt;
-      if (changes(trial)) written = attempt;
+      if (changes(trial)) writers.set(trial.invocation.key, attempt.node);
     }
     if (fitted.size === trials.length) return null;
     const first = trials.findIndex((_, position) => !fitted.has(position));

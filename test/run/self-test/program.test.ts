@@ -4,6 +4,9 @@ import { OrdealError } from '../../../src/base/errors.ts';
 import { commandClient } from '../../../src/client/command.ts';
 import { gSet } from '../../../src/generator/workloads/g-set.ts';
 import { linKv } from '../../../src/generator/workloads/lin-kv.ts';
+import { fileRegister } from '../../../src/generator/workloads/file-register.ts';
+import { lock } from '../../../src/generator/workloads/lock.ts';
+import { askedOperations } from '../../../src/run/carried-out.ts';
 import { testClient } from '../../../src/run/self-test/self-test.ts';
 import { answering, ScriptedPipe } from '../../client/scripted-pipe.ts';
 import { FakeClock } from '../../fake-clock.ts';
@@ -24,10 +27,10 @@ function serving(
 ): ScriptedPipe {
   return answering(({ id, f, key, value }, pipe) => {
     const [from, to] = f === 'cas' ? (value as unknown[]) : [null, value];
-    const holds = f !== 'cas' || values.get(key) === from;
+    const holds = f !== 'cas' || (values.get(key) ?? null) === from;
     if (f !== 'read' && holds) values.set(key, to);
     const read = f === 'read' ? { value: values.get(key) ?? null } : {};
-    say({ type: holds ? 'ok' : 'fail', id, ...read }, pipe);
+    say({ type: holds ? 'ok' : 'fail', id, ...read, ...(f === 'cas' && from === null && { creates: true }) }, pipe);
   });
 }
 
@@ -38,10 +41,11 @@ function started(script: Script) {
 type Start = (clock: FakeClock, node: string) => ScriptedPipe;
 
 /** `inVain` is what the program does when nobody listens. */
-async function told(start: Start, inVain?: Start): Promise<string> {
+async function told(start: Start, inVain?: Start, workload = linKv): Promise<string> {
   const clock = new FakeClock();
   const testing = testClient({
-    test: linKv.selfTest ?? expect.fail(),
+    test:
+      askedOperations(workload, { name: 'store', workloads: ['lin-kv', 'file-register'] }).selfTest ?? expect.fail(),
     nodes: ['n1', 'n2'],
     connect: (node, process) => commandClient({ pipe: start(clock, node), hello: { node, process }, clock }),
     ...(inVain && {
@@ -81,9 +85,18 @@ test('a refusal by a node that refuses everything does not hide a client that al
 
 test('nor does it hide a write that is answered with a value', async () => {
   const chatty = program((answer, pipe, _, node) =>
-    pipe.say(node === 'n1' ? { value: 'OK', ...answer } : { ...answer, type: 'fail' }),
+    pipe.say(node === 'n1' ? { ...(!answer['creates'] && { value: 'OK' }), ...answer } : { ...answer, type: 'fail' }),
   );
-  expect(await told(chatty)).toContain('write is answered with a value');
+  for (const workload of [linKv, fileRegister]) {
+    expect(await told(chatty, undefined, workload)).toContain('write is answered with a value');
+  }
+});
+
+test('a program is told to create keys only if that is what it lacks', async () => {
+  const lacking = program((answer, pipe) => pipe.say(answer['creates'] ? { ...answer, type: 'fail' } : answer));
+  expect(await told(lacking, undefined, lock)).toContain('\ncorrect the client program: a cas from null must write');
+  const talking = program((answer, pipe) => pipe.say(answer['creates'] ? 'creating' : answer));
+  expect(await told(talking, undefined, lock)).toMatch(/\[null,106\][^]*ordeal client shows which rule/);
 });
 
 test('nodes that were never told of each other are found', async () => {
