@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
 import { entry, Workplace } from './ordeal.ts';
@@ -86,6 +87,21 @@ test.each([
   const recorded = `echo "$0" > "$ORDEAL_RECORD"; ${script}`;
   const { exit, stdout } = await workplace.ordeal('record', '--', 'sh', '-c', recorded, withoutStatements);
   expect([exit, stdout]).toEqual([130, expect.stringContaining('interrupted: ')]);
+});
+
+test('a signal just after the command has ended is handled, and counts for more than its exit code', async () => {
+  using workplace = new Workplace();
+  // The recording is looked for between the end of the command and the judging.
+  const signalling = join(workplace.out, 'signalling.cjs');
+  writeFileSync(
+    signalling,
+    `const fs = require('fs'), { existsSync } = fs;
+    fs.existsSync = path => (/[.]part$/.test(path) && process.kill(process.pid, 'SIGINT'), existsSync(path));
+    require('module').syncBuiltinESMExports();`,
+  );
+  const command = ['record', '--', 'sh', '-c', 'echo "$0" > "$ORDEAL_RECORD"; exit 7', withoutStatements];
+  const { exitCode } = await execa(process.execPath, ['-r', signalling, entry, ...command], workplace.options);
+  expect([exitCode, readdirSync(join(workplace.out, '.ordeal'))]).toEqual([130, ['recording.jsonl']]);
 });
 
 test('a call that records nothing says that the recording is an earlier one', async () => {
