@@ -62,10 +62,10 @@ async function record(command: readonly string[], out: string): Promise<number> 
   }
 }
 
-/** That of the command, except for a race or a signal; and except for an error of ours, which would otherwise look like a command without races. */
+/** That of the command, except for a race; and except for an error of ours, which would otherwise look like a command without races. */
 function exitOf(judged: ExitCode, command: number): number {
   const isError = judged >= exitCode.usage;
-  return judged === exitCode.fail || judged === exitCode.interrupted || (isError && command === 0) ? judged : command;
+  return judged === exitCode.fail || (isError && command === 0) ? judged : command;
 }
 
 function notAFile(out: string): OrdealError {

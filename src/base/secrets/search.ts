@@ -120,7 +120,7 @@ function piecesOf(text: string): readonly string[] {
 
 /** A pattern for the text, in which every character but letters and digits may be escaped in one of the usual ways. */
 function spellingsOf(text: string): string {
-  return text.replaceAll(/(\\)+|[^A-Za-z0-9]/gu, (row, backslash?: string) => {
+  return text.replaceAll(/(\\)+|[^A-Za-z0-9]/gu, (row, backslash: string | undefined, at: number) => {
     const character = backslash ?? row;
     const percent = hexOf(character, '%');
     const code = character.codePointAt(0) as number;
@@ -130,7 +130,9 @@ function spellingsOf(text: string): string {
       .map(unit => `${escape}u${inEitherCase(unit.charCodeAt(0), 4)}`)
       .join('');
     const encoded = `${percent}|${unicode}|${entity}`;
-    if (backslash) return `(?:(?<!\\\\)\\\\{${row.length}}\\\\*(?!\\\\)|(?:${encoded}){${row.length}})`;
+    // At the end, a match must not grow with the text.
+    const more = at + row.length < text.length ? '\\\\*(?!\\\\)' : '\\\\{0,64}';
+    if (backslash) return `(?:(?<!\\\\)\\\\{${row.length}}${more}|(?:${encoded}){${row.length}})`;
     const short = Object.hasOwn(shortEscapes, character) ? `|${shortEscapes[character]}` : '';
     return `(?:${backslashes}\\${character}|${encoded}${short})`;
   });

@@ -11,7 +11,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { exitCode, OrdealError } from '../../base/errors.ts';
-import { repeatUntil, sleep, systemClock, yieldToEventLoop } from '../../base/time.ts';
+import { repeatUntil, sleep, systemClock } from '../../base/time.ts';
 import { processStatus, processTree } from './process-group.ts';
 
 export interface ForegroundEnding {
@@ -53,9 +53,7 @@ export async function runInForeground(
       cause,
     });
   } finally {
-    child = undefined;
-    // The caller gets a turn to listen itself. In between, a signal would end the process at once.
-    void yieldToEventLoop().then(() => signals.map(signal => process.off(signal, onSignal)));
+    for (const signal of signals) process.off(signal, onSignal);
   }
 }
 

@@ -58,3 +58,9 @@ test('a line without end is not cut within a character', () => {
   new HiddenLines(text => written.push(text)).add(`${'😀'.repeat(131_072)}a`);
   expect(written.map(text => text.replaceAll('😀', ''))).toEqual(['']);
 });
+
+test('a row of backslashes after a secret that ends with one is passed on like other text', () => {
+  using _secret = keepSecret('T', 'hunter2\\');
+  const pieces = ['hunter2', ...Array.from({ length: 20 }, () => '\\'.repeat(65_536))];
+  expect(shown(pieces).replace(/\\+/, '')).toBe('${T}\n');
+});
