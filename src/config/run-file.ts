@@ -124,7 +124,8 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   // The path contains what HOME and PWD do.
   environment.show(`${resolve(file)}\n${content}`);
   for (const [name, value] of Object.entries(options.environment)) {
-    if (value && computed.includes(JSON.stringify(value).slice(1, -1))) environment.lookup(name);
+    const used = [value, value?.trim()].find(each => each && computed.includes(JSON.stringify(each).slice(1, -1)));
+    environment.take(name, used);
   }
   const context: FileContext = { directory: dirname(resolve(file)), environment };
   const profile = profileOf(top, options.profile, context);

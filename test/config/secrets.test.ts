@@ -3,7 +3,7 @@
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { hide, replaceSecrets } from '../../src/base/secrets/secrets.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
@@ -198,8 +198,10 @@ test('a header with a variable that is not set is refused', () => {
   );
 });
 
-test('the name of a compose project is hidden, also when nothing else is taken from the environment', () => {
-  save('named.yml', 'name: ${PROJECT}\nservices: {a: {image: store, expose: [6379]}}\n');
+test('a compose project whose name is a secret is called after its folder, and so is its image', () => {
+  save('named.yml', 'name: ${PROJECT}\nservices: {a: {build: ., expose: [6379]}}\n');
+  save('Dockerfile', 'FROM scratch\n');
   const text = 'system: {compose: named.yml, nodes: [a], client: {command: [./client]}}';
-  expect(planned(text, { PROJECT: 'acme_x7k2q9' }).name).toBe('${PROJECT}');
+  const choice = planned(text, { PROJECT: 'acme_x7k2q9' });
+  expect([choice.name, JSON.stringify(choice).includes('x7k2q9')]).toEqual([basename(folder), false]);
 });

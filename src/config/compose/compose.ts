@@ -8,6 +8,7 @@
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { suggestion } from '../../base/by-name.ts';
+import { hide } from '../../base/secrets/secrets.ts';
 import { OrdealError, type Place } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import type { UserEnvironment } from '../environment/user-environment.ts';
@@ -39,7 +40,7 @@ import type { WithoutEffect } from './without-effect.ts';
 
 export interface Compose {
   readonly file: string;
-  /** The name of the project: `name`, or the folder of the file. */
+  /** The name of the project: `name`; without one, or if it has a secret, the folder of the file. */
   readonly name: string;
   /** Sorted so that each service comes after its dependencies. One with three replicas is `db-1`, `db-2` and `db-3`. */
   readonly services: ReadonlyMap<string, Service>;
@@ -79,7 +80,8 @@ export function loadCompose(source: ComposeFile): Compose {
     if (!topKeys.includes(key) && !key.startsWith('x-')) throw unknownKey(member, key, topKeys);
     if (key === 'include') throw invalidKey(member, 'include: other files are not read', oneFileHint);
   }
-  const name = optional(members, 'name', someTextOf) ?? basename(directory);
+  const given = optional(members, 'name', someTextOf);
+  const name = given === undefined || hide(given) !== given ? basename(directory) : given;
   const volumes = entriesIfAny(members.get('volumes'));
   const networks = declaredNetworks(members.get('networks'));
   const context = {
