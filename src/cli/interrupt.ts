@@ -9,6 +9,7 @@
  */
 import { exitCode } from '../base/errors.ts';
 import { nanosPerMs, systemClock, withDeadline } from '../base/time.ts';
+import { endingSignals } from '../runtime/processes/foreground.ts';
 import { reapNow } from '../runtime/processes/start-reaper.ts';
 
 /** Disposed of when the command has done its work. Signals are still handled then, because nodes may still be stopping. */
@@ -20,7 +21,6 @@ export interface Interrupt extends Disposable {
 const sameSignalMs = 300;
 const removalMs = 15_000;
 const askEveryMs = 1_000;
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const listeners: (() => void)[] = [];
 
 export function onInterrupt(announce: () => void): Interrupt {
@@ -41,7 +41,7 @@ export function onInterrupt(announce: () => void): Interrupt {
     isEnding = true;
     void endNow();
   };
-  for (const name of signals) process.on(name, listener);
+  for (const name of endingSignals) process.on(name, listener);
   listeners.push(listener);
 
   // npm and npx pass SIGTERM on to a shell, which ends without a word to this process.
@@ -56,7 +56,7 @@ export function onInterrupt(announce: () => void): Interrupt {
 
 /** When no nodes are left, a signal may simply end the process, as before the first `onInterrupt`. */
 export function stopListening(): void {
-  for (const listener of listeners.splice(0)) for (const name of signals) process.removeListener(name, listener);
+  for (const listener of listeners.splice(0)) for (const name of endingSignals) process.removeListener(name, listener);
 }
 
 async function endNow(): Promise<never> {

@@ -12,8 +12,9 @@ import { sealOf } from '../application/recording-file.ts';
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import { compiledFile } from '../base/package-files.ts';
 import { shellWord } from '../base/text.ts';
+import { noticeSignals } from '../base/time.ts';
 import { makeFolder } from '../run/make-folder.ts';
-import { type ForegroundEnding, runInForeground } from '../runtime/processes/foreground.ts';
+import { endingSignals, type ForegroundEnding, runInForeground } from '../runtime/processes/foreground.ts';
 import { checkSession } from './check/check-session.ts';
 import { printError } from './failure.ts';
 
@@ -45,17 +46,23 @@ async function record(command: readonly string[], out: string): Promise<number> 
   const file = found ? realpathSync(out) : out;
   const own = resolve(`${file}.${randomBytes(4).toString('hex')}.part`);
   const recorder = pathToFileURL(compiledFile('application/record.js')).href;
+  // Until the process ends, so that no signal falls between the command and the judging.
+  let isSignalled = false;
+  for (const signal of endingSignals) process.on(signal, () => (isSignalled = true));
   writeFileSync(sealOf(own), '');
   try {
     const { status, isInterrupted } = await runInForeground(command, {
       ORDEAL_RECORD: own,
       NODE_OPTIONS: [process.env['NODE_OPTIONS'], '--import', recorder].filter(Boolean).join(' '),
     });
-    if (!existsSync(sealOf(own))) return exitOf(printError(incomplete(out)), status);
-    if (!existsSync(own)) return exitOf(printError(nothingRecorded({ status, isInterrupted }, out)), status);
     const flags = { format: 'guess', independent: 'guess', checker: [], budget: '60s' } as const;
     const remarks = isInterrupted ? ['interrupted: the command may not have run to its end'] : [];
-    return exitOf(await checkSession([out], flags, { keptIn: own, remarks }), status);
+    let judged: ExitCode;
+    if (!existsSync(sealOf(own))) judged = printError(incomplete(out));
+    else if (!existsSync(own)) judged = printError(nothingRecorded({ status, isInterrupted }, out));
+    else judged = await checkSession([out], flags, { keptIn: own, remarks });
+    await noticeSignals();
+    return exitOf(judged, isSignalled ? exitCode.interrupted : status);
   } finally {
     rmSync(sealOf(own), { force: true });
     if (existsSync(own)) renameSync(own, file);

@@ -89,7 +89,10 @@ test.each([
   expect([exit, stdout]).toEqual([130, expect.stringContaining('interrupted: ')]);
 });
 
-test('a signal just after the command has ended is handled, and counts for more than its exit code', async () => {
+test.each([
+  ['echo "$0" > "$ORDEAL_RECORD"; exit 7', ['recording.jsonl']],
+  ['exit 7', []],
+])('a signal just after the command counts for more than its exit code: %s', async (script, files) => {
   using workplace = new Workplace();
   // The recording is looked for between the end of the command and the judging.
   const signalling = join(workplace.out, 'signalling.cjs');
@@ -99,9 +102,9 @@ test('a signal just after the command has ended is handled, and counts for more 
     fs.existsSync = path => (/[.]part$/.test(path) && process.kill(process.pid, 'SIGINT'), existsSync(path));
     require('module').syncBuiltinESMExports();`,
   );
-  const command = ['record', '--', 'sh', '-c', 'echo "$0" > "$ORDEAL_RECORD"; exit 7', withoutStatements];
+  const command = ['record', '--', 'sh', '-c', script, withoutStatements];
   const { exitCode } = await execa(process.execPath, ['-r', signalling, entry, ...command], workplace.options);
-  expect([exitCode, readdirSync(join(workplace.out, '.ordeal'))]).toEqual([130, ['recording.jsonl']]);
+  expect([exitCode, readdirSync(join(workplace.out, '.ordeal'))]).toEqual([130, files]);
 });
 
 test('a call that records nothing says that the recording is an earlier one', async () => {

@@ -20,6 +20,8 @@ export interface ForegroundEnding {
   readonly isInterrupted: boolean;
 }
 
+export const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
 /** How long the processes that got a signal are waited for. The command itself may take longer. */
 const graceMs = 10_000;
 
@@ -35,8 +37,7 @@ export async function runInForeground(
     isInterrupted = true;
     if (signal !== 'SIGINT' && child?.pid !== undefined) passedOn.push(endTree(child.pid, signal));
   };
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-  for (const signal of signals) process.on(signal, onSignal);
+  for (const signal of endingSignals) process.on(signal, onSignal);
   try {
     child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...env } });
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
@@ -53,7 +54,7 @@ export async function runInForeground(
       cause,
     });
   } finally {
-    for (const signal of signals) process.off(signal, onSignal);
+    for (const signal of endingSignals) process.off(signal, onSignal);
   }
 }
 
