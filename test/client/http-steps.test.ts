@@ -222,7 +222,7 @@ describe.each([
   test('a create that is missing, or that overwrites, is found before a run that needs it', async () => {
     const hint = expect.stringContaining('client.functions.create');
     await expect(selfTest(casCounter, withoutCreate)).rejects.toMatchObject({
-      message: expect.stringContaining('a cas from null never creates a key'),
+      message: expect.stringContaining('a cas from null, which is never answered with ok'),
       hint,
     });
     const overwriting = `${withoutCreate}\n    create:${/write:(.*)/.exec(withoutCreate)?.[1]}`;

@@ -23,9 +23,9 @@ export async function tryProgram(options: TrialOptions): Promise<readonly Sessio
   return sessions;
 }
 
-/** Keys and values are different numbers, which no earlier call has used, and which fit into 32 bits. */
+/** Keys and values are different numbers, which other calls hardly use, also at the same time, and which fit into 32 bits. */
 function* unusedNumbers(): Generator<number, never> {
-  for (let next = 1_000_000_000 + (Math.floor(wallMs() / 100) % 10_000_000) * 100; ; next++) yield next;
+  for (let next = 1_000_000_000 + ((wallMs() + process.pid * 100_003) % 10_000_000) * 100; ; next++) yield next;
 }
 
 function calmSteps(numbers: Generator<number, never>, hasCas: boolean): readonly Step[] {

@@ -77,7 +77,7 @@ function trials(round: number, more: (key: Key) => readonly Trial[]): readonly T
 
 /** A workload that changes values only by cas begins with one from null. */
 function creating(key: Key): readonly Trial[] {
-  const otherwise = 'a cas from null never creates a key, which this workload needs';
+  const otherwise = 'this workload creates keys by a cas from null, which is never answered with ok';
   return [
     { ...accepted({ f: 'cas', key, value: [null, 106] }), otherwise },
     returned({ f: 'read', key }, 106),

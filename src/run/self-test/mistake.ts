@@ -66,7 +66,7 @@ function hintFor({
   if (transcript.program !== undefined) {
     return isLate
       ? 'an answer is one line of JSON on standard output, flushed at once; one that takes long needs a longer timeout'
-      : 'correct the client program; ordeal client shows which rule it breaks (docs/client-protocol.md)';
+      : 'correct the client program by docs/client-protocol.md; ordeal client tries most of its rules';
   }
   const functions = `client.functions.${f}`;
   if (type === 'ok' && value === '') return `${functions} needs not-found: {body: '^$'} before ok`;

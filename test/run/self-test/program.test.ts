@@ -96,7 +96,7 @@ test('a program is told to create keys only if that is what it lacks', async () 
   const lacking = program((answer, pipe) => pipe.say(answer['creates'] ? { ...answer, type: 'fail' } : answer));
   expect(await told(lacking, undefined, lock)).toContain('\ncorrect the client program: a cas from null must write');
   const talking = program((answer, pipe) => pipe.say(answer['creates'] ? 'creating' : answer));
-  expect(await told(talking, undefined, lock)).toMatch(/\[null,106\][^]*ordeal client shows which rule/);
+  expect(await told(talking, undefined, lock)).toMatch(/\[null,106\][^]*ordeal client tries/);
 });
 
 test('nodes that were never told of each other are found', async () => {
@@ -133,7 +133,7 @@ test('a program that takes an error for an empty key is found', async () => {
   (nobody listens) <- {"type":"invoke","id":N,"f":"read","key":KEY,"value":null}
   (nobody listens) -> {"type":"ok","id":N,"value":null}, taken as ok with the value null
   the program: it runs
-correct the client program; ordeal client shows which rule it breaks (docs/client-protocol.md)`);
+correct the client program by docs/client-protocol.md; ordeal client tries most of its rules`);
 });
 
 test('what is asked where nobody listens is not in the history', async () => {
@@ -189,7 +189,7 @@ test('the error has the lines that were sent and received, and what became of th
   expect(await told(crashing)).toBe(`the client does not work with this store: write is never answered with ok
   n1 <- {"type":"invoke","id":N,"f":"write","key":KEY,"value":101}
   n1 -> info: the client program ended: it exited with code 1; on standard error it wrote KeyError
-correct the client program; ordeal client shows which rule it breaks (docs/client-protocol.md)`);
+correct the client program by docs/client-protocol.md; ordeal client tries most of its rules`);
 });
 
 const neverWritten = 'write is never answered with ok';
