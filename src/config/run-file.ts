@@ -124,8 +124,7 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   // The path contains what HOME and PWD do.
   environment.show(`${resolve(file)}\n${content}`);
   for (const [name, value] of Object.entries(options.environment)) {
-    const used = [value, value?.trim()].find(each => each && computed.includes(JSON.stringify(each).slice(1, -1)));
-    environment.take(name, used);
+    if (value && computed.includes(JSON.stringify(value).slice(1, -1))) environment.lookup(name);
   }
   const context: FileContext = { directory: dirname(resolve(file)), environment };
   const profile = profileOf(top, options.profile, context);

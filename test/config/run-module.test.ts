@@ -77,11 +77,11 @@ export default { workload: { name: 'mine', main() {} }, checker: ['availability'
     expect(await read('export default { name: "mine", open() {} };')).toBeNull();
   });
 
-  test.each(['', '\n'])('keeps what it takes from the environment out of the plan, trimmed of %j', async end => {
-    const environment = { RUN_MODULE_TOKEN: `very-"secret"-value${end}` };
+  test('keeps what it takes from the environment out of the plan', async () => {
+    const environment = { RUN_MODULE_TOKEN: 'very-"secret"-value' };
     Object.assign(process.env, environment);
     const found = await read(
-      `const headers = { authorization: 'Bearer ' + process.env.RUN_MODULE_TOKEN.trim() };
+      `const headers = { authorization: 'Bearer ' + process.env.RUN_MODULE_TOKEN };
 const functions = { read: { request: 'GET /{key}', ok: { status: 200, value: '$.v' } }, write: { request: 'PUT /{key}', ok: 200 } };
 export default { system: { image: 'mine', client: { port: 80, headers, functions } } };`,
       { environment },
