@@ -5,7 +5,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { hide, replaceSecrets } from '../../src/base/secrets/secrets.ts';
+import { hide, keepSecret, replaceSecrets } from '../../src/base/secrets/secrets.ts';
+import { imageName } from '../../src/config/compose/compose.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
@@ -204,4 +205,9 @@ test('a compose project whose name is a secret is called after its folder, and s
   const text = 'system: {compose: named.yml, nodes: [a], client: {command: [./client]}}';
   const choice = planned(text, { PROJECT: 'acme_x7k2q9' });
   expect([choice.name, JSON.stringify(choice).includes('x7k2q9')]).toEqual([basename(folder), false]);
+});
+
+test('the name of an image has no secret in another spelling, and is never empty', () => {
+  using _secret = keepSecret('PROJECT', 'Acme_x7k2q9');
+  expect(['My Acme_x7k2q9', 'хранилище'].map(imageName)).toEqual(['my-project', 'system']);
 });

@@ -160,12 +160,12 @@ function optionsWithoutEffect(volumes: Members): readonly WithoutEffect[] {
     .map(([key]) => ({ key: `volumes: ${key}`, why: 'every run has volumes of its own, which are empty at first' }));
 }
 
-/** A valid name of an image: lower case letters, digits and dashes. */
+/** A valid name of an image: lower case letters, digits and dashes. In that form, a secret could not be hidden any more. */
 export function imageName(text: string): string {
-  return text
+  const words = hide(text)
     .toLowerCase()
-    .replace(/[^a-z0-9]+/g, '-')
-    .replace(/^-+|-+$/g, '');
+    .match(/[a-z0-9]+/g);
+  return words?.join('-') ?? 'system';
 }
 
 /**

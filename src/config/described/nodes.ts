@@ -54,7 +54,7 @@ export function imageNodes(members: Members, owner: Field, context: FileContext)
     directory,
     environment,
     lookup: environment.lookup,
-    imageName: imageName(name) || 'system',
+    imageName: imageName(name),
     named: new Set(),
     unnamedHint: 'all nodes would share it; use data: /path for a volume of each node, or ./ for a folder of the host',
   });
