@@ -46,9 +46,10 @@ async function record(command: readonly string[], out: string): Promise<number> 
   const file = found ? realpathSync(out) : out;
   const own = resolve(`${file}.${randomBytes(4).toString('hex')}.part`);
   const recorder = pathToFileURL(compiledFile('application/record.js')).href;
-  // Until the process ends, so that no signal falls between the command and the judging.
+  // No signal may end the process while it has files of its own, as between the command and the judging.
   let isSignalled = false;
-  for (const signal of endingSignals) process.on(signal, () => (isSignalled = true));
+  const onSignal = () => (isSignalled = true);
+  for (const signal of endingSignals) process.on(signal, onSignal);
   writeFileSync(sealOf(own), '');
   try {
     const { status, isInterrupted } = await runInForeground(command, {
@@ -66,6 +67,7 @@ async function record(command: readonly string[], out: string): Promise<number> 
   } finally {
     rmSync(sealOf(own), { force: true });
     if (existsSync(own)) renameSync(own, file);
+    for (const signal of endingSignals) process.off(signal, onSignal);
   }
 }
 
