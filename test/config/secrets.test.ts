@@ -199,8 +199,8 @@ test('a header with a variable that is not set is refused', () => {
   );
 });
 
-test('a compose project whose name is a secret is called after its folder, and so is its image', () => {
-  save('named.yml', 'name: ${PROJECT}\nservices: {a: {build: ., expose: [6379]}}\n');
+test('a compose project whose name is a secret is called after its folder, and no image or volume has that name', () => {
+  save('named.yml', 'name: ${PROJECT}\nservices: {a: {build: ., expose: [6379], volumes: ["/data/${PROJECT}"]}}\n');
   save('Dockerfile', 'FROM scratch\n');
   const text = 'system: {compose: named.yml, nodes: [a], client: {command: [./client]}}';
   const choice = planned(text, { PROJECT: 'acme_x7k2q9' });

@@ -6,6 +6,7 @@
 import { homedir } from 'node:os';
 import { isAbsolute, resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
+import { hide } from '../../base/secrets/secrets.ts';
 import {
   booleanOf,
   elementsOf,
@@ -113,7 +114,8 @@ function sourceOf(field: Field, type: 'bind' | 'volume', context: VolumeContext)
 
 /** `data` of the service `db` is `db-data`. */
 function unnamedVolume(field: Field, path: string, { service }: VolumeContext): string {
-  if (service !== undefined) return `${service}-${path.replace(/[^a-zA-Z0-9]+/g, '-').replace(/^-|-$/g, '')}`;
+  const words = hide(path).match(/[a-zA-Z0-9]+/g) ?? [];
+  if (service !== undefined) return `${service}-${words.join('-')}`;
   throw invalidValue(field, `${JSON.stringify(path)} is a volume without a name`, 'use data: /path');
 }
 

@@ -1,5 +1,6 @@
 /** The error for a client or a setup that does not work: what was asked, what came back, and what to change. */
 import { OrdealError } from '../../base/errors.ts';
+import { hideIn } from '../../base/secrets/secrets.ts';
 import { cut, showValue } from '../../base/text.ts';
 import type { Trial } from '../../generator/trial.ts';
 import type { Completion } from '../../history/event.ts';
@@ -23,7 +24,9 @@ export function mistakeIn({ trial, attempt, before }: Missed): OrdealError {
   const related = before?.invocation.key === invocation.key ? [before, attempt] : [attempt];
   const program = transcript?.program ?? '';
   const isKnown = program === '' || !isOfClient || completion.error?.includes(program) === true;
-  const lines = [...related.flatMap(shown), ...(isKnown ? [] : [`the program: ${program}`])].map(line => `\n  ${line}`);
+  const lines = [...hideIn(related).flatMap(shown), ...(isKnown ? [] : [`the program: ${program}`])].map(
+    line => `\n  ${line}`,
+  );
   const sentence = isOfClient ? `the client does not work with this store: ${what}` : what;
   return new OrdealError(`${sentence}${lines.join('')}`, {
     code: isOfClient ? 'CLIENT_DOES_NOT_WORK' : 'STORE_NOT_SET_UP',

@@ -1,6 +1,7 @@
 /** Client programs that do not work are found before the first fault, and the error says what they did. */
 import { expect, test } from 'vitest';
 import { OrdealError } from '../../../src/base/errors.ts';
+import { keepSecret } from '../../../src/base/secrets/secrets.ts';
 import { commandClient } from '../../../src/client/command.ts';
 import { gSet } from '../../../src/generator/workloads/g-set.ts';
 import { linKv } from '../../../src/generator/workloads/lin-kv.ts';
@@ -97,6 +98,15 @@ test('a program is told to create keys only if that is what it lacks', async () 
   expect(await told(lacking, undefined, lock)).toContain('\ncorrect the client program: a cas from null must write');
   const talking = program((answer, pipe) => pipe.say(answer['creates'] ? 'creating' : answer));
   expect(await told(talking, undefined, lock)).toMatch(/\[null,106\][^]*ordeal client tries/);
+});
+
+test('a long secret in an answer is hidden before the answer is cut', async () => {
+  const token = Array.from({ length: 300 }, (_, at) => `x${at}`).join('');
+  using _secret = keepSecret('TOKEN', token);
+  const error = await told(
+    program((answer, pipe) => pipe.say('value' in answer ? { ...answer, value: token } : answer)),
+  );
+  expect([error.includes('with the value "${TOKEN}"'), error.includes('x0x1')]).toEqual([true, false]);
 });
 
 test('nodes that were never told of each other are found', async () => {
