@@ -6,7 +6,6 @@
 import { homedir } from 'node:os';
 import { isAbsolute, resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
-import { hide } from '../../base/secrets/secrets.ts';
 import {
   booleanOf,
   elementsOf,
@@ -112,10 +111,9 @@ function sourceOf(field: Field, type: 'bind' | 'volume', context: VolumeContext)
   return type === 'bind' ? resolvedPath(textOf(field), context) : namedVolume(field, textOf(field), context);
 }
 
-/** `data` of the service `db` is `db-data`. */
+/** The second volume of the service `db` is `db-unnamed-2`. */
 function unnamedVolume(field: Field, path: string, { service }: VolumeContext): string {
-  const words = hide(path).match(/[a-zA-Z0-9]+/g) ?? [];
-  if (service !== undefined) return `${service}-${words.join('-')}`;
+  if (service !== undefined) return `${service}-unnamed-${Number(field.path.at(-1)) + 1}`;
   throw invalidValue(field, `${JSON.stringify(path)} is a volume without a name`, 'use data: /path');
 }
 

@@ -247,7 +247,7 @@ secrets: {password: {file: password.txt}, token: {environment: TOKEN}}
         extraHosts: ['host.docker.internal:host-gateway'],
       },
       mounts: [
-        { source: 'db-var-lib-db', target: '/var/lib/db', readOnly: false },
+        { source: 'db-unnamed-1', target: '/var/lib/db', readOnly: false },
         { source: join(directory, 'plain.conf'), target: '/plain', readOnly: true },
         { source: join(directory, 'password.txt'), target: '/run/secrets/password', readOnly: true },
       ],
