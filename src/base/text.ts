@@ -20,7 +20,12 @@ export function decodeUtf8(bytes: Uint8Array): string {
 
 /** Writes a value as JSON and cuts it, so that a large one does not bury the sentence around it. */
 export function showValue(value: unknown, length = 60): string {
-  return cut(JSON.stringify(value) ?? 'nothing', length);
+  try {
+    return cut(JSON.stringify(value) ?? 'nothing', length);
+  } catch (error) {
+    if (error instanceof RangeError) return '(too large to be shown)';
+    throw error;
+  }
 }
 
 /** `1,234,567`. `toLocaleString` would do the same, but its first call loads tables for a tenth of a second. */

@@ -9,6 +9,7 @@
 import { OrdealError } from '../base/errors.ts';
 import { parseJsonObject } from '../base/json-object.ts';
 import type { NodeName, ProcessId } from '../base/names.ts';
+import { hide } from '../base/secrets/secrets.ts';
 import { showValue } from '../base/text.ts';
 import { type Clock, withDeadline } from '../base/time.ts';
 import type { Completion, Invocation } from '../history/event.ts';
@@ -63,7 +64,7 @@ function notReady(line: string): string | null {
   const said = parseJsonObject(line);
   if (said?.['type'] === 'ready') return null;
   if (said?.['type'] === 'fail' && typeof said['error'] === 'string') return said['error'];
-  return `the client program answered hello with ${showValue(line.trim(), longestLine)}, not with {"type":"ready"}`;
+  return `the client program answered hello with ${showValue(hide(line).trim(), longestLine)}, not with {"type":"ready"}`;
 }
 
 interface OpenOperation {
@@ -127,7 +128,7 @@ class CommandClient implements Client {
     this.heard = line.trim();
     const answer = this.open === null ? 'nothing was asked' : answerTo(this.open.id, line);
     if (typeof answer === 'string') {
-      this.finish(`the client said ${showValue(line.trim(), longestLine)}: ${answer}`);
+      this.finish(`the client said ${showValue(hide(line).trim(), longestLine)}: ${answer}`);
       return;
     }
     const { open } = this;

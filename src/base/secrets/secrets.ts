@@ -65,15 +65,20 @@ export function hideInOwnWords<T>(value: T): T {
 }
 
 /** Changes every text in a JSON value. Keys that are plain words stay, because they belong to the form of the value. */
-export function mapTexts<T>(value: T, change: (text: string) => string): T;
-export function mapTexts(value: unknown, change: (text: string) => string): unknown {
-  if (typeof value === 'string') return change(value);
-  if (Array.isArray(value)) return value.map(element => mapTexts(element, change));
-  if (!isJsonObject(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, member]) => [/^[a-z]*$/i.test(key) ? key : change(key), mapTexts(member, change)]),
-  );
+export function mapTexts<T>(value: T, change: (text: string) => string): T {
+  const mapped = (part: unknown, depth: number): unknown => {
+    if (typeof part === 'string') return change(part);
+    if (depth > deepest) return null;
+    if (Array.isArray(part)) return part.map(element => mapped(element, depth + 1));
+    if (!isJsonObject(part)) return part;
+    const keyOf = (key: string) => (/^[a-z]*$/i.test(key) ? key : change(key));
+    return Object.fromEntries(Object.entries(part).map(([key, member]) => [keyOf(key), mapped(member, depth + 1)]));
+  };
+  return mapped(value, 0) as T;
 }
+
+/** Deeper than a history can hold. What lies below is dropped, so that the stack suffices. */
+const deepest = 500;
 
 export function replaceSecrets(next: readonly Secret[]): void {
   secrets = next;

@@ -107,6 +107,14 @@ test('a long secret in an answer is hidden before the answer is cut', async () =
     program((answer, pipe) => pipe.say('value' in answer ? { ...answer, value: token } : answer)),
   );
   expect([error.includes('with the value "${TOKEN}"'), error.includes('x0x1')]).toEqual([true, false]);
+  expect(await told(program((_, pipe) => pipe.say(`debug ${token}`)))).not.toContain('x0x1');
+});
+
+test.each([false, true])('an answer that is nested 20,000 times is a mistake like others; secrets: %s', async any => {
+  using _secret = keepSecret('TOKEN', any ? 'hunter22' : '');
+  const value = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
+  const deep = program(({ id }, pipe) => pipe.say(`{"type":"ok","id":${Number(id)},"value":${value}}`));
+  expect(await told(deep)).toContain('101 was written, but read never returns it');
 });
 
 test('nodes that were never told of each other are found', async () => {
