@@ -211,9 +211,3 @@ test('the name of an image has no secret in another spelling, and is never empty
   using _secret = keepSecret('PROJECT', 'Acme_x7k2q9');
   expect(['My Acme_x7k2q9', 'хранилище'].map(imageName)).toEqual(['my-project', 'system']);
 });
-
-test('volumes without a name are told apart by their position, and not by their paths', () => {
-  save('unnamed.yml', 'services: {a: {image: store, expose: [6379], volumes: [/a_b, {type: volume, target: /a/b}]}}\n');
-  const choice = planned('system: {compose: unnamed.yml, nodes: [a], client: {command: [./client]}}', {});
-  expect(choice.described.pods).toMatchObject({ pods: { a: { volumes: ['a-unnamed-1:/a_b', 'a-unnamed-2:/a/b'] } } });
-});

@@ -68,7 +68,7 @@ export function hideInOwnWords<T>(value: T): T {
 export function mapTexts<T>(value: T, change: (text: string) => string): T {
   const mapped = (part: unknown, depth: number): unknown => {
     if (typeof part === 'string') return change(part);
-    if (depth > deepest) return null;
+    if (depth > deepest) return '(nested too deeply)';
     if (Array.isArray(part)) return part.map(element => mapped(element, depth + 1));
     if (!isJsonObject(part)) return part;
     const keyOf = (key: string) => (/^[a-z]*$/i.test(key) ? key : change(key));

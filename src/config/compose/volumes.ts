@@ -72,7 +72,8 @@ export function mountsOf(field: Field, context: VolumeContext): Mounts {
       });
     }
   }
-  return { mounts, tmpfs };
+  // A service replaces what the one that it extends has at the same path.
+  return { mounts: mounts.filter(one => one === mounts.findLast(({ target }) => target === one.target)), tmpfs };
 }
 
 /** `tmpfs: /run`, or a list of `/run:size=64m`. */
@@ -112,9 +113,11 @@ function sourceOf(field: Field, type: 'bind' | 'volume', context: VolumeContext)
 }
 
 /** The second volume of the service `db` is `db-unnamed-2`. */
-function unnamedVolume(field: Field, path: string, { service }: VolumeContext): string {
-  if (service !== undefined) return `${service}-unnamed-${Number(field.path.at(-1)) + 1}`;
-  throw invalidValue(field, `${JSON.stringify(path)} is a volume without a name`, 'use data: /path');
+function unnamedVolume(field: Field, path: string, { service, named }: VolumeContext): string {
+  if (!service) throw invalidValue(field, `${JSON.stringify(path)} is a volume without a name`, 'use data: /path');
+  let name = `${service}-unnamed-${Number(field.path.at(-1)) + 1}`;
+  while (named.has(name)) name += '_';
+  return name;
 }
 
 function namedVolume(field: Field, name: string, { named, unnamedHint }: VolumeContext): string {

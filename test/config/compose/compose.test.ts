@@ -221,6 +221,17 @@ networks: {net: {driver: bridge, ipam: {config: [{subnet: 10.0.0.10/24}]}}}
     expect(withNetwork('{enable_ipv6: true}')).toMatchObject({ ipv6: true, withoutEffect: [] });
   });
 
+  test('has a volume of its own for each one without a name, and the last mount at a path', () => {
+    const { services } = load(`
+services:
+  base: {image: a, volumes: [/a_b, /data]}
+  db: {extends: base, volumes: [{type: volume, target: /a/b}, 'db-unnamed-1:/data']}
+volumes: {db-unnamed-1: }
+`);
+    const mounts = services.get('db')?.mounts.map(({ source, target }) => `${source}:${target}`);
+    expect(mounts).toEqual(['db-unnamed-1_:/a_b', 'db-unnamed-3:/a/b', 'db-unnamed-1:/data']);
+  });
+
   test('gives configs, secrets, links, shared memory, further hosts and volumes without a name', () => {
     const { services } = load(
       `
