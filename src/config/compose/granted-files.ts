@@ -39,13 +39,12 @@ export function declaredFiles(field: Field | undefined, { directory, lookup }: E
   );
 }
 
-/** Those of a service. */
+/** Those of a service. Of several at one path the last counts. */
 export function grantedFiles(
   members: Members,
   declared: { readonly configs: DeclaredFiles; readonly secrets: DeclaredFiles },
 ): GrantedFiles {
-  const mounts: Mount[] = [];
-  const texts: Record<string, string> = {};
+  const [mounts, texts] = [new Map<string, Mount>(), new Map<string, string>()];
   for (const [kind, folder] of [
     ['configs', '/'],
     ['secrets', '/run/secrets/'],
@@ -60,9 +59,10 @@ export function grantedFiles(
         const hint = `describe it at the top: ${kind}: {${someTextOf(source)}: {file: ./FILE}}`;
         throw invalidValue(source, 'the content is not in this file', hint);
       }
-      if ('source' in content) mounts.push({ source: content.source, target: path, readOnly: true });
-      else texts[path] = content.text;
+      for (const earlier of [mounts, texts]) earlier.delete(path);
+      if ('source' in content) mounts.set(path, { source: content.source, target: path, readOnly: true });
+      else texts.set(path, content.text);
     }
   }
-  return { mounts, texts };
+  return { mounts: [...mounts.values()], texts: Object.fromEntries(texts) };
 }

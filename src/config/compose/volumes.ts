@@ -4,7 +4,7 @@
  */
 
 import { homedir } from 'node:os';
-import { isAbsolute, resolve } from 'node:path';
+import { isAbsolute, posix, resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
 import {
   booleanOf,
@@ -41,39 +41,27 @@ export interface VolumeContext {
   readonly service?: string;
 }
 
+/** Of several at one path the last counts, so a service can replace what it inherits. */
 export function mountsOf(field: Field, context: VolumeContext): Mounts {
-  const mounts: Mount[] = [];
-  const tmpfs: Record<string, string> = {};
-  for (const entry of elementsOf(field)) {
-    if (!isJsonObject(entry.value)) {
-      mounts.push(shortMount(entry, context));
-      continue;
-    }
-    const members = membersOf(entry, [
-      'type',
-      'source',
-      'target',
-      'read_only',
-      'consistency',
-      'bind',
-      'volume',
-      'tmpfs',
-    ]);
-    const type = wordOf(required(members, entry, 'type'), ['bind', 'volume', 'tmpfs']);
-    const path = required(members, entry, 'target');
-    const target = absolute(path, textOf(path));
-    if (type === 'tmpfs') tmpfs[target] = '';
-    else {
-      const from = members.get('source');
-      mounts.push({
-        source: from ? sourceOf(from, type, context) : unnamedVolume(entry, target, context),
-        target,
-        readOnly: optional(members, 'read_only', booleanOf) ?? false,
-      });
-    }
-  }
-  // A service replaces what the one that it extends has at the same path.
-  return { mounts: mounts.filter(one => one === mounts.findLast(({ target }) => target === one.target)), tmpfs };
+  const all = elementsOf(field).map(entry => (isJsonObject(entry.value) ? longMount : shortMount)(entry, context));
+  const last = [...new Map(all.map(mount => [mount.target, mount])).values()];
+  return {
+    mounts: last.filter(mount => 'source' in mount),
+    tmpfs: Object.fromEntries(last.flatMap(mount => ('source' in mount ? [] : [[mount.target, '']]))),
+  };
+}
+
+/** A tmpfs has only a target. */
+function longMount(field: Field, context: VolumeContext): Mount | { readonly target: string } {
+  const keys = ['type', 'source', 'target', 'read_only', 'consistency', 'bind', 'volume', 'tmpfs'];
+  const members = membersOf(field, keys);
+  const type = wordOf(required(members, field, 'type'), ['bind', 'volume', 'tmpfs']);
+  const path = required(members, field, 'target');
+  const target = absolute(path, textOf(path));
+  if (type === 'tmpfs') return { target };
+  const from = members.get('source');
+  const source = from ? sourceOf(from, type, context) : unnamedVolume(field, target, context);
+  return { source, target, readOnly: optional(members, 'read_only', booleanOf) ?? false };
 }
 
 /** `tmpfs: /run`, or a list of `/run:size=64m`. */
@@ -137,6 +125,6 @@ function resolvedPath(path: string, { directory }: VolumeContext): string {
 }
 
 function absolute(field: Field, path: string): string {
-  if (path.startsWith('/')) return path.replace(/(?<=.)\/+$/, '');
+  if (path.startsWith('/')) return posix.resolve(path);
   throw invalidValue(field, `${JSON.stringify(path)} is not an absolute path in the container`);
 }

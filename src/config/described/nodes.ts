@@ -3,7 +3,7 @@
  *
  * Some services of the compose file are the nodes. The others support them and are not affected by faults.
  */
-import { basename, resolve } from 'node:path';
+import { basename, resolve, posix } from 'node:path';
 import { suggestion } from '../../base/by-name.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
@@ -171,7 +171,7 @@ function dataOf(field: Field, nodes: readonly NodeName[]): ReadonlyMap<string, s
 
 function absoluteOf(field: Field): string {
   const path = someTextOf(field);
-  if (/^\/+[^/]/.test(path)) return path.replace(/\/+$/, '');
+  if (/^\/+[^/]/.test(path)) return posix.resolve(path);
   throw invalidValue(field, `${JSON.stringify(path)} is not an absolute path in the container`);
 }
 

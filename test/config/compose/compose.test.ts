@@ -229,7 +229,28 @@ services:
 volumes: {db-unnamed-1: }
 `);
     const mounts = services.get('db')?.mounts.map(({ source, target }) => `${source}:${target}`);
-    expect(mounts).toEqual(['db-unnamed-1_:/a_b', 'db-unnamed-3:/a/b', 'db-unnamed-1:/data']);
+    expect(mounts).toEqual(['db-unnamed-1_:/a_b', 'db-unnamed-1:/data', 'db-unnamed-3:/a/b']);
+  });
+
+  test('lets a service replace what it inherits at a path, whatever kind of mount either is', () => {
+    const { services } = load(`
+services:
+  base:
+    image: a
+    volumes: [{type: tmpfs, target: /one}, '/x:/two']
+    configs: [{source: file, target: /three}, {source: text, target: /four}]
+    secrets: [key]
+  db:
+    extends: base
+    volumes: ['/x://one/', {type: tmpfs, target: /two}]
+    configs: [{source: text, target: /three}, {source: file, target: /four}]
+    secrets: [key]
+configs: {file: {file: /file}, text: {content: text}}
+secrets: {key: {file: /key}}
+`);
+    const { mounts, container } = services.get('db') ?? expect.fail();
+    expect(mounts.map(({ target }) => target)).toEqual(['/one', '/four', '/run/secrets/key']);
+    expect([container.tmpfs, container.files]).toEqual([{ '/two': '' }, { '/three': 'text' }]);
   });
 
   test('gives configs, secrets, links, shared memory, further hosts and volumes without a name', () => {
