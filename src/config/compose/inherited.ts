@@ -30,9 +30,12 @@ export function withInherited(services: Field): Field {
 
 /** Lists that are one value, and not many. */
 const whole = ['command', 'entrypoint', 'test'];
+/** Lists that may be written as their only element. */
+const oneOrMore = ['tmpfs', 'env_file'];
 
 function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
   if (own === undefined) return base;
+  if (base && own && oneOrMore.includes(path.join('.'))) return [base, own].flat();
   if (Array.isArray(base) && Array.isArray(own) && !whole.includes(path.at(-1) ?? '')) return [...base, ...own];
   if (path.at(-1) === 'environment' && Array.isArray(base) !== Array.isArray(own)) {
     return merged(pairs(base), pairs(own), path);

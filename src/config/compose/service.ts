@@ -118,7 +118,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
   );
   const { needs, wishes } = dependenciesOf(present);
   const [hosts, postStart] = [present.get('extra_hosts'), present.get('post_start')];
-  const all = [...mounts, ...granted.mounts];
+  const all = [...mounts, ...granted.mounts.filter(({ target }) => mounts.every(other => other.target !== target))];
   return {
     container: {
       ...container,

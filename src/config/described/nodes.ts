@@ -3,7 +3,7 @@
  *
  * Some services of the compose file are the nodes. The others support them and are not affected by faults.
  */
-import { basename, resolve, posix } from 'node:path';
+import { basename, posix, resolve } from 'node:path';
 import { suggestion } from '../../base/by-name.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
@@ -14,7 +14,7 @@ import { type Compose, imageName, loadCompose } from '../compose/compose.ts';
 import { allCapabilities, invalidImage } from '../compose/refusal.ts';
 import { containerOf, type Service } from '../compose/service.ts';
 import { startedWith } from '../compose/started.ts';
-import { type Mount, mountText } from '../compose/volumes.ts';
+import { mountText } from '../compose/volumes.ts';
 import type { FileContext } from '../forms.ts';
 import {
   elementsOf,
@@ -63,9 +63,8 @@ export function imageNodes(members: Members, owner: Field, context: FileContext)
   const [count, data, files] = [members.get('nodes'), members.get('data'), members.get('files')];
   const size = count ? wholeNumberOf(count, { low: 1, high: 99 }) : 3;
   const pod: PodSpec = {
-    ...container,
+    ...withVolumes({ container, mounts }, data ? absoluteOf(data) : null),
     ...(files ? { files: filesOf(files) } : {}),
-    ...volumesOf(mounts, data ? absoluteOf(data) : null),
     ...maintenanceOf(members),
     ports,
   };
@@ -115,9 +114,9 @@ export function composeContainers(
   const pods: Record<NodeName, PodSpec> = {};
   const support: Record<string, SupportSpec[string]> = {};
   for (const [name, service] of services) {
-    const { container, mounts, healthy } = service;
+    const { healthy } = service;
     if (nodes.includes(name)) pods[name] = podFor(name, service);
-    else support[name] = { ...container, ...volumesOf(mounts, null), ...(healthy && { healthy }) };
+    else support[name] = { ...withVolumes(service, null), ...(healthy && { healthy }) };
   }
   return {
     pods: { form: 'each', pods },
@@ -176,13 +175,16 @@ function absoluteOf(field: Field): string {
 }
 
 export function podOf({ container, mounts, ports, healthy }: Service, data: string | null): PodSpec {
-  return { ...container, ...volumesOf(mounts, data), ports, ...(healthy ? { healthy } : {}) };
+  return { ...withVolumes({ container, mounts }, data), ports, ...(healthy ? { healthy } : {}) };
 }
 
-/** The data gets its own volume, which replaces a mount of the file at the same path. */
-function volumesOf(mounts: readonly Mount[], data: string | null): Pick<PodSpec, 'volumes' | 'data'> {
+/** The data gets its own volume, which replaces a mount or a tmpfs of the file at the same path. */
+function withVolumes({ container, mounts }: Pick<Service, 'container' | 'mounts'>, data: string | null) {
   const others = mounts.filter(({ target }) => target !== data).map(mountText);
+  const tmpfs = Object.entries(container.tmpfs ?? {}).filter(([path]) => path !== data);
   return {
+    ...container,
+    ...(container.tmpfs && { tmpfs: Object.fromEntries(tmpfs) }),
     ...(others.length > 0 ? { volumes: others } : {}),
     ...(data === null ? {} : { data: { path: data } }),
   };

@@ -240,17 +240,19 @@ services:
     volumes: [{type: tmpfs, target: /one}, '/x:/two']
     configs: [{source: file, target: /three}, {source: text, target: /four}]
     secrets: [key]
+    tmpfs: /five
   db:
     extends: base
     volumes: ['/x://one/', {type: tmpfs, target: /two}]
     configs: [{source: text, target: /three}, {source: file, target: /four}]
-    secrets: [key]
+    secrets: [key, {source: key, target: /one}]
+    tmpfs: /six
 configs: {file: {file: /file}, text: {content: text}}
 secrets: {key: {file: /key}}
 `);
     const { mounts, container } = services.get('db') ?? expect.fail();
     expect(mounts.map(({ target }) => target)).toEqual(['/one', '/four', '/run/secrets/key']);
-    expect([container.tmpfs, container.files]).toEqual([{ '/two': '' }, { '/three': 'text' }]);
+    expect([container.tmpfs, container.files]).toEqual([{ '/two': '', '/five': '', '/six': '' }, { '/three': 'text' }]);
   });
 
   test('gives configs, secrets, links, shared memory, further hosts and volumes without a name', () => {

@@ -90,6 +90,11 @@ describe('a system by its image', () => {
   ready: /health
 ${client}`;
 
+  test('has its data on a disk of its own, also where it names a tmpfs', () => {
+    const { system } = makePlan(load(text.replace('  nodes: 3', '  tmpfs: [/data, /run]')), []);
+    expect(system).toHaveProperty('described.pods.pod.tmpfs', { '/run': '' });
+  });
+
   test('is in the plan, whole, with the names of its nodes', () => {
     const plan = makePlan({ ...load(text), seed: '1' }, []);
     expect(plan.nodes).toEqual(['n1', 'n2', 'n3']);
