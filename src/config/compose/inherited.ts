@@ -3,6 +3,7 @@
  * appended, and everything else is replaced.
  */
 import { isJsonObject } from '../../base/json-object.ts';
+import type { DocumentPath } from '../yaml/document.ts';
 import { type Field, invalidKey, invalidValue, memberOf, someTextOf } from '../yaml/field.ts';
 
 /** What helps against each key that refers to another file. */
@@ -25,7 +26,26 @@ export function withInherited(services: Field): Field {
     return merged(complete(other, [...waiting, name]), service.value, []);
   };
   const all = Object.keys(services.value).map(name => [name, complete(name, [name])]);
-  return { ...services, value: Object.fromEntries(all) };
+  return withValue(services, Object.fromEntries(all));
+}
+
+/** A position in a joined list is not that in the file, so an error points to the whole list. */
+function withValue(services: Field, value: unknown): Field {
+  const inFile = (path: DocumentPath): DocumentPath => {
+    const list = path.slice(
+      0,
+      path.findIndex(part => typeof part === 'number'),
+    );
+    const listIn = (all: Field) => list.slice(services.path.length).reduce(memberOf, all).value;
+    const joined = listIn({ ...services, value });
+    return Array.isArray(joined) && joined !== listIn(services) ? list : path;
+  };
+  const { document } = services;
+  const places = {
+    placeOfKey: (path: DocumentPath) => document.placeOfKey(inFile(path)),
+    placeOfValue: (path: DocumentPath) => document.placeOfValue(inFile(path)),
+  };
+  return { ...services, value, document: { ...document, ...places } };
 }
 
 /** Lists that are one value, and not many. */
@@ -35,7 +55,7 @@ const oneOrMore = ['tmpfs', 'env_file'];
 
 function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
   if (own === undefined) return base;
-  if (base && own && oneOrMore.includes(path.join('.'))) return [base, own].flat();
+  if (base && oneOrMore.includes(path.join('.'))) return [...new Set([base, own ?? []].flat())];
   if (Array.isArray(base) && Array.isArray(own) && !whole.includes(path.at(-1) ?? '')) return [...base, ...own];
   if (path.at(-1) === 'environment' && Array.isArray(base) !== Array.isArray(own)) {
     return merged(pairs(base), pairs(own), path);

@@ -118,7 +118,8 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
   );
   const { needs, wishes } = dependenciesOf(present);
   const [hosts, postStart] = [present.get('extra_hosts'), present.get('post_start')];
-  const all = [...mounts, ...granted.mounts.filter(({ target }) => mounts.every(other => other.target !== target))];
+  const taken = [...mounts.map(({ target }) => target), ...Object.keys(container.tmpfs ?? {})];
+  const all = [...mounts, ...granted.mounts.filter(({ target }) => !taken.includes(target))];
   return {
     container: {
       ...container,

@@ -238,7 +238,7 @@ services:
   base:
     image: a
     volumes: [{type: tmpfs, target: /one}, '/x:/two']
-    configs: [{source: file, target: /three}, {source: text, target: /four}]
+    configs: [{source: file, target: /two}, {source: file, target: /three}, {source: text, target: /four}]
     secrets: [key]
     tmpfs: /five
   db:
@@ -253,6 +253,17 @@ secrets: {key: {file: /key}}
     const { mounts, container } = services.get('db') ?? expect.fail();
     expect(mounts.map(({ target }) => target)).toEqual(['/one', '/four', '/run/secrets/key']);
     expect([container.tmpfs, container.files]).toEqual([{ '/two': '', '/five': '', '/six': '' }, { '/three': 'text' }]);
+  });
+
+  test('reads an inherited env_file once, keeps it beside an empty key, and names no wrong line in a joined list', () => {
+    for (const name of ['1', '2']) writeFileSync(join(directory, `${name}.env`), `K=${name}\n`);
+    const text = (own: string) =>
+      `services:\n  base: {image: a, env_file: [1.env, 2.env]}\n  db:\n    extends: base\n    env_file: ${own}\n`;
+    for (const own of ['1.env', ''])
+      expect(load(text(own)).services.get('db')?.container.environment).toEqual({ K: '2' });
+    expect(refusal(text('\n      - no.env\n      - a.env\n      - b.env'))).toContain(
+      'yml:6:7 (key services.db.env_file)',
+    );
   });
 
   test('gives configs, secrets, links, shared memory, further hosts and volumes without a name', () => {
