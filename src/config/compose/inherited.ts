@@ -1,6 +1,6 @@
 /**
  * `extends`: a service begins with the keys of another one in the same file. As in Docker Compose, maps are merged, lists are
- * appended, and everything else is replaced.
+ * appended, and everything else is replaced. An empty key changes nothing, except that it clears a command.
  */
 import { isJsonObject } from '../../base/json-object.ts';
 import type { DocumentPath } from '../yaml/document.ts';
@@ -31,20 +31,14 @@ export function withInherited(services: Field): Field {
 
 /** A position in a joined list is not that in the file, so an error points to the whole list. */
 function withValue(services: Field, value: unknown): Field {
-  const inFile = (path: DocumentPath): DocumentPath => {
-    const list = path.slice(
-      0,
-      path.findIndex(part => typeof part === 'number'),
-    );
-    const listIn = (all: Field) => list.slice(services.path.length).reduce(memberOf, all).value;
-    const joined = listIn({ ...services, value });
-    return Array.isArray(joined) && joined !== listIn(services) ? list : path;
-  };
   const { document } = services;
-  const places = {
-    placeOfKey: (path: DocumentPath) => document.placeOfKey(inFile(path)),
-    placeOfValue: (path: DocumentPath) => document.placeOfValue(inFile(path)),
+  const place = (usual: 'placeOfKey' | 'placeOfValue') => (path: DocumentPath) => {
+    const end = path.findIndex(part => typeof part === 'number');
+    const listIn = (all: Field) => path.slice(services.path.length, end).reduce(memberOf, all).value;
+    const isJoined = end >= 0 && listIn({ ...services, value }) !== listIn(services);
+    return isJoined ? document.placeOfKey(path.slice(0, end)) : document[usual](path);
   };
+  const places = { placeOfKey: place('placeOfKey'), placeOfValue: place('placeOfValue') };
   return { ...services, value, document: { ...document, ...places } };
 }
 
@@ -54,18 +48,27 @@ const whole = ['command', 'entrypoint', 'test'];
 const oneOrMore = ['tmpfs', 'env_file'];
 
 function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
-  if (own === undefined) return base;
-  if (base && oneOrMore.includes(path.join('.'))) return [...new Set([base, own ?? []].flat())];
-  if (Array.isArray(base) && Array.isArray(own) && !whole.includes(path.at(-1) ?? '')) return [...base, ...own];
-  if (path.at(-1) === 'environment' && Array.isArray(base) !== Array.isArray(own)) {
-    return merged(pairs(base), pairs(own), path);
+  const key = path.join('.');
+  const isWhole = whole.includes(path.at(-1) ?? '');
+  if (own === undefined || (own === null && path.length === 1 && !isWhole)) return base;
+  if (base && oneOrMore.includes(key)) {
+    const all = [base, own || []].flat();
+    return all.filter((one, at) => at === all.findIndex(other => pathIn(other) === pathIn(one)));
+  }
+  if (Array.isArray(base) && Array.isArray(own) && !isWhole) return [...base, ...own];
+  if (key === 'environment' && [base, own].some(Array.isArray) && [base, own].some(isJsonObject)) {
+    return [pairs(base), pairs(own)].flat();
   }
   if (!isJsonObject(base) || !isJsonObject(own)) return own;
   const keys = new Set([...Object.keys(base), ...Object.keys(own)]);
-  return Object.fromEntries([...keys].map(key => [key, merged(base[key], own[key], [...path, key])]));
+  return Object.fromEntries([...keys].map(each => [each, merged(base[each], own[each], [...path, each])]));
 }
 
 function pairs(environment: unknown): unknown {
   if (!isJsonObject(environment)) return environment;
   return Object.entries(environment).map(([name, value]) => (value === null ? name : `${name}=${value as string}`));
+}
+
+function pathIn(element: unknown): unknown {
+  return isJsonObject(element) ? element['path'] : element;
 }

@@ -259,11 +259,22 @@ secrets: {key: {file: /key}}
     for (const name of ['1', '2']) writeFileSync(join(directory, `${name}.env`), `K=${name}\n`);
     const text = (own: string) =>
       `services:\n  base: {image: a, env_file: [1.env, 2.env]}\n  db:\n    extends: base\n    env_file: ${own}\n`;
-    for (const own of ['1.env', ''])
+    for (const own of ['1.env', '[{path: 1.env}]', '', '""'])
       expect(load(text(own)).services.get('db')?.container.environment).toEqual({ K: '2' });
     expect(refusal(text('\n      - no.env\n      - a.env\n      - b.env'))).toContain(
-      'yml:6:7 (key services.db.env_file)',
+      'yml:5:5 (key services.db.env_file)',
     );
+  });
+
+  test.each([
+    ['user: me', 'environment: [K=1]'],
+    ['user: me, environment: [K=1]', 'environment: , user: '],
+    ['user: me, environment: {K: 1}, command: run', 'environment: , command: '],
+    ['user: me, environment: {K: 2}', 'environment: [K=1]'],
+  ])('joins {%s} and {%s}, where an empty key clears only a command', (base, own) => {
+    const { container } =
+      load(`services: {base: {image: a, ${base}}, db: {extends: base, ${own}}}`).services.get('db') ?? {};
+    expect(container).toEqual({ image: { name: 'a' }, user: 'me', environment: { K: '1' } });
   });
 
   test('gives configs, secrets, links, shared memory, further hosts and volumes without a name', () => {
