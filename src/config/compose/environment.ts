@@ -35,10 +35,7 @@ export function environmentOf(members: Members, context: EnvironmentContext): Re
   const files = members.get('env_file');
   const own = members.get('environment');
   const fromFiles = files ? oneOrMore(files).flatMap(field => [...environmentFile(field, context)]) : [];
-  return {
-    ...Object.fromEntries(fromFiles.flatMap(([name, text]) => withUser(name, text, context.lookup))),
-    ...(own ? pairsOf(own, context.lookup) : {}),
-  };
+  return withUser([...fromFiles, ...(own ? written(own) : [])], context.lookup);
 }
 
 function environmentFile(
@@ -68,16 +65,22 @@ function environmentFile(
 
 /** Reads a map, or a list of `NAME=value`. A name without a value gets it from the user's environment, if it exists. */
 export function pairsOf(field: Field, lookup: Lookup): Record<string, string> {
-  const pairs: [string, string | null][] = Array.isArray(field.value)
-    ? elementsOf(field).map(element => {
-        const [name = '', ...rest] = textOf(element).split('=');
-        return [name, rest.length === 0 ? null : rest.join('=')];
-      })
-    : [...entriesOf(field)].map(([name, member]) => [name, member.value === null ? null : textOf(member)]);
-  return Object.fromEntries(pairs.flatMap(([name, text]) => withUser(name, text, lookup)));
+  return withUser(written(field), lookup);
 }
 
-function withUser(name: string, text: string | null, lookup: Lookup): readonly (readonly [string, string])[] {
-  const value = text ?? lookup(name);
-  return value === undefined ? [] : [[name, value]];
+type Pairs = readonly (readonly [name: string, text: string | null])[];
+
+function written(field: Field): Pairs {
+  if (!Array.isArray(field.value))
+    return [...entriesOf(field)].map(([name, member]) => [name, member.value === null ? null : textOf(member)]);
+  return elementsOf(field).map(element => {
+    const [name = '', ...rest] = textOf(element).split('=');
+    return [name, rest.length === 0 ? null : rest.join('=')];
+  });
+}
+
+/** Of equal names the last counts, also when it has no value. */
+function withUser(pairs: Pairs, lookup: Lookup): Record<string, string> {
+  const values = Array.from(new Map(pairs), ([name, text]) => [name, text ?? lookup(name)] as const);
+  return Object.fromEntries(values.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
 }

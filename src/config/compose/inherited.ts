@@ -1,6 +1,6 @@
 /**
  * `extends`: a service begins with the keys of another one in the same file. As in Docker Compose, maps are merged, lists are
- * appended, and everything else is replaced. An empty key changes nothing, except that it clears a command.
+ * appended, and everything else is replaced. An empty key changes nothing, except that it clears a command or a variable.
  */
 import { isJsonObject } from '../../base/json-object.ts';
 import type { DocumentPath } from '../yaml/document.ts';
@@ -44,16 +44,18 @@ function withValue(services: Field, value: unknown): Field {
 
 /** Lists that are one value, and not many. */
 const whole = ['command', 'entrypoint', 'test'];
+/** Maps in which a name without a value takes it from the user's environment. */
+const variables = ['environment', 'args'];
 /** Lists that may be written as their only element. */
 const oneOrMore = ['tmpfs', 'env_file'];
 
 function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
   const key = path.join('.');
   const isWhole = whole.includes(path.at(-1) ?? '');
-  if (own === undefined || (own === null && path.length === 1 && !isWhole)) return base;
+  if (own === undefined || (own === null && !isWhole && !variables.includes(path.at(-2) ?? ''))) return base;
   if (base && oneOrMore.includes(key)) {
-    const all = [base, own || []].flat();
-    return all.filter((one, at) => at === all.findIndex(other => pathIn(other) === pathIn(one)));
+    const byPath = [base, own || []].flat().map(one => [isJsonObject(one) ? one['path'] : one, one] as const);
+    return [...new Map(byPath).values()];
   }
   if (Array.isArray(base) && Array.isArray(own) && !isWhole) return [...base, ...own];
   if (key === 'environment' && [base, own].some(Array.isArray) && [base, own].some(isJsonObject)) {
@@ -67,8 +69,4 @@ function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
 function pairs(environment: unknown): unknown {
   if (!isJsonObject(environment)) return environment;
   return Object.entries(environment).map(([name, value]) => (value === null ? name : `${name}=${value as string}`));
-}
-
-function pathIn(element: unknown): unknown {
-  return isJsonObject(element) ? element['path'] : element;
 }

@@ -271,10 +271,27 @@ secrets: {key: {file: /key}}
     ['user: me, environment: [K=1]', 'environment: , user: '],
     ['user: me, environment: {K: 1}, command: run', 'environment: , command: '],
     ['user: me, environment: {K: 2}', 'environment: [K=1]'],
-  ])('joins {%s} and {%s}, where an empty key clears only a command', (base, own) => {
+    ['user: me, environment: [K=1, UNSET=1]', 'environment: [UNSET]'],
+    ['user: me, environment: {K: 1, UNSET: 1}', 'environment: {UNSET: }'],
+  ])('joins {%s} and {%s}, where an empty key clears only a command or a variable', (base, own) => {
     const { container } =
       load(`services: {base: {image: a, ${base}}, db: {extends: base, ${own}}}`).services.get('db') ?? {};
     expect(container).toEqual({ image: { name: 'a' }, user: 'me', environment: { K: '1' } });
+  });
+
+  test('keeps inherited aliases beside a bare network, and takes the last options of a repeated env_file', () => {
+    const text = (base: string, own: string) => `services: {base: {image: a, ${base}}, db: {extends: base, ${own}}}`;
+    const { services } = load(text('networks: {default: {aliases: [q]}}', 'networks: {default: }'));
+    expect(services.get('db')?.container.aliases).toEqual(['q']);
+    expect(refusal(text('env_file: [{path: no.env, required: false}]', 'env_file: no.env'))).toContain(
+      'cannot be read',
+    );
+  });
+
+  test('lets a name without a value unset what an env_file has', () => {
+    writeFileSync(join(directory, 'both.env'), 'A=1\nB=2\n');
+    const { services } = load('services: {db: {image: a, env_file: both.env, environment: [A]}}');
+    expect(services.get('db')?.container.environment).toEqual({ B: '2' });
   });
 
   test('gives configs, secrets, links, shared memory, further hosts and volumes without a name', () => {
