@@ -35,7 +35,9 @@ export function environmentOf(members: Members, context: EnvironmentContext): Re
   const files = members.get('env_file');
   const own = members.get('environment');
   const fromFiles = files ? oneOrMore(files).flatMap(field => [...environmentFile(field, context)]) : [];
-  return withUser([...fromFiles, ...(own ? written(own) : [])], context.lookup);
+  // In a file, a name without any value unsets nothing.
+  const set = fromFiles.filter(([name, text]) => (text ?? context.lookup(name)) !== undefined);
+  return withUser([...set, ...(own ? written(own) : [])], context.lookup);
 }
 
 function environmentFile(

@@ -1,6 +1,6 @@
 /**
  * `extends`: a service begins with the keys of another one in the same file. As in Docker Compose, maps are merged, lists are
- * appended, and everything else is replaced. An empty key changes nothing, except that it clears a command or a variable.
+ * appended, and everything else is replaced. An empty key changes nothing, except that it clears a command, a variable or a label.
  */
 import { isJsonObject } from '../../base/json-object.ts';
 import type { DocumentPath } from '../yaml/document.ts';
@@ -44,21 +44,22 @@ function withValue(services: Field, value: unknown): Field {
 
 /** Lists that are one value, and not many. */
 const whole = ['command', 'entrypoint', 'test'];
-/** Maps in which a name without a value takes it from the user's environment. */
-const variables = ['environment', 'args'];
+/** Maps that may be written as lists of `NAME=value`, and in which a name without a value means something. */
+const variables = ['environment', 'args', 'labels'];
 /** Lists that may be written as their only element. */
 const oneOrMore = ['tmpfs', 'env_file'];
 
 function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
-  const key = path.join('.');
-  const isWhole = whole.includes(path.at(-1) ?? '');
+  const key = path.at(-1) ?? '';
+  const isWhole = whole.includes(key);
+  if (base === undefined) return own;
   if (own === undefined || (own === null && !isWhole && !variables.includes(path.at(-2) ?? ''))) return base;
-  if (base && oneOrMore.includes(key)) {
+  if (base && path.length === 1 && oneOrMore.includes(key)) {
     const byPath = [base, own || []].flat().map(one => [isJsonObject(one) ? one['path'] : one, one] as const);
     return [...new Map(byPath).values()];
   }
   if (Array.isArray(base) && Array.isArray(own) && !isWhole) return [...base, ...own];
-  if (key === 'environment' && [base, own].some(Array.isArray) && [base, own].some(isJsonObject)) {
+  if (variables.includes(key) && [base, own].some(Array.isArray) && [base, own].some(isJsonObject)) {
     return [pairs(base), pairs(own)].flat();
   }
   if (!isJsonObject(base) || !isJsonObject(own)) return own;

@@ -37,6 +37,7 @@ export function parseEnvironmentFile(
     const match = /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*(?:=\s*(.*))?$/s.exec(trimmed);
     if (!match) throw new Error(`line ${line} is not NAME=value`);
     const [, name = '', raw] = match;
+    if (raw === undefined && values.has(name) && lookup(name) === undefined) continue;
     const used = new Set<Part>();
     const known: Lookup = other => {
       const outer = lookup(other);

@@ -288,10 +288,18 @@ secrets: {key: {file: /key}}
     );
   });
 
-  test('lets a name without a value unset what an env_file has', () => {
-    writeFileSync(join(directory, 'both.env'), 'A=1\nB=2\n');
-    const { services } = load('services: {db: {image: a, env_file: both.env, environment: [A]}}');
+  test('lets a name without a value unset what an env_file has, but only in environment', () => {
+    writeFileSync(join(directory, 'both.env'), 'A=1\nB=2\nB\n');
+    writeFileSync(join(directory, 'bare.env'), 'B\n');
+    const { services } = load('services: {db: {image: a, env_file: [both.env, bare.env], environment: [A]}}');
     expect(services.get('db')?.container.environment).toEqual({ B: '2' });
+  });
+
+  test.each(['{a: , c: }', '[a, c]'])('joins inherited labels with %s', own => {
+    const { services } = load(
+      `services: {base: {image: a, labels: {a: x, b: y}}, db: {extends: base, labels: ${own}}}`,
+    );
+    expect(services.get('db')?.labels).toEqual({ a: '', b: 'y', c: '' });
   });
 
   test('gives configs, secrets, links, shared memory, further hosts and volumes without a name', () => {
