@@ -59,15 +59,22 @@ function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
     return [...new Map(byPath).values()];
   }
   if (Array.isArray(base) && Array.isArray(own) && !isWhole) return [...base, ...own];
-  if (variables.includes(key) && [base, own].some(Array.isArray) && [base, own].some(isJsonObject)) {
-    return [pairs(base), pairs(own)].flat();
-  }
-  if (!isJsonObject(base) || !isJsonObject(own)) return own;
-  const keys = new Set([...Object.keys(base), ...Object.keys(own)]);
-  return Object.fromEntries([...keys].map(each => [each, merged(base[each], own[each], [...path, each])]));
+  const [first, second] = [base, own].map(value => ([base, own].some(isJsonObject) ? longForm(key, value) : value));
+  if (!isJsonObject(first) || !isJsonObject(second)) return own;
+  const [inherited, given] = [new Map(Object.entries(first)), new Map(Object.entries(second))];
+  const keys = new Set([...inherited.keys(), ...given.keys()]);
+  return Object.fromEntries(
+    [...keys].map(each => [each, merged(inherited.get(each), given.get(each), [...path, each])]),
+  );
 }
 
-function pairs(environment: unknown): unknown {
-  if (!isJsonObject(environment)) return environment;
-  return Object.entries(environment).map(([name, value]) => (value === null ? name : `${name}=${value as string}`));
+/** The map for which a text or a list stands. */
+function longForm(key: string, value: unknown): unknown {
+  if (key === 'build' && typeof value === 'string') return { context: value };
+  if (!Array.isArray(value) || !value.every(each => typeof each === 'string')) return value;
+  if (key === 'networks') return Object.fromEntries(value.map(name => [name, null]));
+  if (key === 'depends_on') return Object.fromEntries(value.map(name => [name, { condition: 'service_started' }]));
+  if (key === 'extra_hosts') return Object.fromEntries(value.map(pair => pair.split(/[=:](.*)/s)));
+  if (!variables.includes(key)) return value;
+  return Object.fromEntries(value.map(pair => pair.split(/=(.*)/s)).map(([name = '', text = null]) => [name, text]));
 }

@@ -302,6 +302,25 @@ secrets: {key: {file: /key}}
     expect(services.get('db')?.labels).toEqual({ a: '', b: 'y', c: '' });
   });
 
+  test('joins the short form of a key with its long form', () => {
+    const { services } = load(`
+services:
+  x: {image: a}
+  y: {image: a}
+  base: {build: ./sub, depends_on: [x], networks: {default: {aliases: [q]}}, labels: {constructor: a}, extra_hosts: ['g:::1']}
+  db: {extends: base, build: {args: {Y: 2}}, depends_on: {y: {condition: service_started}}, networks: [default], labels: {b: c}, extra_hosts: {h: 10.0.0.1}}
+`);
+    expect(services.get('db')).toMatchObject({
+      container: {
+        image: { build: { directory: join(directory, 'sub'), arguments: { Y: '2' } } },
+        dependsOn: { x: 'started', y: 'started' },
+        aliases: ['q'],
+        extraHosts: ['g:::1', 'h:10.0.0.1'],
+      },
+      labels: { constructor: 'a', b: 'c' },
+    });
+  });
+
   test('gives configs, secrets, links, shared memory, further hosts and volumes without a name', () => {
     const { services } = load(
       `
