@@ -58,6 +58,7 @@ function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
     const byPath = [base, own || []].flat().map(one => [isJsonObject(one) ? one['path'] : one, one] as const);
     return [...new Map(byPath).values()];
   }
+  if (key === 'extra_hosts' && path.length === 1) return [base || [], own || []].flatMap(hostsIn);
   if (Array.isArray(base) && Array.isArray(own) && !isWhole) return [...base, ...own];
   const [first, second] = [base, own].map(value => ([base, own].some(isJsonObject) ? longForm(key, value) : value));
   if (!isJsonObject(first) || !isJsonObject(second)) return own;
@@ -71,10 +72,18 @@ function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
 /** The map for which a text or a list stands. */
 function longForm(key: string, value: unknown): unknown {
   if (key === 'build' && typeof value === 'string') return { context: value };
-  if (!Array.isArray(value) || !value.every(each => typeof each === 'string')) return value;
-  if (key === 'networks') return Object.fromEntries(value.map(name => [name, null]));
-  if (key === 'depends_on') return Object.fromEntries(value.map(name => [name, { condition: 'service_started' }]));
-  if (key === 'extra_hosts') return Object.fromEntries(value.map(pair => pair.split(/[=:](.*)/s)));
+  if (!Array.isArray(value) || value.some(each => typeof each === 'object')) return value;
+  const texts = value.map(String);
+  if (key === 'networks') return Object.fromEntries(texts.map(name => [name, null]));
+  if (key === 'depends_on') return Object.fromEntries(texts.map(name => [name, usualDependency]));
   if (!variables.includes(key)) return value;
-  return Object.fromEntries(value.map(pair => pair.split(/=(.*)/s)).map(([name = '', text = null]) => [name, text]));
+  return Object.fromEntries(texts.map(pair => pair.split(/=(.*)/s)).map(([name = '', text = null]) => [name, text]));
+}
+
+const usualDependency = { condition: 'service_started', required: true };
+
+/** A list, because a name may have several addresses. */
+function hostsIn(value: unknown): unknown {
+  if (!isJsonObject(value)) return value;
+  return Object.entries(value).map(([name, address]) => (typeof address === 'string' ? `${name}:${address}` : address));
 }

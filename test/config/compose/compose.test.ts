@@ -307,15 +307,15 @@ secrets: {key: {file: /key}}
 services:
   x: {image: a}
   y: {image: a}
-  base: {build: ./sub, depends_on: [x], networks: {default: {aliases: [q]}}, labels: {constructor: a}, extra_hosts: ['g:::1']}
-  db: {extends: base, build: {args: {Y: 2}}, depends_on: {y: {condition: service_started}}, networks: [default], labels: {b: c}, extra_hosts: {h: 10.0.0.1}}
+  base: {build: ./sub, depends_on: {x: {condition: service_started}, y: {condition: service_started, required: false}}, networks: {default: {aliases: [q]}}, labels: {constructor: a}, extra_hosts: ['h:::1', 'h:10.0.0.2']}
+  db: {extends: base, build: {args: {Y: 2}}, depends_on: [y], networks: [default], labels: {b: c}, extra_hosts: {h: 10.0.0.1}}
 `);
     expect(services.get('db')).toMatchObject({
       container: {
         image: { build: { directory: join(directory, 'sub'), arguments: { Y: '2' } } },
         dependsOn: { x: 'started', y: 'started' },
         aliases: ['q'],
-        extraHosts: ['g:::1', 'h:10.0.0.1'],
+        extraHosts: ['h:::1', 'h:10.0.0.2', 'h:10.0.0.1'],
       },
       labels: { constructor: 'a', b: 'c' },
     });
