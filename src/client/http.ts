@@ -98,7 +98,7 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
   };
 }
 
-/** Many stores have a request of its own for writing a key that does not exist yet. */
+/** Many stores have a separate request for writing a key that does not exist yet. */
 function declaredFor(
   invocation: Invocation,
   { functions }: HttpClientSpec,
