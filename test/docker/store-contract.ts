@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Docker from 'dockerode';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { present } from '../../src/base/assert.ts';
 import { canonicalJson } from '../../src/base/canonical-json.ts';
 import type { NodeName } from '../../src/base/names.ts';
@@ -98,9 +98,13 @@ export function storeContract(store: DockerDescription): void {
       await testClient({ connect, clock, signal, nodes, ...limits, test: selfTest, recorder: unrecorded });
       const keys = selfTest.trials(0).flatMap(({ invocation }) => invocation.key ?? []);
       const reads = workload.finalReads(keys);
-      const shown = () => Promise.all(nodes.map(async node => await answersOf(await connect(node, 99), reads)));
-      const all = await repeatUntil(agreement, shown, answers => new Set(answers).size === 1);
-      expect(all).toEqual(nodes.map(() => all[0]));
+      // One node after another, because reads by Paxos disturb each other. As in a run, a read that gets no answer is repeated.
+      const compare = async () => {
+        const all: string[] = [];
+        for (const node of nodes) all.push(await answersOf(await connect(node, 99), reads));
+        expect(all).toEqual(nodes.map(() => all[0]));
+      };
+      await vi.waitFor(compare, { timeout: agreement.withinMs, interval: agreement.everyMs });
     });
   });
 }
