@@ -22,6 +22,7 @@ import {
   type Episode,
   episodeText,
   type FaultName,
+  type PlannedFault,
   requireFault,
   simulatedFaults,
 } from './simulation/episode.ts';
@@ -70,17 +71,18 @@ export function episodes({
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
   const time = integer({ min: 0, max: lastsMs });
   const planned = tuple(record({ atMs: time, node: constantFrom(...names) }), operation);
-  const fault = record({
-    kind: constantFrom(...faults),
-    nodes: subarray(names, { minLength: 1 }),
-    atMs: time,
-    forMs: integer({ min: 0, max: longestFaultMs }),
-  });
+  const fault = () =>
+    record({
+      kind: constantFrom(...faults),
+      nodes: subarray(names, { minLength: 1 }),
+      atMs: time,
+      forMs: integer({ min: 0, max: longestFaultMs }),
+    });
   return record({
     beginMs: time,
     seed: noShrink(integer({ min: 0 })),
     nodes: constant(nodes),
-    faults: array(fault, { maxLength: faults.length === 0 ? 0 : mostFaults, size: 'max' }),
+    faults: faults.length === 0 ? constant<PlannedFault[]>([]) : array(fault(), { maxLength: mostFaults, size: 'max' }),
     operations: array(
       planned.map(([place, request]) => ({ ...place, ...request })),
       { maxLength: mostOperations, size: 'max' },

@@ -16,7 +16,7 @@ const mostLastEffects = 3;
 export class Cluster {
   readonly seed: number;
   readonly nodes: readonly NodeName[];
-  readonly timeline = new Timeline(() => this.hasPromises());
+  readonly timeline = new Timeline();
   private readonly activeFaults: ActiveFaults;
   private readonly hosts: ReadonlyMap<NodeName, Host>;
   /** What the code of the nodes has thrown. */
@@ -70,11 +70,6 @@ export class Cluster {
   /** Ends the nodes. What they still wait for never happens. */
   stop(): void {
     for (const host of this.hosts.values()) host.crash();
-  }
-
-  private hasPromises(): boolean {
-    for (const host of this.hosts.values()) if (host.hasPromises) return true;
-    return false;
   }
 
   private send(from: NodeName, to: NodeName, message: unknown): void {

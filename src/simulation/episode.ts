@@ -45,7 +45,7 @@ export interface PlannedFault {
 export const simulatedFaults = {
   partition: 'messages between these nodes and the others are lost',
   'one-way': 'messages to these nodes are lost, and those from them arrive',
-  kill: 'the nodes crash, perhaps in the middle of what they send or write, and start again when the fault ends',
+  kill: 'the nodes crash within 50 ms, perhaps in the middle of what they send or write, and start again when the fault ends',
   pause: 'the nodes stand still',
   loss: 'of the messages from and to these nodes, 30 % are lost',
   delay: 'messages from and to these nodes are 50 to 150 ms late',

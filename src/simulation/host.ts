@@ -26,6 +26,7 @@ export interface HostOptions {
 
 /** 2023-11-14. Any would do. */
 const beginningMs = 1_700_000_000_000;
+const longestDyingMs = 50;
 
 export class Host {
   private readonly options: HostOptions;
@@ -40,9 +41,6 @@ export class Host {
   /** What a paused node will do when it goes on. */
   private held: { readonly isTimer: boolean; readonly run: () => void }[] = [];
   private readonly unanswered = new Set<(completion: Completion) => void>();
-  /** Whether code of the node is running that was called from here, not by a promise. */
-  private isCalled = false;
-  private isAsynchronous = false;
 
   constructor(options: HostOptions) {
     this.options = options;
@@ -50,11 +48,6 @@ export class Host {
 
   get isDown(): boolean {
     return this.node === null;
-  }
-
-  /** Whether something may wait for a promise of the node: a client, or code that has once used the machine after one. */
-  get hasPromises(): boolean {
-    return this.unanswered.size > 0 || this.isAsynchronous;
   }
 
   start(): void {
@@ -76,10 +69,12 @@ export class Host {
     this.unanswered.clear();
   }
 
-  /** Lets the node crash when it has sent or written so many more things. */
+  /** Lets the node crash when it has sent or written so many more things, or soon if it is idle. */
   crashAfter(effects: number): void {
-    if (effects === 0) this.crash();
-    else this.effectsLeft = effects;
+    if (effects === 0) return this.crash();
+    this.effectsLeft = effects;
+    const { life, options } = this;
+    options.timeline.at(options.timeline.nowMs + longestDyingMs, () => this.life === life && this.crash());
   }
 
   pause(): void {
@@ -133,21 +128,17 @@ export class Host {
     const failed = (error: unknown): void => {
       if (this.life === life) this.options.failed(error);
     };
-    this.isCalled = true;
     try {
       // A function that is said to return nothing may return anything.
       (act() as Partial<Promise<unknown>> | undefined)?.catch?.(failed);
     } catch (error) {
       failed(error);
-    } finally {
-      this.isCalled = false;
     }
   }
 
   /** Whether the node lives to do one more thing that others can notice. */
   private survives(life: number): boolean {
     if (this.life !== life) return false;
-    this.isAsynchronous ||= !this.isCalled;
     if (this.effectsLeft === 0) this.crash();
     else this.effectsLeft--;
     return this.life === life;
@@ -166,7 +157,6 @@ export class Host {
       },
       after: (delayMs, callback) => {
         let isCancelled = false;
-        this.isAsynchronous ||= !this.isCalled;
         // As with `setTimeout`. Otherwise a node that calls itself again and again would stop the time.
         timeline.at(timeline.nowMs + (delayMs >= 1 ? delayMs : 1), () => {
           if (this.life === life) this.whenRunning(true, () => (isCancelled ? undefined : callback()));

@@ -6,19 +6,13 @@
  */
 import { DeadlineQueue } from '../base/deadline-queue.ts';
 
-/** How many promises, each waiting for the one before, are settled before the next thing is due. */
-const longestChain = 16;
+/** Taken when the module is loaded, so that a test runner that replaces it later does not stop us. */
+const nextTick = process.nextTick.bind(process);
 
 export class Timeline {
   nowMs = 0;
   /** In milliseconds. */
   private readonly queue = new DeadlineQueue<() => void>();
-  private readonly hasPromises: () => boolean;
-
-  /** `hasPromises`: whether somebody may wait for a promise. To give them all a turn takes longer than most things that are due. */
-  constructor(hasPromises: () => boolean) {
-    this.hasPromises = hasPromises;
-  }
 
   at(atMs: number, run: () => void): void {
     this.queue.push(Math.max(atMs, this.nowMs), run);
@@ -26,9 +20,10 @@ export class Timeline {
 
   /** Goes on to `endMs`, or until `isOver`. */
   async advance(endMs: number, isOver: () => boolean): Promise<void> {
+    // Called by a promise, `nextTick` waits until no promise can go on.
+    await Promise.resolve();
     for (;;) {
-      await Promise.resolve();
-      for (let link = 1; link < longestChain && this.hasPromises(); link++) await Promise.resolve();
+      await new Promise(nextTick);
       if (isOver()) return;
       const due = this.queue.peek();
       if (due === undefined || due.deadline > endMs) {

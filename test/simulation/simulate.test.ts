@@ -99,20 +99,12 @@ test('a crash loses what was not flushed, and everything that was in memory', as
 
 test('a node that is down refuses at once; one that stands still answers when it goes on, or nobody waits any more', async () => {
   const operations = [write(500, 'n1', 1)];
-  const under = async (kind: PlannedFault['kind'], forMs: number) => {
+  const under = async (kind: PlannedFault['kind'], forMs: number, seed = 1) => {
     const faults = [fault(kind, ['n1'], 0, forMs)];
-    // Sends all the time, so that a kill has something to interrupt.
-    const history = await simulate(episode({ operations, faults }), machine => {
-      const chatter = (): void => {
-        machine.send(machine.peers[0] as string, null);
-        machine.after(10, chatter);
-      };
-      chatter();
-      return answering(machine, () => null);
-    });
+    const history = await simulate(episode({ operations, faults, seed }), machine => answering(machine, () => null));
     return [...history.operations].map(({ outcome, returnTime }) => [outcome, returnTime / 1e6]);
   };
-  expect(await under('kill', 900)).toEqual([['fail', 500]]);
+  for (let seed = 0; seed < 10; seed++) expect(await under('kill', 900, seed)).toEqual([['fail', 500]]);
   expect(await under('pause', 900)).toEqual([['ok', 900]]);
   expect(await under('pause', 2000)).toEqual([['info', 1500]]);
 });
@@ -129,6 +121,29 @@ test('a node may wait for promises, as long as only its machine keeps them', asy
     receive: () => undefined,
   }));
   expect(outcomes(history)).toEqual(['read 305 -> ok']);
+});
+
+test('no time passes while a node goes from promise to promise, however many there are', async () => {
+  const history = await simulate(episode({ operations: [{ ...read, atMs: 5, node: 'n1' }] }), machine => ({
+    async request() {
+      for (let step = 0; step < 1000; step++) await Promise.resolve();
+      return { type: 'ok', value: machine.now() };
+    },
+    receive: () => undefined,
+  }));
+  expect(outcomes(history)).toEqual(['read 5 -> ok']);
+});
+
+test('a member named __proto__ is kept like any other', async () => {
+  const value: unknown = JSON.parse('{"__proto__":1}');
+  const operations = [write(0, 'n1', value), { ...read, atMs: 500, node: 'n2' }];
+  const history = await simulate(episode({ operations }), machine => new Store(machine));
+  expect(JSON.stringify([...history.operations].at(-1)?.output)).toBe('{"__proto__":1}');
+});
+
+test('episodes may have no faults at all', () => {
+  const drawn = fc.sample(episodes({ operation: fc.constant(read), finalReads: [], faults: [] }), 20);
+  expect(drawn.flatMap(({ faults }) => faults)).toEqual([]);
 });
 
 test('works while the test runner has replaced the timers', async () => {
