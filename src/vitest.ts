@@ -9,7 +9,7 @@
  * A history is what `simulate` returns, or a list of events that your test has recorded itself.
  */
 import { expect } from 'vitest';
-import { withHintInMessage } from './base/errors.ts';
+import { OrdealError, withHintInMessage } from './base/errors.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
 import { conclude } from './gate/verdict.ts';
 import type { History } from './history/history.ts';
@@ -18,14 +18,18 @@ import type { Judgement } from './judge/judging.ts';
 import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
 
+interface WithModel {
+  readonly model: string | Model;
+}
+
 interface HistoryMatchers {
   /**
    * Some order of the operations explains every answer, with a single copy of the data. `model` says what the data does: one of
    * your own, or the name of one that comes with ordeal (`npx ordeal list models`).
    */
   toBeLinearizable(model: string | Model): void;
-  /** These checkers find nothing wrong (`npx ordeal list checkers`). */
-  toPassCheckers(...names: readonly [string, ...string[]]): void;
+  /** These checkers find nothing wrong (`npx ordeal list checkers`). Some need a model: `'sequential', { model: 'register' }`. */
+  toPassCheckers(...names: readonly [string, ...(string | WithModel)[]]): void;
 }
 
 declare module 'vitest' {
@@ -42,8 +46,11 @@ expect.extend({
   toBeLinearizable(recorded: Recorded, model: string | Model) {
     return result(judgementOfRecorded(recorded, ['linearizable'], model), this.isNot);
   },
-  toPassCheckers(recorded: Recorded, ...checkers: readonly string[]) {
-    return result(judgementOfRecorded(recorded, checkers), this.isNot);
+  toPassCheckers(recorded: Recorded, ...asked: readonly (string | WithModel)[]) {
+    const checkers = asked.filter(each => typeof each === 'string');
+    if (checkers.length === 0) throw new TypeError('name a checker (npx ordeal list checkers)');
+    const model = asked.find(each => typeof each !== 'string')?.model;
+    return result(judgementOfRecorded(recorded, checkers, model), this.isNot);
   },
 });
 
@@ -58,11 +65,13 @@ function result(judgement: Judgement, isNot: boolean) {
 }
 
 function judgementOfRecorded(recorded: Recorded, checkers: readonly string[], model?: string | Model): Judgement {
-  if (recorded instanceof Promise)
-    throw new TypeError('this is a promise, and not a history: write await simulate(...)');
+  if (!recorded || recorded instanceof Promise) throw new TypeError('this is not a history: write await simulate(...)');
   try {
     return judgeInMemory(wholeHistory(recorded), { file: 'the history', checkers, model });
   } catch (error) {
-    throw withHintInMessage(error);
+    const lacksModel = error instanceof OrdealError && error.code === 'NO_MODEL';
+    throw withHintInMessage(
+      lacksModel ? error.with({ hint: "name one after the checkers: { model: 'register' }" }) : error,
+    );
   }
 }

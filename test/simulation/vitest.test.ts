@@ -74,6 +74,15 @@ test('an operation that the model does not know is an error that says what it kn
   `);
 });
 
+test('a checker that judges by a model is given one, and a mistake in the call is named', () => {
+  const stale = [...write, ...readOf(null)];
+  expect(stale).not.toBeLinearizable('register');
+  expect(stale).toPassCheckers('sequential', { model: 'register' });
+  expect(() => expect(stale).toPassCheckers('sequential')).toThrow("{ model: 'register' }");
+  expect(() => expect(stale).toPassCheckers({ model: 'register' } as never)).toThrow('name a checker');
+  expect(() => expect(undefined).toBeLinearizable('register')).toThrow('this is not a history');
+});
+
 test('other checkers are asked for by their names', () => {
   const events = [...readOf([]), ...write].map(event =>
     'f' in event && event.f === 'write' ? { ...event, f: 'add' } : event,
