@@ -14,7 +14,7 @@ const table = {
   'old-value': ['An old value came back', 'a value that had been replaced or removed was there again'],
   'not-restored': ['A restore kept newer writes', 'what was written after a backup is still there after its restore'],
   'dirty-read': [
-    'A read returned a write that never took hold',
+    'A read returned a write that was not committed',
     'the write had failed, or only a node that was cut off had it',
   ],
   'not-converged': [

@@ -180,7 +180,7 @@ test('each violation of one kind of finding is shown and counted, however many o
   const failed = [7, 8, 9, 10, 11, 12].map(element => `p0@n1 invoke add - ${element}\np0 fail\n`).join('');
   const seen = history(`${failed}p0@n1 invoke read\np0 ok [0,1,2,3,4,5,6,7,8,9,10,11,12]`, { workload: 'g-set' });
   expect(diagnose(seen, [set.check(seen, defaultBudget)]).findings.map(inOneLine)).toEqual([
-    'A read returned a write that never took hold (6 cases)',
+    'A read returned a write that was not committed (6 cases)',
     'A read returned something that nobody had written (7 cases)',
   ]);
 });

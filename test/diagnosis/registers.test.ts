@@ -116,6 +116,20 @@ test('a read of what an isolated node could not pass on is dirty, even if it too
   `);
 });
 
+test('a read that lacks a write which had been acknowledged is stale, although another one saw that write earlier', () => {
+  const { findings } = diagnosisOf(`
+    ${ran('p1@n1', 'write x 1')}
+    fault begin 1 partition n1,n2|n3
+    p3@n3 invoke write x 2
+    ${ran('p4@n3', 'read x', '2')}
+    p3 ok
+    ${ran('p1@n1', 'read x', '1')}
+    fault end 1 partition n1,n2|n3 took-effect 9 messages dropped
+    ${ran('p2@n2', 'read x', '2')}
+  `);
+  expect(findings.map(({ violation }) => violation)).toEqual(['stale-read']);
+});
+
 test.each(['n1,n3|n2,n3', 'n2,n3|n1,n3'])('each side of a bridge has a majority, so no read is dirty: %s', groups => {
   const { findings } = diagnosisOf(`
     fault begin 1 partition ${groups}

@@ -96,7 +96,7 @@ test.each([
 ])('%s: a read of what failed names that operation', (model, steps, words) => {
   const { title, sentences } = worst(model, steps);
   expect([title, sentences?.at(-1)?.slice(-words.length)]).toEqual([
-    'A read returned a write that never took hold',
+    'A read returned a write that was not committed',
     words,
   ]);
 });
@@ -196,7 +196,7 @@ test.each([
   [Array.from('abcdefghi', letter => `append x "${letter}"`), 'abcdefghi'],
 ])('a text that only several failed writes spell is not called unwritten: %j', (writes, text) => {
   const failed = writes.map(write => `p0 invoke ${write}; p0 fail`).join('; ');
-  expect(worst('kv', `${failed}; get -> "${text}"`).title).toBe('A read returned a write that never took hold');
+  expect(worst('kv', `${failed}; get -> "${text}"`).title).toBe('A read returned a write that was not committed');
 });
 
 test('kv names a failed write where an acknowledged one has the same text, and among thousands', () => {

@@ -24,7 +24,6 @@ export function dirtyReads({ all, sightings }: Versions, { isCutOff }: Sides): r
   return all.flatMap((version): readonly DirtyRead[] => {
     const { writers, writer, from, seen, acknowledged } = version;
     if (writers !== 1 || !writer || !seen || !isCutOff(seen) || !isCutOff(writer, seen)) return [];
-    if (acknowledged && acknowledged.return < seen.return) return [];
     const next = countWhile(shared.length, at => shared[at]!.operation.call <= seen.return);
     const answers = shared.slice(next, next + mostAnswers);
     const again = answers.findIndex(answer => answer.version === version);
@@ -33,6 +32,8 @@ export function dirtyReads({ all, sightings }: Versions, { isCutOff }: Sides): r
     const isReplaced = again !== -1 && write && write.operation.return < answers[again]!.operation.call;
     // An older value shows best that it was not there.
     const without = before.find(answer => answer.version.until < from) ?? before[0] ?? (isReplaced ? write : undefined);
-    return without ? [{ dirty: version, without }] : [];
+    // What lacks a write that had been acknowledged is stale, or has lost it.
+    if (!without || (acknowledged && acknowledged.return < without.operation.call)) return [];
+    return [{ dirty: version, without }];
   });
 }
