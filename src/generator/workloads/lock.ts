@@ -9,10 +9,11 @@
 import type { Key, ProcessId } from '../../base/names.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { damagedValue } from '../../history/malformed-answer.ts';
+import { tokenOf } from '../../model/fenced-mutex.ts';
 import { folded } from '../folded.ts';
 import type { Generator } from '../generator.ts';
 import { onNumberedKeys } from '../keys.ts';
-import { accepted, unusedNumber } from '../trial.ts';
+import { accepted, type Trial, unusedNumber } from '../trial.ts';
 import type { CarryOut, Workload } from '../workload.ts';
 import { isCount } from './cas-counter.ts';
 
@@ -34,7 +35,12 @@ export const lock: Workload = {
     isRecorded: false,
     trials(round) {
       const key = unusedNumber + round;
-      return [accepted({ f: 'acquire', key, value: null }), accepted({ f: 'release', key, value: null })];
+      const acquired: Trial = {
+        invocation: { f: 'acquire', key, value: null },
+        fits: ({ type, value }) => type === 'ok' && tokenOf(value) !== null,
+        otherwise: 'acquire never returns a fencing token',
+      };
+      return [acquired, accepted({ f: 'release', key, value: null })];
     },
   },
   finalReads: () => [],

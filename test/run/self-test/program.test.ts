@@ -42,11 +42,10 @@ function started(script: Script) {
 type Start = (clock: FakeClock, node: string) => ScriptedPipe;
 
 /** `inVain` is what the program does when nobody listens. */
-async function told(start: Start, inVain?: Start, workload = linKv): Promise<string> {
+async function told(start: Start, inVain?: Start, workload = linKv, known = 'lin-kv'): Promise<string> {
   const clock = new FakeClock();
   const testing = testClient({
-    test:
-      askedOperations(workload, { name: 'store', workloads: ['lin-kv', 'file-register'] }).selfTest ?? expect.fail(),
+    test: askedOperations(workload, { name: 'store', workloads: [known, 'file-register'] }).selfTest ?? expect.fail(),
     nodes: ['n1', 'n2'],
     connect: (node, process) => commandClient({ pipe: start(clock, node), hello: { node, process }, clock }),
     ...(inVain && {
@@ -98,6 +97,11 @@ test('a program is told to create keys only if that is what it lacks', async () 
   expect(await told(lacking, undefined, lock)).toContain('\ncorrect the client program: a cas from null must write');
   const talking = program((answer, pipe) => pipe.say(answer['creates'] ? 'creating' : answer));
   expect(await told(talking, undefined, lock)).toMatch(/\[null,106\][^]*ordeal client tries/);
+});
+
+test('a program that does locks itself must answer with a token', async () => {
+  const tokenless = program((answer, pipe) => pipe.say(answer));
+  expect(await told(tokenless, undefined, lock, 'lock')).toContain('acquire never returns a fencing token');
 });
 
 test('a long secret in an answer is hidden before the answer is cut', async () => {
