@@ -80,11 +80,12 @@ export function completionOf(outcomes: readonly HttpOutcome[], f: string, answer
   const matched = (answer.status < 300 ? matching.find(looksAtBody) : undefined) ?? matching[0];
   const said = inWords(answer);
   if (!matched) return { type: 'info', error: `${unlisted}${said}` };
-  if (matched.outcome !== 'ok' && timeout.test(answer.body)) {
+  const isTimeout = speaksOfTimeout(answer.body);
+  if (matched.outcome !== 'ok' && isTimeout) {
     const error = `after a timeout nobody knows whether it took effect, whatever the configuration says: ${said}`;
     return { type: 'info', error };
   }
-  const reported = !looksAtBody(matched) && reportsError(json());
+  const reported = !looksAtBody(matched) && (isTimeout || reportsError(json()));
   if (matched.outcome === 'refused' && !(reported && answer.status < 300)) {
     return { type: 'fail', value: 'refused', error: `refused: ${said}` };
   }
@@ -122,8 +123,10 @@ function missing(source: HttpSource, answer: HttpAnswer): string {
   return `no value at ${where}: ${inWords(answer)}`;
 }
 
-/** A rule for other errors often matches these as well. To call them `info` invents nothing. */
-export const timeout = /time(d[ _-]?|[ _-])?out|deadline/i;
+/** A rule for other answers often matches these as well. To call them `info` invents nothing. `"timed_out": false` says the opposite. */
+export function speaksOfTimeout(text: string): boolean {
+  return /time(d[ _-]?|[ _-])?out|deadline/i.test(text.replaceAll(/"[^"]*"\s*:\s*(false|null)/g, ''));
+}
 
 /** `{"ok": false}`, `{"error": "timeout"}` */
 function reportsError(document: unknown): boolean {

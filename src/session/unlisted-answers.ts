@@ -3,7 +3,7 @@
  * what the answer means: after a timeout, or an error of the server. Any other is a gap in the description, and a run finds less.
  */
 import { enumerate, showCount } from '../base/text.ts';
-import { reportsAnError, timeout, unlisted } from '../client/http-answer.ts';
+import { reportsAnError, speaksOfTimeout, unlisted } from '../client/http-answer.ts';
 import { workloads } from '../generator/workloads/catalogue.ts';
 import type { Judgement } from '../judge/judging.ts';
 
@@ -19,7 +19,7 @@ export function unlistedAnswers(
     if (prefix === undefined) return [];
     const answer = text.slice(prefix.length);
     const [status = ''] = /\d+/.exec(answer) ?? [];
-    if (Number(status) >= 500 || status === '408' || timeout.test(answer)) return [];
+    if (Number(status) >= 500 || status === '408' || speaksOfTimeout(answer)) return [];
     const asked = functions.reduce((sum, name) => sum + (coverage.functions[name]?.asked ?? 0), 0);
     const names = enumerate(functions);
     const rule = status.startsWith('2') ? "{body: 'a part of it'}" : status;

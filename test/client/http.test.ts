@@ -385,6 +385,16 @@ describe('outcomes', () => {
     expect(typesFor('not-found', '{"ok":false,"err":"no such key"}')[1]).toBe('ok');
   });
 
+  test('do not take a timeout for a success by its status, nor a member that denies one for a timeout', () => {
+    const typeOf = (rule: HttpOutcome, body: string) =>
+      completionOf(declared(rule), 'write', { status: 200, headers: {}, body }).type;
+    for (const body of ['ERR timeout', '{"status": "timeout"}', '{"timed_out": true}'])
+      expect(typeOf({ outcome: 'ok', status: [200] }, body), body).toBe('info');
+    expect(typeOf({ outcome: 'ok', status: [200], body: 'stored' }, 'stored, timeout=30')).toBe('ok');
+    for (const type of ['ok', 'fail'] as const)
+      expect(typeOf({ outcome: type, status: [200] }, '{"timed_out": false, "deadline":null}')).toBe(type);
+  });
+
   test('never match a missing value in an answer that is not JSON', () => {
     const rules = declared({ outcome: 'fail', status: [], json: { '$.leader': null } });
     expect(completionOf(rules, 'write', { status: 502, headers: {}, body: '<html>' })).toEqual({
