@@ -147,7 +147,7 @@ export interface IndexFinding {
   /** Indexes of the runs in which it was seen. */
   readonly runs: readonly number[];
   readonly status: FindingStatus;
-  /** Runs that could have found it: those of its combinations in which its checker came to a result. */
+  /** Runs that could have found it: those that did, and those of its combinations that tested something and in which its checker came to a result. */
   readonly tested: RunSum;
   /** For each night, in how many runs it was seen, and how many could have found it. */
   readonly nights: readonly { readonly seen: number; readonly tested: number }[];

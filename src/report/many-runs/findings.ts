@@ -40,7 +40,7 @@ function findingOf(
   const nightOf = (at: number): number => (runs[at] as PlacedRun).night;
   const where = new Set(seen.map(combinationOf));
   const tested = [...runs.keys()].filter(
-    at => where.has(combinationOf(at)) && runs[at]?.run.decidedCheckers.includes(checker),
+    at => where.has(combinationOf(at)) && (runs[at]?.run.decidedCheckers.includes(checker) || seen.includes(at)),
   );
   const sum = (which: readonly number[]): RunSum => ({
     runs: which.length,

@@ -12,6 +12,7 @@ import type { RunDirectory } from '../../run/run-directory.ts';
 import { caseResults, damageOfCases, surprisesIn } from '../run-exit.ts';
 import { runAgain } from '../run-report/run-report.ts';
 import { environmentSchema, planSchema, type ReadPlan, type ReadVerdict, verdictSchema } from '../run-report/stored.ts';
+import { isJudged } from './cells.ts';
 import type { Combination, IndexRun, SmallPlan, Version } from './data.ts';
 import { readJsonFile, startInHistory, startInName } from './read-files.ts';
 
@@ -20,7 +21,7 @@ export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findi
   readonly about: Combination;
   readonly hasReport: boolean;
   readonly findings: readonly ReadFinding[];
-  /** Names of the checkers that came to a result. */
+  /** Names of the checkers that came to a result. None if the run tested nothing, or came to no result itself. */
   readonly decidedCheckers: readonly string[];
   /** Missing if the run did not get to its end. */
   readonly reach?: ReadReach;
@@ -164,6 +165,8 @@ function resultOf(
       : []),
   ];
   const decided = results.filter(({ validity }) => validity !== 'unknown').map(({ checker }) => checker);
+  // A failure hides that the run was vacuous as well, as when a node dies before any operation has succeeded.
+  const isVacuous = results.some(({ checker, validity }) => checker === 'coverage' && validity === 'unknown');
   return {
     verdict,
     reasons: reasons.slice(0, mostReasons).map(reason => cut(reason, longestReason)),
@@ -172,7 +175,7 @@ function resultOf(
     measures: measuresOf(results, history.operations),
     faults: faultsOf(results),
     findings: [...new Map(found.map(finding => [finding.signature, finding])).values()],
-    decidedCheckers: [...decided, theRun],
+    decidedCheckers: isJudged({ verdict }) && !isVacuous ? [...decided, theRun] : [],
   };
 }
 

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import { findRuns } from '../../../src/report/many-runs/find-runs.ts';
+import { makeIndex } from '../../../src/report/many-runs/many-runs.ts';
 import { readRunForIndex } from '../../../src/report/many-runs/read-run.ts';
 import { exitOfRun } from '../../../src/report/run-exit.ts';
 import { readRun } from '../../../src/report/run-report/run-report.ts';
@@ -237,4 +238,40 @@ test.each(['plan.json', 'cases.json'])('a run whose %s is damaged does not pass'
   const run = runDirectory(directory(`damaged ${name}`, { 'plan.json': plan, 'verdict.json': passed, [name]: '{' }));
   expect(exitOfRun(run)).toBe(64);
   expect(readRunForIndex(run)).toMatchObject({ verdict: 'unfinished', reasons: [expect.stringContaining(name)] });
+});
+
+/** The index of one run in each night, from 1 November on. Each is `verdict` with these changes. */
+function indexOfNights(name: string, changes: readonly object[]) {
+  const runs = changes.map((changed, at) => {
+    const history = { ...verdict.history, startedAt: new Date(Date.UTC(2026, 10, 1 + at, 23)).toISOString() };
+    const stored = { ...verdict, facts: { ...verdict.facts, crashed: null }, history, ...changed };
+    return runDirectory(directory(`${name}/${at}`, { 'plan.json': plan, 'verdict.json': stored }));
+  });
+  return makeIndex({ runs, path: 'index.html' });
+}
+
+const withoutFinding = (coverage: string) => ({
+  diagnosis: { findings: [] },
+  results: [
+    { checker: 'coverage', validity: coverage, stats: {} },
+    { checker: 'linearizable', validity: 'valid', stats: {} },
+  ],
+});
+
+test.each([
+  ['pass', 'valid', 'fixed', 11],
+  ['fail', 'valid', 'fixed', 11],
+  ['vacuous', 'unknown', 'untested', 8],
+  ['unknown', 'unknown', 'untested', 8],
+  ['error', 'valid', 'untested', 8],
+  ['fail', 'unknown', 'untested', 8],
+])('after runs with the verdict %s whose coverage is %s, a finding is %s', (later, coverage, status, runs) => {
+  const clean = { ...withoutFinding(coverage), verdict: later };
+  const { findings } = indexOfNights(`${later}-${coverage}`, [...Array(8).fill({}), clean, clean, clean]);
+  expect(findings).toMatchObject([{ status, tested: { runs } }]);
+});
+
+test('a run that saw a finding could have found it, whatever its verdict', () => {
+  const seen = { verdict: 'unknown', results: withoutFinding('unknown').results };
+  expect(indexOfNights('seen', [seen, seen]).findings).toMatchObject([{ status: 'still', tested: { runs: 2 } }]);
 });

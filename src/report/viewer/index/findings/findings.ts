@@ -24,8 +24,8 @@ import { findingName } from '../shown.ts';
 
 const hint =
   'Each defect has one row: what is new comes first, then the gravest. "How often" counts only runs that could have found it: same system, workload and ' +
-  'nemesis, and the checker came to a result. In the strip of nights, filled means seen, hollow means tested but not seen, and ' +
-  'a dot means not tested.';
+  'nemesis, the run tested something, and it and the checker came to a result. In the strip of nights, filled means seen, hollow ' +
+  'means tested but not seen, and a dot means not tested.';
 
 const rowsAtFirst = 12;
 
