@@ -276,7 +276,7 @@ test('a print has all charts, light colours and no buttons', async () => {
   expect(await page.locator('.filter-bar, .open-run').filter({ visible: true }).count()).toBe(0);
 });
 
-test('versions stand side by side, and a click on a gap shows the command that fills it', async () => {
+test('versions stand side by side, and a click on a gap shows a command that tries it', async () => {
   const run = (name: string) =>
     told({ at: '2026-11-21T22:00', about: 'etcd, lin-kv, kill-one', version: { store: 'etcd', name, digest: name } });
   const faults = [{ kind: 'kill', role: 'leader', nemesis: 'kill-by-role', runs: [2, 0] }] as const;

@@ -53,6 +53,6 @@ function effectOf(before: number | null, now: number | null): Effect {
   }
   // A counter that went back has started again with the process.
   const nanos = now >= before ? now - before : now;
-  if (nanos === 0) return { tookEffect: false, evidence: 'never had to wait for the CPU' };
+  if (nanos === 0) return { tookEffect: false, evidence: 'never had to wait for the CPU; try a higher --rate' };
   return { tookEffect: true, evidence: `waited ${Math.round(nanos / nanosPerMs)} ms for the CPU` };
 }

@@ -59,7 +59,7 @@ export function indexMarkdown(index: IndexFacts): string {
     ...versionTables(index).flatMap(({ title, rows }) =>
       table(`By version: ${markdownLine(title)}`, versionHeads, rows),
     ),
-    ...table('Never tested', ['system', 'workloads, faults and roles', 'the nearest gap is filled by'], untested),
+    ...table('Never tested', ['system', 'workloads, faults and roles', 'for the nearest gap, try'], untested),
     '',
   ].join('\n');
 }

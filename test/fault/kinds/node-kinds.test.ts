@@ -131,7 +131,7 @@ describe('a CPU limit', () => {
       evidence.push(await fault.effect());
     }
     expect(evidence).toEqual([
-      { tookEffect: false, evidence: 'n2: never had to wait for the CPU' },
+      { tookEffect: false, evidence: 'n2: never had to wait for the CPU; try a higher --rate' },
       {
         tookEffect: false,
         evidence: 'n2: unknown, because CPU waits are not counted on this host',

@@ -1,5 +1,5 @@
 /**
- * What was never tested: for each system a table of faults by workloads, in which every gap shows the command that fills it.
+ * What was never tested: for each system a table of faults by workloads, in which every gap shows a command that tries it.
  */
 import { showCount } from '../../../../base/text.ts';
 import { showForeign } from '../../../format.ts';
@@ -12,7 +12,7 @@ import { dataTable, rowHeading, tableRow } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 
 const hint =
-  'In how many runs each fault took effect, under each workload. Click "never" for the command that tests it. A system need not ' +
+  'In how many runs each fault took effect, under each workload. Click "never" for a command that tries it. A system need not ' +
   'survive every fault: first read what it promises. A fault that began while no leader was known counts for neither role.';
 
 export function gaps({ data, state }: Context): HTMLElement | null {
