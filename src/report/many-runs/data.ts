@@ -140,6 +140,8 @@ export interface IndexFinding {
   /** `Stale reads` */
   readonly title: string;
   readonly signature: string;
+  /** The last day of its quarantine, if it had one in every run of the last night that saw it. */
+  readonly quarantinedUntil?: string;
   /** What happened in the first run that had it. Missing where a node died. */
   readonly example?: string;
   /** Indexes of the combinations in which it was seen. */

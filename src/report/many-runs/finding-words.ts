@@ -93,6 +93,7 @@ export function seenInWords({ runs }: IndexFinding, { runs: all }: IndexFacts): 
 }
 
 /** `Stale reads on toy with stale-read (planted)` */
-export function findingTitle({ title, system, planted }: IndexFinding): string {
-  return `${title} on ${system}${planted ? ' (planted)' : ''}`;
+export function findingTitle({ title, system, planted, quarantinedUntil }: IndexFinding): string {
+  const known = quarantinedUntil ? ` (quarantined until ${quarantinedUntil})` : '';
+  return `${title} on ${system}${planted ? ' (planted)' : ''}${known}`;
 }

@@ -56,11 +56,14 @@ function findingOf(
   const status = statusOf(nights);
   const counts = { failed: seen.length, runs: tested.length - since.length, clean: since.length };
   const plans = sightings.flatMap(({ found }) => found.plan ?? []);
+  const latest = sightings.filter(({ at }) => nightOf(at) === nightOf(last)).map(({ found }) => found.quarantine);
+  const quarantine = latest.every(each => each && !each.isOver) ? latest.at(-1) : undefined;
   return {
     system,
     planted,
     title,
     signature,
+    ...(quarantine && { quarantinedUntil: quarantine.expires }),
     ...(example === undefined ? {} : { example }),
     combinations: [...where].toSorted((left, right) => left - right),
     runs: seen,

@@ -4,7 +4,7 @@
 import { countOf } from '../../base/text.ts';
 import { droppedLastNight, missedLastNight } from './cells.ts';
 import { type Combination, undated } from './data.ts';
-import { isNews, statusWords } from './finding-words.ts';
+import { findingTitle, isNews, statusWords } from './finding-words.ts';
 import { showMeasure } from './show.ts';
 import type { Outlier } from './trends.ts';
 import { combinationName, type IndexFacts } from './words.ts';
@@ -24,11 +24,10 @@ const mostOutliers = 5;
 export function newsLines(index: IndexFacts, outliers: readonly Outlier[]): readonly NewsLine[] {
   const shards = index.missingShards.map((text): NewsLine => ({ weight: 'doubt', text }));
   if (index.nights.filter(night => night !== undated).length < 2) return shards;
-  const found = index.findings.flatMap((finding, at): readonly NewsLine[] =>
-    isNews(finding)
-      ? [{ weight: 'bad', finding: at, text: `${statusWords[finding.status]}: ${finding.title} on ${finding.system}` }]
-      : [],
-  );
+  const found = index.findings.flatMap((finding, at): readonly NewsLine[] => {
+    const text = `${statusWords[finding.status]}: ${findingTitle(finding)}`;
+    return isNews(finding) ? [{ weight: finding.quarantinedUntil ? 'doubt' : 'bad', finding: at, text }] : [];
+  });
   const fixed = index.findings.flatMap(({ status, title, system, nights }, at): readonly NewsLine[] =>
     // For a week, so that old successes do not pile up.
     status === 'fixed' && nights.slice(-8).some(({ seen }) => seen > 0)

@@ -39,6 +39,7 @@ export interface ReadFinding {
   readonly checker: string;
   readonly title: string;
   readonly signature: string;
+  readonly quarantine?: { readonly expires: string; readonly isOver: boolean } | undefined;
   /** The sentences of its clearest case. */
   readonly example?: string;
   /** The plan that `ordeal minimise` has made for it, or else that of the run. */

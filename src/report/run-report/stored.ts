@@ -68,6 +68,7 @@ export const verdictSchema = z.object({
         signature: z.string(),
         title: z.string(),
         checker: z.string(),
+        quarantine: z.object({ expires: z.string(), isOver: z.boolean() }).optional(),
         cases: z.array(z.object({ sentences: z.array(z.string()), operations: z.array(z.object({ id: z.number() })) })),
       }),
     ),

@@ -9,6 +9,7 @@ import { makePlan } from '../../../src/config/plan/plan.ts';
 import { findRuns } from '../../../src/report/many-runs/find-runs.ts';
 import { makeIndex } from '../../../src/report/many-runs/many-runs.ts';
 import { readRunForIndex } from '../../../src/report/many-runs/read-run.ts';
+import { indexText } from '../../../src/report/many-runs/terminal.ts';
 import { exitOfRun } from '../../../src/report/run-exit.ts';
 import { readRun } from '../../../src/report/run-report/run-report.ts';
 import { runDirectory } from '../../../src/run/run-directory.ts';
@@ -267,11 +268,41 @@ test.each([
   ['fail', 'unknown', 'untested', 8],
 ])('after runs with the verdict %s whose coverage is %s, a finding is %s', (later, coverage, status, runs) => {
   const clean = { ...withoutFinding(coverage), verdict: later };
-  const { findings } = indexOfNights(`${later}-${coverage}`, [...Array(8).fill({}), clean, clean, clean]);
+  const { findings } = indexOfNights(`${later}-${coverage}`, [
+    ...Array.from({ length: 8 }, () => ({})),
+    clean,
+    clean,
+    clean,
+  ]);
   expect(findings).toMatchObject([{ status, tested: { runs } }]);
 });
 
 test('a run that saw a finding could have found it, whatever its verdict', () => {
   const seen = { verdict: 'unknown', results: withoutFinding('unknown').results };
   expect(indexOfNights('seen', [seen, seen]).findings).toMatchObject([{ status: 'still', tested: { runs: 2 } }]);
+});
+
+test('a finding is shown as quarantined if it was so in every run of the last night that saw it', () => {
+  const known = (isOver: boolean) => ({
+    verdict: isOver ? 'fail' : 'pass',
+    diagnosis: { findings: [{ ...verdict.diagnosis.findings[0], quarantine: { expires: '2026-11-02', isOver } }] },
+  });
+  const lines = (name: string, changes: readonly object[]) =>
+    indexText(indexOfNights(name, changes), { colour: false }).match(/\S.*Stale reads on.*/g);
+  const clean = { ...withoutFinding('valid'), verdict: 'pass' };
+  expect(lines('known', [clean, known(false)])).toEqual([
+    'new                  Stale reads on etcd reads=serializable (quarantined until 2026-11-02)',
+    '? new: Stale reads on etcd reads=serializable (quarantined until 2026-11-02)',
+  ]);
+  expect(lines('known later', [{}, known(false)])).toEqual([
+    'still there          Stale reads on etcd reads=serializable (quarantined until 2026-11-02)',
+  ]);
+  expect(lines('over', [known(false), known(true)])).toEqual([
+    'still there          Stale reads on etcd reads=serializable',
+  ]);
+  const sameNight = { history: { ...verdict.history, startedAt: '2026-11-02T22:00:00Z' } };
+  expect(lines('not everywhere', [clean, known(false), sameNight])).toEqual([
+    'new                  Stale reads on etcd reads=serializable',
+    '✗ new: Stale reads on etcd reads=serializable',
+  ]);
 });

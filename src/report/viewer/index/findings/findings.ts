@@ -41,7 +41,7 @@ export function findings({ data, state }: Context): HTMLElement | null {
 }
 
 function findingRow(finding: IndexFinding, { data, state }: Pick<Context, 'data' | 'state'>): HTMLElement {
-  const { status, title, signature, planted, runs, smallest, example } = finding;
+  const { status, title, signature, planted, quarantinedUntil, runs, smallest, example } = finding;
   const [first, last] = [data.runs[runs[0] ?? -1], data.runs[runs.at(-1) ?? -1]];
   const showThem = (): void => showRuns(state, { finding: findingName(finding) });
   const badge = isNews(finding) ? 'badge news-badge' : `badge s-${status}`;
@@ -55,6 +55,9 @@ function findingRow(finding: IndexFinding, { data, state }: Pick<Context, 'data'
       element('strong', {}, showForeign(title, 80)),
       ` on ${showForeign(finding.system, 120)}`,
       planted ? element('span', { class: 'tag' }, 'planted bug') : null,
+      quarantinedUntil
+        ? element('span', { class: 'tag' }, `quarantined until ${showForeign(quarantinedUntil, 20)}`)
+        : null,
       example === undefined ? null : element('div', { class: 'example' }, showForeign(example, 400)),
       ...combinationLines(finding, data).map(line => element('div', { class: 'faint' }, line)),
       element('div', { class: 'faint' }, element('code', {}, showForeign(signature, 160))),
