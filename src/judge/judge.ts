@@ -33,7 +33,7 @@ export interface JudgeRequest {
   readonly file: string;
   /** How the file is to be read. @default guessed */
   readonly reading?: Reading;
-  /** The model of linearizability, or its name. With a model, linearizability is judged even if the workload does not ask for it. */
+  /** The model of linearizability, or its name. With a model, linearizability is judged even if neither the workload nor `checkers` asks for a consistency. */
   readonly model?: string | Model | undefined;
   /** What each key of the model holds before the first operation. @default as the model begins by itself */
   readonly initial?: unknown;
@@ -98,6 +98,6 @@ function isOutOfReach({ module }: Import): boolean {
   return module === null || resolve(module) === resolve(process.argv[1] ?? '');
 }
 
-function nameOf(named: string | Model | Checker): string {
+export function nameOf(named: string | Model | Checker): string {
   return typeof named === 'string' ? named : named.name;
 }

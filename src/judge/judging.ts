@@ -10,7 +10,7 @@ import type { Import } from '../base/imports.ts';
 import { anomaliesIn } from '../checker/anomalies.ts';
 import type { CheckerOptions } from '../checker/catalogue.ts';
 import type { Budget, Checker, CheckResult } from '../checker/checker.ts';
-import { consistencyModels, isConsistency } from '../checker/consistency/levels.ts';
+import { isConsistency } from '../checker/consistency/levels.ts';
 import { type Availability, availabilityOf } from '../checker/measure/availability.ts';
 import { type Coverage, coverageOf, type Expectation } from '../checker/measure/coverage.ts';
 import { UnsupportedOperation } from '../checker/unsupported.ts';
@@ -149,7 +149,7 @@ function chosenCheckers(
 function initialForNobody({ file }: JudgeTask): OrdealError {
   return new OrdealError('an initial value was given, but no checker judges by a model', {
     code: 'NO_MODEL',
-    hint: `name a model with --model, and no checker or also one of these: ${consistencyModels.map(({ name }) => name).join(', ')}`,
+    hint: 'name one with --model (ordeal list models)',
     place: { file },
   });
 }

@@ -283,3 +283,15 @@ test('a consistency may have the name that a store gives it, as on the command l
     levels: expect.anything() as unknown,
   });
 });
+
+test('a model that the user names is judged beside the checkers, unless one of them uses it', async () => {
+  const story = new Story('mine').run('n1', 'add', { input: 1 }).run('n1', 'read', { output: [] });
+  const file = recorded(story.phase('final-reads').run('n1', 'read', { output: [1] }));
+  const verdicts = async (...checkers: readonly string[]) => {
+    const { results } = await judgeFile({ file, model: 'set', checkers });
+    return results.slice(2).map(({ checker, validity }) => `${checker} ${validity}`);
+  };
+  expect(await verdicts('set')).toEqual(['linearizable invalid', 'set valid']);
+  expect(await verdicts('set', 'sequential')).toEqual(['set valid', 'sequential valid']);
+  expect((await errorOf(judgeFile({ file, model: 'nonsense', checkers: ['set'] }))).code).toBe('UNKNOWN_MODEL');
+});

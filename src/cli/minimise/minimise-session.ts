@@ -7,7 +7,6 @@ import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/error
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
 import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
-import { consistencyOf } from '../../config/consistency.ts';
 import { imported, planRun } from '../../config/plan/plan-run.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { readJsonFile } from '../../report/many-runs/read-files.ts';
@@ -17,6 +16,7 @@ import { readRun, runAgain } from '../../report/run-report/run-report.ts';
 import { verdictSchema } from '../../report/run-report/stored.ts';
 import { makeFolder } from '../../run/make-folder.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
+import { asUserMeans } from '../../session/judge-file.ts';
 import { plannedCheckers } from '../../session/judge-run.ts';
 import { type MinimalPlan, type MinimiseOptions, minimisePlan } from '../../session/minimise/minimise-plan.ts';
 import { type Counts, failuresOf } from '../../session/pool/repeat.ts';
@@ -63,13 +63,13 @@ export async function minimiseSession(target: string, flags: MinimiseFlags): Pro
 
 async function minimiseFile(file: string, flags: MinimiseFlags, { signal, budget }: Limits): Promise<void> {
   const { model, consistency, checker, out = '.' } = flags;
-  const request = {
+  const request = asUserMeans({
     file,
     reading: readingOf(flags),
     model,
-    consistency: consistency === undefined ? undefined : consistencyOf(consistency),
+    consistency,
     ...(checker && { checkers: await Promise.all(checker.map(name => imported<Checker>('checker', name))) }),
-  };
+  });
   process.stdout.write(await smallestHistory(request, { out: writable(out), signal, budget, reproduce: null }));
 }
 
