@@ -7,8 +7,10 @@ import type { Access } from '../../history/access.ts';
 import { absent, columnsOf } from '../../history/columns/columns.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
+import type { Operation } from '../../history/operation.ts';
 import { type Holding, isNothing, transactionFault, writing } from '../../model/transactional.ts';
 import { sameValue } from '../../model/value.ts';
+import { showKey } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { info, ok, open, ownNumbers, read, type Transactions, unknown, write } from './columns.ts';
 
@@ -20,6 +22,10 @@ export function readTransactions({ operations }: History, holding: Holding): Tra
   const lists = Array.from({ length: count }, (_, t) => {
     if (history.functions[history.f[t]!] !== 'txn') throw noTransaction(operations.get(t).f, call[t]!, holding);
     const asked = accessesIn(history.values[history.input[t]!], call[t]!, holding);
+    // A final read has the key that it reads.
+    const own = history.keys[history.key[t]!] ?? null;
+    if (own !== null && history.keys.length > 1 && asked.some(([, key]) => key !== own))
+      throw keyed(operations.get(t), own);
     if (outcome[t] !== ok) return asked;
     const answer = history.output[t] === absent ? null : history.values[history.output[t]!];
     const answered = accessesIn(answer, completion[t]!, holding);
@@ -132,4 +138,11 @@ function noTransaction(f: string, event: number, holding: Holding): UnsupportedO
     event,
     hint: `its value is a list of accesses: ["r", KEY, null] or ["${writing[holding]}", KEY, VALUE]`,
   });
+}
+
+function keyed({ id, call }: Operation, key: Key): UnsupportedOperation {
+  return new UnsupportedOperation(
+    `transactions are judged all together, but #${id} has the key ${showKey(key)}, and others do not`,
+    { event: call, hint: 'write a history for each key, or leave the keys out if all transactions share their data' },
+  );
 }
