@@ -37,8 +37,8 @@ export function finalsBegin(history: History, isChange: (f: string) => boolean):
 }
 
 /** Why final reads prove nothing without an acknowledged change; otherwise null. Of our own runs, `coverage` says so; one of many simulated episodes may be empty. */
-export function nothingWritten(history: History, acknowledged: number): string | null {
-  return acknowledged === 0 && isUnmarked(history)
+export function nothingWritten({ header, phases }: History, acknowledged: number): string | null {
+  return acknowledged === 0 && isForeign(header) && phases.length === 0
     ? 'nothing was written with success, so nothing could be lost'
     : null;
 }

@@ -14,7 +14,7 @@ import { dirtyRead, wrongAnswer } from '../findings/answers.ts';
 import { createFindings, type Finding, type Findings } from '../findings/findings.ts';
 import { acknowledged, atNode } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
-import { finalsBegin, withAdvice } from './ending.ts';
+import { finalsBegin, nothingWritten, withAdvice } from './ending.ts';
 import { requireMember, requireShape } from './shape.ts';
 
 const kinds = {
@@ -54,10 +54,8 @@ function check(history: History): CheckResult {
     findings.add('malformed-answer', wrongAnswer(read, did));
     return [];
   });
-  const starts = groupBy(
-    [...history.operations].filter(({ f }) => f === 'start'),
-    numberOf,
-  );
+  const asked = [...history.operations].filter(({ f }) => f === 'start');
+  const starts = groupBy(asked, numberOf);
   const listed = services.flatMap(({ times }) => Array.from(times.keys(), Math.abs));
   const sagas = new Set([...starts.keys(), ...listed]);
   const silent = history.header.nodes.filter(name =>
@@ -70,7 +68,7 @@ function check(history: History): CheckResult {
     stats: { sagas: sagas.size },
     summary: `${countOf(sagas.size, 'saga')}, each of them done by all services or by none`,
     missing: isComplete
-      ? null
+      ? nothingWritten(history, asked.filter(({ outcome }) => outcome === 'ok').length)
       : withAdvice(
           history,
           `${unanswered} a final read, so it is not known how the sagas ended`,

@@ -74,12 +74,16 @@ test('a set does not take removing for its way of adding', () => {
 });
 
 test.each([
-  ['set', 'add', 'read', []],
-  ['counter', 'add', 'read', 0],
-  ['at-least-once', 'enqueue', 'drain', []],
-])('%s does not pass the history of another tool in which nothing was written', (name, change, look, output) => {
-  const story = new Story('mine').run('n1', change, { input: 1, outcome: 'fail' }).run('n1', look, { output });
+  ['set', 'add', 'read', { output: [] }],
+  ['counter', 'add', 'read', { output: 0 }],
+  ['at-least-once', 'enqueue', 'drain', { output: [] }],
+  ['saga', 'start', 'read', { output: [] }],
+  ['kafka', 'send', 'poll', { input: { a: 0 }, output: {} }],
+  ['overwritten', 'put', 'get', { key: 'a' }],
+])('%s does not pass the history of another tool in which nothing was written', (name, change, look, told) => {
+  const story = new Story('mine').run('n1', change, { key: 'a', input: 1, outcome: 'fail' }).run('n1', look, told);
   expect(explanations(checkerByName(name), story.foreign())).toEqual([
     'nothing was written with success, so nothing could be lost',
   ]);
+  expect(shortVerdict(checkerByName(name), { ...story.foreign(), truncated: 'cut off' })).toBe('unknown no-data');
 });

@@ -21,6 +21,7 @@ import { countOf } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Kind } from '../../findings/findings.ts';
+import { nothingWritten } from '../ending.ts';
 import { requireMember, requireShape } from '../shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';
 import { observeLogs } from './observations.ts';
@@ -71,6 +72,9 @@ function check(history: History): CheckResult {
     summary:
       `${countOf(sends, 'acknowledged message')} in ${countOf(logs.length, 'log')}, ` +
       `none lost or moved in ${countOf(seen.polls, 'poll')}`,
-    missing: seen.polls === 0 ? 'no poll was answered, so the contents of the logs are unknown' : open,
+    missing:
+      seen.polls === 0
+        ? 'no poll was answered, so the contents of the logs are unknown'
+        : (open ?? nothingWritten(history, sends)),
   });
 }

@@ -36,6 +36,7 @@ import type { Checker, CheckResult } from '../../checker.ts';
 import { phantom } from '../../findings/answers.ts';
 import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
 import { acknowledged, atNode, showKey, showRequest } from '../../findings/words.ts';
+import { nothingWritten } from '../ending.ts';
 import { forgettingSpans, type Span } from '../forgetting.ts';
 import { requireMember, requireShape } from '../shape.ts';
 import { type Ban, bansOf, type ForgettingOf, lastOverwrite, observeRegister, putOnce, type Register } from './bans.ts';
@@ -65,11 +66,13 @@ function check(history: History): CheckResult {
   const forgotten = forgettingOf(history);
   let overwrites = 0;
   let answers = 0;
+  let changes = 0;
   for (const [key, ids] of history.operations.byKey()) {
     if (key === null) continue;
     const operations = Array.from(ids, id => history.operations.get(id));
     const register = observeRegister(key, operations, table);
     answers += operations.filter(({ f, outcome }) => f === 'get' && outcome === 'ok').length;
+    changes += operations.filter(({ f, outcome }) => f !== 'get' && outcome === 'ok').length;
     findPhantoms(register, findings);
     const bans = bansOf(register, forgotten);
     overwrites += bans.length;
@@ -78,7 +81,7 @@ function check(history: History): CheckResult {
   return findings.result({
     stats: { gets: answers, overwrites, keys: history.operations.byKey().size },
     summary: `${countOf(overwrites, 'overwritten value')}, none of which came back`,
-    missing: answers === 0 ? 'no get was answered' : null,
+    missing: answers === 0 ? 'no get was answered' : nothingWritten(history, changes),
   });
 }
 
