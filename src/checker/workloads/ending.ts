@@ -48,7 +48,7 @@ export function withAdvice(history: History, missing: string, wanted = 'a read')
   return isUnmarked(history) ? `${missing}; end the history with ${wanted} that begins after the last change` : missing;
 }
 
-/** A file that was cut off has lost its end, whoever wrote it. */
-function isUnmarked({ header, phases, truncated }: History): boolean {
+/** Whether the last read stands for the final ones. A file that was cut off has lost its end, whoever wrote it. */
+export function isUnmarked({ header, phases, truncated }: History): boolean {
   return isForeign(header) && phases.length === 0 && truncated === null;
 }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { defaultBudget } from '../../../src/checker/checker.ts';
 import { atLeastOnce } from '../../../src/checker/workloads/queue/at-least-once.ts';
 import { atMostOnce } from '../../../src/checker/workloads/queue/at-most-once.ts';
 import { Story } from '../story.ts';
@@ -87,6 +88,16 @@ describe('at-least-once', () => {
     expect(() => shortVerdict(atLeastOnce, told().run('n1', 'drain', { output: 'done' }).foreign())).toThrow(
       'drain (#2) was answered "done", which is not a list',
     );
+  });
+
+  test('the last drain of another tool is the final one, whichever nodes its history names', () => {
+    const verdicts = [[1], []].map(output => {
+      const told = story().run('n1', 'enqueue', { input: 1 }).run('n1', 'drain', { output });
+      const history = told.run('n2', 'drain', { output: [] }).foreign();
+      const header = { ...history.header, nodes: ['n1', 'n2'] };
+      return atLeastOnce.check({ ...history, header }, defaultBudget).summary;
+    });
+    expect(verdicts).toEqual(['1 acknowledged message, all of them delivered', '1 lost message']);
   });
 });
 

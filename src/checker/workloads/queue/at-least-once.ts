@@ -3,8 +3,9 @@
  * nobody had enqueued.
  *
  * A message is lost only if the queue was drained, which means that after healing the last answer of every node was that there is
- * nothing. A message that came out several times is only counted: a broker delivers it again when it does not know whether it
- * arrived. `at-most-once` judges that.
+ * nothing; in the history of another tool, the last answer of all.
+ * A message that came out several times is only counted: a broker delivers it again when it does not know whether it arrived.
+ * `at-most-once` judges that.
  *
  * How it can mislead:
  * - A `dequeue` of unknown outcome may have taken a message that nobody saw. So as many missing messages as there are such
@@ -18,7 +19,7 @@ import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { acknowledged, atNode } from '../../findings/words.ts';
-import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
+import { finalAnswers, isUnmarked, nothingWritten, withAdvice } from '../ending.ts';
 import { findPhantom, type Message, observeQueue, phantomKind, takes } from './observations.ts';
 
 const kinds = {
@@ -58,7 +59,8 @@ function check(history: History): CheckResult {
 function draining(history: History): { readonly last: readonly Operation[]; readonly missing: string | null } {
   const answers = finalAnswers(history, takes);
   const last = answers.filter(one => answers.every(({ node, call }) => node !== one.node || call <= one.call));
-  const silent = history.header.nodes.filter(name => last.every(({ node }) => node !== null && node !== name));
+  const asked = isUnmarked(history) ? [] : history.header.nodes;
+  const silent = asked.filter(name => last.every(({ node }) => node !== null && node !== name));
   const full = last.filter(({ f, output }) => f === 'dequeue' && (output ?? null) !== null);
   const end = 'so it is not known which messages were lost';
   if (last.length === 0) return { last, missing: withAdvice(history, `the queue was not drained, ${end}`, 'a drain') };
