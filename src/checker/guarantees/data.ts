@@ -29,6 +29,9 @@ export interface Data {
   found(operation: Operation): readonly ValueKey[] | null;
 }
 
+/** What a read of a set has found if its answer is no list. No value has this key, so nothing wrote it. */
+export const noList: ValueKey = 'no list';
+
 const values: Pick<Data, 'grows' | 'written' | 'found'> = {
   grows: false,
   written: valueLeft,
@@ -56,10 +59,14 @@ const kinds = new Map<Model, Omit<Data, 'model' | 'initial'>>([
       functions: ['add', 'read'],
       grows: true,
       written: ({ f, input }) => (f === 'add' ? valueKey(input) : undefined),
-      found: ({ f, output }) => (f === 'read' ? [...new Set([output].flat().map(valueKey))] : null),
+      found: ({ f, output }) => (f === 'read' ? elementsIn(output) : null),
     },
   ],
 ]);
+
+function elementsIn(answer: unknown): readonly ValueKey[] {
+  return Array.isArray(answer) ? [...new Set(answer.map(valueKey))] : [noList];
+}
 
 /** Whether session guarantees say something about the model. */
 export function hasVersions(model: Model): boolean {

@@ -10,6 +10,7 @@ import { showKey } from '../findings/words.ts';
 import type { Violation } from '../violations.ts';
 import type { Accesses } from './accesses.ts';
 import type { Link } from './constraints.ts';
+import { noList } from './data.ts';
 import { pathOf } from './known.ts';
 import type { Origins } from './origins.ts';
 import type { Rule } from './rules.ts';
@@ -104,6 +105,10 @@ function capitalised(text: string): string {
 /** A read of something that nothing wrote. `failed`: the operation that tried to. */
 export function explainPhantom({ read, value }: NonNullable<Origins['phantom']>, failed: Operation | null): Explained {
   const from = read.key === null ? '' : ` from ${keyWords(read.key)}`;
+  if (value === noList) {
+    const text = `Process ${read.process} read ${showValue(read.output ?? null)}${from} (#${read.id}), which is not a list of elements.`;
+    return { shape: 'malformed-answer', violation: 'malformed-answer', text };
+  }
   const text = `Process ${read.process} read ${value}${from} (#${read.id}), and nothing ever wrote that`;
   return failed
     ? { shape: 'dirty-read', violation: 'dirty-read', text: `${text} but #${failed.id}, which failed.` }

@@ -141,6 +141,14 @@ describe('what is known', () => {
     );
   });
 
+  test.each(['1', 'null'])('a read of a set that returns %s breaks every level, for that is no list', answer => {
+    const text = done(`p0 add x ${answer}\np0 read x -> ${answer}`);
+    expect(broken(text, 'set')).toEqual(names);
+    expect(explained(judged('causal', text, { model: 'set' }))).toBe(
+      `Process 0 read ${answer} from x (#1), which is not a list of elements.`,
+    );
+  });
+
   test('a value that was written twice proves nothing if it was read', () => {
     const twice = (...more: readonly string[]) => done(['p0 write x 1', 'p1 write x 1', ...more].join('\n'));
     expect(judged('causal', twice('p0 write x 2', 'p0 read x -> 2')).validity).toBe('valid');
