@@ -135,7 +135,9 @@ export class ForeignOperations {
     const unit = { 1e3: 'microseconds', 1e6: 'milliseconds', 1e9: 'seconds' }[this.clock?.nanos ?? 1];
     return [
       ...(keys.length > 1 && keys.includes(null) && this.header === null
-        ? ['some operations have a key and others have none; those without are judged by themselves']
+        ? [
+            'some operations have a key and others have none; a model such as register judges those without by themselves',
+          ]
         : []),
       ...(nemesisLines === 0
         ? []

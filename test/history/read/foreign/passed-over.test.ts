@@ -71,11 +71,11 @@ describe('the history of another tool', () => {
     expect(() => readText(timed('"2026-01-31T10:00Z"', '"2026-06-30T10:00Z"'), optional)).toThrow('more than 104 days');
   });
 
-  test('may have a key on some lines only; then the reader says that those without are judged by themselves', () => {
+  test('may have a key on some lines only; then the reader says what a model makes of that', () => {
     const write = '"process":0,"type":"invoke","f":"write","value":1';
     const read = '"process":1,"type":"invoke","f":"read"';
     expect(readText(json([`${write},"key":"x"`, '"process":0,"type":"ok"', read]), optional).notes).toEqual([
-      'some operations have a key and others have none; those without are judged by themselves',
+      'some operations have a key and others have none; a model such as register judges those without by themselves',
     ]);
     expect(readText(json([`${write},"key":"x"`, '"process":0,"type":"ok"']), optional).notes).toEqual([]);
     expect(readText(json([write, read]), optional).notes).toEqual([]);
