@@ -335,3 +335,15 @@ test('without phases, the polls after the last send are the final ones', () => {
     'no final poll of the log a was answered, so lost messages cannot be found; end the history with a poll that begins after the last change',
   ]);
 });
+
+test('the history of another tool does not pass with a message that no poll has returned', () => {
+  const sent = () => new Logs().send('x', 0);
+  expect(explanations(kafka, sent().poll('n1', 5, []).foreign())).toEqual([
+    'no poll returned the message at offset 0 of the log a, so it may be lost; end the history with a poll from there that begins after the last change',
+  ]);
+  const consumed = sent()
+    .poll('n1', 0, [[0, 'x']])
+    .send('y', 1)
+    .poll('n1', 1, [[1, 'y']]);
+  expect(shortVerdict(kafka, consumed.foreign())).toBe('valid');
+});

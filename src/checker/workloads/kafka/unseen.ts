@@ -38,8 +38,20 @@ export function judgeUnseen(history: History, seen: LogObservations, findings: F
     const missing = `no final poll of the log ${showKey(unread.key)} was answered, so lost messages cannot be found`;
     return withAdvice(history, missing, 'a poll');
   }
-  if (open === 0) return null;
+  if (open === 0) return isForeign(history.header) ? neverPolled(history, seen) : null;
   return `the final polls end before ${countOf(open, 'acknowledged message')}, but were not continued until nothing came, so a loss is not certain`;
+}
+
+/** The final polls of another tool may begin behind a message that nobody has seen. */
+function neverPolled(history: History, { logs }: LogObservations): string | null {
+  for (const { key, acknowledged: sends, polls } of logs.values()) {
+    const polled = new Set(polls.flatMap(({ entries }) => entries.map(({ offset }) => offset)));
+    const send = sends.find(({ offset }) => !polled.has(offset));
+    if (!send) continue;
+    const missing = `no poll returned the message at offset ${send.offset} of the log ${showKey(key)}, so it may be lost`;
+    return withAdvice(history, missing, 'a poll from there');
+  }
+  return null;
 }
 
 interface Finals {
