@@ -116,14 +116,14 @@ class Judgement {
           'nothing contradicts it, but the order in which the versions of a register followed each other is not known well enough; let more transactions read a key before they write it',
         );
     } else if (!this.search(rules, precedence)) {
-      this.hard.set(level, this.hardship(outcome === 'stopped'));
+      this.hard.set(level, this.hardship());
     }
   }
 
-  private hardship(isLate: boolean): string {
+  private hardship(): string {
     const { count } = this.transactions;
-    const spent = isLate ? 'the time was over' : 'too many orders are possible';
-    return `no order was found that explains ${countOf(count, 'transaction')}, and no contradiction either: ${spent}; raise the budget, let more transactions read a key before they write it, or use fewer clients`;
+    const why = this.limits.isOver() ? 'the time was over; raise the budget,' : 'the search does not try every order;';
+    return `no order was found that explains ${countOf(count, 'transaction')}, and no contradiction either: ${why} let more transactions read a key before they write it, or use fewer clients`;
   }
 
   /** Returns whether an order was found. */

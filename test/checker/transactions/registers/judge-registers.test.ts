@@ -2,10 +2,13 @@
  * The isolation levels of transactions on registers.
  */
 import { describe, expect, test } from 'vitest';
+import { systemClock } from '../../../../src/base/time.ts';
+import { defaultBudget } from '../../../../src/checker/checker.ts';
 import { includes, levels } from '../../../../src/checker/transactions/levels.ts';
+import { judgeRegisters } from '../../../../src/checker/transactions/registers/judge-registers.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
 import { registerCases } from '../cases/registers.ts';
-import { told } from '../small.ts';
+import { recorded, told } from '../small.ts';
 import { compareRegisters, judge, registerHistory } from './compare-registers.ts';
 
 describe('a small history of registers has the levels that it must have', () => {
@@ -33,4 +36,18 @@ test('verdicts on random histories are those of the definitions, and the transac
     const { faults } = compareRegisters(registerHistory(number), { versions: number % 4 === 0 });
     if (faults.length > 0) expect({ number, faults, history: registerHistory(number) }).toBeNull();
   }
+});
+
+test('a greater budget is advised only when the time was over', () => {
+  const transactions = recorded(told(['wx2 rz', 'wz4 rx', 'p0 rx wz5', 'p0 wx7 rz']), 'registers');
+  const within = (timeMs: number) =>
+    judgeRegisters(transactions, { budget: { ...defaultBudget, timeMs }, clock: systemClock() }).levels[
+      'snapshot-isolation'
+    ];
+  expect(within(Infinity)).toEqual({
+    validity: 'unknown',
+    detail:
+      'no order was found that explains 4 transactions, and no contradiction either: the search does not try every order; let more transactions read a key before they write it, or use fewer clients',
+  });
+  expect(within(0)).toMatchObject({ detail: expect.stringContaining('the time was over; raise the budget') });
 });
