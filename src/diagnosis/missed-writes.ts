@@ -7,7 +7,7 @@
 import { groupBy } from '../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../base/text.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
-import { atNode, showKey } from '../checker/findings/words.ts';
+import { atNode, finalReads, showKey } from '../checker/findings/words.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { sameValue, valueKey } from '../model/value.ts';
@@ -135,8 +135,7 @@ function goneInTheEnd(steps: readonly Step[], finals: readonly Step[]): Loss | n
   if (!write) return null;
   const reads = finals.map(({ operation }) => operation).toSorted((one, other) => one.id - other.id);
   const missing = enumerate(lacked.map(({ value }) => showValue(value)));
-  const see = `see the final ${reads.length === 1 ? 'read' : 'reads'} of ${enumerate(reads.map(atNode))}`;
-  return { write, reads, proof: `In the end, no replica has ${missing}: ${see}.` };
+  return { write, reads, proof: `In the end, no replica has ${missing}: see the ${finalReads(reads)}.` };
 }
 
 /** An entry that the last read of each node lacks, and in whose place the very last one has another. No lag leads to that. */

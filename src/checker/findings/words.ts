@@ -2,7 +2,7 @@
  * How every checker writes keys, requests, acknowledgements and moments in its explanations.
  */
 import type { Key, Nanos } from '../../base/names.ts';
-import { countOf, showValue } from '../../base/text.ts';
+import { countOf, enumerate, showValue } from '../../base/text.ts';
 import { formatNanos } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 
@@ -21,6 +21,12 @@ export function showRequest(operation: Operation): string {
 /** `n1 (#17)`, or `#17` when it is not bound to a node. */
 export function atNode(operation: Operation): string {
   return operation.node === null ? `#${operation.id}` : `${operation.node} (#${operation.id})`;
+}
+
+/** `final reads of n1 (#17) and n2 (#18)`, or `final read #17` when it is not bound to a node. */
+export function finalReads(reads: readonly Operation[]): string {
+  const of = reads.some(({ node }) => node !== null) ? ' of' : '';
+  return `final ${reads.length === 1 ? 'read' : 'reads'}${of} ${enumerate(reads.map(atNode))}`;
 }
 
 /** `put x 5 (#17) was acknowledged by n1 at 0.512 s`. */

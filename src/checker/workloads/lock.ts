@@ -18,7 +18,6 @@ import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { wrongAnswer } from '../findings/answers.ts';
 import { createFindings, type Findings } from '../findings/findings.ts';
 import { atNode, moment } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
@@ -110,8 +109,8 @@ function judgeHolders(holds: readonly Hold[], findings: Found): number {
     findings.add('two-holders', () => ({
       key: acquire.key,
       explanation:
-        `${atNode(acquire)} gave the lock to process ${acquire.process} by ${moment(acquire.returnTime, acquire.return)}, while process ` +
-        `${begin.process} held it: it had got it from ${atNode(begin)} by ${moment(begin.returnTime, begin.return)}, and ${ended(last)}.`,
+        `${giver(acquire)} gave the lock to process ${acquire.process} by ${moment(acquire.returnTime, acquire.return)}, while process ` +
+        `${begin.process} held it: it had got it from ${giver(begin)} by ${moment(begin.returnTime, begin.return)}, and ${ended(last)}.`,
       operations: [begin.id, acquire.id, last.id, ...(end ? [end.id] : [])],
     }));
   }
@@ -132,11 +131,15 @@ function judgeOrder(holds: readonly Hold[], findings: Found): void {
     findings.add('early-token', () => ({
       key: acquire.key,
       explanation:
-        `${atNode(acquire)} gave the lock with the token ${showValue(acquire.output)} by ${moment(acquire.returnTime, acquire.return)}. ` +
-        `But process ${first.process} had got it with the smaller token ${showValue(first.output)} from ${atNode(first)}, and ${ended(end)}.`,
+        `${giver(acquire)} gave the lock with the token ${showValue(acquire.output)} by ${moment(acquire.returnTime, acquire.return)}. ` +
+        `But process ${first.process} had got it with the smaller token ${showValue(first.output)} from ${giver(first)}, and ${ended(end)}.`,
       operations: [first.id, acquire.id, end.id],
     }));
   }
+}
+
+function giver(acquire: Operation): string {
+  return acquire.node === null ? `acquire #${acquire.id}` : atNode(acquire);
 }
 
 function ended({ id, f, call, callTime }: Operation): string {
@@ -146,14 +149,14 @@ function ended({ id, f, call, callTime }: Operation): string {
 function judgeTokens(holds: readonly Hold[], findings: Found): void {
   const acquires = holds.map(({ acquire }) => acquire);
   for (const acquire of acquires.filter(one => !isGiven(one))) {
-    const did = `gave the lock with the token ${showValue(acquire.output)}, which is not a number`;
-    findings.add('malformed-answer', wrongAnswer(acquire, did, acquire.key));
+    const explanation = `${giver(acquire)} gave the lock with the token ${showValue(acquire.output)}, which is not a number.`;
+    findings.add('malformed-answer', { key: acquire.key, explanation, operations: [acquire.id] });
   }
   const granted = acquires.filter(isGiven);
   for (const [before, acquire] of notGreater(granted)) {
     const explanation =
-      `${atNode(acquire)} gave the lock with the token ${acquire.output}, which is not greater than ${before.output}, ` +
-      `the token that ${atNode(before)} gave before.`;
+      `${giver(acquire)} gave the lock with the token ${acquire.output}, which is not greater than ${before.output}, ` +
+      `the token that ${giver(before)} gave before.`;
     findings.add('old-token', () => ({ key: acquire.key, explanation, operations: [before.id, acquire.id] }));
   }
 }

@@ -59,7 +59,7 @@ describe('final reads', () => {
     story.run('n1', 'read', { output: 9 }).run('n2', 'read', { output: 9 }).run('n3', 'read', { output: 8 });
     const totals = explanations(counter, story.history()).slice(0, 2);
     expect(totals.map(text => text.split('.')[0])).toEqual([
-      'The final read of n1 (#1) and n2 (#2) is 9',
+      'The final reads of n1 (#1) and n2 (#2) are 9',
       'The final read of n3 (#3) is 8',
     ]);
   });
@@ -183,4 +183,9 @@ test('in the history of another tool, the last read after all additions is the f
     'valid',
     'impossible-total',
   ]);
+});
+
+test('a final read without a node is named by its number alone', () => {
+  const story = added([1]).phase('final-reads').run(null, 'read', { output: 0 });
+  expect(explanations(counter, story.history())[0]).toMatch(/^The final read #1 is 0\./);
 });

@@ -190,3 +190,10 @@ test('with its tokens, a lock is refused exactly where no order of the operation
   );
   expect(kinds).toContain('early-token');
 });
+
+test('without a node, it is the acquire that gave the lock', () => {
+  const story = new Story('lock').run(null, 'acquire', { output: 2 }).run(null, 'acquire', { output: 1 });
+  expect(explanations(lock, story.history())).toEqual([
+    'acquire #1 gave the lock with the token 1, which is not greater than 2, the token that acquire #0 gave before.',
+  ]);
+});

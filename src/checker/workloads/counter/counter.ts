@@ -19,7 +19,7 @@ import { counter as model } from '../../../model/counter.ts';
 import type { Budget, Checker, CheckResult } from '../../checker.ts';
 import { wrongAnswer } from '../../findings/answers.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
-import { atNode, leftOut } from '../../findings/words.ts';
+import { atNode, finalReads, leftOut } from '../../findings/words.ts';
 import { requireExactSums } from '../../parts/as-meant.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
@@ -218,7 +218,7 @@ function impossible({ value, possible: { certain, open, base, sums }, reads }: G
   const where = value < base + sums.least ? 'below' : value > base + sums.greatest ? 'above' : 'between';
   return {
     explanation:
-      `The final read of ${enumerate(reads.map(atNode))} is ${value}. That cannot be: ` +
+      `The ${finalReads(reads)} ${reads.length === 1 ? 'is' : 'are'} ${value}. That cannot be: ` +
       `what was acknowledged (${countOf(certain.length, 'addition')}) comes to ${base}, ${rest}.${uncited([...certain, ...open])}`,
     operations: [...reads.map(({ id }) => id), ...cited([...certain, ...open])],
     variant: where,

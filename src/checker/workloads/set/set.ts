@@ -20,7 +20,7 @@ import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { phantom, wrongAnswer } from '../../findings/answers.ts';
 import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
-import { acknowledged, atNode } from '../../findings/words.ts';
+import { acknowledged, atNode, finalReads } from '../../findings/words.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
 import { forgettingSpans } from '../forgetting.ts';
 import { observeSet, requireSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
@@ -177,8 +177,7 @@ function lastingSightings(history: History, seen: SetObservations): readonly (Op
 
 export function lost({ element, missing, holders }: Loss): Finding {
   const addition = present(element.acknowledged);
-  const where = enumerate(missing.map(read => atNode(read.operation)));
-  const lacks = missing.length === 1 ? `the final read of ${where} lacks` : `the final reads of ${where} lack`;
+  const lacks = `the ${finalReads(missing.map(read => read.operation))} ${missing.length === 1 ? 'lacks' : 'lack'}`;
   const others = enumerate(holders.map(read => atNode(read.operation)));
   const end = `but ${lacks} ${showValue(element.value)}.${holders.length === 0 ? '' : ` Only ${others} ${holders.length === 1 ? 'has' : 'have'} it.`}`;
   return {
