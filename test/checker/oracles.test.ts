@@ -436,7 +436,10 @@ function casCounterRules(history: History) {
         one => one.return < read.call && Number(one.output) > Number(read.output),
       ),
     ).length;
-  const lost = countOld(lastReads(history));
+  const ends = lastReads(history);
+  const isGone = (one: Operation): boolean =>
+    ends.length === history.header.nodes.length &&
+    ends.every(read => one.return < read.call && Number(read.output) < Number(one.output));
   const old = countOld(okay(history, 'read').filter(({ call }) => call < finals));
   const isBelowRead = (one: Operation): boolean =>
     okay(history, 'read').some(read => read.return < one.call && Number(read.output) >= Number(one.output));
@@ -444,9 +447,9 @@ function casCounterRules(history: History) {
     one => Number(one.output) > possible(history, 'increment').filter(({ call }) => call < one.return).length,
   );
   return {
-    'lost-increment': tooSmall(history, 'increment', isBelowRead) + lost,
+    'lost-increment': tooSmall(history, 'increment', one => isBelowRead(one) || isGone(one)),
     'excess-number': excess.length,
-    'old-number': old,
+    'old-number': old + (okay(history, 'increment').some(isGone) ? 0 : countOld(ends)),
   };
 }
 

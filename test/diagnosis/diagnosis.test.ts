@@ -6,6 +6,7 @@ import { type Checker, defaultBudget } from '../../src/checker/checker.ts';
 import { consistent } from '../../src/checker/consistency/consistent.ts';
 import { convergence } from '../../src/checker/convergence/convergence.ts';
 import { createFindings } from '../../src/checker/findings/findings.ts';
+import { casCounter } from '../../src/checker/workloads/cas-counter.ts';
 import { set } from '../../src/checker/workloads/set/set.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import { inOneLine } from '../../src/diagnosis/words.ts';
@@ -182,5 +183,26 @@ test('each violation of one kind of finding is shown and counted, however many o
   expect(diagnose(seen, [set.check(seen, defaultBudget)]).findings.map(inOneLine)).toEqual([
     'A read returned a write that was not committed (6 cases)',
     'A read returned something that nobody had written (7 cases)',
+  ]);
+});
+
+test('increments that no replica has in the end are lost writes, the greatest first', () => {
+  const lines = [
+    'increment -> 1',
+    'n2 increment -> 1',
+    'increment -> 2',
+    'increment -> 3',
+    'phase final-reads',
+    'read -> 1',
+  ];
+  const findings = findingsIn([...lines, 'n2 read -> 1'], [casCounter]);
+  expect(findings.map(inOneLine)).toEqual(['Acknowledged writes were lost (2 cases)', 'Lost update']);
+  expect(findings[0]?.cases[0].sentences).toEqual([
+    'increment (#3) was acknowledged by n1 at 0.007 s with the number 3, but in the end the counter is at most 1: see the final reads of n1 (#4) and n2 (#5).',
+  ]);
+  // n2 is silent, and may still have them.
+  expect(findingsIn(lines, [casCounter]).map(({ title }) => title)).toEqual([
+    'Lost update',
+    'Stale reads or lost writes',
   ]);
 });

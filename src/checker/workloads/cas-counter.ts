@@ -1,6 +1,6 @@
 /**
  * A counter whose increments return the new number: each must be greater than all that were returned before, and no two may be equal.
- * Otherwise an acknowledged increment has no effect.
+ * Otherwise an acknowledged increment has no effect. One whose number no replica has reached in the end is a lost write. Each is counted once.
  *
  * The counter begins at 0 and grows by one. So no number is greater than the count of the increments that had begun and did not fail,
  * and no increment returns less than 1.
@@ -15,7 +15,7 @@ import type { Checker, CheckResult } from '../checker.ts';
 import { lastAnswers } from '../convergence/final-reads.ts';
 import { wrongAnswer } from '../findings/answers.ts';
 import { createFindings, type Finding } from '../findings/findings.ts';
-import { atNode } from '../findings/words.ts';
+import { acknowledged, atNode, finalReads } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { type Given, greatestGiven, isGiven, notGreater, numberOf } from './given-numbers.ts';
 import { requireShape } from './shape.ts';
@@ -53,23 +53,26 @@ function check(history: History): CheckResult {
     const most = countWhile(attempts.length, index => (attempts[index]?.call ?? 0) < operation.return);
     if (numberOf(operation) > most) findings.add('excess-number', () => excess(operation, most));
   }
+  const ends = lastAnswers(history, ({ f }) => f === 'read');
+  const gone = new Set(areOfAll(ends, history) ? goneInTheEnd(increments, ends) : []);
+  for (const increment of gone) findings.add('lost-increment', lost(increment, ends));
   const tooSmall = new Map(Array.from(notGreater(increments), ([before, increment]) => [increment, before]));
   // Only a read shows the number that an increment of unknown outcome has taken.
   const greatest = greatestGiven([...increments, ...reads]);
   for (const increment of increments) {
     const seen = greatest(increment.call);
     const before = tooSmall.get(increment) ?? (seen && numberOf(seen) >= numberOf(increment) ? seen : null);
-    if (before === null) continue;
-    const explain = before.f === 'increment' && before.output === increment.output ? twice : older;
+    if (before === null || gone.has(increment)) continue;
+    const explain = before.f === 'increment' && numberOf(before) === numberOf(increment) ? twice : older;
     findings.add('lost-increment', () => explain(before, increment));
   }
   const finals = phaseStart(history, 'final-reads')?.index ?? Infinity;
-  const last = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ id }) => id));
-  // Before its last answer, a node may still be catching up.
+  // Before its last answer, a node may still be catching up. Last answers that show a loss have been reported.
+  const last = new Set(gone.size === 0 ? ends.map(({ id }) => id) : []);
   for (const read of reads.filter(({ id, call }) => call < finals || last.has(id))) {
     const before = greatest(read.call);
     if (before === null || numberOf(before) <= numberOf(read)) continue;
-    findings.add(last.has(read.id) ? 'lost-increment' : 'old-number', () => older(before, read));
+    findings.add('old-number', () => older(before, read));
   }
   return findings.result({
     stats: { increments: increments.length, reads: reads.length },
@@ -100,6 +103,27 @@ function attemptsIn({ operations }: History): readonly Operation[] {
       hint: 'the checker cas-counter takes increments without an argument',
     },
   );
+}
+
+/** Whether every replica has given a number. One that has not may still have everything. */
+function areOfAll(ends: readonly Operation[], { header }: History): boolean {
+  const hasAnswered = (name: string): boolean => ends.some(({ node }) => node === null || node === name);
+  return ends.length > 0 && ends.every(givesCount) && header.nodes.every(hasAnswered);
+}
+
+/** The increments that were acknowledged before the last answers were asked for, and that none of them reaches; the greatest first. */
+function goneInTheEnd(increments: readonly Given[], ends: readonly Operation[]): readonly Given[] {
+  return increments
+    .filter(one => ends.every(read => one.return < read.call && numberOf(read) < numberOf(one)))
+    .toSorted((one, other) => Number(other.output) - Number(one.output));
+}
+
+function lost(increment: Given, ends: readonly Operation[]): Finding {
+  const most = Math.max(...ends.map(({ output }) => Number(output)));
+  const explanation =
+    `${acknowledged(increment)} with the number ${increment.output}, ` +
+    `but in the end the counter is at most ${most}: see the ${finalReads(ends)}.`;
+  return { explanation, operations: [increment.id, ...ends.map(({ id }) => id)], violation: 'lost-write' };
 }
 
 function excess(operation: Given, most: number): Finding {

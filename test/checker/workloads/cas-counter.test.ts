@@ -27,7 +27,7 @@ describe('cas-counter', () => {
     ]);
   });
 
-  test('so is a number that is smaller than one that was returned before, and a final read that is', () => {
+  test('so is a number that is smaller than one that was returned before; a final read that is smaller is an old number', () => {
     const story = increments('lost', 'lost', 'lost', 1, 5, 2).phase('final-reads').run('n1', 'read', { output: 4 });
     expect(explanations(casCounter, story.history())).toEqual([
       'n3 (#5) answered increment with 2, although an increment had returned 5 before that was asked: by n2 (#4).',
@@ -75,4 +75,16 @@ test('an increment returns a whole number from 1 on, and a read one from 0 on', 
   ]);
   const stories = [increments(-5), increments(1, 1.5), increments().run('n1', 'read', { output: -1 })];
   for (const story of stories) expect(shortVerdict(casCounter, story.history())).toBe('malformed-answer');
+});
+
+test.each([
+  [[1], [0, 0, 0], '1 lost increment'],
+  [[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], [0, 0, 0], '10 lost increments'],
+  [[1, 1, 2, 2, 3], [1, 1, 1], '4 lost increments'],
+  [[1, 2, 3], [0, 2, 1], '1 lost increment'],
+  [[1, 2], [0, 2, 1], '2 old numbers'],
+])('each increment is counted once, however many replicas lack it: %j, and in the end %j', (numbers, ends, summary) => {
+  const story = increments(...numbers).phase('final-reads');
+  for (const [index, output] of ends.entries()) story.run(`n${index + 1}`, 'read', { output });
+  expect(verdictOf(casCounter, story.history()).summary).toBe(summary);
 });
