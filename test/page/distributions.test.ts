@@ -75,7 +75,9 @@ describe('stale reads', () => {
     const none: Staleness = { ...found, stale: 0, age: null, oldest: [], histogram: [] };
     await using opened = await openReport(reportWith(none));
     const panel = opened.page.locator('#staleness');
-    expect(await panel.locator('.answer').textContent()).toBe('None of 812 reads was stale.');
+    expect(await panel.locator('.answer').textContent()).toBe(
+      'Among 812 reads, the order of the writes alone shows no stale one. That is a lower bound.',
+    );
     expect(await panel.locator('table').count()).toBe(0);
   });
 });

@@ -2,7 +2,7 @@
  * How old the answers of stale reads were, as numbers; see `staleness/staleness.ts`.
  */
 import { formatNanos } from '../../base/time.ts';
-import { showPercent } from '../../base/text.ts';
+import { countOf, showPercent } from '../../base/text.ts';
 import type { Checker } from '../checker.ts';
 import { inMs } from './answer-times.ts';
 import { stalenessOf } from './staleness/staleness.ts';
@@ -30,12 +30,14 @@ export const staleReads: Checker = {
       return { checker: 'stale-reads', validity: 'unknown', reason: 'no-data', detail, summary: detail, stats: {} };
     }
     const { reads, stale, age } = found;
-    const oldest = age === null ? '' : `, the oldest answer by ${formatNanos(age.max)}`;
     return {
       checker: 'stale-reads',
       validity: 'valid',
       isMeasure: true,
-      summary: `${showPercent(stale / reads)} of ${reads} reads were stale${oldest}`,
+      summary:
+        age === null
+          ? `among ${countOf(reads, 'read')}, the order of the writes alone shows no stale one`
+          : `${showPercent(stale / reads)} of ${reads} reads were stale, the oldest answer by ${formatNanos(age.max)}`,
       stats: { reads, stale, p50Ms: inMs(age?.p50), p99Ms: inMs(age?.p99), maxMs: inMs(age?.max) },
     };
   },

@@ -2,6 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { canonicalJson } from '../../../src/base/canonical-json.ts';
 import type { Key } from '../../../src/base/names.ts';
+import { defaultBudget } from '../../../src/checker/checker.ts';
+import { staleReads } from '../../../src/checker/measure/stale-reads.ts';
 import { fresh } from '../../../src/checker/measure/staleness/ages.ts';
 import { elementAges } from '../../../src/checker/measure/staleness/elements.ts';
 import { stalenessOf } from '../../../src/checker/measure/staleness/staleness.ts';
@@ -369,3 +371,13 @@ function histories(operation: fc.Arbitrary<Asked>): fc.Arbitrary<History> {
     return historyFromEvents(testHeader(), events);
   });
 }
+
+test('a stale read that only other reads prove is not found, and not denied', () => {
+  const story = new Story('lin-kv');
+  const slow = story.begin('n1', 'write', { input: 6 });
+  story.run('n2', 'write', { input: 7 }).end(slow);
+  for (const output of [7, 6]) story.run('n2', 'read', { output });
+  expect(staleReads.check(story.history(), defaultBudget).summary).toBe(
+    'among 2 reads, the order of the writes alone shows no stale one',
+  );
+});

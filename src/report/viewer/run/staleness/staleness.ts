@@ -3,7 +3,7 @@
  * store that does not promise linearizability.
  *
  * How it can mislead: an age is a lower bound. It counts from the first acknowledgement of a newer value, which the
- * store may have had for longer.
+ * store may have had for longer. So is the number of stale reads: of writes that overlap, neither counts as newer.
  */
 import { countOf, showCount, showPercent } from '../../../../base/text.ts';
 import type { Staleness } from '../../../../checker/measure/staleness/staleness.ts';
@@ -42,7 +42,7 @@ function sentence({ of, reads, stale, age }: Staleness): string {
       ? `None of ${all} ${lacked}.`
       : `${showCount(stale)} of ${all} ${lacked}, up to ${showDuration(age.max)} before.`;
   }
-  if (age === null) return `None of ${all} was stale.`;
+  if (age === null) return `Among ${all}, the order of the writes alone shows no stale one. That is a lower bound.`;
   return `${showCount(stale)} of ${all} ${stale === 1 ? 'was' : 'were'} stale, by up to ${showDuration(age.max)}.`;
 }
 
