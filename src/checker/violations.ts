@@ -52,7 +52,10 @@ const table = {
   ],
   duplicate: ['Duplicates', 'an id was given twice, a message was delivered twice, or a step was carried out twice'],
   phantom: ['A read returned something that nobody had written', 'no operation had asked for it'],
-  'wrong-order': ['Wrong order', 'entries of a log or a queue changed places, or have the wrong offset'],
+  'wrong-order': [
+    'Wrong order',
+    'entries of a log or a queue changed places or have the wrong offset, or the tokens of a lock did not grow',
+  ],
   'stale-read': ['Stale reads', 'a read lacked what had been written before it began, and a later read found that'],
   'wrong-refusal': ['A request was refused wrongly', 'a compare-and-set was refused, but took effect or should have'],
   'failed-assertion': [

@@ -12,7 +12,7 @@ export const isGiven = (operation: Operation): operation is Given => tokenOf(ope
 
 /**
  * Each operation whose number contradicts that of an earlier one: it is the same, or smaller although the earlier one had returned before
- * the later one was called.
+ * the later one was called. Of two with the same number, the earlier one was only called first: it may have got its number last.
  */
 export function notGreater(given: readonly Given[]): readonly (readonly [earlier: Given, later: Given])[] {
   const greatest = greatestGiven(given);

@@ -155,8 +155,10 @@ function judgeTokens(holds: readonly Hold[], findings: Found): void {
   const granted = acquires.filter(isGiven);
   for (const [before, acquire] of notGreater(granted)) {
     const explanation =
-      `${giver(acquire)} gave the lock with the token ${acquire.output}, which is not greater than ${before.output}, ` +
-      `the token that ${giver(before)} gave before.`;
+      numberOf(before) === numberOf(acquire)
+        ? `The token ${acquire.output} was given twice: by ${giver(before)} and by ${giver(acquire)}.`
+        : `${giver(acquire)} gave the lock with the token ${acquire.output}, which is not greater than ${before.output}, ` +
+          `the token that ${giver(before)} gave before.`;
     findings.add('old-token', () => ({ key: acquire.key, explanation, operations: [before.id, acquire.id] }));
   }
 }

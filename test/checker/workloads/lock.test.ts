@@ -46,7 +46,7 @@ describe('locks', () => {
 
   test('a token that is not greater is reported, also when no two clients had the lock at once', () => {
     expect(explanations(lock, told([1, 4], [1, 'release'], [2, 4], [2, 'release'], [3, 3]))).toEqual([
-      'n2 (#2) gave the lock with the token 4, which is not greater than 4, the token that n1 (#0) gave before.',
+      'The token 4 was given twice: by n1 (#0) and by n2 (#2).',
       'n3 (#4) gave the lock with the token 3, which is not greater than 4, the token that n2 (#2) gave before.',
     ]);
   });
@@ -196,4 +196,11 @@ test('without a node, it is the acquire that gave the lock', () => {
   expect(explanations(lock, story.history())).toEqual([
     'acquire #1 gave the lock with the token 1, which is not greater than 2, the token that acquire #0 gave before.',
   ]);
+});
+
+test('of two acquires at the same time with the same token, neither is said to be the first', () => {
+  const story = new Story('lock');
+  const slow = story.begin('n1', 'acquire');
+  story.run('n2', 'acquire', { output: 7 }).end(slow, { output: 7 });
+  expect(explanations(lock, story.history())).toEqual(['The token 7 was given twice: by n1 (#0) and by n2 (#1).']);
 });
