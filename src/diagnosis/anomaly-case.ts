@@ -33,7 +33,7 @@ export function anomalyCase(history: History, anomaly: Anomaly, initial: unknown
     key,
     sentences: [
       ...explanation.split('\n'),
-      ...faultSentence(causes, causes.during === 'promised' ? first : last),
+      ...faultSentence(causes, operations),
       ...(last ? rivalLeaders(history, causes, last) : []),
       ...(doubt?.sentences ?? []),
     ],
@@ -66,12 +66,17 @@ function mayBeKept(history: History, { kind }: Anomaly): Doubt | null {
   };
 }
 
-/** `ran`: the operation during which the first fault was active. */
-function faultSentence({ faults: [first, ...others], during }: Causes, ran: Operation | undefined): readonly string[] {
-  if (!first) return [];
-  if (during !== null && ran) return [`#${ran.id} ran during ${nameFault(first.fault)}.`];
+function faultSentence(
+  { faults: [likeliest, ...others], during }: Causes,
+  operations: readonly Operation[],
+): readonly string[] {
+  const [first, last] = [operations[0], operations.at(-1)];
+  if (!likeliest || !first || !last) return [];
+  const name = nameFault(likeliest.fault);
+  if (during !== null) return [`#${(during === 'promised' ? first : last).id} ran during ${name}.`];
+  const when = likeliest.begin > first.call ? `Between #${first.id} and #${last.id}` : 'Before that';
   const more = others.length === 0 ? '' : `, and ${countOf(others.length, 'other fault')}`;
-  return [`Before that came ${nameFault(first.fault)}${more}.`];
+  return [`${when} came ${name}${more}.`];
 }
 
 /**

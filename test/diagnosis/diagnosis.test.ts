@@ -206,3 +206,12 @@ test('increments that no replica has in the end are lost writes, the greatest fi
     'Stale reads or lost writes',
   ]);
 });
+
+test('a fault is placed between the operations, or before them', () => {
+  const [add, end] = ['add - 1', ['phase final-reads', 'read -> []']] as const;
+  const said = (...lines: string[]) => findingsIn(lines, [set], ['n1'])[0]?.cases[0].sentences.at(-1);
+  expect([said(add, ...kill, ...end), said(...kill, add, ...end)]).toEqual([
+    'Between #0 and #1 came fault #1 (kill n1).',
+    'Before that came fault #1 (kill n1).',
+  ]);
+});
