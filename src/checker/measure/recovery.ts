@@ -27,6 +27,8 @@ import { askedUntil } from './asked-until.ts';
 export interface Recovery {
   /** The fault that ended last before the standstill. */
   readonly fault: Pick<FaultRecord, 'id' | 'kind' | 'description'>;
+  /** When it was no longer in force. Nodes that were started again then get ready before the fault is said to have ended. */
+  readonly healed: Nanos;
   /** How long clients asked and nothing succeeded. */
   readonly time: Nanos;
 }
@@ -54,7 +56,7 @@ export function recoveries(history: History): readonly Recovery[] {
       time = Math.max(time, asked({ from, to }));
       from = to;
     }
-    return time === 0 ? [] : { fault: { id, kind, description }, time };
+    return time === 0 ? [] : { fault: { id, kind, description }, healed, time };
   });
 }
 
@@ -66,9 +68,9 @@ export function slowestRecovery(history: History): Recovery | null {
   );
 }
 
-/** `13.100 s after the end of fault #3 (partition n1 | n2 n3)` */
-export function recoveryInWords({ fault, time }: Recovery): string {
-  return `${formatNanos(time)} after the end of ${nameFault(fault)}`;
+/** `13.100 s after fault #3 (partition n1 | n2 n3) was lifted at 20.500 s` */
+export function recoveryInWords({ fault, healed, time }: Recovery): string {
+  return `${formatNanos(time)} after ${nameFault(fault)} was lifted at ${formatNanos(healed)}`;
 }
 
 interface Heal {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { recoveries } from '../../../src/checker/measure/recovery.ts';
+import { recoveries, recoveryInWords } from '../../../src/checker/measure/recovery.ts';
 import type { History } from '../../../src/history/history.ts';
 import { history } from '../../history/build.ts';
 
@@ -40,7 +40,9 @@ describe('the time without an ok after a fault', () => {
     const told = tell(fault(1, 1000, 6000), [[1500, 7000]]);
     const [window] = told.faults;
     const faults = window ? [{ ...window, fault: { ...window.fault, releasedAt: 2e9 } }] : [];
-    expect(inWords({ ...told, faults })).toEqual(['#1 5050 ms']);
+    expect(recoveries({ ...told, faults }).map(recoveryInWords)).toEqual([
+      '5.050 s after fault #1 (cut n1) was lifted at 2.000 s',
+    ]);
   });
 
   test('is not excused by a fault that had no effect', () => {

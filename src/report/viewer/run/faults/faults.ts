@@ -57,7 +57,9 @@ function summary(data: ReportData): string {
 /** The same numbers as in the summary of `availability`. */
 function standstills({ availability: { longestGap, recovery }, faults: all }: ReportData): readonly string[] {
   const longest = longestGap === null ? 0 : longestGap.to - longestGap.from;
-  const after = recovery && `${showDuration(recovery.time)}, after the end of fault ${recovery.fault.id}`;
+  const after =
+    recovery &&
+    `${showDuration(recovery.time)}, after fault ${recovery.fault.id} was lifted at ${showTime(recovery.healed, true)}`;
   if (recovery && recovery.time >= longest) return [`The longest time without an ok was ${after}.`];
   if (longestGap === null || longest === 0) return [];
   const { from, to } = longestGap;
