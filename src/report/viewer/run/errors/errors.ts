@@ -1,7 +1,5 @@
 /**
  * Why operations did not succeed: a row for each error, the most frequent first.
- *
- * How it can mislead: errors that differ only in numbers are one row, which shows the first of them.
  */
 import { showCount } from '../../../../base/text.ts';
 import type { ErrorGroup } from '../../../../diagnosis/errors.ts';
@@ -17,6 +15,8 @@ import type { Span } from '../state.ts';
 
 const rowsAtFirst = 5;
 
+const hint = 'Errors that differ only in numbers, as of nodes or ports, are one row, which shows the first of them.';
+
 export function errors(context: Context): HTMLElement | null {
   const groups = context.report.data.diagnosis.errors;
   if (groups.length === 0) return null;
@@ -25,7 +25,7 @@ export function errors(context: Context): HTMLElement | null {
   const headings = [numberHeading('operations'), 'error', 'functions', 'nodes', ...times];
   const table = dataTable('errors', headings, groups.slice(0, rowsAtFirst).map(rowOf));
   return frame(
-    { id: 'errors', title: 'Errors', state: context.state },
+    { id: 'errors', title: 'Errors', hint, state: context.state },
     element('div', { class: 'wide' }, table),
     showMoreButton(table, groups.slice(rowsAtFirst), { noun: 'error', rowOf }),
   );
