@@ -23,7 +23,7 @@ describe('at-least-once', () => {
   test('an acknowledged message that never comes out is lost; one without a confirmation may be', () => {
     const told = story().run('n1', 'enqueue', { input: 1 }).run('n1', 'enqueue', { input: 2, outcome: 'info' });
     expect(explanations(atLeastOnce, drained(told))).toEqual([
-      'enqueue 1 (#0) was acknowledged by n1 at 0.100 s, but no dequeue ever returned it, and in the end the queue was empty: n1 (#2) and n2 (#3) had nothing left.',
+      'enqueue 1 (#0) was acknowledged by n1 at 0.100 s, but no dequeue ever returned it, and in the end the queue was empty: nothing was left after the answers of n1 (#2) and n2 (#3).',
     ]);
   });
 
@@ -65,7 +65,7 @@ describe('at-least-once', () => {
   test('a message that was acknowledged twice must come out twice', () => {
     const told = story().run('n1', 'enqueue', { input: 1 }).run('n1', 'enqueue', { input: 1 });
     expect(explanations(atLeastOnce, drained(told.run('n1', 'dequeue', { output: 1 })))).toEqual([
-      'enqueue 1 was acknowledged 2 times, but it came out only once, and in the end the queue was empty: n1 (#3) and n2 (#4) had nothing left.',
+      'enqueue 1 was acknowledged 2 times, but it came out only once, and in the end the queue was empty: nothing was left after the answers of n1 (#3) and n2 (#4).',
     ]);
   });
 

@@ -93,7 +93,7 @@ function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Fi
       ? `${acknowledged(enqueue)}, but no dequeue ever returned it`
       : `enqueue ${showValue(value)} was acknowledged ${times(enqueues.length)}, but it came out only ${times(deliveries.length)}`;
   return {
-    explanation: `${loss}, and in the end the queue was empty: ${enumerate(last.map(atNode))} had nothing left.`,
+    explanation: `${loss}, and in the end the queue was empty: nothing was left after the ${last.length === 1 ? 'answer' : 'answers'} of ${enumerate(last.map(atNode))}.`,
     operations: [...new Set([...enqueues, ...deliveries, ...last].map(({ id }) => id))],
   };
 }
