@@ -90,7 +90,9 @@ test('what the only node lacks after a kill is lost, unless it is found again', 
 
 test('the age of a stale value names the write from which it counts', () => {
   const { sentences } = worst('register', ['write x 1', 'write x 2', 'write x 3', 'n2 read x -> 1', 'read x -> 3']);
-  expect(sentences.at(-1)).toBe('1 had been out of date for 0.003 s, since write 2 (#1) at 0.003 s.');
+  expect(sentences.at(-1)).toBe(
+    'When the read began, 1 had been out of date for 0.003 s, since write 2 (#1) at 0.003 s.',
+  );
 });
 
 test('lists that begin anew have lost their appends, and only elements that changed places are in the wrong order', () => {

@@ -73,7 +73,7 @@ test('a value that only the smaller side of a partition returned may be kept all
     "stale-read
     n3 returned 1 for key x at 0.009 s.
     n3 had already acknowledged write 2 on key x at 0.004 s.
-    1 had been out of date for 0.004 s: it was replaced during fault #1 (partition n1,n2|n3).
+    When the read began, 1 had been out of date for 0.004 s: it was replaced during fault #1 (partition n1,n2|n3).
     The history does not show whether what was missing is lost or was only late."
   `);
 });
@@ -197,7 +197,7 @@ test('a read is only stale when others still find the newer value', () => {
     "stale-read
     n3 returned 1 for key x at 0.005 s.
     n1 had already acknowledged write 2 on key x at 0.003 s.
-    1 had been out of date for 0.001 s."
+    When the read began, 1 had been out of date for 0.001 s."
   `);
 });
 
@@ -255,7 +255,7 @@ test('a write that overlapped a compare-and-set came after it when that still fo
     "stale-read
     n1 returned 2 for key x at 0.008 s.
     n1 had already acknowledged write 3 on key x at 0.005 s.
-    2 had been out of date for 0.002 s: it was replaced during fault #1 (partition n1,n2|n3).
+    When the read began, 2 had been out of date for 0.002 s: it was replaced during fault #1 (partition n1,n2|n3).
     cas 1 to 2 (#1) still found 1, so 2 came before 3.
     The history does not show whether what was missing is lost or was only late."
   `);

@@ -56,7 +56,8 @@ test('a stale read is shown with its operations, a drawing, the reason and the f
 
       n3 returned 1 for key x at 2.110 s.
       n1 had already acknowledged write 2 on key x at 2.040 s.
-      1 had been out of date for 0.060 s: it was replaced during fault #1 (partition n1).
+      When the read began, 1 had been out of date for 0.060 s: it was replaced during fault #1
+      (partition n1).
 
       expected: 2 (write 2 #1, acknowledged at 2.040 s)
       got:      1 (#3 on n3)

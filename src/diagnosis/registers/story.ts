@@ -174,7 +174,7 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
         `${acknowledgedBy(promise, { isBefore: true })}.`,
         ...(age > 0 && !at(operation).includes('event')
           ? [
-              `${old} had been out of date for ${formatNanos(age)}${since}${duringFault(causes, 'promised', ': it was replaced')}.`,
+              `When the ${operation.f} began, ${old} had been out of date for ${formatNanos(age)}${since}${duringFault(causes, 'promised', ': it was replaced')}.`,
             ]
           : []),
         ...(causes.during === null ? faultAfter(causes, first, 'In between') : []),
