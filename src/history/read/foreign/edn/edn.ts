@@ -2,8 +2,13 @@
  * Finds operations in EDN: maps, as in the `history.edn` of Jepsen and in the tests of Porcupine. They may be tagged,
  * may be in one list, and need not begin on new lines.
  *
- * An operation that is incomplete at the end of a block is read again with the next one.
+ * An operation that is incomplete at the end of a block is read again with the next one. One that is incomplete at the end
+ * of the file was cut, unless others follow it: then a quote or a bracket that is not closed has swallowed them.
+ *
+ * How it can mislead: such a quote or bracket in the very last operation looks like a cut. And a cut operation that
+ * quotes others may look like several, and is refused then.
  */
+import { constants } from 'node:buffer';
 import { Malformed } from '../../../malformed.ts';
 import type { Block } from '../../blocks.ts';
 import type { OperationSource } from '../foreign.ts';
@@ -28,6 +33,7 @@ export class EdnOperations implements OperationSource {
   /** The bracket that closes the list of operations; null outside of a list. */
   private close: number | null = null;
   private isCut = false;
+  private isFinal = false;
 
   get lost(): string | null {
     if (this.isCut) return 'the last operation was cut in the middle and left out';
@@ -35,6 +41,7 @@ export class EdnOperations implements OperationSource {
   }
 
   feed({ bytes, final }: Block): void {
+    this.isFinal = final;
     this.waiting.push(bytes);
     this.waitingBytes += bytes.length;
     const { scanner } = this;
@@ -63,6 +70,10 @@ export class EdnOperations implements OperationSource {
       // A token at the end of the bytes may be incomplete, so an error in it means nothing.
       const isCut = error instanceof EndOfBytes || (error instanceof Malformed && scanner.endsInToken());
       if (!isCut) throw error;
+      if (this.isFinal && hasSeveralOperations(this.bytes.subarray(at))) {
+        const hint = 'is a quote or a bracket in it not closed?';
+        throw new Malformed('this operation never ends, but others follow it', { offset: at, hint });
+      }
       scanner.at = at;
       scanner.newlines = newlines;
       this.begin = begin;
@@ -154,4 +165,10 @@ export class EdnOperations implements OperationSource {
     }
     return begin;
   }
+}
+
+/** Whether, between two mentions of a process, a map or a tag begins a line or follows another map. */
+function hasSeveralOperations(bytes: Buffer): boolean {
+  const text = bytes.toString('latin1', 0, constants.MAX_STRING_LENGTH);
+  return /(?:\n[ \t]*|\}[ ,]*)[{#]/.test(text.slice(text.indexOf(':process'), text.lastIndexOf(':process')));
 }

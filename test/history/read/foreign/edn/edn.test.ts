@@ -140,6 +140,32 @@ describe('a damaged file in EDN', () => {
     }
   });
 
+  test.each([
+    String.raw`{:value [{:a 1} {:b "é\"\u00e9"}
+      {:c #{1}}], :process 2, :type :invoke, :f :write, :text "one
+      {two}
+      "}`,
+    '{:process 2, :type :invoke, :f :write, :cause {:op {:process 1, :type :ok}}}',
+  ])('may be cut within a text of several lines, and within an operation that quotes another one (%#)', last => {
+    for (let length = 1; length < Buffer.byteLength(last); length++) {
+      const cut = Buffer.concat([Buffer.from(inLines), Buffer.from(last).subarray(0, length)]);
+      const history = readText(cut, optional);
+      expect(linesOf(history)).toEqual(ours);
+      expect(history.truncated).toBe('the last operation was cut in the middle and left out');
+    }
+  });
+
+  test.each([':text "x}', ':value [1 2', ':value #{'])('with %s before other operations is refused', open => {
+    const read = (process: number, more = '}'): string => `{:process ${process}, :type :invoke, :f :read ${more}`;
+    const message = 'this operation never ends, but others follow it (is a quote or a bracket in it not closed?)';
+    const many = Array.from({ length: 10_000 }, (_, at) => read(at + 2));
+    for (const rest of [[read(2)], [`#jepsen.history.Op${read(2)}`], [read(2, ':node "n1"}')], many]) {
+      const operations = [read(0), read(1, open), ...rest];
+      expect(refusal(`${operations.join('\n')}\n`, optional)).toBe(`history:2:1: ${message}`);
+    }
+    expect(refusal([read(0), read(1, open), read(2), read(3)].join(', '), optional)).toBe(`history:1:41: ${message}`);
+  });
+
   test('whose compressed form is cut is refused', () => {
     const noise = Array.from({ length: 400 }, (_, at) => `{:process ${at}, :type :invoke, :f :read, :value nil}\n`);
     const packed = gzipSync(noise.join(''));
