@@ -21,6 +21,22 @@ export function memberOffset(text: string, name: string, exact?: readonly string
   return scanner.members.get(name) ?? null;
 }
 
+/** What completes a number, an escape or a word that was cut. */
+const tokenEndings = ['0000', 'n', 'rue', 'ue', 'e', 'alse', 'lse', 'se', 'ull', 'll', 'l'];
+
+/** Whether some JSON begins with this text, or is this text: nothing is wrong before its end. */
+export function beginsJson(text: string): boolean {
+  return tokenEndings.some(ending => {
+    try {
+      checkJson(text + ending, []);
+      return true;
+    } catch (error) {
+      if (!(error instanceof Malformed)) throw error;
+      return (error.details.offset as number) >= text.length;
+    }
+  });
+}
+
 /** Whether a number has digits that are gone once it is a double. Programs print a double with up to 17 digits, which loses none. */
 export function losesDigits(token: string): boolean {
   const significant = (text: string) => /^-?0*(\d*[1-9])?/.exec(text.replace('.', ''))?.[1] ?? '';

@@ -478,6 +478,32 @@ describe('a history of another tool', () => {
     expect(readText(text.slice(0, -2), optional).truncated).toBe('the last line was cut in the middle and left out');
   });
 
+  test('may be cut within any token, and zeros may follow as after a power loss', () => {
+    const last = Buffer.from(
+      String.raw`{"value": [true, false, null, -1.5e-3, 2E+1, "é😀\n\u00e9\\", {}], "time": 1.2345678901234567890e18 }`,
+    );
+    for (let length = 0; length < last.length; length++) {
+      for (const zeros of length === 0 ? [9] : [0, 9]) {
+        const cut = Buffer.concat([Buffer.from(foreign([write])), last.subarray(0, length), Buffer.alloc(zeros)]);
+        const { eventCount, truncated } = readText(cut, optional);
+        expect([eventCount, truncated]).toEqual([1, 'the last line was cut in the middle and left out']);
+      }
+    }
+  });
+
+  test.each([
+    '{"process":3,"type":"ok","value":NaN}',
+    '{"process":3,"type":"ok","value":4,}',
+    '{"process":3,"type":"ok"}{"process":3,"type":"invoke","f":"read"}',
+    '{"process":3,"type":"ok"}t',
+    '{"process":3,"type":"ok","value":"\xe9"}',
+    '{"process":3,\0\0"value":4}',
+  ])('that ends with %j is refused, with a newline or without', last => {
+    const refused = (end: string) => refusal(Buffer.from(foreign([write]) + last + end, 'latin1'), optional);
+    expect(refused('')).toMatch(/^history:2:\d+: (not JSON|the text is not UTF-8)/);
+    expect(refused('')).toBe(refused('\n'));
+  });
+
   test('may begin with a byte order mark, and our own format is still recognised', () => {
     expect(readText(`\uFEFF${foreign([write])}`, optional).operations.length).toBe(1);
     expect(readText(`\uFEFF{${write}}`, optional).operations.length).toBe(1);

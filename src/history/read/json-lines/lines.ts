@@ -6,9 +6,9 @@
  */
 
 import { constants, isUtf8 } from 'node:buffer';
-import { isJsonObject, type JsonObject } from '../../../base/json-object.ts';
+import { isJsonObject, type JsonObject, parseJsonObject } from '../../../base/json-object.ts';
 import { parseJson } from '../../json/parse.ts';
-import { memberOffset } from '../../json/scan.ts';
+import { beginsJson, memberOffset } from '../../json/scan.ts';
 import { Malformed } from '../../malformed.ts';
 import type { Block } from '../blocks.ts';
 
@@ -72,7 +72,7 @@ export class Lines {
       const hint = 'only the end of the file may have blank lines';
       throw this.isFinal ? new Malformed('the file is empty') : new Malformed('a line is blank', { hint });
     }
-    if (this.isUnterminated && !this.isWholeObject(text)) return null;
+    if (this.isUnterminated && isCut(text)) return null;
     this.refuseOtherEncodings();
     const value = parseJson(text, exact);
     if (!isJsonObject(value)) throw new Malformed('the line is not a JSON object');
@@ -80,7 +80,7 @@ export class Lines {
   }
 
   refuseOtherEncodings(): void {
-    if (this.isLineUtf8()) return;
+    if (this.isUtf8 || isUtf8(this.bytes.subarray(this.begin, this.end))) return;
     throw new Malformed('the text is not UTF-8', { offset: this.text.indexOf('\uFFFD') });
   }
 
@@ -90,19 +90,11 @@ export class Lines {
     const found = offset ?? (at === undefined ? null : memberOffset(this.text, at, exact));
     return { line: this.number, column: (found ?? 0) + 1 };
   }
+}
 
-  private isLineUtf8(): boolean {
-    return this.isUtf8 || isUtf8(this.bytes.subarray(this.begin, this.end));
-  }
-
-  /** An object that lacks its last brace is not JSON, so an object that can be parsed is complete. */
-  private isWholeObject(text: string): boolean {
-    if (!this.isLineUtf8()) return false;
-    try {
-      JSON.parse(text);
-      return true;
-    } catch {
-      return false;
-    }
-  }
+/** Whether the text is the beginning of an object and no more. After a power loss, zeros may stand for the rest. */
+function isCut(text: string): boolean {
+  let end = text.length;
+  while (text[end - 1] === '\0') end--;
+  return parseJsonObject(text) === null && beginsJson(text.slice(0, end));
 }
