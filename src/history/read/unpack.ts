@@ -5,15 +5,24 @@
  * engine, so that no part of the result is too long to be shown in an error.
  */
 import { constants as bufferLimits } from 'node:buffer';
-import { gunzipSync } from 'node:zlib';
+import { type Gunzip, gunzipSync } from 'node:zlib';
 import { OrdealError } from '../../base/errors.ts';
+
+/** What `gunzipSync` returns with `info`, which its type does not say. */
+interface Unpacked {
+  readonly buffer: Buffer;
+  readonly engine: Gunzip;
+}
 
 const throughPipe = 'gunzip --stdout FILE | ordeal check -';
 
 /** Errors: `MALFORMED_HISTORY` when it is damaged, `HISTORY_TOO_LARGE`. */
 export function unpack(path: string, packed: Buffer, maxOutputLength = bufferLimits.MAX_STRING_LENGTH): Buffer {
   try {
-    return gunzipSync(packed, { maxOutputLength });
+    const { buffer, engine } = gunzipSync(packed, { maxOutputLength, info: true }) as unknown as Unpacked;
+    // Node takes a zero after a part for padding, and reads no further.
+    if (packed.subarray(engine.bytesWritten).some(byte => byte !== 0)) throw new Error('it has zeros in the middle');
+    return buffer;
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     const details = { place: { file: path }, cause };

@@ -12,6 +12,17 @@ test('a compressed file that unpacks to more than there is room for is refused',
   );
 });
 
+test('a compressed file may have several parts and end with zeros, but what follows zeros is not dropped', () => {
+  const [one, two, zeros] = [gzipSync('one'), gzipSync('two'), Buffer.alloc(512)];
+  expect(unpack('history.gz', Buffer.concat([one, two, zeros])).toString()).toBe('onetwo');
+  expect(() => unpack('history.gz', Buffer.concat([one, zeros, two]))).toThrow(
+    expect.objectContaining({
+      code: 'MALFORMED_HISTORY',
+      message: 'the compressed file is damaged: it has zeros in the middle',
+    }),
+  );
+});
+
 test('a line that is longer than any text is refused as malformed', () => {
   const lines = new Lines();
   lines.feed({ bytes: Buffer.alloc(constants.MAX_STRING_LENGTH + 1), final: true });
