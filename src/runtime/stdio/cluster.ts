@@ -195,9 +195,12 @@ export class StdioCluster implements Cluster {
         await options.afterInit?.(node, rpc);
       },
       onMessage: (message, line) => {
-        if (this.knows(message.dest)) this.route(name, { message, line });
-        else
-          this.oddities.note(`of ${name} went to ${JSON.stringify(message.dest)}, which does not exist`, message.body);
+        const { dest, body } = message;
+        if (!this.knows(dest)) {
+          this.oddities.note(`of ${name} went to ${JSON.stringify(dest)}, which does not exist`, body);
+        } else if (this.serving.has(dest) && isDeeper(body, mostLevels)) {
+          this.oddities.note(`of ${name} to ${dest} had more than ${mostLevels} levels and got no answer`, body);
+        } else this.route(name, { message, line });
       },
       onGone: (node, reason) => this.endpoints.abandon(node, reason),
       onTrouble,
@@ -254,4 +257,12 @@ export class StdioCluster implements Cluster {
     if (msg_id === undefined || !this.knows(message.src)) return;
     this.route(to, { message: { src: to, dest: message.src, body: { ...reply, in_reply_to: msg_id } }, line: null });
   }
+}
+
+/** A service compares what it is sent and writes it as JSON. A few thousand levels of lists would overflow the stack. */
+const mostLevels = 1_000;
+
+function isDeeper(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return levels === 0 || Object.values(value).some(member => isDeeper(member, levels - 1));
 }

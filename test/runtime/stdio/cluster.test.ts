@@ -387,6 +387,29 @@ describe('a node', () => {
     ]);
   });
 
+  test.each(['key', 'type', 'msg_id'])('may send a service a %s of any depth; that is remarked on', async field => {
+    await using cluster = await startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'on-request') });
+    const body = `{"type":"read","msg_id":1,"key":1,"${field}":${'['.repeat(20_000)}${']'.repeat(20_000)}}`;
+    const text = `{"src":"n1","dest":"lin-kv","body":${body}}\n`;
+    cluster
+      .endpoint()
+      .rpc('n1', { type: 'print', text })
+      .catch(() => undefined);
+    await expect
+      .poll(() => cluster.remarks(), patience)
+      .toEqual([expect.stringMatching(/^1 message of n1 to lin-kv had more than 1000 levels and got no answer/)]);
+  });
+
+  test('may send a service a key of nearly 1000 levels', async () => {
+    await using cluster = await startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'on-request') });
+    const client = cluster.endpoint();
+    const key = `${'{"b":0,"a":'.repeat(999)}1${'}'.repeat(999)}`;
+    const text = `{"src":"n1","dest":"lin-kv","body":{"type":"write","key":${key},"value":7}}\n`;
+    client.rpc('n1', { type: 'print', text }).catch(() => undefined);
+    const read = () => client.rpc('lin-kv', { type: 'read', key: JSON.parse(key) });
+    await expect.poll(read, patience).toMatchObject({ value: 7 });
+  });
+
   test('continues after a line that was not a message; blank lines are allowed', async () => {
     await using cluster = await startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'on-request') });
     const client = cluster.endpoint();
