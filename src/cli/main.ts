@@ -135,6 +135,8 @@ async function main([name, ...flags]: readonly string[]): Promise<void> {
 
 for (const stream of [process.stdout, process.stderr]) makeSafe(stream);
 outliveOutput();
+// Also for a rejection that nothing handles. Node would exit with 1, which means "fail". The reapers remove the nodes.
+process.on('uncaughtException', error => process.exit(printError(error)));
 try {
   await main(process.argv.slice(2));
 } catch (error) {

@@ -92,6 +92,27 @@ describe('a run that is ended early', () => {
     expect(exitCode).toBe(130);
   });
 
+  test.each(['throw new Error("stray")', 'Promise.reject(new Error("stray"))'])(
+    'an error that nothing catches is a bug and no verdict, and no process is left: %s',
+    async stray => {
+      using workplace = new Workplace();
+      const configuration = join(workplace.out, 'run.mjs');
+      const settings = { nodes: 1, nemesis: 'none', workload: 'echo', 'time-limit': '60s' };
+      writeFileSync(
+        configuration,
+        `process.on('SIGUSR2', () => { ${stray} }); export default ${JSON.stringify(settings)};`,
+      );
+      const running = workplace.start('run', configuration);
+      // The harness, its reaper and the node.
+      await expect.poll(() => workplace.processes().length, { timeout: 30_000 }).toBe(3);
+      running.kill('SIGUSR2');
+      const { exitCode, stderr } = await running;
+      expect(exitCode).toBe(70);
+      expect(stderr).toMatch(/This is a bug in ordeal.*\nError: stray\n/);
+      await untilGone(workplace);
+    },
+  );
+
   test('a secret that a module puts into the command of the nodes is in no file', async () => {
     using workplace = new Workplace();
     const configuration = join(workplace.out, 'run.mjs');
