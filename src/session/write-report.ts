@@ -2,6 +2,7 @@
  * Writes the verdict of a run, its report and its summary into the run directory. When they cannot be written, because the
  * disk is full, the verdict stands.
  */
+import { existsSync } from 'node:fs';
 import { reasonOf } from '../base/host-error.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import { shownPath } from '../base/shown-path.ts';
@@ -20,7 +21,7 @@ export function writeReport(directory: RunDirectory, judged: JudgedRun, isBrief 
     writeReportFiles(directory, runReport(readRun(directory), hide(shownPath(directory.plan))));
     return null;
   } catch (error) {
-    return reasonOf(error);
+    return `${reasonOf(error)}${existsSync(directory.verdict) ? '' : '; verdict.json is missing too'}`;
   }
 }
 

@@ -13,6 +13,7 @@ import { readNodeLogs } from '../../src/report/run-report/node-logs.ts';
 import { readRun, runReport } from '../../src/report/run-report/run-report.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
 import { type FinishedRun, runAndJudge } from '../../src/session/session.ts';
+import { writeReport } from '../../src/session/write-report.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-one-run-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -69,6 +70,12 @@ describe('a run of nodes on this machine leaves', () => {
       history: { operations: operations.length, durationMs: tested / 1e6, startedAt: header.startedAt },
     });
   });
+});
+
+test('a verdict that cannot be written is named as missing', () => {
+  expect(writeReport(runDirectory(join(out, 'gone')), finished)).toBe(
+    'its folder does not exist; verdict.json is missing too',
+  );
 });
 
 test('a run that cannot start leaves a verdict that says why', async () => {
