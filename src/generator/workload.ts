@@ -35,7 +35,8 @@ export interface Workload extends Importable {
   /** What the reads return. It is written into the history, where checkers read it. */
   readonly answers: AnswerKind;
   /**
-   * The built-in workload that has the same operations. A system that can run that one can run this one too.
+   * The built-in workload that has the same operations. A system that can run that one can run this one too, and
+   * must then keep what that one takes for granted: the accounts of `bank` begin empty.
    * @default none: only a system that names this workload can run it
    */
   readonly operationsOf?: string;

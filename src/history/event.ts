@@ -178,6 +178,8 @@ export interface HistoryHeader {
   /** The system under test and its options, for people. */
   readonly system: string;
   readonly workload: string;
+  /** The built-in workload that the system was opened for, if it did not know this one. @default `workload` */
+  readonly operationsOf?: string;
   /** Name of the model for linearizability; null when the workload has none. */
   readonly model: string | null;
   /** Missing in histories of other tools. */

@@ -104,6 +104,7 @@ async function record(options: RunOptions): Promise<{ facts: RunFacts; recorded:
   const { plan, workload, directory, clock } = options;
   const random = Random.fromSeed(plan.seed);
   const hits = new Hits();
+  const operationsOf = options.system.workloads.includes(workload.name) ? undefined : workload.operationsOf;
   await using recorder = Recorder.create({
     path: directory.history,
     clock,
@@ -116,6 +117,7 @@ async function record(options: RunOptions): Promise<{ facts: RunFacts; recorded:
       ordeal: 1,
       system: describeSystem(plan),
       workload: plan.workload,
+      ...(operationsOf === undefined ? {} : { operationsOf }),
       model: workload.model?.name ?? null,
       answers: workload.answers,
       ...(plan.consistency === undefined ? {} : { consistency: plan.consistency }),

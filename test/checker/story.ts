@@ -104,8 +104,8 @@ export class Story {
     return this.push({ type: 'replica', node, state });
   }
 
-  history(): History {
-    return historyFromEvents(this.header, this.events);
+  history(header: Partial<HistoryHeader> = {}): History {
+    return historyFromEvents({ ...this.header, ...header }, this.events);
   }
 
   /** The same events as another tool records them: without a header. */

@@ -9,7 +9,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { hotKey } from '../../examples/hot-key.ts';
 import { highestNumber, memoryStore, neverShrinks, restart } from '../../examples/max-register/max-register.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
+import { bank } from '../../src/generator/workloads/bank.ts';
 import { runAndJudge } from '../../src/session/session.ts';
+import { externalSystem } from '../../src/system/external/external.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-own-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -20,6 +22,31 @@ describe("objects of the user's own", () => {
     const { judgement, verdict } = await runAndJudge(planned, { out });
     expect(judgement.header).toMatchObject({ system: 'toy', workload: 'hot-key', model: 'cas-register' });
     expect(verdict.verdict).toBe('pass');
+  });
+
+  test.each([
+    ['loses transfers fails', { knows: 'bank', initial: 0, loses: true }, 'invalid'],
+    ['knows the workload itself may begin with money', { knows: 'my-bank', initial: 100, loses: false }, 'valid'],
+  ])('under another name than bank, a store that %s', async (_, { knows, initial, loses }, validity) => {
+    const balances = new Map<number, number>();
+    const balanceOf = (account: number): number => balances.get(account) ?? (account < 8 ? initial : 0);
+    const system = externalSystem({
+      name: 'accounts',
+      workloads: [knows],
+      open: () => () => ({
+        async invoke({ f, value }) {
+          if (f === 'read') return { type: 'ok', value: (value as number[]).map(balanceOf) };
+          const [from, to, amount] = value as [number, number, number];
+          if (!loses || to !== 0) balances.set(from, balanceOf(from) - amount).set(to, balanceOf(to) + amount);
+          return { type: 'ok' };
+        },
+        async [Symbol.asyncDispose]() {},
+      }),
+    });
+    const workload = { ...bank, name: 'my-bank', operationsOf: 'bank' };
+    const planned = await planRun({ system, workload, nemesis: [], timeLimit: '1s', seed: '1' });
+    const { judgement } = await runAndJudge(planned, { out });
+    expect(judgement.results.find(({ checker }) => checker === 'bank')?.validity).toBe(validity);
   });
 
   test('all of them together run to a verdict, and again from the plan', async () => {

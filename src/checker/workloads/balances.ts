@@ -56,6 +56,12 @@ export function cancelOut(bookings: Bookings): boolean {
   return [...bookings.values()].every(own => netOf(own.filter(({ transfer }) => transfer.outcome === 'ok')) === 0);
 }
 
+/** Whether the read names its accounts, and money moves from or to another one. */
+export function omitsAccount({ input }: Operation, bookings: Bookings): boolean {
+  const named = Array.isArray(input) && new Set(input.map(valueKey));
+  return named && [...bookings.keys()].some(account => !named.has(account));
+}
+
 /** What the final reads agree on. */
 export interface End {
   readonly finals: readonly Operation[];

@@ -1,8 +1,9 @@
 /**
  * The balances of all accounts have the same total, whoever reads them and whenever: a transfer changes two of them and not their sum.
- * In the workload `bank` that is 0, elsewhere that of the reads before the first transfer, or else that of most reads.
+ * A system that runs the operations of `bank` begins empty, so that is 0 if the reads name every account. Otherwise it is that of the reads
+ * before the first transfer, or else that of most reads.
  *
- * A store that forgets whole transfers keeps the total. Any read may be a stale snapshot, so only the final reads of the workload `bank`
+ * A store that forgets whole transfers keeps the total. Any read may be a stale snapshot, so only the final reads of a bank that began empty
  * prove a loss (`balances.ts`). Elsewhere a last read that shows no trace of the transfers only keeps the history from passing.
  *
  * How it can mislead: without final reads, a store that forgets some transfers passes. The summary says so.
@@ -21,7 +22,7 @@ import { lastAnswers } from '../convergence/final-reads.ts';
 import { createFindings, type Finding } from '../findings/findings.ts';
 import { atNode } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
-import { bookingsOf, cancelOut, type End, impossibleBalance } from './balances.ts';
+import { bookingsOf, cancelOut, type End, impossibleBalance, omitsAccount } from './balances.ts';
 import { requireShape } from './shape.ts';
 
 const kinds = {
@@ -47,7 +48,7 @@ interface Statement {
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'bank', functions: ['transfer', 'read'], looks: ['read'] });
   const findings = createFindings('bank', kinds);
-  const beginsEmpty = history.header.workload === 'bank';
+  const beginsEmpty = (history.header.operationsOf ?? history.header.workload) === 'bank';
   const statements: Statement[] = [];
   const transfers: Operation[] = [];
   for (const operation of history.operations) {
@@ -63,14 +64,15 @@ function check(history: History): CheckResult {
     else if (statement !== null) statements.push(statement);
   }
   const [first = null, last = null] = [statements[0], statements.at(-1)];
-  const right = beginsEmpty ? null : firstRight(statements, history);
+  const bookings = bookingsOf(transfers);
+  const isClosed = beginsEmpty && !statements.some(({ read }) => bookings && omitsAccount(read, bookings));
+  const right = isClosed ? null : firstRight(statements, history);
   const isWrong = ({ total }: Statement): boolean => total !== (right?.total ?? 0);
   const finalIds = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ id }) => id));
   const finals = statements.filter(({ read }) => finalIds.has(read.id));
   const mended = last !== null && ![...finals, last].some(isWrong) ? last : null;
   for (const statement of statements.filter(isWrong))
     findings.add('wrong-total', wrongTotal(statement, { right, mended }));
-  const bookings = bookingsOf(transfers);
   const end = bookings && beginsEmpty && mended && endOf(history, finals);
   const impossible = end && impossibleBalance(bookings, end);
   if (impossible) findings.add('impossible-balance', impossible);
@@ -82,7 +84,7 @@ function check(history: History): CheckResult {
     ? 'the last read shows the same balances as at first, so the transfers may be lost; end the history with a read that is up to date'
     : null;
   const single =
-    reads === 1 && !beginsEmpty ? 'the accounts were read only once, so there is no total to compare with' : null;
+    reads === 1 && !isClosed && !end ? 'the accounts were read only once, so there is no total to compare with' : null;
   const limit = end ? '' : '; only totals were checked, so lost transfers may have gone unnoticed';
   return findings.result({
     stats: { reads, transfers: changed },

@@ -23,7 +23,18 @@ import {
 import { JsonBytes } from './json-bytes.ts';
 import { Members, maximumProcess } from './members.ts';
 
-const headerMembers = ['ordeal', 'system', 'workload', 'model', 'answers', 'consistency', 'seed', 'nodes', 'startedAt'];
+const headerMembers = [
+  'ordeal',
+  'system',
+  'workload',
+  'operationsOf',
+  'model',
+  'answers',
+  'consistency',
+  'seed',
+  'nodes',
+  'startedAt',
+];
 const faultMembers = [
   'id',
   'kind',
@@ -121,6 +132,7 @@ function decodeHeader(members: Members): HistoryHeader {
     ordeal: 1,
     system: members.string('system'),
     workload: members.string('workload'),
+    ...(members.raw['operationsOf'] === undefined ? {} : { operationsOf: members.string('operationsOf') }),
     model: members.raw['model'] === null ? null : members.string('model'),
     ...(members.raw['answers'] === undefined ? {} : { answers: members.oneOf('answers', answerKinds) }),
     ...(members.raw['consistency'] === undefined ? {} : { consistency: members.string('consistency') }),

@@ -128,6 +128,15 @@ test.each([
   expect(titles(bankOf(steps).foreign())).toBe(title);
 });
 
+test.each([
+  ['ok [0,1,5]; ok [0,1,2]; final; n1 [-5,5]; n2 [-5,5]', 'Wrong count'],
+  ['ok [0,1,5]; final; n1 [0,5]; n2 [0,5]', 'Money appeared or vanished'],
+  ['ok [9,0,100]; ok [0,1,5]; final; n1 [95,5]; n2 [95,5]', 'valid'],
+  ['ok [9,0,100]; ok [0,1,5]; final; n1 [100,0]; n2 [100,0]', 'Wrong count'],
+])('a workload with the operations of bank begins empty too, and may pay in from outside: %s', (steps, title) => {
+  expect(titles(bankOf(steps).history({ workload: 'small-bank', operationsOf: 'bank' }))).toBe(title);
+});
+
 test('a pass says so unless the balances were compared with the transfers', () => {
   const isOfTotals = (seen: ReturnType<Story['history']>) => verdictOf(bank, seen).summary.endsWith(onlyTotals);
   expect([

@@ -36,7 +36,9 @@ describe('acknowledged elements', () => {
         .phase('heal')
         .phase('final-reads')
         .run('n1', 'read', { output: elements.slice(0, ok) });
-      expect((verdictOf(set, story.history()) as { detail?: string }).detail?.split(';')[0]).toBe(detail);
+      for (const header of [{}, { workload: 'short-list', operationsOf: 'append' }]) {
+        expect((verdictOf(set, story.history(header)) as { detail?: string }).detail?.split(';')[0]).toBe(detail);
+      }
     },
   );
 

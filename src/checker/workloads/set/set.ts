@@ -68,7 +68,8 @@ function check(history: History): CheckResult {
  * Faults make additions fail as well, so beyond the first two elements only refusals count.
  */
 function stuck({ header, operations }: History): string | null {
-  const additions = header.workload === 'append' ? [...operations].filter(({ f }) => f === 'add') : [];
+  if ((header.operationsOf ?? header.workload) !== 'append') return null;
+  const additions = [...operations].filter(({ f }) => f === 'add');
   const added = additions.filter(({ outcome }) => outcome === 'ok');
   const end = added.reduce((last, addition) => Math.max(last, addition.return), -1);
   const later = additions.filter(({ call }) => call > end);
