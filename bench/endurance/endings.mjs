@@ -15,7 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { readHistory } from '../../build/history/read/read.js';
 import { label } from '../../build/runtime/docker/labels.js';
 import { ownerOf } from '../../build/runtime/processes/owner.js';
-import { addToTally } from './tally.mjs';
+import { addToTally, countIn } from './tally.mjs';
 
 const [rounds = '20', system = 'toy'] = process.argv.slice(2);
 const inDocker = system !== 'toy';
@@ -58,7 +58,7 @@ const ways = {
 };
 
 const go = { count: 0, problems: 0 };
-for (let round = 1; round <= Number(rounds); round++) {
+for (let round = 1; round <= countIn(rounds); round++) {
   for (const [name, way] of Object.entries(ways)) {
     const afterMs = Math.round(Math.random() * longestMs);
     const problems = await tryOnce(way, afterMs);

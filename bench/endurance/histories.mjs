@@ -2,30 +2,27 @@
  * Compares each algorithm with its definition, which tries every order, on random small histories. Witnesses are replayed, and culprits must
  * be impossible alone.
  *
- *     node bench/endurance/histories.mjs [total=2000000] [algorithms...]
+ *     node bench/endurance/histories.mjs [count=250000] [algorithms...]
  *
- * It goes on from where the tally ends, until each algorithm has judged `total` histories, and can be stopped at any time. A history to which
+ * Each algorithm judges `count` more histories, from where the tally ends. The test can be stopped at any time. A history to which
  * a monitor does not apply is not counted. A disagreement is printed with its history, and ends the test.
  */
 import { linearizableAlgorithms } from './linearizable/algorithms.mjs';
-import { addToTally, progressOf } from './tally.mjs';
+import { addToTally, countIn, nextCase } from './tally.mjs';
 import { weakerAlgorithms } from './weaker-models.mjs';
 
 /** Each takes the number of a history, and returns `{ isValid, fault, history }`, or null if it does not apply. */
 const algorithms = { ...linearizableAlgorithms, ...weakerAlgorithms };
 const historiesInOneGo = 250_000;
 
-const [total = '2000000', ...names] = process.argv.slice(2);
+const [asked = '250000', ...names] = process.argv.slice(2);
+const count = countIn(asked);
 const unknown = names.find(name => !(name in algorithms));
 if (unknown) throw new Error(`there is no algorithm "${unknown}", only ${Object.keys(algorithms).join(', ')}`);
 
 for (const subject of names.length > 0 ? names : Object.keys(algorithms)) {
-  for (
-    let done = progressOf('histories', subject);
-    done.count < Number(total);
-    done = progressOf('histories', subject)
-  ) {
-    const go = compare(subject, { from: done.next, wanted: Math.min(historiesInOneGo, Number(total) - done.count) });
+  for (let left = count; left > 0; left -= historiesInOneGo) {
+    const go = compare(subject, { from: nextCase('histories', subject), wanted: Math.min(historiesInOneGo, left) });
     addToTally({ test: 'histories', subject, ...go });
     if (go.problems > 0) process.exit(1);
   }

@@ -1,10 +1,10 @@
 /**
  * Feeds damaged files to everything that reads what a user gives: a history is judged and explained, a configuration becomes a plan.
  *
- *     node bench/endurance/inputs.mjs [total=1000000] [kinds...]
+ *     node bench/endurance/inputs.mjs [count=1000000] [kinds...]
  *
  * An input may be accepted, or refused with a message. Any other exception, a checker that crashes, and ten seconds without an end are
- * problems; their inputs are kept. It goes on from where the tally ends, until each kind has had its share of `total`.
+ * problems; their inputs are kept. Each kind gets its share of `count` more inputs, from where the tally ends.
  */
 import { copyFileSync, cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,8 +25,10 @@ import { textReport } from '../../build/report/terminal/terminal.js';
 import { randomFrom } from '../checker/random.mjs';
 import { mutated, pick } from './inputs/mutate.mjs';
 import { filesIn, foreignHistory, runHistories } from './inputs/samples.mjs';
-import { addToTally, progressOf } from './tally.mjs';
+import { addToTally, countIn, nextCase } from './tally.mjs';
 
+const [asked = '1000000', ...names] = process.argv.slice(2);
+const count = countIn(asked);
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
 cpSync(new URL('../../examples/compose-store', import.meta.url), folder, { recursive: true });
 const file = join(folder, 'input.yaml');
@@ -61,11 +63,9 @@ const kinds = {
 
 const inputsInOneGo = 50_000;
 const [context, script] = [createContext({}), new Script('task()')];
-const [total = '1000000', ...names] = process.argv.slice(2);
 for (const subject of names.length > 0 ? names : Object.keys(kinds)) {
-  const wanted = Math.round(Number(total) * kinds[subject].share);
-  for (let done = progressOf('inputs', subject); done.count < wanted; done = progressOf('inputs', subject)) {
-    const go = feed(subject, { from: done.next, wanted: Math.min(inputsInOneGo, wanted - done.count) });
+  for (let left = Math.ceil(count * kinds[subject].share); left > 0; left -= inputsInOneGo) {
+    const go = feed(subject, { from: nextCase('inputs', subject), wanted: Math.min(inputsInOneGo, left) });
     addToTally({ test: 'inputs', subject, ...go });
     if (go.problems > 0) break;
   }

@@ -17,7 +17,7 @@ export function addToTally({ test, subject, count, problems, ...details }) {
   const date = new Date().toISOString().slice(0, 10);
   appendFileSync(file, `${JSON.stringify({ test, subject, count, problems, date, commit, ...details })}\n`);
   console.log(`${test}, ${subject}: ${count} tried, ${problems} problems`);
-  if (problems > 0) process.exitCode = 1;
+  if (problems > 0 || count === 0) process.exitCode = 1;
 }
 
 export function readTally() {
@@ -28,8 +28,15 @@ export function readTally() {
     .map(line => JSON.parse(line));
 }
 
-/** How many cases earlier goes have tried, and the number of the next one, so that no case counts twice. */
-export function progressOf(test, subject) {
+/** How many cases the command line asks for. A test that tried none would look like one that found nothing. */
+export function countIn(argument) {
+  const count = Number(argument);
+  if (Number.isInteger(count) && count > 0) return count;
+  throw new Error(`the first argument must say how many to try, and "${argument}" does not`);
+}
+
+/** The number of the first case that no earlier go has tried, so that no case counts twice. */
+export function nextCase(test, subject) {
   const earlier = readTally().filter(go => go.test === test && go.subject === subject);
-  return { count: earlier.reduce((sum, go) => sum + go.count, 0), next: Math.max(0, ...earlier.map(go => go.next)) };
+  return Math.max(0, ...earlier.map(go => go.next));
 }
