@@ -22,8 +22,7 @@ const hours = 3_600_000;
 describe('a model without its hints leads to the same verdicts', () => {
   test.each(historyKinds.map(kind => [kind.model, kind] as const))('%s', { timeout: hours }, (name, kind) => {
     const model = modelByName(name);
-    const { hints, ...bare } = model;
-    expect(hints).toBeDefined();
+    const { hints: _, ...bare } = model;
     const seen = new Set<string>();
     const property = fc.property(samples(kind, 7), ({ operations }) => {
       const verdicts = verdictsOf(bare, operations);

@@ -84,7 +84,8 @@ function agree(model: Model, { operations, genuine }: Sample, tally: Tally): voi
   const result = linearizable(model).check({ operations } as unknown as History, defaultBudget);
   expect(result.validity).toBe(expected ? 'valid' : 'invalid');
   if (result.validity === 'invalid') {
-    expect(result.stats).toMatchObject({ minimal: 'yes', confirmed: 'every order of the core was tried' });
+    const minimal = model.hints ? 'yes' : 'no, the model has no hints that tell what can be left out';
+    expect(result.stats).toMatchObject({ minimal, confirmed: 'every order of the core was tried' });
     expect(result.anomalies[0].operations.length).toBeGreaterThan(0);
   }
   for (const part of partsOf(model, operations)) {

@@ -32,7 +32,8 @@ interface Tally {
 }
 
 describe('the evidence is true, and its orders are the longest that there are', () => {
-  test.each(kinds)('%s', { timeout: 3 * hours }, (name, kind) => {
+  // Without hints, evidence begins in states that it tells only in words; `reached-states.test.ts` tests those.
+  test.each(kinds.filter(([name]) => modelByName(name).hints))('%s', { timeout: 3 * hours }, (name, kind) => {
     const model = modelByName(name);
     const tally: Tally = { invalid: 0, steps: 0, open: 0 };
     const property = fc.property(samples(kind, mostOperations), ({ operations }) => {
