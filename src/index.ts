@@ -132,10 +132,10 @@ export type { Workload, WorkloadOptions } from './generator/workload.ts';
  *     const neverFails: Checker = {
  *       name: 'never-fails',
  *       summary: 'no operation is refused',
- *       judgesEnd: false,
  *       check({ operations }) {
  *         const refused = [...operations].filter(({ outcome }) => outcome === 'fail').map(({ id }) => id);
  *         const result = { checker: 'never-fails', stats: {}, summary: `${refused.length} operations were refused` };
+ *         if (operations.length === 0) return { ...result, validity: 'unknown', reason: 'no-data', detail: 'nothing was asked' };
  *         if (refused.length === 0) return { ...result, validity: 'valid' };
  *         const about = { kind: 'refused', key: null, signature: 'refused', explanation: result.summary };
  *         return { ...result, validity: 'invalid', anomalies: [{ ...about, operations: refused }] };
@@ -157,13 +157,15 @@ export type { FaultWindow, History, Operations } from './history/history.ts';
  *
  *     export const staging = externalSystem({
  *       name: 'staging',
- *       workloads: ['lin-kv'],
+ *       workloads: ['rw-kv'],
  *       open: () => () => ({
  *         async invoke({ f, key, value }, { signal }) {
  *           const options = f === 'read' ? { signal } : { signal, method: 'PUT', body: JSON.stringify(value) };
  *           const response = await fetch(`http://staging.example/${key}`, options);
- *           if (response.status === 503) throw new DefiniteError('not accepted');
- *           return { type: 'ok', value: await response.json() };
+ *           if (response.status === 429) throw new DefiniteError('not accepted');
+ *           if (response.status === 404 && f === 'read') return { type: 'ok', value: null };
+ *           if (!response.ok) throw new Error(`status ${response.status}`);
+ *           return f === 'read' ? { type: 'ok', value: await response.json() } : { type: 'ok' };
  *         },
  *         async [Symbol.asyncDispose]() {},
  *       }),
@@ -187,13 +189,24 @@ export type { OpenOptions, OpenSystem, System } from './system/system.ts';
  *       summary: 'the store compacts its log',
  *       holds: 'process',
  *       forgets: 'nothing',
- *       prepare: ({ targets }) => ({
- *         targets,
- *         description: targets.join(' '),
- *         begin: async () => void (await fetch(`http://${targets[0]}.example/compact`, { method: 'POST' })),
- *         effect: async () => ({ tookEffect: true, evidence: 'the store answered' }),
- *         end: async () => undefined,
- *       }),
+ *       prepare({ targets }) {
+ *         const url = `http://${targets[0]}.example/compactions`;
+ *         const count = async () => Number(await (await fetch(url)).text());
+ *         let before = Number.NaN;
+ *         return {
+ *           targets,
+ *           description: targets.join(' '),
+ *           async begin() {
+ *             before = await count();
+ *             await fetch(url, { method: 'POST' });
+ *           },
+ *           async effect() {
+ *             const more = (await count()) - before;
+ *             return { tookEffect: more > 0, evidence: `the store counts ${more} more compactions` };
+ *           },
+ *           async end() {},
+ *         };
+ *       },
  *     };
  */
 

@@ -3,11 +3,16 @@
  */
 import { deepStrictEqual } from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { planRun, runAndJudge, type System } from '../src/index.ts';
 
 const repository = resolve(import.meta.dirname, '..');
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-api-'));
@@ -45,4 +50,27 @@ test.each(examples)('$title', async ({ code }) => {
   writeFileSync(file, `const { expected } = globalThis;\n${checked}`);
   Object.assign(globalThis, { expected: deepStrictEqual });
   await import(pathToFileURL(file).href);
+});
+
+test('the client accuses no store that is right, but now and then answers with an error', async () => {
+  const values = new Map<string | undefined, string>();
+  let requests = 0;
+  async function answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
+    const body = await text(request);
+    if (++requests % 10 === 0) return response.writeHead(500).end('{"error":"busy"}');
+    if (request.method === 'PUT') values.set(request.url, body);
+    return response
+      .writeHead(values.has(request.url) ? 200 : 404)
+      .end(request.method === 'GET' ? values.get(request.url) : '');
+  }
+  const server = createServer((request, response) => void answer(request, response)).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const { code = '' } = examples.find(({ title }) => title.startsWith('Write a client')) ?? {};
+  const file = join(folder, 'client.ts');
+  writeFileSync(file, code.replace('staging.example', `127.0.0.1:${(server.address() as AddressInfo).port}`));
+  const { staging }: { staging: System } = await import(pathToFileURL(file).href);
+  const planned = await planRun({ system: staging, nemesis: [], timeLimit: '1s' });
+  const { judgement } = await runAndJudge(planned, { out: folder });
+  expect(judgement.results.find(({ checker }) => checker === 'linearizable')?.validity).toBe('valid');
 });

@@ -51,9 +51,9 @@ export const neverShrinks: Checker = {
   module,
   name: 'never-shrinks',
   summary: 'no client reads less than it has read before',
-  judgesEnd: false,
   check(history) {
     const last = new Map<number, { id: number; value: number }>();
+    let compared = 0;
     for (const { id, f, process, outcome, output } of history.operations) {
       if (f !== 'read' || outcome !== 'ok') continue;
       const [before, value] = [last.get(process), output as number];
@@ -62,13 +62,18 @@ export const neverShrinks: Checker = {
         const anomaly = { kind: 'shrunk', key: null, signature: 'shrunk', explanation, operations: [before.id, id] };
         return { checker: this.name, summary: explanation, stats: {}, validity: 'invalid', anomalies: [anomaly] };
       }
+      if (before) compared++;
       last.set(process, { id, value });
     }
-    return { checker: this.name, summary: this.summary, stats: {}, validity: 'valid' };
+    if (compared > 0) return { checker: this.name, summary: this.summary, stats: {}, validity: 'valid' };
+    const detail = 'no client has read twice';
+    return { checker: this.name, summary: detail, stats: {}, validity: 'unknown', reason: 'no-data', detail };
   },
 };
 
-let highest = 0;
+/** All that the store holds, and when it was started. */
+const started = () => ({ highest: 0, startedAt: performance.now() });
+let store = started();
 
 /** The store. A client of a real one would send a request and wait for the answer. */
 export const memoryStore = externalSystem({
@@ -76,11 +81,11 @@ export const memoryStore = externalSystem({
   name: 'memory-store',
   workloads: ['highest-number'],
   open() {
-    highest = 0;
+    store = started();
     return () => ({
       async invoke({ f, value }) {
-        if (f === 'read') return { type: 'ok', value: highest };
-        highest = Math.max(highest, value as number);
+        if (f === 'read') return { type: 'ok', value: store.highest };
+        store.highest = Math.max(store.highest, value as number);
         return { type: 'ok' };
       },
       async [Symbol.asyncDispose]() {},
@@ -88,20 +93,26 @@ export const memoryStore = externalSystem({
   },
 });
 
-/** The fault. It must prove that it took effect: a run in which no fault did so tests nothing. */
+/** The fault. It must prove that it took effect, by asking the store: a run in which no fault did so tests nothing. */
 export const restart: FaultKind = {
   module,
   name: 'restart',
   summary: 'the store restarts',
   holds: 'process',
   forgets: 'memory',
-  prepare: ({ targets }) => ({
-    description: targets.join(' '),
-    targets,
-    async begin() {
-      highest = 0;
-    },
-    effect: async () => ({ tookEffect: true, evidence: 'the store was started again' }),
-    async end() {},
-  }),
+  prepare({ targets }) {
+    const before = store.startedAt;
+    return {
+      description: targets.join(' '),
+      targets,
+      async begin() {
+        store = started();
+      },
+      async effect() {
+        const uptimeMs = Math.round(performance.now() - store.startedAt);
+        return { tookEffect: store.startedAt > before, evidence: `the store has been running for ${uptimeMs} ms` };
+      },
+      async end() {},
+    };
+  },
 };

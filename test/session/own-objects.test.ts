@@ -8,10 +8,12 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { hotKey } from '../../examples/hot-key.ts';
 import { highestNumber, memoryStore, neverShrinks, restart } from '../../examples/max-register/max-register.ts';
+import { defaultBudget } from '../../src/checker/checker.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { bank } from '../../src/generator/workloads/bank.ts';
 import { runAndJudge } from '../../src/session/session.ts';
 import { externalSystem } from '../../src/system/external/external.ts';
+import { Story } from '../checker/story.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-own-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -47,6 +49,11 @@ describe("objects of the user's own", () => {
     const planned = await planRun({ system, workload, nemesis: [], timeLimit: '1s', seed: '1' });
     const { judgement } = await runAndJudge(planned, { out });
     expect(judgement.results.find(({ checker }) => checker === 'bank')?.validity).toBe(validity);
+  });
+
+  test('the checker of the example does not pass a history in which it has nothing to compare', () => {
+    const story = new Story('highest-number').run('n1', 'read', { output: 1 });
+    expect(neverShrinks.check(story.history(), defaultBudget).validity).toBe('unknown');
   });
 
   test('all of them together run to a verdict, and again from the plan', async () => {
