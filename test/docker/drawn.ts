@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { execaSync } from 'execa';
 import type { DockerDescription } from '../../src/system/docker/description.ts';
 import { usualPod } from '../../src/system/docker/usual-pod.ts';
+import { folderOf } from '../system/folder-of.ts';
 
 export interface Candidate {
   /** `etcd`, or `t3-etcd-disk.yaml` */
@@ -49,9 +50,9 @@ function git(...words: readonly string[]): string {
   );
 }
 
-/** The folder of a store and those of the protocols that it imports. Several stores may share a folder: `redis-sentinel`. */
+/** The folder of a store and those of the protocols that it imports. */
 export function sourceOf(store: string): readonly string[] {
-  const path = `src/system/${store.replace(/-.*/, '')}/`;
+  const path = folderOf(store);
   const folder = fileURLToPath(new URL(`../../${path}`, import.meta.url));
   const files = readdirSync(folder).filter(name => name.endsWith('.ts'));
   const texts = files.map(name => readFileSync(join(folder, name), 'utf8'));

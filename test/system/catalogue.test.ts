@@ -8,18 +8,19 @@ import { makePlan } from '../../src/config/plan/plan.ts';
 import { nemesisByName } from '../../src/config/nemesis/nemesis.ts';
 import { workloadByName } from '../../src/generator/workloads/catalogue.ts';
 import { descriptionOf, listSystems } from '../../src/system/catalogue.ts';
+import { folderOf } from './folder-of.ts';
 
 const folder = fileURLToPath(new URL('../../src/system', import.meta.url));
 const names = listSystems().map(({ name }) => name);
 const stores = names.flatMap(name => descriptionOf({ name, bugs: [] }) ?? []);
 
-test('every store with an image is in the catalogue, and has a README', () => {
-  const folders = readdirSync(folder).filter(name => existsSync(join(folder, name, 'image')));
+test('every folder with an image or a README is in the catalogue, and every store has a README', () => {
+  const has = (name: string, part: string): boolean => existsSync(join(folder, name, part));
+  const folders = readdirSync(folder).filter(name => has(name, 'image') || has(name, 'README.md'));
   expect(folders.length).toBeGreaterThan(2);
-  for (const name of folders) {
-    expect(names).toContain(name);
-    expect(existsSync(join(folder, name, 'README.md')), `src/system/${name}/README.md`).toBe(true);
-  }
+  expect(folders.filter(name => !names.includes(name))).toEqual([]);
+  const readMes = stores.map(({ name }) => `${folderOf(name)}README.md`);
+  expect(readMes.filter(path => !existsSync(join(folder, '../..', path)))).toEqual([]);
 });
 
 test('only GlusterFS asks for more rights, and the list tells those of all its containers', () => {
@@ -35,7 +36,7 @@ test('the table in docs/stores.md is that of the catalogue (-u writes it)', asyn
   const begin = text.indexOf(head) + head.length;
   const rows = listSystems().flatMap(({ name, summary, expected }) => {
     if (!expected) return [];
-    const readMe = `../src/system/${name.replace(/-.*/, '')}/README.md`;
+    const readMe = `../${folderOf(name)}README.md`;
     return `| [\`${name}\`](${readMe}) | ${summary} | ${expected.keeps} | ${expected.breaks.replace(/.*(?= \()/, '`npx $&`')} |\n`;
   });
   await expect(
