@@ -35,7 +35,6 @@ function judgedBy(say: () => Partial<CheckResult>, task = taskFor()) {
   const checkerByName = (name: string): Checker => ({
     name,
     summary: name,
-    judgesEnd: false,
     check: () => ({ checker: name, validity: 'valid', summary: '', stats: {}, ...say() }) as CheckResult,
   });
   return judgeAtOnce(task, checkerByName)?.results.map(({ checker, validity }) => `${checker} ${validity}`) ?? null;

@@ -30,7 +30,7 @@ const faults = {
 
 export function faultyChecker(name) {
   const check = () => ({ checker: name, validity: 'valid', summary: 'fine', stats: {}, ...faults[name]() });
-  return { name, summary: name, judgesEnd: false, module: import.meta.url, check };
+  return { name, summary: name, module: import.meta.url, check };
 }
 
 // A worker finds a checker among the exports of its module.

@@ -3,18 +3,7 @@ import { convergence } from '../../../src/checker/convergence/convergence.ts';
 import { type Answer, type Copies, createStandings, haveAgreed } from '../../../src/checker/convergence/standings.ts';
 import { Story } from '../story.ts';
 import { explanations, shortVerdict, verdictOf } from '../verdicts.ts';
-
-const nodes = ['n1', 'n2', 'n3'];
-
-/** The phases up to the final reads: healed at 0.1 s. */
-function healed(workload = 'lww-map', names = nodes): Story {
-  return new Story(workload, names).phase('main').phase('heal').phase('settle').phase('final-reads');
-}
-
-function round(story: Story, ...values: readonly unknown[]): Story {
-  for (const [index, output] of values.entries()) story.run(nodes[index] ?? null, 'get', { key: 'x', output });
-  return story;
-}
+import { healed, nodes, round } from './healed.ts';
 
 describe('replicas that agree', () => {
   test('at the first look are valid', () => {

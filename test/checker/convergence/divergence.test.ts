@@ -5,21 +5,9 @@ import { convergence } from '../../../src/checker/convergence/convergence.ts';
 import { type Divergence, divergenceOf } from '../../../src/checker/convergence/divergence/divergence.ts';
 import { thinned } from '../../../src/checker/convergence/divergence/thinned.ts';
 import { type History, phaseStart } from '../../../src/history/history.ts';
+import { healed, nodes, round } from './healed.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { Story } from '../story.ts';
-
-const nodes = ['n1', 'n2', 'n3'];
-
-/** Healed at 0.1 s; final reads from 0.3 s. */
-function healed(workload = 'lww-map'): Story {
-  return new Story(workload, nodes).phase('main').phase('heal').phase('settle').phase('final-reads');
-}
-
-/** Every event takes 0.1 s. */
-function round(story: Story, ...values: readonly unknown[]): Story {
-  for (const [index, output] of values.entries()) story.run(nodes[index] ?? null, 'get', { key: 'x', output });
-  return story;
-}
 
 function picture(divergence: Divergence | null): readonly string[] {
   return (divergence?.points ?? []).map(({ time, distances }) => `${time / 1e9} ${distances.map(String).join(' ')}`);

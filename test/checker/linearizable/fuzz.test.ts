@@ -19,10 +19,10 @@ import { judgedOperations } from '../../../src/checker/parts/parts.ts';
 import type { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { modelByName } from '../../../src/model/catalogue.ts';
-import { isRead, keyOf, type Model } from '../../../src/model/model.ts';
+import { isRead, type Model } from '../../../src/model/model.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { historyKinds, type Sample, samples } from './histories.ts';
-import { explainable } from './oracle.ts';
+import { explainable, partsOf } from './oracle.ts';
 
 const numRuns = fuzzRuns(2_000);
 const mostOperations = 8;
@@ -165,10 +165,4 @@ function noticedUntil(model: Model, operations: readonly Operation[], { id }: Op
 function opened(model: Model, operation: Operation): readonly Operation[] {
   if (isRead(model, operation) || operation.outcome === 'fail') return [];
   return [{ ...operation, outcome: 'info', output: undefined, return: Infinity }];
-}
-
-function partsOf(model: Model, operations: readonly Operation[]): readonly (readonly Operation[])[] {
-  return [...new Set(operations.map(operation => keyOf(model, operation)))].map(key =>
-    operations.filter(operation => keyOf(model, operation) === key),
-  );
 }

@@ -7,16 +7,17 @@ import { isRead, keyOf, type Model } from '../../../src/model/model.ts';
 
 /** Whether some order explains what was seen. Each key by itself. */
 export function explainable(model: Model, operations: readonly Operation[], starts?: readonly unknown[]): boolean {
-  const keys = new Map<unknown, Operation[]>();
-  for (const operation of operations) {
-    const part = keyOf(model, operation);
-    keys.set(part, [...(keys.get(part) ?? []), operation]);
-  }
-  return [...keys.values()].every(part => {
+  return partsOf(model, operations).every(part => {
     const seen = part.filter(one => one.outcome === 'ok' || (one.outcome === 'fail' && model.observes?.(one)));
     const unknown = part.filter(one => one.outcome === 'info' && !isRead(model, one));
     return (starts ?? [model.initial]).some(start => extend(model, start, seen, unknown));
   });
+}
+
+/** The operations of each key. */
+export function partsOf(model: Model, operations: readonly Operation[]): readonly (readonly Operation[])[] {
+  const keys = new Set(operations.map(one => keyOf(model, one)));
+  return [...keys].map(key => operations.filter(one => keyOf(model, one) === key));
 }
 
 function extend(model: Model, state: unknown, seen: readonly Operation[], unknown: readonly Operation[]): boolean {

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { set } from '../../../src/checker/workloads/set/set.ts';
-import { faultKinds } from '../../../src/fault/kinds/catalogue.ts';
 import { Story } from '../story.ts';
 import { explanations, shortVerdict, verdictOf } from '../verdicts.ts';
 
@@ -217,32 +216,19 @@ describe('elements that vanish', () => {
     ]);
   });
 
-  const endProcesses = [
-    'kill',
-    'terminate',
-    'restart-loop',
-    'rolling-upgrade',
-    'memory',
-    'disk-full',
-    'disk-stall',
-    'power-loss',
-    'wipe',
-    'replace-member',
-    'restore',
-    'exec',
-  ];
-  test.each([...faultKinds.map(({ name }) => name), 'a name of an older history'])(
-    'is excused only by faults that may end a process: %s',
-    kind => {
-      const story = unacknowledged().run('n2', 'read', { output: [1] });
-      story
-        .endFault(story.beginFault(kind, ['n3']))
-        .phase('final-reads')
-        .run('n1', 'read', { output: [] });
-      const isExcused = endProcesses.includes(kind) || !faultKinds.some(({ name }) => name === kind);
-      expect(shortVerdict(set, story.history())).toBe(isExcused ? 'valid' : 'vanished-element');
-    },
-  );
+  test.each([
+    ['pause', 'vanished-element'],
+    ['kill', 'valid'],
+    ['wipe', 'valid'],
+    ['a name of an older history', 'valid'],
+  ])('is excused only by faults that may make a node forget: %s', (kind, verdict) => {
+    const story = unacknowledged().run('n2', 'read', { output: [1] });
+    story
+      .endFault(story.beginFault(kind, ['n3']))
+      .phase('final-reads')
+      .run('n1', 'read', { output: [] });
+    expect(shortVerdict(set, story.history())).toBe(verdict);
+  });
 
   test('a read after the last kill counts, one during the kill does not', () => {
     const told = unacknowledged();

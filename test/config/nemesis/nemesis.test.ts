@@ -2,28 +2,16 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { formatPlace, OrdealError } from '../../../src/base/errors.ts';
 import { Random } from '../../../src/base/random.ts';
 import { listNemeses, nemesisByName } from '../../../src/config/nemesis/nemesis.ts';
 import { parseNemesis } from '../../../src/config/nemesis/parse.ts';
 import { checkSchedule, faultKinds } from '../../../src/fault/kinds/catalogue.ts';
 import { scheduleOf } from '../../../src/fault/schedule.ts';
+import { complaint } from '../complaint.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-nemesis-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-
-/** What a person is shown. */
-function complaint(task: () => unknown): string {
-  try {
-    task();
-    return 'accepted';
-  } catch (error) {
-    if (!(error instanceof OrdealError)) throw error;
-    const place = error.place === null ? '' : ` at ${formatPlace(error.place)}`;
-    return `${error.code}: ${error.message}${place}${error.hint === null ? '' : `; ${error.hint}`}`;
-  }
-}
 
 function parse(text: string): string {
   return complaint(() => parseNemesis({ text, file: 'mine.yaml', name: 'mine' }));

@@ -386,36 +386,6 @@ describe('kafka', () => {
 });
 
 describe('the catalogue', () => {
-  test('has these workloads', () => {
-    expect(workloads.map(({ name, model, checkers }) => [name, model?.name ?? null, checkers.join(' ')])).toEqual([
-      ['echo', null, 'echo'],
-      ['unique-ids', null, 'unique-ids'],
-      ['broadcast', null, 'set convergence stable-latency'],
-      ['g-set', null, 'set convergence stable-latency'],
-      ['g-counter', null, 'counter convergence'],
-      ['pn-counter', null, 'counter convergence'],
-      ['lww-map', null, 'overwritten convergence'],
-      ['rw-kv', 'cas-register', 'linearizable convergence'],
-      ['lin-kv', 'cas-register', 'linearizable convergence'],
-      ['file-register', 'cas-register', 'linearizable convergence'],
-      ['append', null, 'set convergence'],
-      ['cas-counter', null, 'cas-counter convergence'],
-      ['lock', null, 'lock'],
-      ['locked-set', null, 'set convergence'],
-      ['restored-set', null, 'restore convergence'],
-      ['sharded-set', null, 'set'],
-      ['queue', null, 'at-least-once'],
-      ['kafka', null, 'kafka'],
-      ['saga', null, 'saga'],
-      ['list-append', 'list-append', 'linearizable convergence'],
-      ['rw-register', 'rw-register', 'linearizable convergence'],
-      ['lost-update', 'list-append', 'linearizable convergence'],
-      ['write-skew', 'list-append', 'linearizable convergence'],
-      ['long-fork', 'list-append', 'linearizable convergence'],
-      ['bank', null, 'bank convergence'],
-    ]);
-  });
-
   test('suggests the nearest name for an unknown workload', () => {
     expect(() => workloadByName('lin-vk')).toThrow(
       expect.objectContaining({

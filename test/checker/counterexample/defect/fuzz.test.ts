@@ -9,11 +9,11 @@ import { firstDefect } from '../../../../src/checker/counterexample/defect/defec
 import { knownOf } from '../../../../src/checker/linearizable/known-models.ts';
 import type { Operation } from '../../../../src/history/operation.ts';
 import { modelByName } from '../../../../src/model/catalogue.ts';
-import { keyOf, type Model } from '../../../../src/model/model.ts';
+import { type Model } from '../../../../src/model/model.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
 import { historyKinds, samples, withoutEcho } from '../../linearizable/histories.ts';
 import { judged, type Written, written } from '../../linearizable/operations.ts';
-import { explainable } from '../../linearizable/oracle.ts';
+import { explainable, partsOf } from '../../linearizable/oracle.ts';
 
 const numRuns = fuzzRuns(2_000);
 const hours = 3_600_000;
@@ -149,10 +149,4 @@ function historyOf(steps: readonly Step[]): fc.Arbitrary<readonly Operation[]> {
     });
     return written(made);
   });
-}
-
-function partsOf(model: Model, operations: readonly Operation[]): readonly (readonly Operation[])[] {
-  return [...new Set(operations.map(one => keyOf(model, one)))].map(key =>
-    operations.filter(one => keyOf(model, one) === key),
-  );
 }

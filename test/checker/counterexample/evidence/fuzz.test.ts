@@ -15,7 +15,7 @@ import { modelByName } from '../../../../src/model/catalogue.ts';
 import { isRead, keyOf, type Model } from '../../../../src/model/model.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
 import { historyKinds, samples } from '../../linearizable/histories.ts';
-import { explainable } from '../../linearizable/oracle.ts';
+import { explainable, partsOf } from '../../linearizable/oracle.ts';
 import { longestOrders, operationsOf, wrongOrder } from './oracle.ts';
 
 const numRuns = fuzzRuns(1_000);
@@ -78,12 +78,6 @@ describe('the same holds for operations that were not minimised', () => {
     expect(tally.open).toBeGreaterThan(numRuns / 300);
   });
 });
-
-function partsOf(model: Model, operations: readonly Operation[]): readonly (readonly Operation[])[] {
-  return [...new Set(operations.map(one => keyOf(model, one)))].map(key =>
-    operations.filter(one => keyOf(model, one) === key),
-  );
-}
 
 function isJudged(model: Model, operation: Operation): boolean {
   if (operation.outcome === 'info') return !isRead(model, operation);

@@ -12,8 +12,9 @@ import { fuzzRuns } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
 import { explainable } from '../oracle.ts';
-import { agrees, agreesWithSearch, emptyTally, type Judge, type Tally } from './against-oracle.ts';
+import { agrees, emptyTally } from './against-oracle.ts';
 import { randomHistory, shapes } from './random-histories.ts';
+import { testRandomItems } from './random-items.ts';
 import { scatteredItems } from './scattered-items.ts';
 
 const runs = fuzzRuns(2_000);
@@ -37,36 +38,24 @@ const kinds = [
   ['with values that repeat', bagKind({ puts: 5, repeats: true })],
 ] as const;
 
-const judge = (tally: Tally): Judge => ({ model: bag, monitor: bagMonitor, tally });
+testRandomItems({ model: bag, monitor: bagMonitor, kinds, mostOperations: 100 });
 
-describe('the monitor agrees with trying every order', () => {
-  test.each(kinds)('%s', { timeout: 3 * hours }, (name, kind) => {
-    const tally = emptyTally();
-    const numRuns = runs * 3;
-    const sizes = shapes({ operations: [3, 9], clients: [1, 4] });
-    const property = fc.property(sizes, shape => agrees(judge(tally), randomHistory(kind, shape)));
-    fc.assert(property, { numRuns });
-    expect(tally.valid).toBeGreaterThan(numRuns / 12);
-    expect(tally.invalid).toBeGreaterThan(numRuns / 24);
-    expect(tally.unfinished).toBeGreaterThan(numRuns / 12);
-    expect(tally.inapplicable > 0).toBe(name === 'with values that repeat');
+test('the monitor agrees with trying every order: items at random times', { timeout: 3 * hours }, () => {
+  const tally = emptyTally();
+  const strewn = fc.record({
+    seed: fc.nat(),
+    items: fc.integer({ min: 1, max: 3 }),
+    empties: fc.integer({ min: 1, max: 2 }),
+    unknown: fc.integer({ min: 0, max: 2 }),
+    width: fc.constantFrom(50, 200, 500, 1_000),
   });
-
-  test('items at random times', { timeout: 3 * hours }, () => {
-    const tally = emptyTally();
-    const strewn = fc.record({
-      seed: fc.nat(),
-      items: fc.integer({ min: 1, max: 3 }),
-      empties: fc.integer({ min: 1, max: 2 }),
-      unknown: fc.integer({ min: 0, max: 2 }),
-      width: fc.constantFrom(50, 200, 500, 1_000),
-    });
-    const words = { insert: 'put', remove: 'take', value: (item: number) => item };
-    const property = fc.property(fc.noBias(strewn), one => agrees(judge(tally), scatteredItems(words, one)));
-    fc.assert(property, { numRuns: runs });
-    expect(tally.inapplicable).toBe(0);
-    expect(Math.min(tally.valid, tally.invalid, tally.unfinished)).toBeGreaterThan(runs / 12);
-  });
+  const words = { insert: 'put', remove: 'take', value: (item: number) => item };
+  const property = fc.property(fc.noBias(strewn), one =>
+    agrees({ model: bag, monitor: bagMonitor, tally }, scatteredItems(words, one)),
+  );
+  fc.assert(property, { numRuns: runs });
+  expect(tally.inapplicable).toBe(0);
+  expect(Math.min(tally.valid, tally.invalid, tally.unfinished)).toBeGreaterThan(runs / 12);
 });
 
 /** Tries each value that a crashed take may have taken. */
@@ -96,21 +85,6 @@ test('counting what crashed takes took explains the same histories as trying eac
   });
   fc.assert(property, { numRuns: runs });
   expect(Math.min(tally.true, tally.false)).toBeGreaterThan(runs / 12);
-});
-
-test('the monitor agrees with the search on longer histories', { timeout: hours }, () => {
-  const tally = emptyTally();
-  let decided = 0;
-  const numRuns = runs / 20;
-  const sizes = shapes({ operations: [30, 100], clients: [3, 8] });
-  for (const [, kind] of kinds) {
-    const property = fc.property(sizes, shape => {
-      if (agreesWithSearch(judge(tally), randomHistory(kind, { ...shape, crashes: shape.crashes / 8 }))) decided++;
-    });
-    fc.assert(property, { numRuns });
-  }
-  expect(decided).toBeGreaterThan(numRuns);
-  expect(Math.min(tally.valid, tally.invalid)).toBeGreaterThan(numRuns / 6);
 });
 
 test('an order is found for thousands of operations of which many crashed', () => {

@@ -2,20 +2,15 @@
  * Compares the monitor of the queue with trying every order, and with the search.
  */
 
-import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import { queueMonitor } from '../../../../src/checker/linearizable/monitor/queue/queue.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { queue } from '../../../../src/model/sequence.ts';
-import { fuzzRuns } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
-import { agrees, agreesWithSearch, emptyTally, type Judge, type Tally } from './against-oracle.ts';
-import { randomHistory, shapes } from './random-histories.ts';
-
-const runs = fuzzRuns(2_000);
-const hours = 3_600_000;
+import { randomHistory } from './random-histories.ts';
+import { testRandomItems } from './random-items.ts';
 
 /** `repeats`: whether a value is now and then enqueued again. */
 function queueKind({ enqueues, repeats }: { readonly enqueues: number; readonly repeats: boolean }): Kind {
@@ -37,36 +32,7 @@ const kinds = [
   ['with values that repeat', queueKind({ enqueues: 5, repeats: true })],
 ] as const;
 
-const judge = (tally: Tally): Judge => ({ model: queue, monitor: queueMonitor, tally });
-
-describe('the monitor agrees with trying every order', () => {
-  test.each(kinds)('%s', { timeout: 3 * hours }, (name, kind) => {
-    const tally = emptyTally();
-    const numRuns = runs * 3;
-    const sizes = shapes({ operations: [3, 9], clients: [1, 4] });
-    const property = fc.property(sizes, shape => agrees(judge(tally), randomHistory(kind, shape)));
-    fc.assert(property, { numRuns });
-    expect(tally.valid).toBeGreaterThan(numRuns / 12);
-    expect(tally.invalid).toBeGreaterThan(numRuns / 24);
-    expect(tally.unfinished).toBeGreaterThan(numRuns / 12);
-    expect(tally.inapplicable > 0).toBe(name === 'with values that repeat');
-  });
-});
-
-test('the monitor agrees with the search on longer histories', { timeout: hours }, () => {
-  const tally = emptyTally();
-  let decided = 0;
-  const numRuns = runs / 20;
-  const sizes = shapes({ operations: [30, 150], clients: [3, 8] });
-  for (const [, kind] of kinds) {
-    const property = fc.property(sizes, shape => {
-      if (agreesWithSearch(judge(tally), randomHistory(kind, { ...shape, crashes: shape.crashes / 8 }))) decided++;
-    });
-    fc.assert(property, { numRuns });
-  }
-  expect(decided).toBeGreaterThan(numRuns);
-  expect(Math.min(tally.valid, tally.invalid)).toBeGreaterThan(numRuns / 6);
-});
+testRandomItems({ model: queue, monitor: queueMonitor, kinds, mostOperations: 150 });
 
 test('an order is found for as many operations as there are', () => {
   const history = randomHistory(queueKind({ enqueues: 4, repeats: false }), {
