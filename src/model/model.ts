@@ -1,14 +1,5 @@
 /**
- * A model: what the data would do if there were one copy of it and one client at a time.
- *
- *     const maxRegister: Model<number, number> = {
- *       name: 'max-register',
- *       functions: ['write', 'read'],
- *       initial: 0,
- *       step: (max, { f, input, output }) => (f === 'write' ? [Math.max(max, input)] : output === max ? [max] : []),
- *       stateKey: max => max,
- *       describe: { operation: ({ f, input, output }) => `${f} ${input ?? output}`, state: max => `the maximum is ${max}` },
- *     };
+ * A model: what the data would do if there were one copy of it and one client at a time. `docs/extending.md` shows a small one.
  *
  * A model is pure and its states are immutable: a checker calls `step` millions of times, in any order, and remembers the
  * answers by `stateKey`.
