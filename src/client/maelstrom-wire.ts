@@ -13,22 +13,22 @@ export interface Exchange {
   request(invocation: Invocation): Body;
   /** The type of the reply to a successful request. */
   readonly reply: string;
-  /** Reads the value of the completion from the reply; absent for operations without one. Throws `Malformed`. */
+  /** Reads the value of the completion from the reply; absent for operations without one. Throws `MalformedReply`. */
   result?(reply: Body): unknown;
   /** The completion for an error that tells more than that the operation failed; null for any other error. */
   observed?(error: ProtocolError['name'], invocation: Invocation): Completion | null;
 }
 
 /** A field of a reply is missing or malformed. */
-export class Malformed extends Error {
-  override readonly name = 'Malformed';
+export class MalformedReply extends Error {
+  override readonly name = 'MalformedReply';
 }
 
 const absentIsNull = (error: ProtocolError['name']): Completion | null =>
   error === 'key-does-not-exist' ? { type: 'ok', value: null } : null;
 
 const anyValue = (field: string) => (reply: Body) => {
-  if (reply[field] === undefined) throw new Malformed(`it has no "${field}"`);
+  if (reply[field] === undefined) throw new MalformedReply(`it has no "${field}"`);
   return reply[field];
 };
 
@@ -110,7 +110,7 @@ const generate: Exchange = {
   request: () => ({ type: 'generate' }),
   reply: 'generate_ok',
   result(reply) {
-    if (reply['id'] === undefined || reply['id'] === null) throw new Malformed('it has no "id"');
+    if (reply['id'] === undefined || reply['id'] === null) throw new MalformedReply('it has no "id"');
     return withoutMark(reply['id']);
   },
 };
@@ -154,23 +154,23 @@ function refusedCas(error: ProtocolError['name'], { value }: Invocation): Comple
 
 function list(reply: Body, field: string): readonly unknown[] {
   const value = reply[field] === null ? [] : reply[field];
-  if (!Array.isArray(value)) throw new Malformed(`its "${field}" is not an array`);
+  if (!Array.isArray(value)) throw new MalformedReply(`its "${field}" is not an array`);
   return value;
 }
 
 function record(reply: Body, field: string): Readonly<Record<string, unknown>> {
   const value = reply[field] === null ? {} : reply[field];
-  if (!isJsonObject(value)) throw new Malformed(`its "${field}" is not an object`);
+  if (!isJsonObject(value)) throw new MalformedReply(`its "${field}" is not an object`);
   return value;
 }
 
 function number(value: unknown, what: string): number {
-  if (typeof value !== 'number') throw new Malformed(`${what} is not a number`);
+  if (typeof value !== 'number') throw new MalformedReply(`${what} is not a number`);
   return value;
 }
 
 function offset(value: unknown, what: string): number {
-  if (!Number.isInteger(value)) throw new Malformed(`${what} is not a whole number`);
+  if (!Number.isInteger(value)) throw new MalformedReply(`${what} is not a whole number`);
   return value as number;
 }
 
@@ -178,10 +178,10 @@ function offset(value: unknown, what: string): number {
 function logs(reply: Body): Readonly<Record<string, unknown>> {
   const messages = Object.entries(record(reply, 'msgs')).map(([key, pairs]) => [key, pairs ?? []] as const);
   for (const [key, pairs] of messages) {
-    if (!Array.isArray(pairs)) throw new Malformed(`its messages of ${JSON.stringify(key)} are not an array`);
+    if (!Array.isArray(pairs)) throw new MalformedReply(`its messages of ${JSON.stringify(key)} are not an array`);
     for (const pair of pairs as readonly unknown[]) {
       if (!Array.isArray(pair) || pair.length !== 2) {
-        throw new Malformed(`among its messages of ${JSON.stringify(key)} is one that is not [offset, message]`);
+        throw new MalformedReply(`among its messages of ${JSON.stringify(key)} is one that is not [offset, message]`);
       }
       offset(pair[0], `an offset among the messages of ${JSON.stringify(key)}`);
     }

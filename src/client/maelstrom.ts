@@ -21,7 +21,7 @@ import { errorOfCode } from '../runtime/stdio/errors.ts';
 import type { Body } from '../runtime/stdio/message.ts';
 import { type Endpoint, NotDeliveredError } from '../runtime/stdio/network/endpoint.ts';
 import { type Client, DefiniteError } from './client.ts';
-import { type Exchange, exchanges, Malformed } from './maelstrom-wire.ts';
+import { type Exchange, exchanges, MalformedReply } from './maelstrom-wire.ts';
 
 export interface MaelstromClientOptions {
   /** The client closes it when it is closed. */
@@ -60,7 +60,7 @@ function success({ reply, exchange, node }: { reply: Body; exchange: Exchange; n
   try {
     return exchange.result ? { type: 'ok', value: exchange.result(reply) } : { type: 'ok' };
   } catch (error) {
-    if (!(error instanceof Malformed)) throw error;
+    if (!(error instanceof MalformedReply)) throw error;
     return { type: 'info', error: malformedAnswer(expected, error.message) };
   }
 }
