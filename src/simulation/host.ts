@@ -51,6 +51,7 @@ export class Host {
   }
 
   start(): void {
+    if (this.isPaused) return void this.held.push({ isTimer: true, run: () => this.start() });
     this.life++;
     const { life } = this;
     this.attempt(() => {
@@ -84,9 +85,14 @@ export class Host {
   /** As in a process that was stopped, timers that are due come first, and then the messages that have waited. */
   resume(): void {
     this.isPaused = false;
+    this.held.sort((one, other) => Number(other.isTimer) - Number(one.isTimer));
     const { timeline } = this.options;
-    const waiting = this.held.splice(0).toSorted((one, other) => Number(other.isTimer) - Number(one.isTimer));
-    for (const { run } of waiting) timeline.at(timeline.nowMs, run);
+    const catchUp = (): void => {
+      if (this.isPaused || this.held.length === 0) return;
+      this.held.shift()?.run();
+      timeline.at(timeline.nowMs, catchUp);
+    };
+    timeline.at(timeline.nowMs, catchUp);
   }
 
   receive(from: NodeName, message: unknown): void {
@@ -111,16 +117,15 @@ export class Host {
     this.unanswered.delete(answer);
   }
 
-  /** Calls the node, at once or when it is resumed. What was meant for an earlier life is dropped. */
+  /** Calls the node, at once or after what has waited during a pause. What was meant for an earlier life is dropped. */
   private whenRunning(isTimer: boolean, act: (node: SimulatedNode) => void | Promise<void>): void {
     const { life } = this;
     const run = (): void => {
       const { node } = this;
-      if (node === null || this.life !== life) return;
-      if (this.isPaused) this.held.push({ isTimer, run });
-      else this.attempt(() => act(node));
+      if (node !== null && this.life === life) this.attempt(() => act(node));
     };
-    run();
+    if (this.isPaused || this.held.length > 0) this.held.push({ isTimer, run });
+    else run();
   }
 
   private attempt(act: () => void | Promise<void>): void {

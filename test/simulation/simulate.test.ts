@@ -109,6 +109,25 @@ test('a node that is down refuses at once; one that stands still answers when it
   expect(await under('pause', 2000)).toEqual([['info', 1500]]);
 });
 
+test('a node that stood still gets the messages of a peer in their order, whenever it goes on', async () => {
+  for (let forMs = 50; forMs <= 56; forMs++) {
+    const heard: unknown[] = [];
+    const operations = [write(10, 'n1', 'first'), write(50, 'n1', 'second'), write(100, 'n1', 'third')];
+    await simulate(episode({ operations, faults: [fault('pause', ['n2'], 0, forMs)] }), machine => ({
+      request: ({ value }) => (machine.send('n2', value), { type: 'ok' }),
+      receive: (_, message) => void heard.push(message),
+    }));
+    expect(heard.slice(0, 2), `after ${forMs} ms`).toEqual(['first', 'second']);
+  }
+});
+
+test('a node that stands still when its kill ends starts when it goes on', async () => {
+  const starts: number[] = [];
+  const faults = [fault('pause', ['n1'], 10, 1000), fault('kill', ['n1'], 20, 100)];
+  await simulate(episode({ nodes: 1, faults }), machine => (starts.push(machine.now()), new Store(machine)));
+  expect(starts).toEqual([0, 1010]);
+});
+
 test('a node may wait for promises, as long as only its machine keeps them', async () => {
   const sleep = async (machine: Machine, ms: number) =>
     await new Promise<void>(resolve => void machine.after(ms, resolve));
