@@ -17,6 +17,7 @@ import { judgeInMemory } from './judge/judge.ts';
 import type { Judgement } from './judge/judging.ts';
 import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
+import { asUserMeans } from './session/judge-file.ts';
 
 interface WithModel {
   readonly model: string | Model;
@@ -48,8 +49,9 @@ expect.extend({
   },
   toPassCheckers(recorded: Recorded, ...asked: readonly (string | WithModel)[]) {
     const checkers = asked.filter(each => typeof each === 'string');
-    if (checkers.length === 0) throw new TypeError('name a checker (npx ordeal list checkers)');
     const model = asked.find(each => typeof each !== 'string')?.model;
+    if (checkers.length === 0 || checkers.length + (model ? 1 : 0) < asked.length)
+      throw new TypeError('name a checker (npx ordeal list checkers), or several, and perhaps a { model } after them');
     return result(judgementOfRecorded(recorded, checkers, model), this.isNot);
   },
 });
@@ -67,11 +69,15 @@ function result(judgement: Judgement, isNot: boolean) {
 function judgementOfRecorded(recorded: Recorded, checkers: readonly string[], model?: string | Model): Judgement {
   if (!recorded || recorded instanceof Promise) throw new TypeError('this is not a history: write await simulate(...)');
   try {
-    return judgeInMemory(wholeHistory(recorded), { file: 'the history', checkers, model });
+    return judgeInMemory(wholeHistory(recorded), asUserMeans({ file: 'the history', checkers, model }));
   } catch (error) {
     const lacksModel = error instanceof OrdealError && error.code === 'NO_MODEL';
     throw withHintInMessage(
-      lacksModel ? error.with({ hint: "name one after the checkers: { model: 'register' }" }) : error,
+      lacksModel
+        ? error.with({
+            hint: "name one: toBeLinearizable('register'), or toPassCheckers('causal', { model: 'register' })",
+          })
+        : error,
     );
   }
 }

@@ -80,6 +80,8 @@ test('a checker that judges by a model is given one, and a mistake in the call i
   expect(stale).toPassCheckers('sequential', { model: 'register' });
   expect(() => expect(stale).toPassCheckers('sequential')).toThrow("{ model: 'register' }");
   expect(() => expect(stale).toPassCheckers({ model: 'register' } as never)).toThrow('name a checker');
+  expect(() => expect(stale).toPassCheckers('set', ['causal'] as never)).toThrow('name a checker');
+  expect(() => expect(stale).toPassCheckers('convergence', { model: 'register' })).toThrow('Stale reads');
   expect(() => expect(undefined).toBeLinearizable('register')).toThrow('this is not a history');
 });
 
