@@ -165,13 +165,19 @@ function record(reply: Body, field: string): Readonly<Record<string, unknown>> {
 }
 
 function number(value: unknown, what: string): number {
-  if (typeof value !== 'number') throw new MalformedReply(`${what} is not a number`);
+  if (typeof value !== 'number') throw noNumber(value, what, 'a number');
   return value;
 }
 
 function offset(value: unknown, what: string): number {
-  if (!Number.isInteger(value)) throw new MalformedReply(`${what} is not a whole number`);
+  if (!Number.isInteger(value)) throw noNumber(value, what, 'a whole number');
   return value as number;
+}
+
+function noNumber(value: unknown, what: string, wanted: string): MalformedReply {
+  return new MalformedReply(
+    `${what} is ${withoutMark(value) === value ? `not ${wanted}` : 'too large to be held exactly'}`,
+  );
 }
 
 /** `{"k1": [[0, "a"], [1, "b"]]}`. */

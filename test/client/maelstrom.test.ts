@@ -5,7 +5,7 @@ import { maelstromClient } from '../../src/client/maelstrom.ts';
 import { exchanges } from '../../src/client/maelstrom-wire.ts';
 import { workloadByName } from '../../src/generator/workloads/catalogue.ts';
 import type { Invocation } from '../../src/history/event.ts';
-import { type Body, type Message, parseMessage } from '../../src/runtime/stdio/message.ts';
+import { type Body, type Message, parseMessage, parseWithMarks } from '../../src/runtime/stdio/message.ts';
 import { type Endpoint, NotDeliveredError } from '../../src/runtime/stdio/network/endpoint.ts';
 
 /** A node that records the requests, and gives the same answer to all of them. */
@@ -269,6 +269,7 @@ describe('a reply is info, with the reason, when it', () => {
       { workload: 'broadcast', f: 'read', reply: { type: 'read_ok', value: [1] } },
       { workload: 'g-set', f: 'read', reply: { type: 'read_ok', value: { 1: true } } },
       { workload: 'g-counter', f: 'read', reply: { type: 'read_ok', value: '12' } },
+      { workload: 'g-counter', f: 'read', reply: { type: 'read_ok', value: parseWithMarks('18446744073709551616') } },
       { workload: 'kafka', f: 'send', key: 'k', value: 1, reply: { type: 'send_ok', offset: 1.5 } },
       { workload: 'kafka', f: 'poll', value: {}, reply: { type: 'poll_ok', msgs: [] } },
       { workload: 'kafka', f: 'poll', value: {}, reply: { type: 'poll_ok', msgs: { k: 'm' } } },
@@ -289,6 +290,7 @@ describe('a reply is info, with the reason, when it', () => {
       'info: malformed read_ok of n1: its "messages" is not an array',
       'info: malformed read_ok of n1: its "value" is not an array',
       'info: malformed read_ok of n1: "value" is not a number',
+      'info: malformed read_ok of n1: "value" is too large to be held exactly',
       'info: malformed send_ok of n1: "offset" is not a whole number',
       'info: malformed poll_ok of n1: its "msgs" is not an object',
       'info: malformed poll_ok of n1: its messages of "k" are not an array',

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { assert, present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
-import { countOf } from '../../base/text.ts';
+import { countOf, showValue } from '../../base/text.ts';
 import type { Clock } from '../../base/time.ts';
 import {
   allCapabilities,
@@ -190,7 +190,7 @@ export class StdioCluster implements Cluster {
       initialise: async (node, signal) => {
         const rpc = (body: Body): Promise<Body> => this.control.rpc(node, body, signal);
         const reply = await rpc({ type: 'init', node_id: node, node_ids: options.nodes });
-        if (reply.type !== 'init_ok') throw new Error(`it answered init with ${JSON.stringify(reply)}`);
+        if (reply.type !== 'init_ok') throw new Error(`it answered init with ${showValue(reply, 400)}`);
         this.member(node).knowsItsName();
         await options.afterInit?.(node, rpc);
       },
