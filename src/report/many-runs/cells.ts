@@ -18,16 +18,13 @@ export function countVerdicts(runs: readonly Pick<IndexRun, 'verdict'>[]): reado
     .filter(({ count }) => count > 0);
 }
 
-/** `cells[combination][night]` has the indexes of the runs. */
-export type Cells = readonly (readonly (readonly number[])[])[];
+/** The runs of one combination, for each night. */
+export type ByNight = readonly (readonly IndexRun[])[];
 
-/** Only the wanted runs are in the cells. */
-export function cellsOf(data: Runs, wanted: Iterable<number>): Cells {
-  const cells = data.combinations.map(() => data.nights.map((): number[] => []));
-  for (const at of wanted) {
-    const run = data.runs[at] as IndexRun;
-    cells[run.combination]?.[run.night]?.push(at);
-  }
+/** For each combination. Only the wanted runs are in the cells. */
+export function cellsOf(data: Runs, wanted = data.runs): readonly ByNight[] {
+  const cells = data.combinations.map(() => data.nights.map((): IndexRun[] => []));
+  for (const run of wanted) cells[run.combination]?.[run.night]?.push(run);
   return cells;
 }
 
@@ -59,18 +56,16 @@ export function runsThatCount(runs: readonly IndexRun[]): readonly IndexRun[] {
 
 /** Combinations with a planted bug that was not found last night. */
 export function missedLastNight(data: Runs): readonly number[] {
-  return [...data.combinations.keys()].filter(at => {
-    const last = lastNightRuns(data).filter(({ combination }) => combination === at);
-    return data.combinations[at]?.planted && last.length > 0 && last.every(({ verdict }) => verdict !== 'fail');
+  return cellsOf(data).flatMap((nights, at) => {
+    const last = nights.at(-1) ?? [];
+    const isMissed = last.length > 0 && last.every(({ verdict }) => verdict !== 'fail');
+    return data.combinations[at]?.planted && isMissed ? [at] : [];
   });
 }
 
 /** Combinations that ran in the night before last night, but not last night. */
-export function droppedLastNight({ runs, nights }: Runs): readonly number[] {
-  const inNight = (wanted: number): ReadonlySet<number> =>
-    new Set(runs.flatMap(({ night, combination }) => (night === wanted ? [combination] : [])));
-  const [before, last] = [inNight(nights.length - 2), inNight(nights.length - 1)];
-  return [...before].filter(combination => !last.has(combination)).toSorted((left, right) => left - right);
+export function droppedLastNight(data: Runs): readonly number[] {
+  return cellsOf(data).flatMap((nights, at) => (nights.at(-2)?.length && !nights.at(-1)?.length ? [at] : []));
 }
 
 export interface FailedCell {
@@ -82,9 +77,9 @@ export interface FailedCell {
 
 /** Combinations with a run that did not pass last night, the gravest first. */
 export function failedLastNight(data: Runs): readonly FailedCell[] {
-  return cellsOf(data, data.runs.keys())
+  return cellsOf(data)
     .flatMap((nights, at): readonly FailedCell[] => {
-      const runs = (nights.at(-1) ?? []).map(run => data.runs[run] as IndexRun);
+      const runs = nights.at(-1) ?? [];
       const counts = countVerdicts(runs);
       const gravest = countVerdicts(runsThatCount(runs))[0]?.verdict ?? 'pass';
       if (gravest === 'pass') return [];

@@ -5,7 +5,7 @@
  * How it can mislead: the median of one run is that run. And among many combinations, something is always unusual by
  * chance.
  */
-import type { Runs } from './cells.ts';
+import { cellsOf, type Runs } from './cells.ts';
 import type { IndexRun, Measures } from './data.ts';
 
 export interface Measure {
@@ -32,21 +32,13 @@ export const measures: readonly Measure[] = [
   },
 ];
 
-/** The median of each night, or null if nothing was measured. */
-export function nightMedians(
-  { nights, runs: all }: Runs,
-  { runs, measure }: { readonly runs: readonly number[]; readonly measure: Measure },
-): readonly (number | null)[] {
-  const byNight = nights.map((): IndexRun[] => []);
-  for (const run of runs.flatMap(at => all[at] ?? [])) byNight[run.night]?.push(run);
-  return byNight.map(own => medianOf(own, measure));
-}
-
-/** Runs that were broken or tested nothing do not count. */
+/** Null if nothing was measured. Runs that were broken or tested nothing do not count. */
 export function medianOf(runs: readonly IndexRun[], { name }: Measure): number | null {
-  return median(
-    runs.flatMap(run => (['pass', 'fail', 'unknown'].includes(run.verdict) ? (run.measures[name] ?? []) : [])),
-  );
+  const sorted = runs
+    .flatMap(run => (['pass', 'fail', 'unknown'].includes(run.verdict) ? (run.measures[name] ?? []) : []))
+    .toSorted((left, right) => left - right);
+  const middle = (sorted.length - 1) / 2;
+  return sorted.length === 0 ? null : (sorted[Math.floor(middle)]! + sorted[Math.ceil(middle)]!) / 2;
 }
 
 export interface Outlier {
@@ -67,12 +59,11 @@ const leastDifference = 20;
 
 /** Measurements that were unusually bad last night, the worst first. */
 export function outliers(data: Runs): readonly Outlier[] {
-  const byCombination = data.combinations.map((): number[] => []);
-  for (const [at, { combination }] of data.runs.entries()) byCombination[combination]?.push(at);
-  return byCombination
-    .flatMap((runs, combination) =>
+  return cellsOf(data)
+    .flatMap((nights, combination) =>
       measures.flatMap(measure => {
-        const found = compareLastNight(nightMedians(data, { runs, measure }), measure);
+        const medians = nights.map(runs => medianOf(runs, measure));
+        const found = compareLastNight(medians, measure);
         return found ? [{ combination, measure, ...found }] : [];
       }),
     )
@@ -93,12 +84,4 @@ function compareLastNight(
 
 function factorOf({ measure, last, low, high }: Outlier): number {
   return measure.moreIsWorse ? last / Math.max(high, 1) : low / Math.max(last, 1e-9);
-}
-
-function median(values: readonly number[]): number | null {
-  if (values.length === 0) return null;
-  const sorted = values.toSorted((left, right) => left - right);
-  const middle = Math.floor(sorted.length / 2);
-  const upper = sorted[middle] as number;
-  return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] as number) + upper) / 2;
 }

@@ -7,8 +7,8 @@ import type { State } from './state.ts';
 export interface Context {
   readonly data: IndexData;
   readonly state: State;
-  /** Indexes into `data.runs` of the runs that pass the filters, in order of time. */
-  shown(): readonly number[];
+  /** The runs that pass the filters, in order of time. */
+  shown(): IndexData['runs'];
 }
 
 /** Returns null when the index has nothing to show in this panel. */

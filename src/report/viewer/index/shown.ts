@@ -12,19 +12,18 @@ export function findingName({ signature, system }: IndexFinding): string {
 }
 
 /** The result is the same array as long as the filters are the same. */
-export function shownRuns(data: IndexData, state: State): () => readonly number[] {
+export function shownRuns(data: IndexData, state: State): () => readonly IndexRun[] {
   const texts: (string | undefined)[] = [];
   const textOf = (at: number): string => (texts[at] ??= searchedText(data, data.runs[at] as IndexRun));
   const inputs = () => filters.map(name => state.view[name]);
   return remembered(() => select(data, state.view, textOf), inputs);
 }
 
-function select(data: IndexData, view: View, textOf: (at: number) => string): readonly number[] {
+function select(data: IndexData, view: View, textOf: (at: number) => string): readonly IndexRun[] {
   const { finding, text } = view;
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   const found = finding === '' ? null : new Set(data.findings.find(each => findingName(each) === finding)?.runs ?? []);
-  return [...data.runs.keys()].filter(at => {
-    const { verdict, combination, night } = data.runs[at] as IndexRun;
+  return data.runs.filter(({ verdict, combination, night }, at) => {
     const facts = { verdict, ...data.combinations[combination], night: data.nights[night] };
     return (
       (['verdict', 'system', 'workload', 'nemesis', 'night'] as const).every(

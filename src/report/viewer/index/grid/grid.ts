@@ -4,7 +4,7 @@
 import { groupBy } from '../../../../base/group-by.ts';
 import { countOf } from '../../../../base/text.ts';
 import { showForeign } from '../../../format.ts';
-import { type Cells, cellsOf, countVerdicts } from '../../../many-runs/cells.ts';
+import { type ByNight, cellsOf, countVerdicts } from '../../../many-runs/cells.ts';
 import type { Combination, IndexData, IndexRun } from '../../../many-runs/data.ts';
 import { nightLabel } from '../../../many-runs/night.ts';
 import { combinationName } from '../../../many-runs/words.ts';
@@ -67,7 +67,7 @@ function gridTable(context: Context): HTMLElement {
     { class: 'grid' },
     tableHead(element('th', { scope: 'col', class: 'about' }, 'workload, nemesis'), ...nights),
     ...Array.from(groupBy(rows, at => data.combinations[at]?.system).values(), group =>
-      element('tbody', {}, systemRow(group, data), ...group.flatMap(at => gridRow(at, context, cells))),
+      element('tbody', {}, systemRow(group, data), ...group.flatMap(at => gridRow(at, cells[at]!, context))),
     ),
   );
 }
@@ -88,10 +88,9 @@ function systemRow([first]: readonly number[], data: IndexData): HTMLElement {
 }
 
 /** The row of a combination, and below it the runs of its open cell. */
-function gridRow(at: number, context: Context, cells: Cells): readonly HTMLElement[] {
+function gridRow(at: number, row: ByNight, context: Context): readonly HTMLElement[] {
   const { data, state } = context;
   const about = data.combinations[at] as Combination;
-  const row = cells[at] ?? [];
   const open = row.find(
     (runs, night) => runs.length > 0 && state.view.cell === cellName(data.nights[night] ?? '', about),
   );
@@ -99,19 +98,15 @@ function gridRow(at: number, context: Context, cells: Cells): readonly HTMLEleme
     'tr',
     { class: 'combination' },
     element('th', { scope: 'row', class: 'about' }, showForeign(`${about.workload}, ${about.nemesis}`, 60)),
-    ...row.map((runs, night) => gridCell(runs, { context, about, night })),
+    ...row.map((runs, night) => gridCell(runs, about, night, context)),
   );
   return open ? [first, openRow(open, context)] : [first];
 }
 
-function gridCell(
-  which: readonly number[],
-  { context, about, night }: { readonly context: Context; readonly about: Combination; readonly night: number },
-): HTMLElement {
-  const { data, state } = context;
+function gridCell(runs: readonly IndexRun[], about: Combination, night: number, { data, state }: Context): HTMLElement {
   const kind = nightClass(data, night);
-  if (which.length === 0) return element('td', { class: `${kind} none`, 'aria-label': 'no run' }, '·');
-  const counts = countVerdicts(which.map(at => data.runs[at] as IndexRun));
+  if (runs.length === 0) return element('td', { class: `${kind} none`, 'aria-label': 'no run' }, '·');
+  const counts = countVerdicts(runs);
   const name = cellName(data.nights[night] ?? '', about);
   const isOpen = state.view.cell === name;
   const words = counts.map(({ verdict, count }) => `${count} ${verdict}`).join(', ');
@@ -130,8 +125,7 @@ function gridCell(
 const mostCards = 20;
 
 /** The runs with the gravest verdict come first. */
-function openRow(which: readonly number[], { data, state }: Context): HTMLElement {
-  const runs = which.map(at => data.runs[at] as IndexRun);
+function openRow(runs: readonly IndexRun[], { data, state }: Context): HTMLElement {
   const sorted = countVerdicts(runs).flatMap(({ verdict }) => runs.filter(run => run.verdict === verdict));
   const more = sorted.length - mostCards;
   const content = element(

@@ -22,10 +22,10 @@ export function table(context: Context): HTMLElement {
   let limit = rowsAtFirst;
   const draw = (): void => {
     const sorted = sortRuns(context.shown(), data, state.view.sort);
-    const linked = sorted.findIndex(at => data.runs[at]?.path === state.view.run);
+    const linked = sorted.findIndex(({ path }) => path === state.view.run);
     limit = Math.max(limit, linked + 1);
     const focused = document.activeElement?.getAttribute('data-focus');
-    const rows = sorted.slice(0, limit).flatMap(at => rowsOf(data.runs[at] as IndexRun, context));
+    const rows = sorted.slice(0, limit).flatMap(run => rowsOf(run, context));
     fill(whole, head(context), element('tbody', {}, ...rows));
     const hidden = sorted.length - limit;
     const more = button('show more', showMore, { class: 'screen-only' });
@@ -78,12 +78,12 @@ function rowsOf(run: IndexRun, { data, state }: Context): readonly HTMLElement[]
 }
 
 /** Equal runs stay in order of time, the newest first. Runs without a value come last. */
-function sortRuns(shown: readonly number[], data: IndexData, sort: string): readonly number[] {
+function sortRuns(shown: readonly IndexRun[], data: IndexData, sort: string): readonly IndexRun[] {
   const column = columns.find(({ name }) => name === sort.replace(/^-/, ''));
   const newest = shown.toReversed();
   if (!column) return newest;
   const sign = sort.startsWith('-') ? -1 : 1;
-  const keys = new Map(newest.map(at => [at, column.key(data.runs[at] as IndexRun, data)]));
+  const keys = new Map(newest.map(run => [run, column.key(run, data)]));
   return newest.toSorted((one, other) => compare(keys.get(one) ?? null, keys.get(other) ?? null, sign));
 }
 

@@ -4,15 +4,16 @@
  * How it can mislead: the runs of a night are drawn at equal distances, not by the clock.
  */
 import { showForeign } from '../../../format.ts';
+import type { ByNight } from '../../../many-runs/cells.ts';
 import type { IndexData, IndexRun } from '../../../many-runs/data.ts';
 import { nightLabel } from '../../../many-runs/night.ts';
 import { showMeasure, showMinute } from '../../../many-runs/show.ts';
-import { type Measure, nightMedians } from '../../../many-runs/trends.ts';
+import { type Measure, medianOf } from '../../../many-runs/trends.ts';
 import { element, svg } from '../../parts/dom.ts';
 
 interface Chart {
   readonly data: IndexData;
-  readonly runs: readonly number[];
+  readonly runs: ByNight;
   readonly measure: Measure;
   /** Whether last night was worse than all nights before. */
   readonly isOutlier: boolean;
@@ -29,9 +30,9 @@ interface Scale {
 }
 
 export function chart({ data, runs, measure, isOutlier }: Chart): HTMLElement {
-  const medians = nightMedians(data, { runs, measure });
+  const medians = runs.map(own => medianOf(own, measure));
   const last = medians.at(-1) ?? null;
-  const points = pointsOf(data, runs, measure);
+  const points = runs.flatMap(own => pointsOf(own, measure));
   const title = element(
     'figcaption',
     { title: measure.meaning },
@@ -43,9 +44,7 @@ export function chart({ data, runs, measure, isOutlier }: Chart): HTMLElement {
     'figure',
     { class: isOutlier ? 'chart odd' : 'chart' },
     title,
-    points.length === 0
-      ? element('p', { class: 'faint' }, 'not measured')
-      : drawing({ data, measure, medians, points }),
+    points.length === 0 ? element('p', { class: 'faint' }, 'not measured') : drawing(data, measure, medians, points),
   );
 }
 
@@ -56,26 +55,18 @@ interface Point {
   readonly place: number;
 }
 
-function pointsOf(data: IndexData, runs: readonly number[], { name }: Measure): readonly Point[] {
-  const measured = runs.flatMap(at => {
-    const run = data.runs[at] as IndexRun;
-    const value = run.measures[name];
-    return value === null ? [] : [{ run, value }];
-  });
-  return data.nights.flatMap((_, night) => {
-    const own = measured.filter(({ run }) => run.night === night);
-    return own.map((point, at) => ({ ...point, place: (at + 0.5) / own.length }));
-  });
+/** `runs` are those of one night. */
+function pointsOf(runs: readonly IndexRun[], { name }: Measure): readonly Point[] {
+  const measured = runs.filter(run => run.measures[name] !== null);
+  return measured.map((run, at) => ({ run, value: run.measures[name]!, place: (at + 0.5) / measured.length }));
 }
 
-interface Drawing {
-  readonly data: IndexData;
-  readonly measure: Measure;
-  readonly medians: readonly (number | null)[];
-  readonly points: readonly Point[];
-}
-
-function drawing({ data: { nights }, measure, medians, points }: Drawing): SVGElement {
+function drawing(
+  { nights }: IndexData,
+  measure: Measure,
+  medians: readonly (number | null)[],
+  points: readonly Point[],
+): SVGElement {
   const highest = Math.max(...points.map(({ value }) => value), Number.MIN_VALUE);
   const nightWidth = (width - left - right) / nights.length;
   const base = height - bottom;

@@ -2,7 +2,8 @@
  * Measurements over the nights: a row of small charts for each combination. All charts have the same nights.
  */
 import { showForeign } from '../../../format.ts';
-import { type Combination, type IndexData, undated } from '../../../many-runs/data.ts';
+import { type ByNight, cellsOf } from '../../../many-runs/cells.ts';
+import { type Combination, type IndexData, type IndexRun, undated } from '../../../many-runs/data.ts';
 import { measures, outliers } from '../../../many-runs/trends.ts';
 import { combinationName } from '../../../many-runs/words.ts';
 import { element, fill } from '../../parts/dom.ts';
@@ -26,16 +27,15 @@ export function trends(context: Context): HTMLElement | null {
   });
   const list = element('div', { class: 'trends' });
   state.watch(filters, () => {
-    const runsOf = data.combinations.map((): number[] => []);
-    for (const at of context.shown()) if (isMeasured(data, at)) runsOf[data.runs[at]?.combination ?? -1]?.push(at);
-    fill(list, ...rows.flatMap((row, at) => (runsOf[at]?.length ? [row.element] : [])));
-    for (const [at, row] of rows.entries()) row.show(runsOf[at] ?? []);
+    const cells = cellsOf(data, context.shown().filter(isMeasured));
+    fill(list, ...rows.flatMap((row, at) => (cells[at]!.some(runs => runs.length > 0) ? [row.element] : [])));
+    for (const [at, row] of rows.entries()) row.show(cells[at]!);
   });
   return frame({ id: 'trends', title: 'Trends', hint, state }, list);
 }
 
-function isMeasured({ runs }: IndexData, at: number): boolean {
-  return measures.some(({ name }) => (runs[at]?.measures[name] ?? null) !== null);
+function isMeasured(run: IndexRun): boolean {
+  return measures.some(({ name }) => run.measures[name] !== null);
 }
 
 /** The charts of a combination. They are drawn when they come near the window. */
@@ -43,10 +43,10 @@ function trendRow(
   data: IndexData,
   combination: number,
   unusual: ReadonlySet<string>,
-): { readonly element: HTMLElement; readonly show: (runs: readonly number[]) => void } {
+): { readonly element: HTMLElement; readonly show: (runs: ByNight) => void } {
   const about = data.combinations[combination] as Combination;
   const charts = element('div', { class: 'charts' });
-  let runs: readonly number[] = [];
+  let runs: ByNight = [];
   const refresh = whenVisible(charts, () =>
     fill(charts, ...measures.map(measure => chart({ data, runs, measure, isOutlier: unusual.has(measure.name) }))),
   );
