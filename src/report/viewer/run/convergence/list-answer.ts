@@ -6,6 +6,7 @@
  * numbers are not compared.
  */
 import { canonicalJson } from '../../../../base/canonical-json.ts';
+import { countEach } from '../../../../base/group-by.ts';
 import { enumerate } from '../../../../base/text.ts';
 
 /** The elements of a JSON list, each as canonical JSON; null for any other text. */
@@ -34,8 +35,7 @@ export function differenceWords(own: string, usual: string | null): string {
 
 /** The elements of `some` that are not in `others`. Duplicates count. */
 function without(some: readonly string[], others: readonly string[]): readonly string[] {
-  const counts = new Map<string, number>();
-  for (const element of others) counts.set(element, (counts.get(element) ?? 0) + 1);
+  const counts = new Map(countEach(others));
   return some.filter(element => {
     const left = counts.get(element) ?? 0;
     counts.set(element, left - 1);

@@ -67,7 +67,7 @@ interface SceneSource {
 
 export function sceneOf(source: SceneSource): Scene {
   const { axis, bars } = source;
-  const faults = source.faults.map((fault, row) => faultRange(fault, row, axis));
+  const faults = placedFaults(source.faults, axis, 2);
   const hasLines = bars.filter(({ mayBeEarlier, mayBeLater }) => mayBeEarlier || mayBeLater).length <= mostLines;
   const lanes: SceneLane[] = [];
   const placed: SceneBar[] = [];
@@ -120,10 +120,13 @@ export function rowsOf(extents: readonly Span[]): readonly number[] {
   });
 }
 
-function faultRange(fault: ReportFault, row: number, axis: Axis): SceneFault {
-  const from = axis.x({ index: fault.begin, time: fault.beginTime });
-  const to = fault.end === null ? axis.width : axis.x({ index: fault.end, time: fault.endTime ?? Infinity });
-  return { fault, from, to: Math.max(to, from + 2), row };
+/** Even the shortest fault is `least` pixels wide. */
+export function placedFaults(faults: readonly ReportFault[], axis: Axis, least: number): readonly SceneFault[] {
+  return faults.map((fault, row) => {
+    const from = axis.x({ index: fault.begin, time: fault.beginTime });
+    const to = fault.end === null ? axis.width : axis.x({ index: fault.end, time: fault.endTime ?? Infinity });
+    return { fault, from, to: Math.max(to, from + least), row };
+  });
 }
 
 /** Faults that were active while any of these operations ran. */

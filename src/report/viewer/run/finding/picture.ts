@@ -1,7 +1,6 @@
 /**
  * Draws the picture of a finding.
  */
-import type { ReportFault } from '../../../data.ts';
 import { showForeign, showTime } from '../../../format.ts';
 import { svg } from '../../parts/dom.ts';
 import { textWidth } from '../chart/cut-text.ts';
@@ -52,7 +51,7 @@ export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGEleme
       ...cuts.map(({ from, to, y }) => svg('line', { class: 'cut', x1: from, x2: to, y1: y, y2: y })),
       ...(healed === null ? [] : healMark(healed, scene, labels)),
       ...scene.bars.map(operation),
-      ...faults.map(({ fault, from, row }) => faultLabel(fault, { x: from, row, hasTimes: labels.hasTimes })),
+      ...faults.map(fault => faultLabel(fault, labels)),
     ),
     svg(
       'g',
@@ -88,12 +87,9 @@ function operation({ bar, x, y, width }: FindingScene['bars'][number]): SVGEleme
   );
 }
 
-function faultLabel(
-  fault: ReportFault,
-  { x, row, hasTimes }: { readonly x: number; readonly row: number; readonly hasTimes: boolean },
-): SVGElement {
+function faultLabel({ fault, from, row }: FindingScene['faults'][number], { hasTimes }: Labels): SVGElement {
   const text = `#${fault.id} ${faultWords(fault)}, ${faultTime(fault, hasTimes)}`;
-  return svg('text', { class: 'fault-name', x: x + 6, y: row * labelRow + 14 }, text);
+  return svg('text', { class: 'fault-name', x: from + 6, y: row * labelRow + 14 }, text);
 }
 
 function healMark(x: number, { height, faults }: FindingScene, { healTime, hasTimes }: Labels): readonly SVGElement[] {

@@ -7,7 +7,7 @@ import type { CitedOperation } from '../../../../diagnosis/finding.ts';
 import type { ReportFault } from '../../../data.ts';
 import { type Axis, orderAxis, type Placed } from '../counterexample/axis.ts';
 import type { Bar } from '../counterexample/bars.ts';
-import { rowsOf } from '../counterexample/scene.ts';
+import { placedFaults, rowsOf, type SceneFault } from '../counterexample/scene.ts';
 
 /** The bar of an operation, and what the diagnosis says of it. */
 export interface PartBar extends Bar, CitedOperation {}
@@ -17,12 +17,7 @@ export interface FindingScene {
   readonly height: number;
   readonly rows: readonly { readonly node: string; readonly y: number; readonly height: number }[];
   readonly bars: readonly { readonly bar: PartBar; readonly x: number; readonly y: number; readonly width: number }[];
-  readonly faults: readonly {
-    readonly fault: ReportFault;
-    readonly from: number;
-    readonly to: number;
-    readonly row: number;
-  }[];
+  readonly faults: readonly SceneFault[];
   /** Lines between neighbouring rows that a fault kept apart. */
   readonly cuts: readonly { readonly from: number; readonly to: number; readonly y: number }[];
   /** Where everything was healed; null when that was not between the operations. */
@@ -76,7 +71,7 @@ export function findingScene(source: SceneSource): FindingScene {
     y += row.height;
     return row;
   });
-  const places = faults.map((fault, row) => ({ fault, row, ...rangeOf(fault, axis) }));
+  const places = placedFaults(faults, axis, 4);
   return {
     width: axis.width,
     height: y,
@@ -141,10 +136,4 @@ function nameOf({ node, process }: PartBar): string {
 function areApart({ groups }: ReportFault, one: string, other: string): boolean {
   const knows = (name: string): boolean => groups?.some(group => group.includes(name)) ?? false;
   return knows(one) && knows(other) && !groups?.some(group => group.includes(one) && group.includes(other));
-}
-
-function rangeOf({ begin, end }: ReportFault, axis: Axis): { readonly from: number; readonly to: number } {
-  const from = axis.x({ index: begin, time: 0 });
-  const to = end === null ? axis.width : axis.x({ index: end, time: 0 });
-  return { from, to: Math.max(to, from + 4) };
 }

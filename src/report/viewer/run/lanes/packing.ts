@@ -12,6 +12,7 @@
  * How it can mislead: a row has at most `mostLanes` lanes. When all are taken, an operation goes into the lane of the
  * oldest operation, whose bar is cut short. `crowded` counts these.
  */
+import { buckets } from '../../../../base/buckets.ts';
 import type { ReportOperations } from '../../../data.ts';
 
 export const mostLanes = 60;
@@ -64,8 +65,14 @@ export function pack(operations: ReportOperations, { ids, rows, rowOf }: Packing
   lastOfLanes.forEach((lasts, row) => {
     rowLanes[row + 1] = (rowLanes[row] as number) + lasts.length;
   });
-  const byLane = sorted(operations, ids, { placeOf, rowOf, rowLanes });
-  return { ...byLane, ...outcomesOf(operations, byLane), rows, crowded };
+  const laneOf = new Int32Array(operations.length).fill(-1);
+  for (let at = 0; at < ids.length; at++) {
+    const id = ids[at] as number;
+    laneOf[id] = (rowLanes[rowOf(id)] as number) + (placeOf[at] as number);
+  }
+  const { first, items } = buckets(laneOf, rowLanes[rows] as number, ids);
+  const byLane = { laneIds: first, ids: items, laneOf };
+  return { ...byLane, ...outcomesOf(operations, byLane), rows, rowLanes, crowded };
 }
 
 /** Whether the earlier operation has not ended when the later one is invoked. */
@@ -78,40 +85,9 @@ function isRunning(
   return (end < 0 || end > (call[later] as number)) && (returnTime[earlier] as number) > (callTime[later] as number);
 }
 
-type Sorted = Pick<Packing, 'rowLanes' | 'laneIds' | 'ids' | 'laneOf'>;
-
-interface Places {
-  readonly placeOf: Uint8Array;
-  readonly rowOf: (id: number) => number;
-  readonly rowLanes: Int32Array;
-}
-
-/** Sorts the operations by lane. Within a lane they stay in order. */
-function sorted(operations: ReportOperations, ids: Int32Array, { placeOf, rowOf, rowLanes }: Places): Sorted {
-  const lanes = rowLanes.at(-1) as number;
-  const laneOf = new Int32Array(operations.length).fill(-1);
-  const laneIds = new Int32Array(lanes + 1);
-  for (let at = 0; at < ids.length; at++) {
-    const id = ids[at] as number;
-    const lane = (rowLanes[rowOf(id)] as number) + (placeOf[at] as number);
-    laneOf[id] = lane;
-    laneIds[lane + 1] = (laneIds[lane + 1] as number) + 1;
-  }
-  for (let lane = 0; lane < lanes; lane++)
-    laneIds[lane + 1] = (laneIds[lane + 1] as number) + (laneIds[lane] as number);
-  const filled = laneIds.slice();
-  const byLane = new Int32Array(ids.length);
-  for (const id of ids) {
-    const lane = laneOf[id] as number;
-    byLane[filled[lane] as number] = id;
-    filled[lane] = (filled[lane] as number) + 1;
-  }
-  return { rowLanes, laneIds, ids: byLane, laneOf };
-}
-
 function outcomesOf(
   { outcome }: ReportOperations,
-  { ids, laneOf, laneIds }: Sorted,
+  { ids, laneOf, laneIds }: Pick<Packing, 'ids' | 'laneOf' | 'laneIds'>,
 ): Pick<Packing, 'firstInfo' | 'failsBefore' | 'infosBefore'> {
   const firstInfo = new Int32Array(laneIds.length - 1).fill(-1);
   const failsBefore = new Int32Array(ids.length + 1);

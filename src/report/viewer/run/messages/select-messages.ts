@@ -3,7 +3,7 @@
  * those around the focus. A run may have a hundred thousand messages, so they are found by binary search.
  */
 import { countBelow, countWhile } from '../../../../base/bisect.ts';
-import { groupBy } from '../../../../base/group-by.ts';
+import { countEach } from '../../../../base/group-by.ts';
 import type { ReportMessages } from '../../../data.ts';
 import { aroundFocus } from '../operations/focus.ts';
 import type { Span } from '../state.ts';
@@ -83,9 +83,8 @@ export function messagesBetween(
 
 /** How many of these messages there are of each type, the most frequent type first. */
 export function typeCounts(found: readonly number[], index: MessageIndex): readonly (readonly [string, number])[] {
-  const byType = groupBy(found, message => index.typeOf(message));
-  const counts = Array.from(byType, ([type, { length }]) => [type, length] as const);
-  return counts.toSorted((one, other) => other[1] - one[1] || (one[0] < other[0] ? -1 : 1));
+  const counts = countEach(found.map(message => index.typeOf(message)));
+  return [...counts].toSorted((one, other) => other[1] - one[1] || (one[0] < other[0] ? -1 : 1));
 }
 
 export function chooseMessages(

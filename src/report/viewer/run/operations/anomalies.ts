@@ -1,6 +1,7 @@
 /**
  * The anomalies of a run, and the operations that they cite. `view.anomaly` is an index into this list.
  */
+import { addTo } from '../../../../base/group-by.ts';
 import { type FoundAnomaly, foundAnomalies } from '../../../anomalies.ts';
 import type { Report } from '../../../data.ts';
 import { remembered } from '../../parts/remembered.ts';
@@ -20,11 +21,7 @@ export function operationsOf({ operations, evidence }: FoundAnomaly): readonly n
 export const citations = remembered((report: Report): ReadonlyMap<number, readonly number[]> => {
   const found = new Map<number, number[]>();
   for (const [number, anomaly] of anomaliesOf(report).entries()) {
-    for (const id of operationsOf(anomaly)) {
-      const numbers = found.get(id);
-      if (numbers) numbers.push(number);
-      else if (id < report.operations.length) found.set(id, [number]);
-    }
+    for (const id of operationsOf(anomaly)) if (id < report.operations.length) addTo(found, id, number);
   }
   return found;
 });
