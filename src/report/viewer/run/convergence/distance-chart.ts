@@ -83,7 +83,8 @@ function edges(width: number, nodes: Divergence['nodes']): { readonly left: numb
   return { left: 40, right: width - 60 - longest * 7 };
 }
 
-function draw(paint: Paint, { divergence, phase, phases }: Chart, pointed: number | null): void {
+function draw(paint: Paint, chart: Chart, pointed: number | null): void {
+  const { divergence, phase, phases } = chart;
   const { nodes, points } = divergence;
   const { left, right } = edges(paint.width, nodes);
   const most = Math.max(1, ...points.flatMap(point => point.distances.map(distance => distance ?? 0)));
@@ -103,7 +104,7 @@ function draw(paint: Paint, { divergence, phase, phases }: Chart, pointed: numbe
     plot,
     phases.filter(({ name, time }) => time >= phase.from && time <= phase.to && name !== 'stop'),
   );
-  nodes.forEach((_, node) => drawNode(paint, plot, { node, divergence, end: phase.to }));
+  nodes.forEach((_, node) => drawNode(paint, plot, chart, node));
   drawLabels(paint, plot, divergence);
   const point = points[pointed ?? -1];
   if (point === undefined) return;
@@ -149,11 +150,7 @@ function shiftOf(node: number, count: number): number {
   return (node - (count - 1) / 2) * Math.min(lineApart, 12 / count);
 }
 
-function drawNode(
-  { context, colour }: Paint,
-  plot: Plot,
-  { node, divergence, end }: { readonly node: number; readonly divergence: Divergence; readonly end: number },
-): void {
+function drawNode({ context, colour }: Paint, plot: Plot, { divergence, phase }: Chart, node: number): void {
   const { points, nodes } = divergence;
   const shift = shiftOf(node, nodes.length);
   context.beginPath();
@@ -170,7 +167,7 @@ function drawNode(
     last = distance;
   }
   if (last === null) return;
-  context.lineTo(plot.x(end), plot.y(last) - shift);
+  context.lineTo(plot.x(phase.to), plot.y(last) - shift);
   context.strokeStyle = colour(nodeColour(node));
   context.lineWidth = 2;
   context.setLineDash([...nodeDash(node)]);

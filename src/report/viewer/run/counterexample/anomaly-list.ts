@@ -33,7 +33,7 @@ export function anomalyList({ report, state }: Context, found: readonly FoundAno
   return element(
     'nav',
     { class: 'anomalies', 'aria-label': 'anomalies' },
-    element('div', { class: 'turns' }, which, ...turns),
+    element('div', { class: 'turns flow' }, which, ...turns),
     list,
     leftOut > 0 ? element('p', { class: 'hint' }, `${showCount(leftOut)} more in verdict.json.`) : null,
   );

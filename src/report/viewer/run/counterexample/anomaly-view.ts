@@ -33,9 +33,10 @@ export function anomalyView(context: Context, anomaly: FoundAnomaly): AnomalyVie
   const picture = anomalyPicture(context, { bars, orders, anyStart: evidence?.anyStart ?? false, precedence });
   const toggle = report.data.hasTimes ? axisToggle(state) : null;
   const facts = `${anomalyName(anomaly)} · checker ${anomaly.checker} · ${countOf(anomaly.operations.length, 'operation')}`;
+  const unshaded = overlappingFaults(bars, report.data.faults).length - mostShades;
   const hints = [
     ...(notShown > 0 ? [`${countOf(notShown, 'more operation')} not drawn.`] : []),
-    ...faultHints(overlappingFaults(bars, report.data.faults).length),
+    ...(unshaded > 0 ? [`${countOf(unshaded, 'earlier fault')} not shaded.`] : []),
     ...(bars.some(isWeakened) ? [weakenedHint] : []),
     ...(precedence === 'process-order' ? [processOrderHint] : []),
     ...(evidence && orders.length === 0 ? ['There are too many operations to show their orders step by step.'] : []),
@@ -87,7 +88,3 @@ const weakenedHint =
 
 const processOrderHint =
   'Only the order of each process counts here, not the time: an operation may take effect outside its bar.';
-
-function faultHints(count: number): readonly string[] {
-  return count > mostShades ? [`${countOf(count - mostShades, 'earlier fault')} not shaded.`] : [];
-}

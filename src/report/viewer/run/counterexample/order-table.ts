@@ -22,12 +22,17 @@ export function orderTable(evidence: Evidence, order: PartialLinearization, step
   const later = step === null ? '' : ' later';
   const refused = next.filter(one => one.refused !== null);
   const idle = next.filter(one => one.refused === null).map(({ operation }) => operation);
+  const operationRow = (kind: string, mark: string, position: number, words: string): HTMLElement => {
+    const node = row(kind, mark, operationWords(evidence, position), showWords(words));
+    node.dataset['operation'] = String(present(evidence.operations[position]).id);
+    return node;
+  };
   const stepRows = steps.map(({ operation, state }, at) => {
     const kind = step === at + 1 ? 'current' : step !== null && at >= step ? 'later' : '';
-    return operationRow(kind, String(earlierSteps + at + 1), { evidence, operation, words: showWords(state) });
+    return operationRow(kind, String(earlierSteps + at + 1), operation, state);
   });
   const refusedRows = refused.map(({ operation, refused: why }) =>
-    operationRow(`refused${later}`, '✗', { evidence, operation, words: showWords(why ?? '') }),
+    operationRow(`refused${later}`, '✗', operation, why ?? ''),
   );
   return dataTable(
     '',
@@ -84,16 +89,6 @@ function operationWords(evidence: Evidence, position: number): HTMLElement {
     ` ${showForeign(showArrows(words), 120)}`,
     remark === '' ? null : element('span', { class: 'when' }, ` (${remark})`),
   );
-}
-
-function operationRow(
-  kind: string,
-  mark: string,
-  { evidence, operation, words }: { readonly evidence: Evidence; readonly operation: number; readonly words: string },
-): HTMLElement {
-  const node = row(kind, mark, operationWords(evidence, operation), words);
-  node.dataset['operation'] = String(present(evidence.operations[operation]).id);
-  return node;
 }
 
 function row(kind: string, mark: string, ...cells: readonly (Node | string)[]): HTMLElement {

@@ -69,7 +69,7 @@ export function orderWalk(evidence: Evidence, state: State): OrderWalk {
     element('h3', {}, evidence.complete ? 'Longest valid order' : 'Longest valid order found'),
     element(
       'div',
-      { class: 'turns' },
+      { class: 'turns flow' },
       which,
       orders.length > 1 ? element('span', { class: 'group' }, ...turns) : null,
       hasSteps ? element('span', { class: 'group' }, ...steps) : null,

@@ -29,10 +29,7 @@ interface BarDrawing extends BarSink {
   readonly hasMerged: () => boolean;
 }
 
-export function barDrawing(
-  paint: TimePaint,
-  { operations, packing }: { readonly operations: ReportOperations; readonly packing: Packing },
-): BarDrawing {
+export function barDrawing(paint: TimePaint, operations: ReportOperations, packing: Packing): BarDrawing {
   const right = paint.width - margin;
   const stretch: Stretch = { from: 0, to: 0, outcomes: 0 };
   let y = 0;

@@ -47,7 +47,7 @@ export function drawLanes(paint: TimePaint, picture: LanesPicture): Drawn {
   clip(context, { x: 0, y: 0, width, height });
   drawRows(paint, picture, { firstRow, lastRow });
   clip(context, { x: gutter, y: 0, width: width - gutter - margin, height });
-  const drawing = barDrawing(paint, { operations: report.operations, packing });
+  const drawing = barDrawing(paint, report.operations, packing);
   for (let row = firstRow; row <= lastRow; row++) {
     const end = packing.rowLanes[row + 1] as number;
     for (let lane = packing.rowLanes[row] as number; lane < end; lane++) {

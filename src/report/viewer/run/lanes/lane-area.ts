@@ -63,7 +63,7 @@ export function laneArea(context: Context): readonly HTMLElement[] {
       selected: selectedOperation(report, state.view),
       last: state.whole.to,
     });
-    const words = laneStatus(report, { view: state.view, layout, drawn });
+    const words = laneStatus(report, state.view, layout, drawn);
     if (status.textContent !== words) status.textContent = words;
   };
   state.watch([...filterFields, 'group', 'operation', 'anomaly'], () => {
@@ -72,7 +72,7 @@ export function laneArea(context: Context): readonly HTMLElement[] {
     canvas.redraw();
   });
   bindLaneKeys(context, lanes);
-  return [element('div', { class: 'lane-area' }, scroll.element, pointer.tip), status];
+  return [element('div', { class: 'chart-area' }, scroll.element, pointer.tip), status];
 }
 
 /** Scrolls to the selected operation, or else to the first operation of the explained anomaly. */

@@ -9,11 +9,7 @@ import type { View } from '../state.ts';
 import type { Drawn } from './draw.ts';
 import type { Layout } from './layout.ts';
 
-export function laneStatus(
-  report: Report,
-  { view, layout, drawn }: { readonly view: View; readonly layout: Layout; readonly drawn: Drawn },
-): string {
-  const { packing, shown } = layout;
+export function laneStatus(report: Report, view: View, { packing, shown }: Layout, drawn: Drawn): string {
   const hidden = report.operations.length - shown;
   const selected = selectedOperation(report, view);
   const isSelectedHidden = selected !== null && (packing.laneOf[selected] as number) < 0;

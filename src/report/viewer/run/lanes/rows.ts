@@ -38,13 +38,10 @@ interface Groups {
   readonly label: (member: number) => string;
 }
 
-const groups = remembered(({ operations }: Report, group: View['group']): Groups => groupsBy[group](operations));
-
-const groupsBy: Readonly<Record<View['group'], (operations: ReportOperations) => Groups>> = {
-  key: ({ key, keys }) => byName(key, keys, 'no key'),
-  node: ({ node, nodes }) => byName(node, nodes, 'no node'),
-  process: byProcess,
-};
+const groups = remembered(({ operations }: Report, group: View['group']): Groups => {
+  if (group === 'process') return byProcess(operations);
+  return byName(operations[group], group === 'key' ? operations.keys : operations.nodes, `no ${group}`);
+});
 
 function byName(members: Int32Array, names: readonly string[], none: string): Groups {
   return { members, ranks: inOrder(names), label: member => showForeign(names[member] || none, 300) };

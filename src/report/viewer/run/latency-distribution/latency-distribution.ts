@@ -85,31 +85,30 @@ function createTable(): {
       const groups = all.slice(0, mostRows);
       if (groups.length > 0) range = rangeOf(groups);
       noun.textContent = name;
-      fill(body, ...groups.map((group, at) => (rows[at] ??= createRow()).show(group, range)));
+      fill(body, ...groups.map((group, at) => (rows[at] ??= createRow())(group, range)));
       axis.redraw();
     },
   };
 }
 
-function createRow(): { readonly show: (group: LatencyGroup, range: BucketRange) => HTMLElement } {
+/** The result shows a group in the row. */
+function createRow(): (group: LatencyGroup, range: BucketRange) => HTMLElement {
   let draw: Parameters<typeof createCanvas>[0]['draw'] = () => {};
   const canvas = createCanvas({ height: 34, label: '', draw: paint => draw(paint) });
   canvas.element.tabIndex = -1;
   const plot = element('td', { class: 'plot' }, canvas.element);
   const row = element('tr');
-  return {
-    show: (group, range) => {
-      draw = paint => drawHistogram(paint, group, range);
-      canvas.redraw();
-      const name = showForeign(group.name, 60);
-      canvas.element.setAttribute('aria-label', `histogram of the latencies of ${name}`);
-      const numbers = [
-        showCount(group.count),
-        ...Object.values(quantiles).map(fraction => showDuration(quantile(group, fraction))),
-        showDuration(group.most),
-      ];
-      fill(row, rowHeading(name === '' ? 'no node' : name), ...numbers.map(numberCell), plot);
-      return row;
-    },
+  return (group, range) => {
+    draw = paint => drawHistogram(paint, group, range);
+    canvas.redraw();
+    const name = showForeign(group.name, 60);
+    canvas.element.setAttribute('aria-label', `histogram of the latencies of ${name}`);
+    const numbers = [
+      showCount(group.count),
+      ...Object.values(quantiles).map(fraction => showDuration(quantile(group, fraction))),
+      showDuration(group.most),
+    ];
+    fill(row, rowHeading(name === '' ? 'no node' : name), ...numbers.map(numberCell), plot);
+    return row;
   };
 }

@@ -13,7 +13,7 @@ import { element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { remembered } from '../../parts/remembered.ts';
 import { decadesAround, decadeTicks, drawVerticalAxis, logScale } from '../chart/axes.ts';
-import { binsOver, latencyBuckets, roundStep } from '../chart/bins.ts';
+import { type Bins, binsOver, latencyBuckets, roundStep } from '../chart/bins.ts';
 import { type LegendEntry, legend } from '../chart/legend.ts';
 import { insidePlot, plotRange, type TimePaint } from '../chart/plot.ts';
 import { axisHeight, drawTimeAxis, timeCanvas } from '../chart/time-canvas.ts';
@@ -123,7 +123,7 @@ function createPlot({ report, state }: Context) {
     const drawMarks = (): void => {
       if (hasDots) drawLatencyDots(paint, operations, { ...range, ...place });
       for (const id of [nearest, state.view.operation]) {
-        if (id !== null && id < operations.length) circle(paint, operations, { id, place });
+        if (id !== null && id < operations.length) circle(paint, operations, id, place);
       }
     };
     insidePlot(paint, drawMarks, 4);
@@ -135,7 +135,8 @@ function createPlot({ report, state }: Context) {
       scale: timeScale(state.view, clientWidth),
       y: yOf(clientHeight),
     }),
-    quantilesAt: (time: number) => quantileWords(operations, measured().buckets, { time, step }),
+    quantilesAt: (time: number) =>
+      quantileWords(operations, measured().buckets, binsOver({ from: time, to: time, step })),
   };
 }
 
@@ -150,11 +151,7 @@ function latencyRange({ length, callTime, returnTime }: ReportOperations) {
   return decadesAround(Math.min(Math.max(least, 1e3), 1e9), Math.max(most, 1e3));
 }
 
-function circle(
-  { context, colour }: TimePaint,
-  operations: ReportOperations,
-  { id, place }: { readonly id: number; readonly place: LatencyPlace },
-): void {
+function circle({ context, colour }: TimePaint, operations: ReportOperations, id: number, place: LatencyPlace): void {
   context.strokeStyle = colour('select');
   context.lineWidth = 2;
   context.beginPath();
@@ -162,19 +159,14 @@ function circle(
   context.stroke();
 }
 
-function quantileWords(
-  operations: ReportOperations,
-  buckets: Uint8Array,
-  { time, step }: { readonly time: number; readonly step: number },
-): readonly HTMLElement[] {
-  const bins = binsOver({ from: time, to: time, step });
+function quantileWords(operations: ReportOperations, buckets: Uint8Array, bins: Bins): readonly HTMLElement[] {
   const [quantiles] = quantilesInBins(operations, buckets, bins);
   if (!quantiles) return [element('p', {}, 'no operation ended ok')];
   const { p50, p95, p99, max, count } = quantiles;
   const values = Object.entries({ p50, p95, p99, maximum: max }).map(
     ([name, value]) => `${name} ${showDuration(value)}`,
   );
-  return [values.join(', '), `${showCount(count)} ok in ${showRoundDuration(step)}`].map(words =>
+  return [values.join(', '), `${showCount(count)} ok in ${showRoundDuration(bins.step)}`].map(words =>
     element('p', {}, words),
   );
 }

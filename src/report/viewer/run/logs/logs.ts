@@ -51,7 +51,7 @@ export function logs(context: Context): HTMLElement | null {
     const focus = focusOf(report, state.view);
     const chosen = chooseLines(entries, { from, to, text: text.value, focus: focus.time, most: mostLines });
     const { shown } = chosen;
-    fill(summary, ...summaryWords(context, { chosen, text: text.value, focus }));
+    fill(summary, ...summaryWords(context, chosen, text.value, focus));
     box.hidden = shown.length === 0;
     fill(box, logTable(report.data, { shown, columns: layout.value === 'columns', during: selected(context) }));
   });
@@ -71,13 +71,12 @@ function selected({ report, state }: Context): LogTable['during'] {
   return { from, to, words };
 }
 
-interface Summary {
-  readonly chosen: ChosenLines;
-  readonly text: string;
-  readonly focus: Focus;
-}
-
-function summaryWords({ report, state }: Context, { chosen, text, focus }: Summary): readonly (Node | string)[] {
+function summaryWords(
+  { report, state }: Context,
+  chosen: ChosenLines,
+  text: string,
+  focus: Focus,
+): readonly (Node | string)[] {
   const { shown, inTime, matching, nearest } = chosen;
   const { hasTimes } = report.data;
   const containing = text === '' ? '' : ` containing “${showForeign(text, 60)}”`;

@@ -66,7 +66,7 @@ export function messages(context: Context): HTMLElement | null {
     const isMarked = drawn.shown.some(message => cited.has(message));
     fill(
       summary,
-      ...summaryWords(context, { drawn, found: found.length, focus }),
+      ...summaryWords(context, drawn, found.length, focus),
       isMarked ? ' Thick arrows belong to the operations of the anomaly, or to the selected one.' : null,
     );
     fill(picture, drawn.shown.length === 0 ? null : diagram(context, { index, drawn, width, cited }));
@@ -137,14 +137,13 @@ function operationMark(
   return { call, end, words: `#${id} ${operationWords(operations, id, 24)}`, line };
 }
 
-interface Summary {
-  readonly drawn: Drawn;
-  /** How many messages there are in the visible time, including hidden types. */
-  readonly found: number;
-  readonly focus: Focus;
-}
-
-function summaryWords({ report, state }: Context, { drawn, found, focus }: Summary): readonly (Node | string)[] {
+/** `found`: how many messages there are in the visible time, including hidden types. */
+function summaryWords(
+  { report, state }: Context,
+  drawn: Drawn,
+  found: number,
+  focus: Focus,
+): readonly (Node | string)[] {
   const { hasTimes, leftOut } = report.data;
   const missing =
     leftOut.messages === 0

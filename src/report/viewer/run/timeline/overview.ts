@@ -62,7 +62,7 @@ export function createOverview({ data, operations }: Report, { whole, main }: Pi
     drawMoments(paint, time, data);
     data.faults.forEach((fault, at) => {
       const bar = barOf(at, width);
-      if (bar) drawFaultBar(paint, { fault, bar, room: time.x(freeUntil[at] as number) - bar.x });
+      if (bar) drawFaultBar(paint, fault, bar, time.x(freeUntil[at] as number) - bar.x);
     });
   };
   const still = drawnOnce(drawStill);
@@ -147,14 +147,8 @@ function drawMoments(paint: Paint, scale: TimeScale, { phases, hasTimes }: Repor
   }
 }
 
-interface FaultBar {
-  readonly fault: ReportFault;
-  readonly bar: Box;
-  /** Width until the next bar of the row. */
-  readonly room: number;
-}
-
-function drawFaultBar({ context, colour }: Paint, { fault, bar, room }: FaultBar): void {
+/** `room`: the width until the next bar of the row. */
+function drawFaultBar({ context, colour }: Paint, fault: ReportFault, bar: Box, room: number): void {
   drawFault(context, fault, bar);
   if (fault.tookEffect !== null) {
     context.strokeStyle = colour('fault');
