@@ -14,7 +14,7 @@ export function showDuration(nanos: number): string {
   if (nanos < nanosPerSecond) return `${threeDigits(nanos / nanosPerMs)} ms`;
   const seconds = nanos / nanosPerSecond;
   if (seconds < 120) return `${threeDigits(seconds)} s`;
-  return `${Math.floor(seconds / 60)} min ${Math.round(seconds % 60)} s`;
+  return `${Math.floor(Math.round(seconds) / 60)} min ${Math.round(seconds) % 60} s`;
 }
 
 export function showMs(ms: number): string {
