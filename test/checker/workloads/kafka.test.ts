@@ -126,7 +126,7 @@ describe('messages that are missing', () => {
     const logs = threeSent().poll('n1', 4, three.slice(1)).phase('final-reads');
     logs.poll('n1', 0, three.slice(0, 2)).poll('n1', 5, []).poll('n2', 0, []);
     expect(explanations(kafka, logs.history())).toEqual([
-      'send a "z" (#2) was acknowledged by n1 at 0.500 s with offset 5, but no final poll of the log a returns it: ' +
+      'send a "z" (#2) was acknowledged by n1 at 0.500 s with offset 5, but in the end it is missing from the log a: ' +
         'n1 (#5) has nothing from offset 5 on and n2 (#6) has nothing from offset 0 on. n1 (#3) had returned "z".',
     ]);
   });
@@ -346,4 +346,20 @@ test('the history of another tool does not pass with a message that no poll has 
     .send('y', 1)
     .poll('n1', 1, [[1, 'y']]);
   expect(shortVerdict(kafka, consumed.foreign())).toBe('valid');
+});
+
+test('a poll that begins behind a message does not hide its loss, whichever node answers it', () => {
+  const lost = () =>
+    new Logs()
+      .send('x', 0)
+      .poll('n1', 0, [[0, 'x']])
+      .poll('n1', 0, []);
+  for (const node of ['n1', 'n2']) {
+    expect(explanations(kafka, lost().poll(node, 1, []).foreign())).toEqual([
+      'send a "x" (#0) was acknowledged by n1 at 0.100 s with offset 0, but in the end it is missing from the log a: ' +
+        'n1 (#2) has nothing from offset 0 on. n1 (#1) had returned "x".',
+    ]);
+    const found = lost().poll(node, 0, [[0, 'x']]);
+    expect(shortVerdict(kafka, found.poll(node, 1, []).foreign())).toBe('valid');
+  }
 });

@@ -8,7 +8,7 @@
  *   poll ever returned it.
  * - `skipped-message`: the same, but another poll did return it. Also when it was sent later than the poll: a consumer
  *   that has read past an offset never goes back, so nothing may be put there any more.
- * - `unseen-message`: acknowledged, but in the end every node says that the log ends before its offset (see `unseen.ts`).
+ * - `unseen-message`: acknowledged, but in the end every node that is asked for it says that the log ends before (see `unseen.ts`).
  * - `inconsistent-offset`: two messages at one offset. `duplicate-message`: one message at more offsets than it was sent
  *   times.
  * - `nonmonotonic-poll`: offsets do not increase within one answer. `nonmonotonic-send`: one process sends twice, one

@@ -1,5 +1,5 @@
 /**
- * Acknowledged messages that have disappeared from the end of a log: no node returns them in its final polls.
+ * Acknowledged messages that have disappeared from the end of a log: no node returns them in the last final poll that asks for them.
  *
  *     known in the log      0 1 2 3 4
  *     final polls of n1     0 1 | 2 | nothing      3 and 4 are unseen
@@ -8,6 +8,8 @@
  * A store may limit the size of an answer, for each log or for all together. So only an answer without any message shows where the logs
  * end.
  */
+import { countWhile } from '../../../base/bisect.ts';
+import { groupBy } from '../../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../../base/text.ts';
 import { isForeign } from '../../../history/event.ts';
 import type { History } from '../../../history/history.ts';
@@ -26,11 +28,10 @@ export function judgeUnseen(history: History, seen: LogObservations, findings: F
   const mayBeCut = new Set(filled.map(({ operation }) => operation.id));
   let open = 0;
   for (const log of seen.logs.values()) {
-    const polls = finalPolls(log);
-    const last = [...new Map(polls.map(poll => [poll.operation.node, poll])).values()];
-    const sends = notReached(log, { polls, last });
-    if (last.some(({ operation }) => mayBeCut.has(operation.id))) open += sends.length;
-    else for (const send of sends) findings.add('unseen-message', () => unseenMessage(log, send, last, seen));
+    for (const { send, last } of notReached(log, finalPolls(log))) {
+      if (last.some(({ operation }) => mayBeCut.has(operation.id))) open++;
+      else findings.add('unseen-message', () => unseenMessage(log, send, last, seen));
+    }
   }
   const unread = [...seen.logs.values()].find(log => log.acknowledged.length > 0 && finalPolls(log).length === 0);
   // Of our own runs, `coverage` says so.
@@ -54,24 +55,27 @@ function neverPolled(history: History, { logs }: LogObservations): string | null
   return null;
 }
 
-interface Finals {
-  readonly polls: readonly LogPoll[];
-  /** The last one of each node. */
-  readonly last: readonly LogPoll[];
+/** The sends that are not reached by the last poll of any node that asked for them. A message that has moved is not among them. */
+function* notReached(log: Log, polls: readonly LogPoll[]): Generator<{ send: AcknowledgedSend; last: LogPoll[] }> {
+  const shownAt = new Map(polls.flatMap(({ entries }) => entries.map(({ message, offset }) => [message, offset])));
+  const ends = new Map(polls.map(poll => [poll, endOf(poll)]));
+  const byNode = Array.from(groupBy(polls, ({ operation }) => operation.node).values(), notRepeated);
+  for (const send of log.acknowledged) {
+    const { operation, message, offset } = send;
+    const last = byNode.flatMap(own => own[countWhile(own.length, at => (own[at]?.start ?? 0) <= offset) - 1] ?? []);
+    const misses = (poll: LogPoll) => operation.return < poll.operation.call && (ends.get(poll) ?? 0) < offset;
+    if (last.length > 0 && last.every(misses) && (shownAt.get(message) ?? offset) === offset) yield { send, last };
+  }
 }
 
-/** The sends that the last poll of every node asked for and did not reach. A message that has moved is not among them. */
-function notReached(log: Log, { polls, last }: Finals): readonly AcknowledgedSend[] {
-  if (last.length === 0) return [];
-  const shownAt = new Map(polls.flatMap(({ entries }) => entries.map(({ message, offset }) => [message, offset])));
-  const ends = last.map(endOf);
-  return log.acknowledged.filter(
-    ({ operation, message, offset }) =>
-      (shownAt.get(message) ?? offset) === offset &&
-      last.every(
-        (poll, index) => poll.start <= offset && operation.return < poll.operation.call && (ends[index] ?? 0) < offset,
-      ),
-  );
+/** Leaves out a poll if a later one asked for all the same offsets. So the starts of the others ascend. */
+function notRepeated(polls: readonly LogPoll[]): readonly LogPoll[] {
+  const kept: LogPoll[] = [];
+  for (const poll of polls) {
+    while (kept.length > 0 && (kept.at(-1) as LogPoll).start >= poll.start) kept.pop();
+    kept.push(poll);
+  }
+  return kept;
 }
 
 /** The highest offset in the answer. */
@@ -89,7 +93,7 @@ function unseenMessage(log: Log, send: AcknowledgedSend, last: readonly LogPoll[
   return {
     key: log.key,
     explanation:
-      `${acknowledged(send.operation)} with offset ${send.offset}, but no final poll of the log ${showKey(log.key)} returns it: ` +
+      `${acknowledged(send.operation)} with offset ${send.offset}, but in the end it is missing from the log ${showKey(log.key)}: ` +
       `${enumerate(ends)}.${before}`,
     operations: [send.operation.id, ...last.map(({ operation }) => operation.id)],
   };
