@@ -5,8 +5,8 @@
  * An operation that is incomplete at the end of a block is read again with the next one. One that is incomplete at the end
  * of the file was cut, unless others follow it: then a quote or a bracket that is not closed has swallowed them.
  *
- * How it can mislead: such a quote or bracket in the very last operation looks like a cut. And a cut operation that
- * quotes others may look like several, and is refused then.
+ * How it can mislead: only a new line shows that another operation follows. So such a quote or bracket looks like a cut if it
+ * is in the last operation, or if all that follow are on its line.
  */
 import { constants } from 'node:buffer';
 import { Malformed } from '../../../malformed.ts';
@@ -70,7 +70,7 @@ export class EdnOperations implements OperationSource {
       // A token at the end of the bytes may be incomplete, so an error in it means nothing.
       const isCut = error instanceof EndOfBytes || (error instanceof Malformed && scanner.endsInToken());
       if (!isCut) throw error;
-      if (this.isFinal && hasSeveralOperations(this.bytes.subarray(at))) {
+      if (this.isFinal && hasSeveralOperations(this.bytes.subarray(at), this.place(at).column - 1)) {
         const hint = 'is a quote or a bracket in it not closed?';
         throw new Malformed('this operation never ends, but others follow it', { offset: at, hint });
       }
@@ -167,8 +167,7 @@ export class EdnOperations implements OperationSource {
   }
 }
 
-/** Whether, between two mentions of a process, a map or a tag begins a line or follows another map. */
-function hasSeveralOperations(bytes: Buffer): boolean {
-  const text = bytes.toString('latin1', 0, constants.MAX_STRING_LENGTH);
-  return /(?:\n[ \t]*|\}[ ,]*)[{#]/.test(text.slice(text.indexOf(':process'), text.lastIndexOf(':process')));
+/** Whether a map or a tag begins a later line, indented no deeper than the first operation. */
+function hasSeveralOperations(bytes: Buffer, indent: number): boolean {
+  return new RegExp(`\\n[ \\t]{0,${indent}}[{#]`).test(bytes.toString('latin1', 0, constants.MAX_STRING_LENGTH));
 }

@@ -146,6 +146,7 @@ describe('a damaged file in EDN', () => {
       {two}
       "}`,
     '{:process 2, :type :invoke, :f :write, :cause {:op {:process 1, :type :ok}}}',
+    '{:process :nemesis, :type :info, :f :kill, :value [{:node "n1"} {:node "n2", :process "etcd"}]}',
   ])('may be cut within a text of several lines, and within an operation that quotes another one (%#)', last => {
     for (let length = 1; length < Buffer.byteLength(last); length++) {
       const cut = Buffer.concat([Buffer.from(inLines), Buffer.from(last).subarray(0, length)]);
@@ -163,7 +164,7 @@ describe('a damaged file in EDN', () => {
       const operations = [read(0), read(1, open), ...rest];
       expect(refusal(`${operations.join('\n')}\n`, optional)).toBe(`history:2:1: ${message}`);
     }
-    expect(refusal([read(0), read(1, open), read(2), read(3)].join(', '), optional)).toBe(`history:1:41: ${message}`);
+    expect(refusal(`[${read(0)}\n {:f :kill ${open}\n ${read(2)}`, optional)).toBe(`history:2:2: ${message}`);
   });
 
   test('whose compressed form is cut is refused', () => {
