@@ -96,5 +96,6 @@ export class Lines {
 function isCut(text: string): boolean {
   let end = text.length;
   while (text[end - 1] === '\0') end--;
-  return parseJsonObject(text) === null && beginsJson(text.slice(0, end));
+  const written = text.slice(0, end);
+  return /^\s*(\{|$)/.test(written) && parseJsonObject(text) === null && beginsJson(written);
 }
