@@ -2,6 +2,7 @@
  * The checkers by name.
  */
 import { byName } from '../base/by-name.ts';
+import { OrdealError } from '../base/errors.ts';
 import { application } from './application/application.ts';
 import type { Checker } from './checker.ts';
 import { type ConsistentOptions, consistent } from './consistency/consistent.ts';
@@ -56,10 +57,16 @@ export const checkers: readonly Checker[] = [
   properties,
 ];
 
-/** A name may also be an isolation level, or list several levels of which one must hold. Throws `UNKNOWN_CHECKER`, `UNKNOWN_MODEL`. */
+/** A name may also be an isolation level, or list several levels of which one must hold. Throws `UNKNOWN_CHECKER`, `UNKNOWN_MODEL`, `NO_SUCH_BEGINNING`. */
 export function checkerByName(name: string, options: CheckerOptions = {}): Checker {
   if (isConsistency(name)) return consistent(consistenciesIn(name), options);
   if (name === 'coverage' && options.expectation) return coverageChecker(options.expectation);
   if (name === 'properties' && options.expectation?.otherRuns) return propertiesChecker(options.expectation.otherRuns);
-  return byName(checkers, { kind: 'checker', name });
+  const checker = byName(checkers, { kind: 'checker', name });
+  // To these, it does not matter what the data holds at first.
+  if (options.initial === undefined || [availability, coverage, convergence].includes(checker)) return checker;
+  throw new OrdealError(`the checker ${name} takes no initial value`, {
+    code: 'NO_SUCH_BEGINNING',
+    hint: 'leave the initial value out, or judge by a model alone: --model NAME --checker linearizable',
+  });
 }

@@ -81,8 +81,8 @@ export function* judging(task: JudgeTask, checkerByName: CheckerByName): Generat
 export function* judgingHistory(history: History, task: JudgeTask, checkerByName: CheckerByName): Generator<Step> {
   const measures = measuresOf(history);
   const names = [...new Set([...measures, ...chosenCheckers(task, history)])];
-  if (task.initial !== undefined && !names.some(isConsistency)) throw initialForNobody(task);
   const checkers = names.map(name => checkerByName(name, task));
+  if (task.initial !== undefined && !names.some(isConsistency)) throw initialForNobody(task);
   yield { kind: 'loaded', facts: factsOf(history, task.expectation), checkers: names };
   const results = [...task.earlier];
   for (const checker of checkers.slice(results.length)) {

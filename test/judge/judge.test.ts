@@ -295,3 +295,13 @@ test('a model that the user names is judged beside the checkers, unless one of t
   expect(await verdicts('set', 'sequential')).toEqual(['set valid', 'sequential valid']);
   expect((await errorOf(judgeFile({ file, model: 'nonsense', checkers: ['set'] }))).code).toBe('UNKNOWN_MODEL');
 });
+
+test('an initial value is refused if a checker would judge without it', async () => {
+  const story = new Story('g-set', ['n1']).run('n1', 'add', { input: 3 }).phase('final-reads');
+  const request = { file: recorded(story.run('n1', 'read', { output: [1, 3] })), model: 'set', initial: [1] };
+  const refusal = { code: 'NO_SUCH_BEGINNING', message: 'the checker set takes no initial value' };
+  await expect(judge(request)).rejects.toMatchObject(refusal);
+  await expect(judge({ ...request, checkers: ['set'] })).rejects.toMatchObject(refusal);
+  const { results } = await judge({ ...request, checkers: ['linearizable', 'convergence', faultyChecker('fine')] });
+  expect(results.slice(2).map(({ validity }) => validity)).toEqual(['valid', 'valid', 'valid']);
+});
