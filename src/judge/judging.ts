@@ -19,6 +19,7 @@ import { allWorkloads } from '../generator/workloads/catalogue.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
+import { someKeysNote } from '../history/read/foreign/operations.ts';
 import { fileName, type ReadOptions, readHistory } from '../history/read/read.ts';
 
 /** What is to be judged, and how. Can be sent to a worker. */
@@ -82,8 +83,10 @@ export function* judgingHistory(history: History, task: JudgeTask, checkerByName
   const measures = measuresOf(history);
   const names = [...new Set([...measures, ...chosenCheckers(task, history)])];
   const checkers = names.map(name => checkerByName(name, task));
-  if (task.initial !== undefined && !names.some(isConsistency)) throw initialForNobody(task);
-  yield { kind: 'loaded', facts: factsOf(history, task.expectation), checkers: names };
+  const hasModel = names.some(isConsistency);
+  if (task.initial !== undefined && !hasModel) throw initialForNobody(task);
+  const notes = history.notes.filter(note => hasModel || note !== someKeysNote);
+  yield { kind: 'loaded', facts: { ...factsOf(history, task.expectation), notes }, checkers: names };
   const results = [...task.earlier];
   for (const checker of checkers.slice(results.length)) {
     const result = resultOf(checker, history, task);
@@ -154,12 +157,11 @@ function initialForNobody({ file }: JudgeTask): OrdealError {
   });
 }
 
-function factsOf(history: History, expectation: Expectation): HistoryFacts {
-  const { header, truncated, notes, eventCount, duration, faults, phases } = history;
+function factsOf(history: History, expectation: Expectation): Omit<HistoryFacts, 'notes'> {
+  const { header, truncated, eventCount, duration, faults, phases } = history;
   return {
     header,
     truncated,
-    notes,
     eventCount,
     operationCount: history.operations.length,
     duration,

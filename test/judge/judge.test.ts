@@ -305,3 +305,11 @@ test('an initial value is refused if a checker would judge without it', async ()
   const { results } = await judge({ ...request, checkers: ['linearizable', 'convergence', faultyChecker('fine')] });
   expect(results.slice(2).map(({ validity }) => validity)).toEqual(['valid', 'valid', 'valid']);
 });
+
+test('that only some operations have a key is noted only where a model judges', async () => {
+  const file = join(directory, 'some-keys.jsonl');
+  const lines = ['{"process":0,"type":"invoke","f":"read","key":"x"}', '{"process":1,"type":"invoke","f":"read"}'];
+  writeFileSync(file, `${lines.join('\n')}\n`);
+  expect((await judge({ file, model: 'register' })).notes).toEqual([expect.stringContaining('others have none')]);
+  expect((await judge({ file, checkers: ['convergence'] })).notes).toEqual([]);
+});
