@@ -500,6 +500,7 @@ describe('a history of another tool', () => {
     '{"process":3,\0\0"value":4}',
     '[{"process":3,"type":"ok"}]',
     '[{"process":3',
+    '{"process":3,"type":"ok"}\0\0',
   ])('that ends with %j is refused, with a newline or without', last => {
     const refused = (end: string) => refusal(Buffer.from(foreign([write]) + last + end, 'latin1'), optional);
     expect(refused('')).toMatch(/^history:2:\d+: (not JSON|the text is not UTF-8|the line is not a JSON object)/);

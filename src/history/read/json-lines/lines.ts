@@ -97,5 +97,5 @@ function isCut(text: string): boolean {
   let end = text.length;
   while (text[end - 1] === '\0') end--;
   const written = text.slice(0, end);
-  return /^\s*(\{|$)/.test(written) && parseJsonObject(text) === null && beginsJson(written);
+  return /^\s*(\{|$)/.test(written) && parseJsonObject(written) === null && beginsJson(written);
 }

@@ -169,5 +169,5 @@ export class EdnOperations implements OperationSource {
 
 /** Whether a map or a tag begins a later line, indented no deeper than the first operation. */
 function hasSeveralOperations(bytes: Buffer, indent: number): boolean {
-  return new RegExp(`\\n[ \\t]{0,${indent}}[{#]`).test(bytes.toString('latin1', 0, constants.MAX_STRING_LENGTH));
+  return new RegExp(`[\\n\\r][ \\t,]{0,${indent}}[{#]`).test(bytes.toString('latin1', 0, constants.MAX_STRING_LENGTH));
 }

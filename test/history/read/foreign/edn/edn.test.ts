@@ -165,6 +165,8 @@ describe('a damaged file in EDN', () => {
       expect(refusal(`${operations.join('\n')}\n`, optional)).toBe(`history:2:1: ${message}`);
     }
     expect(refusal(`[${read(0)}\n {:f :kill ${open}\n ${read(2)}`, optional)).toBe(`history:2:2: ${message}`);
+    for (const between of ['\n,', '\r'])
+      expect(refusal(`[${[read(0), read(1, open), read(2)].join(between)}`, optional)).toContain(message);
   });
 
   test('whose compressed form is cut is refused', () => {
