@@ -54,7 +54,10 @@ function findingOf(
   }));
   const since = tested.filter(at => at > last);
   const status = statusOf(nights);
-  const counts = { failed: seen.length, runs: tested.length - since.length, clean: since.length };
+  const earlier = sum(tested.filter(at => at <= last));
+  // A run that is shorter than the earlier ones counts only in part.
+  const clean = Math.min(since.length, Math.round(((sum(since).ms + 1) * earlier.runs) / (earlier.ms + 1)));
+  const counts = { failed: seen.length, runs: earlier.runs, clean };
   const plans = sightings.flatMap(({ found }) => found.plan ?? []);
   const latest = sightings.filter(({ at }) => nightOf(at) === nightOf(last)).map(({ found }) => found.quarantine);
   const quarantine = latest.every(each => each && !each.isOver) ? latest.at(-1) : undefined;

@@ -242,10 +242,11 @@ test.each(['plan.json', 'cases.json'])('a run whose %s is damaged does not pass'
 });
 
 /** The index of one run in each night, from 1 November on. Each is `verdict` with these changes. */
-function indexOfNights(name: string, changes: readonly object[]) {
+function indexOfNights(name: string, changes: readonly Record<string, object | string>[]) {
   const runs = changes.map((changed, at) => {
-    const history = { ...verdict.history, startedAt: new Date(Date.UTC(2026, 10, 1 + at, 23)).toISOString() };
-    const stored = { ...verdict, facts: { ...verdict.facts, crashed: null }, history, ...changed };
+    const startedAt = new Date(Date.UTC(2026, 10, 1 + at, 23)).toISOString();
+    const history = Object.assign({ ...verdict.history, startedAt }, changed['history']);
+    const stored = { ...verdict, facts: { ...verdict.facts, crashed: null }, ...changed, history };
     return runDirectory(directory(`${name}/${at}`, { 'plan.json': plan, 'verdict.json': stored }));
   });
   return makeIndex({ runs, path: 'index.html' });
@@ -277,6 +278,12 @@ test.each([
   expect(findings).toMatchObject([{ status, tested: { runs } }]);
 });
 
+test('runs that are much shorter than those that saw a finding do not make it fixed', () => {
+  const short = { ...withoutFinding('valid'), verdict: 'pass', history: { durationMs: 9_000 } };
+  const { findings } = indexOfNights('short', [...Array.from({ length: 8 }, () => ({})), short, short, short]);
+  expect(findings).toMatchObject([{ status: 'quiet' }]);
+});
+
 test('a run that saw a finding could have found it, whatever its verdict', () => {
   const seen = { verdict: 'unknown', results: withoutFinding('unknown').results };
   expect(indexOfNights('seen', [seen, seen]).findings).toMatchObject([{ status: 'still', tested: { runs: 2 } }]);
@@ -287,7 +294,7 @@ test('a finding is shown as quarantined if it was so in every run of the last ni
     verdict: isOver ? 'fail' : 'pass',
     diagnosis: { findings: [{ ...verdict.diagnosis.findings[0], quarantine: { expires: '2026-11-02', isOver } }] },
   });
-  const lines = (name: string, changes: readonly object[]) =>
+  const lines = (name: string, changes: Parameters<typeof indexOfNights>[1]) =>
     indexText(indexOfNights(name, changes), { colour: false }).match(/\S.*Stale reads on.*/g);
   const clean = { ...withoutFinding('valid'), verdict: 'pass' };
   expect(lines('known', [clean, known(false)])).toEqual([
