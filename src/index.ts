@@ -87,7 +87,7 @@ export { defineConfig } from './config/run-module.ts';
  *       name: 'ticket',
  *       functions: ['draw'],
  *       initial: 0,
- *       step: (last, { output }) => (output === undefined || output === last + 1 ? [last + 1] : []),
+ *       step: (last, { outcome, output }) => (outcome === 'info' || output === last + 1 ? [last + 1] : []),
  *       stateKey: last => last,
  *       describe: { operation: ({ output }) => `draw -> ${output}`, state: last => `${last} was drawn last` },
  *     };

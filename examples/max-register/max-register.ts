@@ -19,7 +19,7 @@ export const maxRegister: Model<number, number, number> = {
   initial: 0,
   step: (highest, { f, input, output }) => {
     if (f === 'write') return [Math.max(highest, input)];
-    return output === undefined || output === highest ? [highest] : [];
+    return output === highest ? [highest] : [];
   },
   stateKey: highest => highest,
   describe: {

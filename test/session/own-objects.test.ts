@@ -7,7 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { hotKey } from '../../examples/hot-key.ts';
-import { highestNumber, memoryStore, neverShrinks, restart } from '../../examples/max-register/max-register.ts';
+import {
+  highestNumber,
+  maxRegister,
+  memoryStore,
+  neverShrinks,
+  restart,
+} from '../../examples/max-register/max-register.ts';
+import { check } from '../../src/checker/check.ts';
 import { defaultBudget } from '../../src/checker/checker.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { bank } from '../../src/generator/workloads/bank.ts';
@@ -54,6 +61,14 @@ describe("objects of the user's own", () => {
   test('the checker of the example does not pass a history in which it has nothing to compare', () => {
     const story = new Story('highest-number').run('n1', 'read', { output: 1 });
     expect(neverShrinks.check(story.history(), defaultBudget).validity).toBe('unknown');
+  });
+
+  test.each([
+    ['ok', 'invalid'],
+    ['info', 'valid'],
+  ] as const)('for the model of the example, a read that ends with %s and no value is %s', (outcome, validity) => {
+    const story = new Story('highest-number').run('n1', 'write', { input: 5 }).run('n1', 'read', { outcome });
+    expect(check(story.history(), maxRegister).validity).toBe(validity);
   });
 
   test('all of them together run to a verdict, and again from the plan', async () => {
