@@ -175,12 +175,25 @@ function factsOf(history: History, expectation: Expectation): Omit<HistoryFacts,
 function resultOf(checker: Checker, history: History, { file, budget }: JudgeTask): CheckResult {
   try {
     // A checker of the user may leave its name out.
-    return Object.assign({ checker: checker.name }, checker.check(history, budget));
+    return Object.assign({ checker: checker.name }, wellFormed(checker.check(history, budget)));
   } catch (error) {
     if (error instanceof UnsupportedOperation) throw error.in(fileName(file), history);
     if (error instanceof OrdealError) throw error;
     return withoutVerdict(checker.name, failureOf(error));
   }
+}
+
+/** A checker of the user may return anything, and what is no result would count as a pass. */
+function wellFormed(result: CheckResult | undefined): CheckResult {
+  if (result instanceof Promise) {
+    result.catch(() => undefined);
+    throw new TypeError('check() must not be async');
+  }
+  if (!result || !['valid', 'invalid', 'unknown'].includes(result.validity))
+    throw new TypeError('check() must return a result whose validity is valid, invalid or unknown');
+  if (result.validity === 'invalid' && !result.anomalies?.length)
+    throw new TypeError('an invalid result must have anomalies');
+  return result;
 }
 
 /** Why a checker came to no verdict. */

@@ -180,6 +180,23 @@ describe('a checker that breaks', () => {
     });
   });
 
+  test.each([
+    [async () => ({ validity: 'invalid' }), 'check() must not be async'],
+    [() => Promise.reject(new Error('later')), 'check() must not be async'],
+    [() => undefined, 'check() must return a result whose validity is valid, invalid or unknown'],
+    [() => ({ validity: 'fail' }), 'check() must return a result whose validity is valid, invalid or unknown'],
+    [() => ({ validity: 'invalid' }), 'an invalid result must have anomalies'],
+    [() => ({ validity: 'invalid', anomalies: [] }), 'an invalid result must have anomalies'],
+  ])('by returning what is no result, has crashed (%#)', async (check, sentence) => {
+    const checkers = [{ name: 'mine', summary: 'mine', check } as unknown as Checker];
+    const { results } = await judge({ file: recorded(lostSet()), checkers });
+    expect(results[2]).toMatchObject({
+      validity: 'unknown',
+      reason: 'crash',
+      detail: expect.stringContaining(sentence),
+    });
+  });
+
   test('by ending its thread, loses its own verdict only', async () => {
     expect(await faultyVerdicts(['throws', 'exits', 'fine'])).toEqual([
       'throws: unknown crash',
