@@ -16,6 +16,7 @@ import { type Coverage, coverageOf, type Expectation } from '../checker/measure/
 import { UnsupportedOperation } from '../checker/unsupported.ts';
 import { citedInDiagnosis, type Diagnosis, diagnose } from '../diagnosis/diagnosis.ts';
 import { allWorkloads } from '../generator/workloads/catalogue.ts';
+import { isForeign } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
@@ -136,17 +137,18 @@ function chosenCheckers(
   if (checkers) return asked === null ? checkers : [asked, ...checkers];
   if (application && model === null && asked === null) return ['application'];
   const ofWorkload = allWorkloads.find(({ name }) => name === header.workload)?.checkers ?? [];
+  if (ofWorkload.length === 0 && model === null && asked === null) {
+    throw new OrdealError('the history does not say how to judge it: its workload is not one of ours', {
+      code: 'NOTHING_TO_JUDGE',
+      hint: isForeign(header)
+        ? 'name a model (--model cas-register) or a checker (--checker set)'
+        : `name the model (--model) and the checkers (--checker) of ${header.workload}; ordeal report shows how its run was judged`,
+      place: { file },
+    });
+  }
   const consistency = asked ?? (model === null ? header.consistency : undefined);
   const isKnown = consistency !== undefined || (model ?? header.model) !== null;
-  const names = isKnown
-    ? [consistency ?? 'linearizable', ...ofWorkload.filter(name => name !== 'linearizable')]
-    : ofWorkload;
-  if (names.length > 0) return names;
-  throw new OrdealError('the history does not say how to judge it: its workload is not one of ours', {
-    code: 'NOTHING_TO_JUDGE',
-    hint: 'name a model (--model cas-register) or a checker (--checker set)',
-    place: { file },
-  });
+  return isKnown ? [consistency ?? 'linearizable', ...ofWorkload.filter(name => name !== 'linearizable')] : ofWorkload;
 }
 
 function initialForNobody({ file }: JudgeTask): OrdealError {

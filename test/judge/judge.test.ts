@@ -108,6 +108,21 @@ describe('a judgement', () => {
     expect(judgement.results[1]?.summary).toContain('fly was never asked for');
   });
 
+  test.each(['register', 'max-register'])(
+    "guesses nothing for a user's workload whose model is called %s",
+    async model => {
+      const file = recorded(new Story('mine', ['n1'], model).run('n1', 'read', { output: 0 }));
+      expect(await errorOf(judge({ file }))).toMatchObject({
+        code: 'NOTHING_TO_JUDGE',
+        hint: 'name the model (--model) and the checkers (--checker) of mine; ordeal report shows how its run was judged',
+      });
+      for (const request of [{ consistency: 'sequential' }, { checkers: ['linearizable'] }])
+        expect(await errorOf(judge({ file, ...request }))).toMatchObject({ code: 'NO_MODEL' });
+      const { results } = await judge({ file, model: 'register', initial: 0 });
+      expect(results[2]).toMatchObject({ checker: 'linearizable', validity: 'valid' });
+    },
+  );
+
   test('judges the history of another tool against a model, and says so when it cannot know how', async () => {
     const file = join(directory, 'foreign.jsonl');
     writeFileSync(

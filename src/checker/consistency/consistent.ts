@@ -7,6 +7,7 @@
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
+import { allWorkloads } from '../../generator/workloads/catalogue.ts';
 import type { History } from '../../history/history.ts';
 import { beginningWith } from '../../model/beginning.ts';
 import { modelByName } from '../../model/catalogue.ts';
@@ -60,9 +61,10 @@ export function consistent(
   };
 }
 
-/** The model that the history names. Throws `NO_MODEL`. */
+/** The model that the history names. With a workload of the user's, that name may mean a model of theirs. Throws `NO_MODEL`. */
 function modelOf({ header }: History): Model {
-  if (header.model !== null) return modelByName(header.model);
+  if (header.model !== null && allWorkloads.some(({ name }) => name === header.workload))
+    return modelByName(header.model);
   throw new OrdealError('the history does not say which model it should be judged against', {
     code: 'NO_MODEL',
     hint: 'name one with --model (ordeal list models)',
