@@ -4,6 +4,8 @@ import { parseNemesis } from '../../src/config/nemesis/parse.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
+import type { DockerDescription } from '../../src/system/docker/description.ts';
+import { etcd } from '../../src/system/etcd/etcd.ts';
 
 const asked = { nemesis: ['swarm', 'kill-one'], seed: '7' };
 
@@ -37,3 +39,20 @@ describe('the schedule of the faults', () => {
     expect(parseNemesis({ text, file: 'mine.yaml', name: 'mine' }).overlap).toBe(false);
   });
 });
+
+test.each([
+  [['g-set'], 'kill-one', 7_000],
+  [['g-set', 'restored-set'], 'none', 1_000],
+])(
+  'a workload that is chosen by name has the defaults of what a store of %j runs for it',
+  (known, nemesis, timeoutMs) => {
+    const store: DockerDescription = {
+      ...etcd,
+      workloads: () => known,
+      defaults: (_, workload = 'g-set') => ({ workload, nemesis: [workload === 'g-set' ? 'kill-one' : 'none'] }),
+      operationTimeoutMs: workload => (workload === 'g-set' ? 7_000 : null),
+    };
+    const plan = makePlan({ system: 'etcd', workload: 'restored-set' }, [store]);
+    expect([plan.nemesis, plan.operationTimeoutMs]).toEqual([[nemesis], timeoutMs]);
+  },
+);

@@ -2,6 +2,7 @@
  * Which system a request means, and what is run on it when nothing else was asked for.
  */
 import { conflict, OrdealError } from '../../base/errors.ts';
+import { allWorkloads } from '../../generator/workloads/catalogue.ts';
 import type { Plan } from '../../run/plan.ts';
 import { descriptionOf, systemDefaults, systemFor } from '../../system/catalogue.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
@@ -44,9 +45,13 @@ function inDocker(description: DockerDescription, system: Plan['system'], reques
     const hint = 'only the toy store has them (ordeal list bugs)';
     throw conflict(`${description.name} has no bugs to plant`, hint, request.places?.['bug']);
   }
-  const { workload } = request;
+  const workload =
+    typeof request.workload === 'object'
+      ? request.workload
+      : allWorkloads.find(({ name }) => name === request.workload);
   const { texts, chosen, parsed } = completeSettings(description, request);
-  const operations = typeof workload === 'object' ? (workload.operationsOf ?? workload.name) : workload;
+  const operations =
+    description.workloads(parsed).find(name => name === workload?.name) ?? workload?.operationsOf ?? workload?.name;
   const defaults = description.defaults(parsed, operations);
   const operationTimeoutMs = description.operationTimeoutMs?.(operations ?? defaults.workload) ?? null;
   return {
