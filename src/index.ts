@@ -101,7 +101,7 @@ export type { Hints, Model } from './model/model.ts';
 
 /**
  * Write a workload: what the clients ask, and by which model and checkers their answers are judged. A workload with the
- * operations of a built-in one runs on every system that can run that one: see `examples/hot-key.ts`.
+ * operations of a built-in one runs on every system that knows that one: see `examples/hot-key.ts`.
  *
  * Generators are combined from small ones. They never change: each answer comes with the generator of the next.
  *

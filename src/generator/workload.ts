@@ -35,8 +35,9 @@ export interface Workload extends Importable {
   /** What the reads return. It is written into the history, where checkers read it. */
   readonly answers: AnswerKind;
   /**
-   * The built-in workload that has the same operations. A system that can run that one can run this one too, and
-   * must then keep what that one takes for granted: the accounts of `bank` begin empty.
+   * The built-in workload that has the same operations. A system that knows that one, or one of its `through`, can run this one too, and
+   * must then keep what that one takes for granted: the accounts of `bank` begin empty. The `operationsOf` of that one is not
+   * followed: for a system that knows only `lin-kv`, name `lin-kv`, not `file-register`.
    * @default none: only a system that names this workload can run it
    */
   readonly operationsOf?: string;

@@ -30,7 +30,8 @@ export function askedOperations(workload: Workload, system: Pick<System, 'name' 
     system.workloads.includes(each),
   );
   if (found) return { of: found[0], carryOut: found[1], selfTest: testThrough(builtIn(found[0])?.selfTest) };
-  throw new OrdealError(`${system.name} cannot run the workload ${name}`, {
+  const likeness = operationsOf === name ? '' : `, which has the operations of ${operationsOf}`;
+  throw new OrdealError(`${system.name} cannot run the workload ${name}${likeness}`, {
     code: 'WORKLOAD_NOT_SUPPORTED',
     hint: `${name} needs ${enumerate(workload.functions)}; it can run: ${system.workloads.join(', ')}`,
   });

@@ -18,6 +18,7 @@ import { check } from '../../src/checker/check.ts';
 import { defaultBudget } from '../../src/checker/checker.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { bank } from '../../src/generator/workloads/bank.ts';
+import { askedOperations } from '../../src/run/carried-out.ts';
 import { runAndJudge } from '../../src/session/session.ts';
 import { externalSystem } from '../../src/system/external/external.ts';
 import { Story } from '../checker/story.ts';
@@ -69,6 +70,12 @@ describe("objects of the user's own", () => {
   ] as const)('for the model of the example, a read that ends with %s and no value is %s', (outcome, validity) => {
     const story = new Story('highest-number').run('n1', 'write', { input: 5 }).run('n1', 'read', { outcome });
     expect(check(story.history(), maxRegister).validity).toBe(validity);
+  });
+
+  test.each(['file-register', 'lin-vk'])('a system that does not know %s names it as what is missing', operationsOf => {
+    expect(() => askedOperations({ ...hotKey, operationsOf }, { name: 'kv', workloads: ['lin-kv'] })).toThrow(
+      `kv cannot run the workload hot-key, which has the operations of ${operationsOf}`,
+    );
   });
 
   test('all of them together run to a verdict, and again from the plan', async () => {
