@@ -50,11 +50,11 @@ export interface Workload extends Importable {
   readonly isKeyed?: boolean;
   /** The keys that an operation uses. @default its `key`, if it has one */
   keysOf?(invocation: Invocation): readonly Key[];
-  /** What linearizability is judged against; null when there is nothing to judge by it. */
+  /** What a consistency is judged against, but only if `checkers` names one, such as `linearizable`; null when there is none. */
   readonly model: Model | null;
   /** What a consistency is judged against that the user asks for, where none is judged otherwise. */
   readonly modelOnRequest?: Model;
-  /** Checkers beside availability and coverage, which always run. Names of the checker catalogue. */
+  /** Checkers beside availability and coverage, which always run. Names of the checker catalogue. A run without any checker is refused. */
   readonly checkers: readonly string[];
   /** Never ends; the run limits the time and the rate. */
   main(options: WorkloadOptions): Generator<Invocation>;

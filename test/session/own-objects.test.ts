@@ -78,6 +78,12 @@ describe("objects of the user's own", () => {
     );
   });
 
+  test('a workload without checkers is refused, unless the run has one', async () => {
+    const workload = { ...hotKey, checkers: [] };
+    await expect(planRun({ workload })).rejects.toMatchObject({ code: 'NOTHING_TO_JUDGE' });
+    expect((await planRun({ workload, checkers: [neverShrinks] })).checkers).toEqual([neverShrinks]);
+  });
+
   test('all of them together run to a verdict, and again from the plan', async () => {
     const planned = await planRun({
       system: memoryStore,

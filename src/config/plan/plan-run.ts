@@ -2,6 +2,7 @@
  * From what a user asks for to a plan and the objects that it names. What comes with ordeal is found by its name; an object
  * of the user's own is taken as it was given, or imported from its module.
  */
+import { OrdealError } from '../../base/errors.ts';
 import { type Import, type Importable, importObject, importOnly } from '../../base/imports.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
@@ -38,9 +39,16 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
   const find = <T extends Importable>(method: keyof T, name: string): T | undefined =>
     own.find((object): object is T => typeof object === 'object' && method in object && object.name === name);
   const choice = toRun && 'secrets' in plan.system ? withValues(plan.system, process.env) : plan.system;
+  const judged = judgedAs(plan, find<Workload>('main', plan.workload) ?? workloadByName(plan.workload));
+  if (judged.checkers.length === 0 && !plan.checkers?.length) {
+    throw new OrdealError(`no checker would judge the workload ${plan.workload}`, {
+      code: 'NOTHING_TO_JUDGE',
+      hint: 'name one in its checkers (linearizable judges by its model), or with --checker',
+    });
+  }
   return {
     plan,
-    workload: judgedAs(plan, find<Workload>('main', plan.workload) ?? workloadByName(plan.workload)),
+    workload: judged,
     system: find<System>('open', plan.system.name) ?? atPlace(request, 'system', () => systemFor(choice)),
     faults: own.filter((object): object is FaultKind => typeof object === 'object' && 'prepare' in object),
     checkers: (plan.checkers ?? []).map(name => find<Checker>('check', name) ?? name),
