@@ -169,7 +169,8 @@ describe('offsets', () => {
       .send('y', 0, { node: 'n2' })
       .poll('n1', 0, [[0, 'y']]);
     expect(explanations(kafka, logs.history())).toEqual([
-      'In the log a, offset 0 holds different messages: "x" by n1 (#0) and "y" by n2 (#1).',
+      'In the log a, offset 0 holds different messages: "x" by n1 (#0) and "y" by n2 (#1). ' +
+        'send a "x" (#0) was acknowledged by n1 at 0.100 s, but the last poll of that offset, n1 (#2), has "y" in its place.',
     ]);
     const polled = new Logs()
       .send('x', null)
@@ -179,6 +180,28 @@ describe('offsets', () => {
     expect(explanations(kafka, polled.history())).toEqual([
       'In the log a, offset 0 holds different messages: "x" by n1 (#2) and "y" by n2 (#3).',
     ]);
+  });
+
+  test('an acknowledged message is lost if the last polls have another in its place, and it has not moved', () => {
+    const violation = (logs: Logs) => {
+      const result = verdictOf(kafka, logs.history());
+      return result.validity === 'invalid' && result.anomalies[0].violation;
+    };
+    const both = () =>
+      new Logs()
+        .send('x', 0)
+        .poll('n1', 0, [[0, 'x']])
+        .send('y', 0);
+    const replaced = () => both().poll('n1', 0, [[0, 'y']]);
+    expect(violation(replaced())).toBe('lost-write');
+    // y came after the only poll.
+    expect(violation(both())).toBe('wrong-order');
+    expect(violation(both().poll('n2', 0, [[0, 'y']]))).toBe('wrong-order');
+    expect(violation(replaced().poll('n1', 1, [[1, 'x']]))).toBe('wrong-order');
+    const overlapping = new Logs().send('x', 0).send('y', 0);
+    const slow = overlapping.begin('n1', 'poll', { input: { a: 0 } });
+    overlapping.poll('n1', 0, [[0, 'y']]).end(slow, { output: { a: [[0, 'x']] } });
+    expect(violation(overlapping)).toBe('wrong-order');
   });
 
   test('logs of different keys are independent', () => {

@@ -9,8 +9,8 @@
  * - `skipped-message`: the same, but another poll did return it. Also when it was sent later than the poll: a consumer
  *   that has read past an offset never goes back, so nothing may be put there any more.
  * - `unseen-message`: acknowledged, but in the end every node that is asked for it says that the log ends before (see `unseen.ts`).
- * - `inconsistent-offset`: two messages at one offset. `duplicate-message`: one message at more offsets than it was sent
- *   times.
+ * - `inconsistent-offset`: two messages at one offset; a lost write if one has replaced the other (see `offsets.ts`).
+ * - `duplicate-message`: one message at more offsets than it was sent times.
  * - `nonmonotonic-poll`: offsets do not increase within one answer. `nonmonotonic-send`: one process sends twice, one
  *   after the other, and the second offset is not above the first.
  * - `below-start`: a poll returned an offset below the one that it asked for.

@@ -2,29 +2,73 @@
  * Each offset has one message, each message has one offset, and the offsets of successive sends of a process increase.
  *
  * A message that was sent several times may have as many offsets. A send of unknown outcome counts as one.
+ *
+ * Of two messages at one offset, an acknowledged one is lost if it is known nowhere else, and the last polls have another in its place.
  */
 import { addTo } from '../../../base/group-by.ts';
 import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Finding, Findings } from '../../findings/findings.ts';
-import { atNode, showKey } from '../../findings/words.ts';
+import { acknowledged, atNode, showKey } from '../../findings/words.ts';
 import type { AcknowledgedSend, Log, LogObservations } from './observations.ts';
 
 export type OffsetKind = 'inconsistent-offset' | 'duplicate-message' | 'nonmonotonic-send';
 
 export function judgeOffsets(seen: LogObservations, findings: Findings<OffsetKind>): void {
   for (const log of seen.logs.values()) {
-    for (const offset of log.offsets) {
-      if ((log.known.get(offset)?.size ?? 0) > 1)
-        findings.add('inconsistent-offset', () => inconsistent(log, offset, seen));
+    const placed = placesOf(log);
+    for (const [offset, polled] of disputedOffsets(log)) {
+      const loss = replaced(log, offset, { polled, placed, seen });
+      findings.add('inconsistent-offset', loss ?? (() => inconsistent(log, offset, seen)));
     }
-    for (const [message, places] of placesOf(log)) {
+    for (const [message, places] of placed) {
       const sends = log.sends.get(message) ?? [];
       if (places.length <= sends.length) continue;
       findings.add('duplicate-message', () => duplicate(log, places, sends, seen.messages[message]));
     }
     for (const pair of backwardSends(log)) findings.add('nonmonotonic-send', () => backward(log, pair));
   }
+}
+
+interface Polled {
+  readonly message: number;
+  readonly poll: Operation;
+}
+
+/** The offsets at which several messages are known, each with what polls returned there, in order of their calls. */
+function disputedOffsets({ offsets, known, polls }: Log): ReadonlyMap<number, readonly Polled[]> {
+  const disputed = offsets.filter(offset => (known.get(offset)?.size ?? 0) > 1);
+  const polled = new Map(disputed.map((offset): [number, Polled[]] => [offset, []]));
+  for (const { operation: poll, entries } of polls) {
+    for (const { offset, message } of entries) polled.get(offset)?.push({ message, poll });
+  }
+  return polled;
+}
+
+/** Null unless a message is lost. The last polls are that of each node, and all that had not returned when the very last began. */
+function replaced(
+  log: Log,
+  offset: number,
+  { polled, placed, seen }: { polled: readonly Polled[]; placed: Map<number, Place[]>; seen: LogObservations },
+): Finding | null {
+  const last = polled.at(-1);
+  // A phantom says nothing about the contents of a log.
+  if (!last || !log.sends.has(last.message)) return null;
+  const ofNode = new Map(polled.map(one => [one.poll.node, one]));
+  const lasts = polled.filter(one => ofNode.get(one.poll.node) === one || one.poll.return > last.poll.call);
+  for (const [message, send] of log.known.get(offset) ?? []) {
+    const mayBeKept = placed.get(message)?.length !== 1 || lasts.some(one => one.message === message);
+    if (send.f !== 'send' || send.return > last.poll.call || mayBeKept) continue;
+    return {
+      key: log.key,
+      violation: 'lost-write',
+      explanation:
+        `${inconsistent(log, offset, seen).explanation} ${acknowledged(send)}, ` +
+        `but the last poll of that offset, ${atNode(last.poll)}, has ${showValue(seen.messages[last.message])} in its place.`,
+      operations: [send.id, ...withSend(log, last.message, last.poll)],
+    };
+  }
+  return null;
 }
 
 function inconsistent(log: Log, offset: number, seen: LogObservations): Finding {
