@@ -37,7 +37,7 @@ test('the longest time without an ok is that of the verdict, also if it lasts lo
   await using opened = await openReport(report);
   expect(await opened.page.textContent('.faults-sum')).toBe(
     '2 of 2 faults took effect. The longest time without an ok was 2.55 s, from 1.490 s on, during faults 1 and 2. ' +
-      'Counting only the time just after faults, it was 540 ms, after fault 2 was lifted at 3.500 s.',
+      'Counting only the time just after faults, it was 540 ms, from 3.500 s on, after fault 2 was lifted at 3.500 s.',
   );
 });
 

@@ -29,6 +29,8 @@ export interface Recovery {
   readonly fault: Pick<FaultRecord, 'id' | 'kind' | 'description'>;
   /** When it was no longer in force. Nodes that were started again then get ready before the fault is said to have ended. */
   readonly healed: Nanos;
+  /** When the standstill began: at `healed`, or with an `ok` soon after. */
+  readonly from: Nanos;
   /** How long clients asked and nothing succeeded. */
   readonly time: Nanos;
 }
@@ -50,13 +52,14 @@ export function recoveries(history: History): readonly Recovery[] {
     to - from - Math.max(0, Math.min(to, idle.to) - Math.max(from, idle.from));
   return heals(history.faults).flatMap(({ fault: { id, kind, description }, healed, next }) => {
     const end = Math.min(next, lastCall, recovered);
-    let time = 0;
+    let longest = { from: healed, time: 0 };
     for (let from = healed, at = countBelow(ok, healed); from < Math.min(end, healed + aftershock); at++) {
       const to = Math.min(ok[at] ?? end, end);
-      time = Math.max(time, asked({ from, to }));
+      const time = asked({ from, to });
+      if (time > longest.time) longest = { from, time };
       from = to;
     }
-    return time === 0 ? [] : { fault: { id, kind, description }, healed, time };
+    return longest.time === 0 ? [] : { fault: { id, kind, description }, healed, ...longest };
   });
 }
 
@@ -68,9 +71,9 @@ export function slowestRecovery(history: History): Recovery | null {
   );
 }
 
-/** `13.100 s after fault #3 (partition n1 | n2 n3) was lifted at 20.500 s` */
-export function recoveryInWords({ fault, healed, time }: Recovery): string {
-  return `${formatNanos(time)} after ${nameFault(fault)} was lifted at ${formatNanos(healed)}`;
+/** `13.100 s from 20.900 s on, after fault #3 (partition n1 | n2 n3) was lifted at 20.500 s` */
+export function recoveryInWords({ fault, healed, from, time }: Recovery): string {
+  return `${formatNanos(time)} from ${formatNanos(from)} on, after ${nameFault(fault)} was lifted at ${formatNanos(healed)}`;
 }
 
 interface Heal {

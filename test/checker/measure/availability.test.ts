@@ -65,7 +65,7 @@ describe('availability', () => {
       validity: 'valid',
       isMeasure: true,
       summary:
-        '55.5 % of 9 operations answered, 1.9 ok a second, at most 1.200 s without an ok, and 0.400 s after fault #1 (kill n1) was lifted at 1.400 s',
+        '55.5 % of 9 operations answered, 1.9 ok a second, at most 1.200 s without an ok, and 0.400 s from 1.400 s on, after fault #1 (kill n1) was lifted at 1.400 s',
       stats: {
         operations: 9,
         ok: 5,
@@ -87,7 +87,7 @@ describe('availability', () => {
     story.endFault(fault).run('n1', 'echo', { outcome: 'info' }).phase('heal').phase('final-reads');
     for (let read = 0; read < 9; read++) story.run('n1', 'echo', { outcome: 'info' });
     expect(verdictOf(availability, story.history()).summary).toMatch(
-      / ok a second, no ok for \d\.\d+ s after fault #1 \(kill n1\) was lifted at 0\.400 s$/,
+      / ok a second, no ok for \d\.\d+ s from 0\.400 s on, after fault #1 \(kill n1\) was lifted at 0\.400 s$/,
     );
   });
 

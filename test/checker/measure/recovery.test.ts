@@ -41,7 +41,7 @@ describe('the time without an ok after a fault', () => {
     const [window] = told.faults;
     const faults = window ? [{ ...window, fault: { ...window.fault, releasedAt: 2e9 } }] : [];
     expect(recoveries({ ...told, faults }).map(recoveryInWords)).toEqual([
-      '5.050 s after fault #1 (cut n1) was lifted at 2.000 s',
+      '5.050 s from 2.000 s on, after fault #1 (cut n1) was lifted at 2.000 s',
     ]);
   });
 
@@ -58,7 +58,9 @@ describe('the time without an ok after a fault', () => {
   });
 
   test('may begin a little later: the end of a fault can disturb a system that had coped with it', () => {
-    expect(standstills(fault(1, 1000, 2000), [[3000, 9000]])).toEqual(['#1 6100 ms']);
+    expect(recoveries(tell(fault(1, 1000, 2000), [[3000, 9000]])).map(recoveryInWords)).toEqual([
+      '6.100 s from 2.950 s on, after fault #1 (cut n1) was lifted at 2.000 s',
+    ]);
     expect(standstills(fault(1, 1000, 2000), [[5000, 9000]])).toEqual(['#1 100 ms']);
   });
 

@@ -59,7 +59,7 @@ function standstills({ availability: { longestGap, recovery }, faults: all }: Re
   const longest = longestGap === null ? 0 : longestGap.to - longestGap.from;
   const after =
     recovery &&
-    `${showDuration(recovery.time)}, after fault ${recovery.fault.id} was lifted at ${showTime(recovery.healed, true)}`;
+    `${showDuration(recovery.time)}, from ${showTime(recovery.from, true)} on, after fault ${recovery.fault.id} was lifted at ${showTime(recovery.healed, true)}`;
   if (recovery && recovery.time >= longest) return [`The longest time without an ok was ${after}.`];
   if (longestGap === null || longest === 0) return [];
   const { from, to } = longestGap;
