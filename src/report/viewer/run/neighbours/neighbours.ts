@@ -27,7 +27,8 @@ export function neighbours(context: Context): HTMLElement | null {
   const markSelected = bindOperations(context, section);
   const pictureNow = () => {
     const cited = new Map(shownCase(context)?.operations.map(one => [one.id, one]));
-    const { bars } = barsOf({ operations: idsAround(report.operations, [...cited.keys()]) }, report.operations);
+    const around = idsAround(report.operations, [...cited.keys()], shownCase(context)?.key ?? null);
+    const { bars } = barsOf({ operations: around }, report.operations);
     const remarked = bars.map(bar => ({ ...bar, caption: cited.get(bar.id)?.remark ?? bar.caption }));
     return anomalyPicture(context, { bars: remarked, orders: [], anyStart: false, precedence: 'real-time' });
   };
