@@ -1,10 +1,10 @@
 /**
  * Why operations did not succeed: their errors, grouped by text, with the nodes and the times at which they occurred.
  *
- * Errors that differ only in numbers (ports, addresses, ids) count as one, of which the first is shown.
+ * Errors that differ only in numbers (ports, addresses, ids) count as one, with `*` where they differ.
  */
 import type { Nanos, NodeName } from '../base/names.ts';
-import { withoutNumbers } from '../checker/measure/frequent-error.ts';
+import { commonText, withoutNumbers } from '../checker/measure/frequent-error.ts';
 import { absent, columnsOf, isRefused, outcomeCodes } from '../history/columns/columns.ts';
 import type { History } from '../history/history.ts';
 
@@ -27,7 +27,7 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
   const groups = new Map<string, Group>();
   const byError = errors.map(text => {
     const name = withoutNumbers(text);
-    const group = groups.get(name) ?? emptyGroup(text);
+    const group = groups.get(name) ?? emptyGroup();
     groups.set(name, group);
     return group;
   });
@@ -37,6 +37,7 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
     if (outcome[id] === outcomeCodes.ok || isRefused(columns, id)) continue;
     const unexplained = outcome[id] === outcomeCodes.fail ? failed : silent;
     const group = error[id] === absent ? unexplained : (byError[error[id] as number] as Group);
+    if (group !== unexplained) group.texts.add(errors[error[id] as number] as string);
     group.count++;
     group.nodes.add(node[id] as number);
     group.functions.add(f[id] as number);
@@ -50,10 +51,10 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
     .filter(({ count }) => count > 0)
     .toSorted((one, other) => other.count - one.count)
     .slice(0, mostGroups)
-    .map(({ text, count, from, to, ...where }) => {
+    .map(({ texts, count, from, to, ...where }) => {
       const names = new Set(Array.from(where.nodes, nameOf).filter(name => name !== ''));
       return {
-        text,
+        text: commonText(texts),
         count,
         nodes: [
           ...header.nodes.filter(name => names.has(name)),
@@ -67,7 +68,7 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
 }
 
 interface Group {
-  readonly text: string;
+  readonly texts: Set<string>;
   readonly nodes: Set<number>;
   readonly functions: Set<number>;
   count: number;
@@ -75,6 +76,6 @@ interface Group {
   to: Nanos;
 }
 
-function emptyGroup(text: string): Group {
-  return { text, nodes: new Set(), functions: new Set(), count: 0, from: Infinity, to: 0 };
+function emptyGroup(...texts: readonly string[]): Group {
+  return { texts: new Set(texts), nodes: new Set(), functions: new Set(), count: 0, from: Infinity, to: 0 };
 }

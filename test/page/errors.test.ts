@@ -25,10 +25,10 @@ test('errors that differ only in numbers are one row, with the nodes and the tim
   const { page } = opened;
   const rows = page.locator('#errors tbody tr');
   expect(await rows.evaluateAll(all => all.map(row => [...row.children].map(cell => cell.textContent)))).toEqual([
-    ['2', 'no answer from port 7001', 'write, read', 'n2, n3', '1.100 s to 2.100 s'],
+    ['2', 'no answer from port *', 'write, read', 'n2, n3', '1.100 s to 2.100 s'],
     ['1', 'no leader', 'read', 'n2', '3.010 s'],
   ]);
-  expect(await page.textContent('#errors .hint')).toContain('one row, which shows the first of them');
+  expect(await page.textContent('#errors .hint')).toContain('one row, with * where they differ');
   await rows.first().getByTitle('list these operations').click();
   await settled(page);
   await page.getByText('2 of 4 operations', { exact: true }).waitFor();

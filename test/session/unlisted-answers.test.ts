@@ -32,7 +32,7 @@ test('a cas whose refusal is not listed', () => {
     ]),
   ).toMatchInlineSnapshot(`
     [
-      "2 of 4 cas operations had an answer that the client does not list, which can hide bugs: status 409, it was 3. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 409; or refused: 409, if it also proves that a cas found another value",
+      "2 of 4 cas operations had an answer that the client does not list, which can hide bugs: status 409, it was *. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 409; or refused: 409, if it also proves that a cas found another value",
     ]
   `);
 });

@@ -170,7 +170,7 @@ describe('silent replicas', () => {
       reason: 'no-data',
       detail:
         'no get succeeded on n3 in the whole run, so nothing was tested there: the node never worked, or its client does not; ' +
-        'most often: connection to :40001 refused, 2 times',
+        'most often: connection to :* refused, 2 times',
     });
   });
 

@@ -33,7 +33,7 @@ describe('vacuous', () => {
     story.run('n1', 'read', { outcome: 'info', error: 'timeout' }).phase('final-reads');
     expect(reasons(story.run('n1', 'read', { outcome: 'info', error: 'timeout' }))).toEqual([
       'no read succeeded, of 4 that were asked for',
-      'most often: could not connect: 127.0.0.1:40001 refused, 2 times',
+      'most often: could not connect: 127.0.0.1:* refused, 2 times',
       'none of 1 final read was answered',
     ]);
     const fallen = new Story('lin-kv').run('n1', 'read').phase('final-reads');

@@ -15,7 +15,7 @@ import type { Span } from '../state.ts';
 
 const rowsAtFirst = 5;
 
-const hint = 'Errors that differ only in numbers, as of nodes or ports, are one row, which shows the first of them.';
+const hint = 'Errors that differ only in numbers, as of nodes or ports, are one row, with * where they differ.';
 
 export function errors(context: Context): HTMLElement | null {
   const groups = context.report.data.diagnosis.errors;
@@ -54,7 +54,7 @@ function row({ report, state }: Context, group: ErrorGroup): HTMLElement {
 function searchWords(text: string): readonly string[] {
   return text
     .split(/\s+/)
-    .filter(word => word !== '' && !/\d/.test(word))
+    .filter(word => word !== '' && !/[\d*]/.test(word))
     .slice(0, 8);
 }
 
