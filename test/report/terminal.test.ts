@@ -135,6 +135,9 @@ test('a linearizable history is reported in a few lines', () => {
 
 test('a pass says so when it has missed a planted bug', () => {
   const [planted, sound] = [makePlan({ system: 'toy', bug: ['lost-write'] }), makePlan({ system: 'toy' })];
-  expect(missedBug(planted, { verdict: 'pass' })).toEqual([expect.stringContaining('did not hit the planted bug')]);
-  expect([...missedBug(planted, { verdict: 'fail' }), ...missedBug(sound, { verdict: 'pass' })]).toEqual([]);
+  const run = (verdict: 'pass' | 'fail', findings: readonly unknown[] = []) =>
+    [{ verdict }, { diagnosis: { findings } } as Judgement] as const;
+  expect(missedBug(planted, ...run('pass'))).toEqual([expect.stringContaining('did not hit the planted bug')]);
+  expect([...missedBug(planted, ...run('fail')), ...missedBug(sound, ...run('pass'))]).toEqual([]);
+  expect(missedBug(planted, ...run('pass', ['one in quarantine']))).toEqual([]);
 });

@@ -40,7 +40,7 @@ export function runText({ plan, directory, judgement, verdict, facts, reportErro
     verdict,
     closing: [
       ...remarksOn(facts),
-      ...missedBug(plan, verdict),
+      ...missedBug(plan, verdict, judgement),
       `report:      ${reportError === null ? shownPath(directory.report) : `could not be written: ${reportError}`}`,
       `everything:  ${shownPath(directory.path)}/`,
       `run it again: ${runAgain(shownPath(directory.plan))}`,

@@ -2,6 +2,7 @@
  * What a reader of a verdict must know about its run.
  */
 import type { Verdict } from '../../gate/verdict.ts';
+import type { Judgement } from '../../judge/judging.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunFacts } from '../../run/run.ts';
 
@@ -13,8 +14,12 @@ export function remarksOn({ endedEarly, interrupted, notes = [] }: RunFacts): re
   ];
 }
 
-/** A pass does not mean that a planted bug is gone. */
-export function missedBug({ system }: Pick<Plan, 'system'>, { verdict }: Pick<Verdict, 'verdict'>): readonly string[] {
-  const isMissed = verdict === 'pass' && 'bugs' in system && system.bugs.length > 0;
+/** A pass does not mean that a planted bug is gone. A finding in quarantine may be that bug. */
+export function missedBug(
+  { system }: Pick<Plan, 'system'>,
+  { verdict }: Pick<Verdict, 'verdict'>,
+  { diagnosis }: Pick<Judgement, 'diagnosis'>,
+): readonly string[] {
+  const isMissed = verdict === 'pass' && diagnosis.findings.length === 0 && 'bugs' in system && system.bugs.length > 0;
   return isMissed ? ['note: this run did not hit the planted bug; try a longer --time-limit, or --runs 5'] : [];
 }
