@@ -4,7 +4,7 @@
  */
 import { anomaliesIn } from '../checker/anomalies.ts';
 import type { Anomaly, CheckResult } from '../checker/checker.ts';
-import type { Evidence, PartialLinearization } from '../checker/evidence.ts';
+import type { Evidence, EvidenceOperation, PartialLinearization } from '../checker/evidence.ts';
 
 export interface FoundAnomaly extends Anomaly {
   /** Name of the checker that found it. */
@@ -28,4 +28,11 @@ export function clearestFirst({ partials }: Pick<Evidence, 'partials'>): readonl
 
 function idleCount({ next }: PartialLinearization): number {
   return next.filter(({ refused }) => refused === null).length;
+}
+
+/** What the table of an order says about the time of an operation; "" if it is bound to the time in which it ran. */
+export function timeRemark({ completed, weakened }: EvidenceOperation): string {
+  if (weakened.includes('call-forgotten')) return ' (at any time)';
+  if (completed) return '';
+  return weakened.includes('return-forgotten') ? ' (or later, or never)' : ' (outcome unknown)';
 }

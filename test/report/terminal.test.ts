@@ -111,6 +111,13 @@ test('an anomaly without a known cause is shown with the longest order of its op
   `);
 });
 
+test('the outcome of an acknowledged write is not called unknown, although the proof does without its completion', () => {
+  const writes = [1, 1, 2, 2].map((value, process) => `p${process} invoke write x ${value}`);
+  const reads = [1, 2, 1, 2, 1].map(value => `p4 invoke read x\np4 ok ${value}`);
+  const printed = report([...writes, ...reads, 'p0 ok', 'p1 ok', 'p2 ok', 'p3 ok'].join('\n'));
+  expect(printed).toContain('#0 write 1 (or later, or never)   the value is 1');
+});
+
 test('a node that died is named after the violation', () => {
   const facts = { errors: [], crashed: 'n2 died: exit code 3', interrupted: false, skipped: [] };
   const printed = report('p0@n1 invoke write x 1\np0 ok\np1@n2 invoke read x\np1 ok 2', facts);

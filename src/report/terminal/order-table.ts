@@ -9,7 +9,7 @@
 import { present } from '../../base/assert.ts';
 import { cut } from '../../base/text.ts';
 import type { Evidence, EvidenceOperation, PartialLinearization } from '../../checker/evidence.ts';
-import { clearestFirst } from '../anomalies.ts';
+import { clearestFirst, timeRemark } from '../anomalies.ts';
 
 /** Only the last steps are shown. */
 const mostSteps = 12;
@@ -77,8 +77,8 @@ function idleLine({ operations, complete }: Evidence, { next }: PartialLineariza
 }
 
 /** `#3 cas 4 to 3 (at any time)` */
-function named({ id, words, completed, weakened }: EvidenceOperation): string {
-  const remark = weakened.includes('call-forgotten') ? ' (at any time)' : completed ? '' : ' (outcome unknown)';
+function named(operation: EvidenceOperation): string {
+  const { id, words, weakened } = operation;
   const part = weakened.includes('part-of-answer') ? ' (part of its answer)' : '';
-  return `#${id} ${cut(words, longestWords)}${part}${remark}`;
+  return `#${id} ${cut(words, longestWords)}${part}${timeRemark(operation)}`;
 }

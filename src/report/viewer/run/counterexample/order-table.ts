@@ -5,6 +5,7 @@
 import { present } from '../../../../base/assert.ts';
 import { countOf } from '../../../../base/text.ts';
 import type { Evidence, PartialLinearization } from '../../../../checker/evidence.ts';
+import { timeRemark } from '../../../anomalies.ts';
 import { showForeign } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { dataTable, tableRow } from '../../parts/table.ts';
@@ -80,14 +81,14 @@ function idleRows(evidence: Evidence, idle: readonly number[]): readonly (readon
 }
 
 function operationWords(evidence: Evidence, position: number): HTMLElement {
-  const { id, words, weakened, completed } = present(evidence.operations[position]);
-  const remark = weakened.includes('call-forgotten') ? 'at any time' : completed ? '' : 'outcome unknown';
+  const operation = present(evidence.operations[position]);
+  const remark = timeRemark(operation);
   return element(
     'span',
     {},
-    operationLink(id),
-    ` ${showForeign(showArrows(words), 120)}`,
-    remark === '' ? null : element('span', { class: 'when' }, ` (${remark})`),
+    operationLink(operation.id),
+    ` ${showForeign(showArrows(operation.words), 120)}`,
+    remark === '' ? null : element('span', { class: 'when' }, remark),
   );
 }
 
