@@ -88,6 +88,18 @@ test('long names of nodes have a row each, and room beside the operations', asyn
   expect(bar?.x).toBeGreaterThan((name?.x ?? 0) + (name?.width ?? Infinity));
 });
 
+test('a transaction that is cut short ends with an ellipsis', async () => {
+  const story = `
+    p0@n1 invoke txn - [["append",2,1],["r",2,null],["append",4,1]]
+    p0 ok [["append",2,1],["r",2,[1]],["append",4,1]]
+    phase final-reads
+    ${['n1', 'n2', 'n3'].map(node => `p1@${node} invoke txn - [["r",4,null]]\np1 ok [["r",4,[]]]`).join('\n')}`;
+  await using opened = await openReport(
+    reportOfStory(story, { checkers: ['strict-serializable'], model: 'list-append' }),
+  );
+  expect(await opened.page.textContent('.finding-picture .lost')).toContain('append 2 1, r 2 → [1], …');
+});
+
 test('the operations around it open where the wrong one is', async () => {
   const reads = 'p1@n1 invoke read x\np1 ok 1\n'.repeat(20);
   const report = reportOfStory(`p0@n1 invoke write x 1\np0 ok\n${reads}p1@n1 invoke read x\np1 ok 7`);

@@ -23,9 +23,9 @@ function roleAt(roles: ReportData['roles'], node: string, index: number): string
   return role.term === null ? 'leads' : `leads, term ${role.term}`;
 }
 
-/** Of a long list only the remark matters: `lacks 7`. */
+/** Of a long list only the remark matters: `lacks 7`. In a transaction, more may follow the list. */
 function wordsOf({ words }: Bar, { remark }: CitedOperation): string {
-  return remark !== null && words.includes('→ [') ? words.slice(0, words.indexOf(' → [')) : cut(words, longestWords);
+  return remark !== null && /^\S+ → \[/.test(words) ? words.slice(0, words.indexOf(' → [')) : cut(words, longestWords);
 }
 
 /** The likeliest cause, which the sentences name, and others that were active during one of the operations. */
