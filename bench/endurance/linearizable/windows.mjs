@@ -17,7 +17,7 @@ export function windowsJudge({ program, model, oracle }) {
     const chosen = Math.imul(way, 0x9e3779b1) >>> 0;
     const to = length - 1 - (chosen % Math.min(length, 8));
     const bounds = { from: (chosen >>> 8) % (to + 1), to };
-    const window = windowOf(model, subhistory, bounds).operations;
+    const window = windowOf(model, subhistory, bounds);
     const starts = model.hints?.representatives(window);
     if (starts === null) return null;
     const search = new Search(model, subhistoryOf(model, window), { starts });

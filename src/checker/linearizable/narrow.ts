@@ -32,12 +32,12 @@ export function narrow(
   const calm = calmBefore(model, subhistory, until);
   const window = model.hints?.representatives
     ? latestWindow(subhistory, until, latest => {
-        const { operations } = windowOf(model, subhistory, { from: calm(latest), to: until });
+        const operations = windowOf(model, subhistory, { from: calm(latest), to: until });
         return isImpossible(operations, 'any') ? operations : null;
       })
     : null;
   if (window !== null) return { operations: window, from: 'any' };
-  const { operations } = windowOf(model, subhistory, { from: 0, to: until });
+  const operations = windowOf(model, subhistory, { from: 0, to: until });
   if (isImpossible(operations, 'initial', Infinity)) return { operations, from: 'initial' };
   return { operations: judgedOperations(subhistory), from: 'initial' };
 }
@@ -60,7 +60,7 @@ export function lastOperations(
     const begin = quietest(subhistory, { after: latest - 2 * length, until: latest - length });
     const states = reachedStates(model, subhistory, begin);
     if (states === null) return null;
-    const { operations } = windowOf(model, subhistory, { from: begin, to: until, keepInfos: true });
+    const operations = windowOf(model, subhistory, { from: begin, to: until, keepInfos: true });
     const from = begin === 0 ? 'initial' : { states, earlier: returns.filter(rank => rank < begin).length };
     // Where no state can have been reached, something before the beginning is wrong as well.
     if (states.length > 0 && isImpossible(operations, from)) return { operations, from };

@@ -26,14 +26,8 @@ export interface Bounds {
   readonly keepInfos?: boolean;
 }
 
-export interface Window {
-  /** In order of their calls. */
-  readonly operations: readonly Operation[];
-  /** Whether the window begins with the first event. */
-  readonly whole: boolean;
-}
-
-export function windowOf(model: Model, subhistory: Subhistory, bounds: Bounds): Window {
+/** In order of their calls. */
+export function windowOf(model: Model, subhistory: Subhistory, bounds: Bounds): readonly Operation[] {
   const { from, to, keepReturns = false, keepInfos = false } = bounds;
   const { length, call, return: returns, class: classOf } = subhistory;
   const operations: Operation[] = [];
@@ -54,7 +48,7 @@ export function windowOf(model: Model, subhistory: Subhistory, bounds: Bounds): 
       if (!isObservation(model, operation)) operations.push(early(operation));
     } else for (const open of opened(model, operation)) operations.push(begun ? early(open) : open);
   }
-  return { operations, whole: from <= 0 };
+  return operations;
 }
 
 /** Whether the operation changes nothing, so that it can be left out. */

@@ -228,8 +228,8 @@ export class Search {
     const latest = Math.min(this.farthest, call[events[this.stuckAt]! >> 1]!);
     for (let length = 0; length <= longest && this.outcome === 'paused'; length = Math.max(4, 2 * length)) {
       const bounds = { from: latest - length, to: this.stuckAt, keepReturns: true };
-      const { operations, whole } = windowOf(this.model, this.subhistory, bounds);
-      const starts = whole ? null : (this.model.hints?.representatives?.(operations) ?? null);
+      const operations = windowOf(this.model, this.subhistory, bounds);
+      const starts = bounds.from <= 0 ? null : (this.model.hints?.representatives?.(operations) ?? null);
       if (starts === null) break;
       const search = new Search(this.model, subhistoryOf(this.model, operations), {
         starts,
