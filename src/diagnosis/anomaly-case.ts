@@ -12,8 +12,8 @@ import { assertionsFunction } from '../history/own-tests/assertions.ts';
 import { sameValue } from '../model/value.ts';
 import { type Causes, causesOf } from './causes.ts';
 import type { CitedOperation, FoundCase } from './finding.ts';
-import { rivalLeaders } from './leaders.ts';
 import { doubtsAbout } from './missed-writes.ts';
+import { rivalLeaders } from './words.ts';
 
 export function anomalyCase(history: History, anomaly: Anomaly, initial: unknown): FoundCase {
   const { violation = 'wrong-answer', key, explanation } = anomaly;

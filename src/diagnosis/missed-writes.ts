@@ -7,15 +7,14 @@
 import { groupBy } from '../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../base/text.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
-import { atNode, finalReads, showKey } from '../checker/findings/words.ts';
+import { atNode, finalReads, onKey } from '../checker/findings/words.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { sameValue, valueKey } from '../model/value.ts';
 import { causesOf } from './causes.ts';
 import type { FoundCase, Refusal } from './finding.ts';
-import { rivalLeaders } from './leaders.ts';
 import { adding, holder, isAnswer, isEmpty, isWrite, type Step, stepsOf, stepsOn, taking } from './steps.ts';
-import { at, duringFault, faultAfter, node, notFoundLater } from './words.ts';
+import { at, duringFault, faultAfter, node, notFoundLater, rivalLeaders } from './words.ts';
 
 /** Of the stale read that an anomaly cites: why something may be lost all the same. Nothing if it was only late. */
 export function doubtsAbout(history: History, operations: readonly Operation[], initial: unknown): readonly string[] {
@@ -228,12 +227,11 @@ function lostCase(
 ): FoundCase {
   const [broken = write] = reads;
   const causes = causesOf(history, { promised: write, broken });
-  const where = key === null ? '' : ` on key ${showKey(key)}`;
   return {
     violation: 'lost-write',
     key,
     sentences: [
-      `${node(write)} acknowledged ${f === 'w' ? 'write' : f} ${showValue(value)} (#${write.id})${where} ${at(write)}${duringFault(causes, 'promised')}.`,
+      `${node(write)} acknowledged ${f === 'w' ? 'write' : f} ${showValue(value)} (#${write.id})${onKey(key)} ${at(write)}${duringFault(causes, 'promised')}.`,
       ...(causes.during === 'promised' ? [] : faultAfter(causes, write, 'Then')),
       proof,
       ...rivalLeaders(history, causes, broken),

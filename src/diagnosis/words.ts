@@ -1,9 +1,11 @@
 /**
  * Parts of sentences about operations and faults, for readers who have never seen the run.
  */
-import { countOf, cut, showValue } from '../base/text.ts';
-import { moment, showKey } from '../checker/findings/words.ts';
+import type { NodeName } from '../base/names.ts';
+import { countOf, cut, enumerate, showValue } from '../base/text.ts';
+import { moment, onKey, showKey } from '../checker/findings/words.ts';
 import { nameFault } from '../history/event.ts';
+import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { describeValueOperation } from '../model/register.ts';
 import type { Causes } from './causes.ts';
@@ -24,8 +26,7 @@ export function acknowledgedBy(operation: Operation, { isBefore = false } = {}):
   const { f, key } = operation;
   const verb = f === 'read' ? 'returned' : 'acknowledged';
   const what = f === 'read' ? JSON.stringify(operation.output) : describeValueOperation(operation);
-  const where = key === null ? '' : ` on key ${showKey(key)}`;
-  return `${node(operation)} ${isBefore ? 'had already ' : ''}${verb} ${what}${where} ${at(operation)}`;
+  return `${node(operation)} ${isBefore ? 'had already ' : ''}${verb} ${what}${onKey(key)} ${at(operation)}`;
 }
 
 /** `, during fault #2 (partition n1 n2 | n3 n4 n5)`; nothing when no fault was active at that moment. */
@@ -37,6 +38,22 @@ export function duringFault({ faults: [window], during }: Causes, when: 'promise
 export function faultAfter({ faults }: Causes, operation: Operation, when: string): readonly string[] {
   const window = faults.find(({ begin }) => begin > operation.return);
   return window ? [`${when} came ${nameFault(window.fault)}, at ${moment(window.beginTime, window.begin)}.`] : [];
+}
+
+/** `Before that fault ended, n1 and n3 both believed that they led.`; nothing unless there were several. */
+export function rivalLeaders(
+  { roles }: History,
+  { faults: [cause], during }: Causes,
+  broken: Operation,
+): readonly string[] {
+  if (!cause || during === null) return [];
+  const leads = new Map<NodeName, boolean>();
+  for (const role of roles) if (role.index < Math.min(cause.end, broken.call)) leads.set(role.node, role.leads);
+  const leaders = [...leads].flatMap(([name, isLeader]) => (isLeader ? [name] : []));
+  if (leaders.length < 2) return [];
+  return [
+    `Before that fault ended, ${enumerate(leaders)} ${leaders.length === 2 ? 'both' : 'all'} believed that they led.`,
+  ];
 }
 
 /** What is said of a stale read unless a later one has what it lacked. */

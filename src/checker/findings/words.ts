@@ -11,6 +11,11 @@ export function showKey(key: Key): string {
   return typeof key === 'string' && /^[\w.-]+$/.test(key) ? key : JSON.stringify(key);
 }
 
+/** ` on key 7`; nothing when the history has no keys. */
+export function onKey(key: Key | null): string {
+  return key === null ? '' : ` on key ${showKey(key)}`;
+}
+
 /** `put x 5` */
 export function showRequest(operation: Operation): string {
   const key = operation.key === null ? [] : [showKey(operation.key)];

@@ -6,7 +6,7 @@ import type { Key } from '../../base/names.ts';
 import { showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { leftBy, neededBy } from '../../model/register.ts';
-import { showKey } from '../findings/words.ts';
+import { onKey, showKey } from '../findings/words.ts';
 import type { Violation } from '../violations.ts';
 import type { Accesses } from './accesses.ts';
 import type { Link } from './constraints.ts';
@@ -119,6 +119,5 @@ export function explainPhantom({ read, value }: NonNullable<Origins['phantom']>,
 export function repeatedWords({ read, writers: [one, other] }: NonNullable<Origins['repeated']>): string {
   const value = showValue(valueWritten(other));
   const first = one === null ? 'was there at first' : `was written by #${one.id}`;
-  const where = read.key === null ? '' : ` on key ${showKey(read.key)}`;
-  return `${value} ${first} and again by #${other.id}${where}, so nobody can tell which of them #${read.id} read; each value may be written only once to a key`;
+  return `${value} ${first} and again by #${other.id}${onKey(read.key)}, so nobody can tell which of them #${read.id} read; each value may be written only once to a key`;
 }

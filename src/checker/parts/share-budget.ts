@@ -4,7 +4,6 @@
  *
  * Several threads can work under one `SharedBudget`: each claims keys that no other thread has begun, and finishes them.
  */
-import type { Key } from '../../base/names.ts';
 import { countOf, enumerate } from '../../base/text.ts';
 import { type Clock, nanosPerMs } from '../../base/time.ts';
 import type { Budget, Witness } from '../checker.ts';
@@ -157,11 +156,7 @@ export function addTally(one: Tally, other: Tally): Tally {
 function budgetFor(parts: number, deadline: number): SharedBudget {
   let next = 0;
   let kept = 0;
-  return {
-    claim: () => (next < parts ? next++ : -1),
-    keep: more => (kept += more),
-    deadline,
-  };
+  return { claim: () => (next < parts ? next++ : -1), keep: more => (kept += more), deadline };
 }
 
 /** The orders that were found, in the order of the parts. */
@@ -199,9 +194,4 @@ export function algorithmWords({ algorithms }: Tally): string {
       return `${name}${many}${why === null ? '' : ` (${why})`}`;
     })
     .join(', ');
-}
-
-/** ` on key 7`; nothing when the history has no keys. */
-export function onKey(key: Key | null): string {
-  return key === null ? '' : ` on key ${showKey(key)}`;
 }

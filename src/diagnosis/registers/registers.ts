@@ -12,11 +12,10 @@ import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';
 import { causesOf } from '../causes.ts';
 import type { FoundCase } from '../finding.ts';
-import { rivalLeaders } from '../leaders.ts';
-import { type Sides, sidesIn } from '../sides.ts';
-import { notFoundLater } from '../words.ts';
-import { type Clue, cluesIn, isNewerFoundLater } from './clues.ts';
-import { promisedIn, type Story, storyOf } from './story.ts';
+import { sidesIn } from '../sides.ts';
+import { notFoundLater, rivalLeaders } from '../words.ts';
+import { type Clue, type ClueContext, cluesIn, isNewerFoundLater } from './clues.ts';
+import { promisedIn, storyOf } from './story.ts';
 import { type Versions, versionsOf } from './versions.ts';
 
 /** So many operations are looked at, so that the diagnosis of a long history takes no longer than that of a usual one. */
@@ -62,12 +61,10 @@ function settledReads(history: History): ReadonlyMap<Key | null, readonly Operat
   );
 }
 
-interface KeyClues {
+interface KeyClues extends ClueContext {
   /** Of one violation; not empty. */
   readonly clues: readonly Clue[];
   readonly versions: Versions;
-  readonly settled: readonly Operation[];
-  readonly sides: Sides;
 }
 
 /** Of the clues that lasted longest, so many are looked at more closely. */
@@ -99,6 +96,8 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
   );
   const { clue, causes, mayBeLost, weight } = best;
   const closing = [...rivalLeaders(history, causes, clue.operation), ...(mayBeLost ? [notFoundLater()] : [])];
+  const { operations, sentences, expected, actual } = storyOf({ clue, versions, settled, causes, sides });
+  const remarks = { lost: 'acknowledged, then lost', wrong: expected && `expected ${expected.value}`, before: null };
   const isCas = clue.violation === 'phantom' && clue.operation.f === 'cas';
   return {
     violation: clue.violation,
@@ -106,7 +105,10 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
     shownAs: mayBeLost ? staleOrLost : isCas ? foundByCas : undefined,
     key: clue.operation.key,
     faults: causes.faults.map(({ fault }) => fault.id),
-    ...withRemarks(storyOf({ clue, versions, settled, causes, sides }), closing),
+    sentences: [...sentences, ...closing],
+    expected,
+    actual,
+    operations: operations.map(cited => ({ ...cited, remark: remarks[cited.part] })),
   };
 }
 
@@ -114,19 +116,6 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
 function beginningOf(clue: Clue, versions: Versions): Operation {
   const first = clue.violation === 'stale-read' ? (clue.newer?.acknowledged ?? clue.newer?.seen) : null;
   return first ?? promisedIn(clue, versions).promise;
-}
-
-function withRemarks(
-  { operations, sentences, expected, actual }: Story,
-  closing: readonly string[],
-): Omit<FoundCase, 'violation' | 'weight' | 'key' | 'faults'> {
-  const remarks = { lost: 'acknowledged, then lost', wrong: expected && `expected ${expected.value}`, before: null };
-  return {
-    sentences: [...sentences, ...closing],
-    expected,
-    actual,
-    operations: operations.map(cited => ({ ...cited, remark: remarks[cited.part] })),
-  };
 }
 
 function secondsBetween({ operation, newer, rival }: Clue): number {

@@ -9,9 +9,8 @@ import { describeValueOperation } from '../../model/register.ts';
 import { sameValue } from '../../model/value.ts';
 import type { Causes } from '../causes.ts';
 import type { Case, CitedOperation } from '../finding.ts';
-import type { Sides } from '../sides.ts';
 import { acknowledgedBy, at, duringFault, faultAfter, node } from '../words.ts';
-import type { Clue, ValueViolation } from './clues.ts';
+import type { Clue, ClueContext, ValueViolation } from './clues.ts';
 import type { Version, Versions } from './versions.ts';
 
 export interface Story extends Pick<Case, 'sentences' | 'expected' | 'actual'> {
@@ -20,13 +19,10 @@ export interface Story extends Pick<Case, 'sentences' | 'expected' | 'actual'> {
 
 type Part = Omit<CitedOperation, 'remark'>;
 
-interface Told {
+interface Told extends ClueContext {
   readonly clue: Clue;
   readonly versions: Versions;
-  /** The last answers of all replicas, if they agree. */
-  readonly settled: readonly Operation[];
   readonly causes: Causes;
-  readonly sides: Sides;
 }
 
 export function storyOf(told: Told): Story {
