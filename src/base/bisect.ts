@@ -14,6 +14,11 @@ export function countWhile(length: number, holds: (index: number) => boolean): n
   return low;
 }
 
+/** The least integer from `from` on with a property that all greater ones have too. `most` has it, and is not tested. */
+export function leastWith(most: number, has: (integer: number) => boolean, from = 0): number {
+  return from + countWhile(most - from, index => !has(from + index));
+}
+
 /** Counts the numbers below the limit. */
 export function countBelow(sorted: ArrayLike<number>, limit: number): number {
   return countWhile(sorted.length, index => (sorted[index] as number) < limit);

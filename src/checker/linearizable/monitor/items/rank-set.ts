@@ -2,6 +2,8 @@
  * A growing set of integers from 0 up to a limit, which finds the neighbours of any integer quickly. It is a tree of
  * words of 32 bits. Each bit in the upper levels says that the word below it is not empty.
  */
+import { lowestSlot } from '../../configuration/bits.ts';
+
 export class RankSet {
   private readonly levels: readonly Int32Array[];
 
@@ -54,14 +56,10 @@ export class RankSet {
         at >>>= 5;
         continue;
       }
-      let found = ((at >>> 5) << 5) | lowestBit(higher);
-      while (level-- > 0) found = (found << 5) | lowestBit(levels[level]![found]!);
+      let found = lowestSlot(higher, at >>> 5);
+      while (level-- > 0) found = lowestSlot(levels[level]![found]!, found);
       return found;
     }
     return -1;
   }
-}
-
-function lowestBit(word: number): number {
-  return 31 - Math.clz32(word & -word);
 }

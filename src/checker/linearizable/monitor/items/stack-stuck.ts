@@ -7,7 +7,7 @@
  * has no order: from both ends by bisection, because adding items never helps; and one by one if there are few.
  */
 import { present } from '../../../../base/assert.ts';
-import { leastWith } from '../least-with.ts';
+import { leastWith } from '../../../../base/bisect.ts';
 import { cover } from './cover.ts';
 import { marks, peel } from './stack-peeling.ts';
 

@@ -17,9 +17,9 @@
  * How it can mislead: which value belongs to a place is learned from later reads, so the event of a failure need not be
  * the first impossible event. That one is found by judging shorter histories, each only by what it had shown.
  */
+import { leastWith } from '../../../../base/bisect.ts';
 import type { Subhistory } from '../../../parts/subhistory.ts';
 import { interleave } from '../interleave.ts';
-import { leastWith } from '../least-with.ts';
 import type { Monitor, MonitorVerdict } from '../monitor.ts';
 import { entriesOf } from './entries.ts';
 import { placeEntries } from './places.ts';

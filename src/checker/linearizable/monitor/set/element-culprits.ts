@@ -7,7 +7,7 @@
  * and the looks that were called after its return. Writes that were called after all looks had returned are not seen by
  * any look.
  */
-import { leastWith } from '../least-with.ts';
+import { leastWith } from '../../../../base/bisect.ts';
 import type { Presence } from './presence.ts';
 import {
   callOf,

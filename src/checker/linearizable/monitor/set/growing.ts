@@ -18,8 +18,8 @@
  * How it can mislead: a read proves nothing without the adds of the elements that it shows, so these are among the
  * culprits.
  */
+import { leastWith } from '../../../../base/bisect.ts';
 import type { Subhistory } from '../../../parts/subhistory.ts';
-import { leastWith } from '../least-with.ts';
 import type { MonitorVerdict } from '../monitor.ts';
 import { growingSetOf } from './growing-columns.ts';
 import { growingCulprits } from './growing-culprits.ts';
