@@ -17,6 +17,7 @@ import { wrongAnswer } from '../findings/answers.ts';
 import { createFindings, type Finding } from '../findings/findings.ts';
 import { acknowledged, atNode, finalReads } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
+import { silentNodes } from './ending.ts';
 import { type Given, greatestGiven, isGiven, notGreater, numberOf } from './given-numbers.ts';
 import { requireShape } from './shape.ts';
 
@@ -106,9 +107,8 @@ function attemptsIn({ operations }: History): readonly Operation[] {
 }
 
 /** Whether every replica has given a number. One that has not may still have everything. */
-function areOfAll(ends: readonly Operation[], { header }: History): boolean {
-  const hasAnswered = (name: string): boolean => ends.some(({ node }) => node === null || node === name);
-  return ends.length > 0 && ends.every(givesCount) && header.nodes.every(hasAnswered);
+function areOfAll(ends: readonly Operation[], history: History): boolean {
+  return ends.length > 0 && ends.every(givesCount) && silentNodes(history, ends).length === 0;
 }
 
 /** The increments that were acknowledged before the last answers were asked for, and that none of them reaches; the greatest first. */

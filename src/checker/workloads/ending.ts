@@ -36,6 +36,11 @@ export function finalsBegin(history: History, isChange: (f: string) => boolean):
   return changedUntil;
 }
 
+/** The nodes that gave none of these answers. One that is not bound to a node speaks for all. */
+export function silentNodes({ header }: History, answers: readonly Operation[]): readonly string[] {
+  return header.nodes.filter(name => answers.every(({ node }) => node !== null && node !== name));
+}
+
 /** Why final reads prove nothing without an acknowledged change; otherwise null. Of our own runs, `coverage` says so; one of many simulated episodes may be empty. */
 export function nothingWritten({ header, phases }: History, acknowledged: number): string | null {
   return acknowledged === 0 && isForeign(header) && phases.length === 0

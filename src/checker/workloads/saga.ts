@@ -14,7 +14,7 @@ import { dirtyRead, wrongAnswer } from '../findings/answers.ts';
 import { createFindings, type Finding, type Findings } from '../findings/findings.ts';
 import { acknowledged, atNode } from '../findings/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
-import { finalsBegin, nothingWritten, withAdvice } from './ending.ts';
+import { finalsBegin, nothingWritten, silentNodes, withAdvice } from './ending.ts';
 import { requireMember, requireShape } from './shape.ts';
 
 const kinds = {
@@ -58,9 +58,8 @@ function check(history: History): CheckResult {
   const starts = groupBy(asked, numberOf);
   const listed = services.flatMap(({ times }) => Array.from(times.keys(), Math.abs));
   const sagas = new Set([...starts.keys(), ...listed]);
-  const silent = history.header.nodes.filter(name =>
-    services.every(({ read: { node } }) => node !== null && node !== name),
-  );
+  const answers = services.map(({ read }) => read);
+  const silent = silentNodes(history, answers);
   const isComplete = services.length > 0 && silent.length === 0;
   const unanswered = silent.length === 0 ? 'no service answered' : `${enumerate(silent)} never answered`;
   for (const id of sagas) judge({ id, starts: starts.get(id) ?? [], services, isComplete }, findings);

@@ -19,7 +19,7 @@ import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { createFindings, type Finding } from '../../findings/findings.ts';
 import { acknowledged, atNode } from '../../findings/words.ts';
-import { finalAnswers, isUnmarked, nothingWritten, withAdvice } from '../ending.ts';
+import { finalAnswers, isUnmarked, nothingWritten, silentNodes, withAdvice } from '../ending.ts';
 import { findPhantom, type Message, observeQueue, phantomKind, takes } from './observations.ts';
 
 const kinds = {
@@ -59,8 +59,7 @@ function check(history: History): CheckResult {
 function draining(history: History): { readonly last: readonly Operation[]; readonly missing: string | null } {
   const answers = finalAnswers(history, takes);
   const last = answers.filter(one => answers.every(({ node, call }) => node !== one.node || call <= one.call));
-  const asked = isUnmarked(history) ? [] : history.header.nodes;
-  const silent = asked.filter(name => last.every(({ node }) => node !== null && node !== name));
+  const silent = isUnmarked(history) ? [] : silentNodes(history, last);
   const full = last.filter(({ f, output }) => f === 'dequeue' && (output ?? null) !== null);
   const end = 'so it is not known which messages were lost';
   if (last.length === 0) return { last, missing: withAdvice(history, `the queue was not drained, ${end}`, 'a drain') };
