@@ -37,7 +37,13 @@ export function loadOwnTests(folder: string): RunFile {
   const nodes = [...services].flatMap(([name, { labels }]) =>
     awaited.has(`completed ${name}`) || labels[sparedLabel] !== undefined ? [] : [name],
   );
-  if (nodes.length === 0) throw noNode(file);
+  if (nodes.length === 0) {
+    throw new OrdealError('every service is spared by faults, so there is nothing to test', {
+      code: 'NO_NODES',
+      place: { file },
+      hint: `only services without the label ${sparedLabel} can have faults`,
+    });
+  }
   const containers = composeContainers({ ...compose, services }, nodes, (name, service) => {
     // Nobody else needs the health check, and it may never pass.
     const { healthy, ...pod } = podOf(service, null);
@@ -63,12 +69,4 @@ const sparedLabel = 'com.antithesis.exclude_from_faults';
 function nameOf({ name, file }: Compose): string {
   const folder = dirname(resolve(file));
   return name === 'config' ? basename(dirname(folder)) || name : name;
-}
-
-function noNode(file: string): OrdealError {
-  return new OrdealError('every service is spared by faults, so there is nothing to test', {
-    code: 'NO_NODES',
-    place: { file },
-    hint: `only services without the label ${sparedLabel} can have faults`,
-  });
 }

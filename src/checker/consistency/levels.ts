@@ -2,7 +2,7 @@
  * What a history can be asked to keep to: the consistency models for single operations, and the isolation levels for transactions.
  * Several are written as a list, `linearizable,sequential`, and one of them must hold.
  */
-import { unknownName } from '../../base/by-name.ts';
+import { byName } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { Model } from '../../model/model.ts';
 import { holdingOf } from '../../model/transactional.ts';
@@ -48,14 +48,8 @@ export const consistencies: readonly Named[] = [
 
 /** Throws `UNKNOWN_CONSISTENCY`. */
 export function consistenciesIn(text: string): readonly string[] {
-  const names = text.split(',').map(name => name.trim());
-  const wrong = names.find(name => !isConsistency(name));
-  if (wrong === undefined) return names;
-  const wanted = { kind: 'consistency', name: wrong, more: 'ordeal list consistencies' };
-  throw unknownName(
-    wanted,
-    consistencies.map(({ name }) => name),
-  );
+  const wanted = { kind: 'consistency', more: 'ordeal list consistencies' };
+  return text.split(',').map(name => byName(consistencies, { ...wanted, name: name.trim() }).name);
 }
 
 /** Throws `OTHER_DATA` for a level that says nothing about the operations of this model. */

@@ -5,6 +5,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
+import { sum } from '../../base/sum.ts';
 import { countOf, enumerate } from '../../base/text.ts';
 import type { Anomaly, CheckResult, Stats } from '../checker.ts';
 import type { Violation } from '../violations.ts';
@@ -48,7 +49,6 @@ export function shareName(kind: string, violation: Violation): string {
 /** `kinds`: the gravest first. */
 export function createFindings<K extends string>(checker: string, kinds: Readonly<Record<K, Kind>>): Findings<K> {
   const names = Object.keys(kinds) as K[];
-  const counts = new Map<K, number>();
   const anomalies = new Map<K, Anomaly[]>(names.map(kind => [kind, []]));
   const shares = new Map(names.map(kind => [kind, new Map<Violation, number>()]));
   return {
@@ -56,7 +56,6 @@ export function createFindings<K extends string>(checker: string, kinds: Readonl
       const violation = (typeof given === 'function' ? undefined : given.violation) ?? kinds[kind].violation;
       const share = (shares.get(kind)?.get(violation) ?? 0) + 1;
       shares.get(kind)?.set(violation, share);
-      counts.set(kind, (counts.get(kind) ?? 0) + 1);
       if (share > explainedPerKind) return;
       const { variant, ...finding } = typeof given === 'function' ? given() : given;
       assert((finding.violation ?? violation) === violation, `a finding of ${kind} was counted as another violation`);
@@ -66,7 +65,8 @@ export function createFindings<K extends string>(checker: string, kinds: Readonl
     result({ stats, summary, missing = null }) {
       const [first, ...others] = names.flatMap(kind => anomalies.get(kind) ?? []);
       if (first) {
-        const found = names.filter(kind => counts.has(kind)).map(kind => ({ kind, count: counts.get(kind) ?? 0 }));
+        const counts = Array.from(shares, ([kind, share]) => [kind, sum([...share.values()])] as const);
+        const found = counts.filter(([, count]) => count > 0);
         const mixed = [...shares].flatMap(([kind, share]) =>
           share.size > 1 ? Array.from(share, ([violation, count]) => [shareName(kind, violation), count] as const) : [],
         );
@@ -75,14 +75,10 @@ export function createFindings<K extends string>(checker: string, kinds: Readonl
           validity: 'invalid',
           anomalies: [first, ...others],
           summary: enumerate(
-            found.map(({ kind, count }) => countOf(count, kinds[kind].noun)),
+            found.map(([kind, count]) => countOf(count, kinds[kind].noun)),
             names.length,
           ),
-          stats: {
-            ...stats,
-            ...Object.fromEntries(found.map(({ kind, count }) => [kind, count])),
-            ...Object.fromEntries(mixed),
-          },
+          stats: { ...stats, ...Object.fromEntries([...found, ...mixed]) },
         };
       }
       if (missing !== null) {

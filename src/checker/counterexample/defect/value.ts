@@ -110,23 +110,15 @@ function refusedInVain({ words: { told, by }, part, late, initial = null }: Ques
   const others = part.filter(
     one => leaves(one) && mayHaveHappened(one) && one.call < late.return && !sameValue(leftBy(one), value),
   );
-  const text = `${told(late)}, although ${showValue(value)} was there all the time. `;
-  if (others.length === 0 && sameValue(value, initial)) {
-    return {
-      shape: 'wrong-refusal',
-      violation: 'wrong-refusal',
-      text: `${text}Nothing had been written by then.`,
-      operations: [late],
-    };
-  }
+  const defect = (why: string, operations: readonly Operation[]): Defect => {
+    const text = `${told(late)}, although ${showValue(value)} was there all the time. ${why}`;
+    return { shape: 'wrong-refusal', violation: 'wrong-refusal', text, operations };
+  };
+  if (others.length === 0 && sameValue(value, initial)) return defect('Nothing had been written by then.', [late]);
   const proof = latest(proofs.filter(one => others.every(other => other.return < one.call)));
   if (!proof) return null;
-  return {
-    shape: 'wrong-refusal',
-    violation: 'wrong-refusal',
-    text: `${text}${by(proof)} shows it, and nothing else was written from then on until this was refused.`,
-    operations: [proof, late],
-  };
+  const why = `${by(proof)} shows it, and nothing else was written from then on until this was refused.`;
+  return defect(why, [proof, late]);
 }
 
 /** Whether it changes the value, or would have. */

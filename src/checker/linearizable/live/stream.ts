@@ -111,12 +111,7 @@ export class LinearizabilityStream {
   }
 
   /** How much is kept in memory. */
-  get size(): {
-    readonly keys: number;
-    readonly entries: number;
-    readonly configurations: number;
-    readonly events: number;
-  } {
+  get size(): KeyStream['size'] & { readonly keys: number } {
     const total = { keys: this.awake.size, entries: 0, configurations: 0, events: 0 };
     for (const stream of this.awake.values()) {
       const { entries, configurations, events } = stream.size;

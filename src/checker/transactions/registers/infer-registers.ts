@@ -9,7 +9,7 @@ import { type Inference, nobody } from '../inference.ts';
 import { lostUpdate, type Update } from '../lost-update.ts';
 import { createRefusals, type Refusals } from '../refusals.ts';
 import type { Writes } from '../writes.ts';
-import { Accesses } from './accesses.ts';
+import { type Accesses, accessesOf } from './accesses.ts';
 import { readsFrom } from './reads-from.ts';
 import { type Versions, versionsOf } from './versions.ts';
 
@@ -26,7 +26,7 @@ export function readRegisters(transactions: Transactions, writes: Writes): Regis
   const refusals = createRefusals();
   const from = readsFrom(transactions, writes, refusals);
   const versions = versionsOf(transactions, from);
-  const accesses = new Accesses(transactions, from);
+  const accesses = accessesOf(transactions, from);
   const next = replacements(transactions, { versions, accesses }, refusals);
   return { committed: from.committed, source: from.source, refusals: refusals.list(), versions, accesses, next };
 }
