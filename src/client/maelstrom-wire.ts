@@ -4,20 +4,23 @@
  * Source: Maelstrom, `doc/workloads.md`; `lww-map` was added by ordeal. A list or map that is `null` is empty, because
  * Go writes them so.
  */
-import { isJsonObject } from '../base/json-object.ts';
+import { isJsonObject, type JsonObject } from '../base/json-object.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 import type { ProtocolError } from '../runtime/stdio/errors.ts';
 import { type Body, withoutMark } from '../runtime/stdio/message.ts';
 
+/** The type of a request is the name of its operation, and that of a successful reply has `_ok` after it. */
 export interface Exchange {
-  request(invocation: Invocation): Body;
-  /** The type of the reply to a successful request. */
-  readonly reply: string;
+  /** What the request has beside its type. @default nothing */
+  fields?(invocation: Invocation): JsonObject;
   /** Reads the value of the completion from the reply; absent for operations without one. Throws `MalformedReply`. */
   result?(reply: Body): unknown;
   /** The completion for an error that tells more than that the operation failed; null for any other error. */
   observed?(error: ProtocolError['name'], invocation: Invocation): Completion | null;
 }
+
+/** By the name of the operation. */
+type Exchanges = Readonly<Record<string, Exchange>>;
 
 /** A field of a reply is missing or malformed. */
 export class MalformedReply extends Error {
@@ -32,55 +35,47 @@ const anyValue = (field: string) => (reply: Body) => {
   return reply[field];
 };
 
-const rwKv: Readonly<Record<string, Exchange>> = {
-  read: {
-    request: ({ key }) => ({ type: 'read', key }),
-    reply: 'read_ok',
-    result: anyValue('value'),
-    observed: absentIsNull,
-  },
-  write: { request: ({ key, value }) => ({ type: 'write', key, value }), reply: 'write_ok' },
+const rwKv: Exchanges = {
+  read: { fields: ({ key }) => ({ key }), result: anyValue('value'), observed: absentIsNull },
+  write: { fields: ({ key, value }) => ({ key, value }) },
 };
 
-const linKv: Readonly<Record<string, Exchange>> = {
+const linKv: Exchanges = {
   ...rwKv,
   cas: {
-    request({ key, value }) {
+    fields({ key, value }) {
       const [from, to] = value as readonly [unknown, unknown];
-      return { type: 'cas', key, from, to, ...(from === null && { create_if_not_exists: true }) };
+      return { key, from, to, ...(from === null && { create_if_not_exists: true }) };
     },
-    reply: 'cas_ok',
     observed: refusedCas,
   },
 };
 
-const set: Readonly<Record<string, Exchange>> = {
-  add: { request: ({ value }) => ({ type: 'add', element: value }), reply: 'add_ok' },
-  read: { request: () => ({ type: 'read' }), reply: 'read_ok', result: reply => list(reply, 'value') },
+const set: Exchanges = {
+  add: { fields: ({ value }) => ({ element: value }) },
+  read: { result: reply => list(reply, 'value') },
 };
 
-const broadcast: Readonly<Record<string, Exchange>> = {
-  broadcast: { request: ({ value }) => ({ type: 'broadcast', message: value }), reply: 'broadcast_ok' },
-  read: { request: () => ({ type: 'read' }), reply: 'read_ok', result: reply => list(reply, 'messages') },
+const broadcast: Exchanges = {
+  broadcast: { fields: ({ value }) => ({ message: value }) },
+  read: { result: reply => list(reply, 'messages') },
 };
 
-const counter: Readonly<Record<string, Exchange>> = {
-  add: { request: ({ value }) => ({ type: 'add', delta: value }), reply: 'add_ok' },
-  read: { request: () => ({ type: 'read' }), reply: 'read_ok', result: reply => number(reply['value'], '"value"') },
+const counter: Exchanges = {
+  add: { fields: ({ value }) => ({ delta: value }) },
+  read: { result: reply => number(reply['value'], '"value"') },
 };
 
-const kafka: Readonly<Record<string, Exchange>> = {
+const kafka: Exchanges = {
   send: {
     // Keys are strings, because in the reply to a poll they are names of fields.
-    request: ({ key, value }) => ({ type: 'send', key: String(key), msg: value }),
-    reply: 'send_ok',
+    fields: ({ key, value }) => ({ key: String(key), msg: value }),
     result: reply => offset(reply['offset'], '"offset"'),
   },
-  poll: { request: ({ value }) => ({ type: 'poll', offsets: value }), reply: 'poll_ok', result: logs },
-  commit_offsets: { request: ({ value }) => ({ type: 'commit_offsets', offsets: value }), reply: 'commit_offsets_ok' },
+  poll: { fields: ({ value }) => ({ offsets: value }), result: logs },
+  commit_offsets: { fields: ({ value }) => ({ offsets: value }) },
   list_committed_offsets: {
-    request: ({ value }) => ({ type: 'list_committed_offsets', keys: (value as readonly unknown[]).map(String) }),
-    reply: 'list_committed_offsets_ok',
+    fields: ({ value }) => ({ keys: (value as readonly unknown[]).map(String) }),
     result(reply) {
       const offsets = record(reply, 'offsets');
       for (const [key, value] of Object.entries(offsets)) offset(value, `the offset of ${JSON.stringify(key)}`);
@@ -89,40 +84,25 @@ const kafka: Readonly<Record<string, Exchange>> = {
   },
 };
 
-const lwwMap: Readonly<Record<string, Exchange>> = {
-  put: { request: ({ key, value }) => ({ type: 'put', key, value }), reply: 'put_ok' },
-  remove: { request: ({ key }) => ({ type: 'remove', key }), reply: 'remove_ok' },
-  get: {
-    request: ({ key }) => ({ type: 'get', key }),
-    reply: 'get_ok',
-    result: anyValue('value'),
-    observed: absentIsNull,
-  },
+const lwwMap: Exchanges = {
+  put: { fields: ({ key, value }) => ({ key, value }) },
+  remove: { fields: ({ key }) => ({ key }) },
+  get: { fields: ({ key }) => ({ key }), result: anyValue('value'), observed: absentIsNull },
 };
 
-const echo: Exchange = {
-  request: ({ value }) => ({ type: 'echo', echo: value }),
-  reply: 'echo_ok',
-  result: anyValue('echo'),
-};
+const echo: Exchange = { fields: ({ value }) => ({ echo: value }), result: anyValue('echo') };
 
 const generate: Exchange = {
-  request: () => ({ type: 'generate' }),
-  reply: 'generate_ok',
   result(reply) {
     if (reply['id'] === undefined || reply['id'] === null) throw new MalformedReply('it has no "id"');
     return withoutMark(reply['id']);
   },
 };
 
-const txn: Exchange = {
-  request: ({ value }) => ({ type: 'txn', txn: value }),
-  reply: 'txn_ok',
-  result: reply => list(reply, 'txn'),
-};
+const txn: Exchange = { fields: ({ value }) => ({ txn: value }), result: reply => list(reply, 'txn') };
 
 /** By workload and operation. */
-export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange>>>> = {
+export const exchanges: Readonly<Record<string, Exchanges>> = {
   'lin-kv': linKv,
   'rw-kv': rwKv,
   broadcast,

@@ -38,14 +38,15 @@ export function maelstromClient({ endpoint, node, workload }: MaelstromClientOpt
     async invoke(invocation) {
       const exchange = functions[invocation.f];
       assert(exchange, `the workload ${workload} has no operation "${invocation.f}"`);
-      const reply = await ask({ endpoint, node, body: exchange.request(invocation) });
-      return reply.type === 'error' ? failure({ reply, exchange, invocation }) : success({ reply, exchange, node });
+      const reply = await ask(endpoint, node, { type: invocation.f, ...exchange.fields?.(invocation) });
+      if (reply.type === 'error') return failure(reply, exchange, invocation);
+      return success(reply, exchange, { node, type: `${invocation.f}_ok` });
     },
     [Symbol.asyncDispose]: async () => endpoint[Symbol.dispose](),
   };
 }
 
-async function ask({ endpoint, node, body }: { endpoint: Endpoint; node: NodeName; body: Body }): Promise<Body> {
+async function ask(endpoint: Endpoint, node: NodeName, body: Body): Promise<Body> {
   try {
     return await endpoint.rpc(node, body);
   } catch (error) {
@@ -54,8 +55,7 @@ async function ask({ endpoint, node, body }: { endpoint: Endpoint; node: NodeNam
   }
 }
 
-function success({ reply, exchange, node }: { reply: Body; exchange: Exchange; node: NodeName }): Completion {
-  const expected = { node, type: exchange.reply };
+function success(reply: Body, exchange: Exchange, expected: { node: NodeName; type: string }): Completion {
   if (reply.type !== expected.type) return { type: 'info', error: answerOfOtherType(expected, reply.type) };
   try {
     return exchange.result ? { type: 'ok', value: exchange.result(reply) } : { type: 'ok' };
@@ -65,14 +65,13 @@ function success({ reply, exchange, node }: { reply: Body; exchange: Exchange; n
   }
 }
 
-function failure(answer: { reply: Body; exchange: Exchange; invocation: Invocation }): Completion {
-  const { code, text } = answer.reply;
+function failure({ code, text }: Body, exchange: Exchange, invocation: Invocation): Completion {
   if (typeof code !== 'number' || !Number.isInteger(code)) {
     return { type: 'info', error: `malformed error: its code is ${showValue(code)}` };
   }
   const { name, definite } = errorOfCode(code);
   const error = `${name} (${code})${typeof text === 'string' && text !== '' ? `: ${text}` : ''}`;
-  const observed = answer.exchange.observed?.(name, answer.invocation);
+  const observed = exchange.observed?.(name, invocation);
   if (observed) return observed.type === 'fail' ? { ...observed, error: observed.error ?? error } : observed;
   if (definite) throw new DefiniteError(error);
   return { type: 'info', error };

@@ -5,7 +5,7 @@
 import { accessSync, constants, readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { shellWord } from '../../base/text.ts';
-import { exchanges } from '../../client/maelstrom-wire.ts';
+import { type Exchange, exchanges } from '../../client/maelstrom-wire.ts';
 import { type FoundSystem, inYaml } from './found-system.ts';
 
 const interpreters: Readonly<Record<string, string>> = {
@@ -67,8 +67,6 @@ function workloadIn(content: string): string {
   return candidates[0]?.name ?? 'lin-kv';
 }
 
-type Exchange = (typeof exchanges)[string][string];
-
 function wordsOf([f, exchange]: readonly [string, Exchange]): readonly string[] {
-  return [exchange.reply, ...Object.keys(exchange.request({ f, key: '', value: [] }))];
+  return [`${f}_ok`, 'type', ...Object.keys(exchange.fields?.({ f, key: '', value: [] }) ?? {})];
 }
