@@ -8,25 +8,20 @@
 import { OrdealError } from '../../base/errors.ts';
 import type { Key } from '../../base/names.ts';
 import { type Clock, sleep } from '../../base/time.ts';
-import type { Completion, Invocation } from '../../history/event.ts';
+import type { Invocation } from '../../history/event.ts';
 import type { LocalClientProcesses } from '../../runtime/processes/client-processes.ts';
 import type { Program } from '../../runtime/processes/program.ts';
 import { messageOf } from '../client.ts';
-import { type Breach, ClientProgram, isMessage, type Line } from './program.ts';
+import { type Answer, type Breach, type ClientProgram, isMessage, type Line, startProgram } from './program.ts';
 import { type Mood, ReferenceStore } from './reference-store.ts';
 import { type Address, type AnswerFate, Relay } from './relay.ts';
 
 /** What is done to one operation: nothing; its answer is late or cut off; nobody listens; the store refuses, or says 500. */
 export type Trouble = 'none' | 'late' | 'cut' | 'nobody' | 'refuses' | 'unclear';
 
-export interface Attempt {
-  readonly trouble: Trouble;
-  readonly invocation: Invocation;
+export interface Attempt extends Step, Answer {
   /** What the key held before; null when it did not exist. */
   readonly before: unknown;
-  readonly completion: Completion;
-  /** The program has not answered at all. */
-  readonly isLate: boolean;
   /** Whether the program had got anything from the store when it answered. */
   readonly answered: boolean;
   /** Whether the program has sent anything to where it was told that the store is. */
@@ -120,13 +115,8 @@ export class Sessions {
       const isLog = said !== undefined && !isMessage(said.text);
       // A program may look for its store before it says that it is ready.
       const unready = isAway && !isLog ? null : started;
-      return {
-        unready,
-        breach: isLog ? { kind: 'not an answer', reason: started } : null,
-        attempts,
-        exited: null,
-        lines,
-      };
+      const breach: Breach | null = isLog ? { kind: 'not an answer', reason: started } : null;
+      return { unready, breach, attempts, exited: null, lines };
     }
     await using program = started;
     const isCalm = steps.every(({ trouble }) => trouble === 'none');
@@ -146,7 +136,7 @@ export class Sessions {
     const { processes, program, workload, clock } = this.options;
     const process = this.process++;
     const pipe = processes.spawn(`client-${process}`, program);
-    return await ClientProgram.start({ pipe, hello: { process, node: 'n1', workload, endpoints }, clock, lines });
+    return await startProgram({ pipe, hello: { process, node: 'n1', workload, endpoints }, clock, lines });
   }
 
   private async attempt(step: Step, setting: Setting & { readonly program: ClientProgram; readonly before: unknown }) {
@@ -170,8 +160,7 @@ export class Sessions {
     const isKnown = f !== 'read' && (store !== null || !isCalm);
     return {
       ...answer,
-      trouble,
-      invocation,
+      ...step,
       before,
       answered,
       sent: relays.some(relay => relay.sent),
