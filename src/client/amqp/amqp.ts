@@ -3,11 +3,10 @@
  */
 import { z } from 'zod';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
-import { amqpClient } from './client.ts';
+import { amqpClient, queue } from './client.ts';
 import { openConnection } from './connection.ts';
 
 export const amqpPort = 5672;
-export const queue = 'ordeal';
 
 const settings = z.strictObject({
   queue: z
@@ -42,7 +41,7 @@ export const amqpProtocol = {
     });
   },
   async connect(context: NodeContext<unknown>) {
-    return amqpClient({ connection: await openConnection(portOf(context, amqpPort)), queue, clock: context.clock });
+    return amqpClient({ connection: await openConnection(portOf(context, amqpPort)), clock: context.clock });
   },
 } satisfies Protocol<typeof settings>;
 

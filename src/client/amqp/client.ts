@@ -6,7 +6,6 @@
  * - `dequeue` is never `info`, unless the runner's deadline comes first. A message that was not acknowledged goes back into the
  *   queue, so a `dequeue` without an answer had no effect. An acknowledgement may be lost on its way; then the message comes again.
  */
-import type { Message } from 'amqplib';
 import { present } from '../../base/assert.ts';
 import { type Clock, sleep, withDeadline } from '../../base/time.ts';
 import type { Completion } from '../../history/event.ts';
@@ -16,10 +15,11 @@ import { parsed } from '../stored-json.ts';
 import type { AmqpConnection } from './connection.ts';
 import { isDefinite } from './errors.ts';
 
-export interface AmqpClientOptions {
+export const queue = 'ordeal';
+
+interface AmqpClientOptions {
   /** Closed together with the client. */
   readonly connection: AmqpConnection;
-  readonly queue: string;
   readonly clock: Clock;
 }
 
@@ -42,13 +42,15 @@ export function amqpClient(options: AmqpClientOptions): Client {
   };
 }
 
+type Returned = { readonly replyCode: number; readonly replyText: string };
+
 const operations: WorkloadOperations<AmqpClientOptions> = {
-  async enqueue({ connection, queue }, { value }) {
-    const returned: Message[] = [];
-    const note = (message: Message): void => void returned.push(message);
+  async enqueue({ connection }, { value }) {
+    const returned: Returned[] = [];
+    const note = ({ fields }: { readonly fields: Returned }): void => void returned.push(fields);
     connection.channel.on('return', note);
     try {
-      await confirmed(connection, queue, Buffer.from(JSON.stringify(value)));
+      await confirmed(connection, Buffer.from(JSON.stringify(value)));
     } catch (error) {
       const reason = (connection.ending ?? error) as Error & { readonly code?: unknown };
       throw isDefinite(reason.code) ? new DefiniteError(reason.message) : reason;
@@ -56,25 +58,20 @@ const operations: WorkloadOperations<AmqpClientOptions> = {
       connection.channel.off('return', note);
     }
     const [refused] = returned;
-    if (refused) throw new DefiniteError(`returned: ${returnReason(refused)}`);
+    if (refused) throw new DefiniteError(`returned: ${refused.replyCode} ${refused.replyText}`);
     return { type: 'ok' };
   },
   dequeue: options => withoutEffect(take(options)),
 };
 
-function confirmed({ channel }: AmqpConnection, queue: string, content: Buffer): Promise<void> {
+function confirmed({ channel }: AmqpConnection, content: Buffer): Promise<void> {
   return new Promise((resolve, reject) => {
     const settle = (error: Error | null): void => (error === null ? resolve() : reject(error));
     channel.sendToQueue(queue, content, { persistent: true, mandatory: true }, settle);
   });
 }
 
-function returnReason({ fields }: Message): string {
-  const { replyCode, replyText } = fields as unknown as { readonly replyCode: number; readonly replyText: string };
-  return `${replyCode} ${replyText}`;
-}
-
-async function take({ connection, queue, clock }: AmqpClientOptions): Promise<Completion> {
+async function take({ connection, clock }: AmqpClientOptions): Promise<Completion> {
   const { channel } = connection;
   try {
     return await withDeadline({ clock, deadlineMs: dequeueMs, what: 'dequeue' }, async signal => {

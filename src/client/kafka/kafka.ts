@@ -62,13 +62,9 @@ async function prepare(context: ClusterContext<Settings>): Promise<void> {
   const { brokers } = await metadata(connection);
   if (brokers.size < nodes.length) throw new Error(`only ${brokers.size} of ${nodes.length} brokers have registered`);
   const replicas = [...brokers.keys()].toSorted((left, right) => left - right).slice(0, mostReplicas);
-  await createTopic(connection, {
-    partitions: partitionCount,
-    replicas,
-    configuration: {
-      'min.insync.replicas': String(Math.min(Number(chosen['min-isr']), replicas.length)),
-      'unclean.leader.election.enable': String(chosen['unclean-election'] === 'on'),
-    },
+  await createTopic(connection, replicas, {
+    'min.insync.replicas': String(Math.min(Number(chosen['min-isr']), replicas.length)),
+    'unclean.leader.election.enable': String(chosen['unclean-election'] === 'on'),
   });
   // The first question for it creates the topic in which it keeps the offsets.
   await coordinator(connection);

@@ -61,22 +61,16 @@ export async function metadata(connection: KafkaConnection, ofTopic = topic): Pr
   return { brokers: new Map(brokers), partitions: new Map(topics.flat()) };
 }
 
-export interface NewTopic {
-  readonly partitions: number;
-  /** The numbers of the brokers that have a copy of each partition. The first one leads at first. */
-  readonly replicas: readonly number[];
-  readonly configuration: Readonly<Record<string, string>>;
-}
-
 const createDeadlineMs = 10_000;
 
-/** A topic that exists is left as it is. */
+/** `replicas` are the brokers that have a copy of each partition; the first one leads at first. A topic that exists is left as it is. */
 export async function createTopic(
   connection: KafkaConnection,
-  { partitions, replicas, configuration }: NewTopic,
+  replicas: readonly number[],
+  configuration: Readonly<Record<string, string>>,
 ): Promise<void> {
   const copies = list(...replicas.map(int32));
-  const assignments = Array.from({ length: partitions }, (_, partition) => [int32(partition), copies]);
+  const assignments = Array.from({ length: partitionCount }, (_, partition) => [int32(partition), copies]);
   const settings = Object.entries(configuration).map(([name, value]) => [text(name), text(value)]);
   // The numbers of partitions and replicas follow from the assignments.
   const described = [text(topic), int32(-1), int16(-1), list(...assignments), list(...settings)];

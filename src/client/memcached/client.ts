@@ -23,16 +23,14 @@ export function memcachedClient(connection: MemcachedConnection): Client {
 
 const operations: WorkloadOperations<Connected & { readonly connection: MemcachedConnection }> = {
   read: async ({ connection }, { key }) => ({ type: 'ok', value: (await lookUp(connection, key)).value }),
-  write: ({ connection }, { key, value }) => store(connection, { command: 'set', key, value }),
+  write: ({ connection }, { key, value }) => store(connection, 'set', { key, value, token: null }),
   async cas({ connection }, { key, value }) {
     const [from, to] = value as readonly [unknown, unknown];
     const held = await lookUp(connection, key);
     if (JSON.stringify(held.value) !== JSON.stringify(from)) {
       return { type: 'fail', value: 'refused', error: `the value is ${JSON.stringify(held.value)}` };
     }
-    return held.token === null
-      ? await store(connection, { command: 'add', key, value: to })
-      : await store(connection, { command: 'cas', key, value: to, token: held.token });
+    return await store(connection, held.token === null ? 'add' : 'cas', { key, value: to, token: held.token });
   },
 };
 
@@ -48,18 +46,15 @@ async function lookUp(connection: MemcachedConnection, key: Invocation['key']): 
   return item ? { value: parsed(item.text), token: item.token } : { value: null, token: null };
 }
 
-interface Storing {
-  readonly command: 'set' | 'add' | 'cas';
-  readonly key: Invocation['key'];
-  readonly value: unknown;
-  /** Only for `cas`. */
-  readonly token?: string;
-}
-
-async function store(connection: MemcachedConnection, { command, key, value, token }: Storing): Promise<Completion> {
+/** Only `cas` has a token. */
+async function store(
+  connection: MemcachedConnection,
+  command: 'set' | 'add' | 'cas',
+  { key, value, token }: Held & Pick<Invocation, 'key'>,
+): Promise<Completion> {
   const text = JSON.stringify(value);
   const [flags, expiry] = [0, 0];
-  const words = [command, nameOf(key), flags, expiry, Buffer.byteLength(text), ...(token === undefined ? [] : [token])];
+  const words = [command, nameOf(key), flags, expiry, Buffer.byteLength(text), ...(token === null ? [] : [token])];
   const { status } = await connection.ask([words.join(' '), text]);
   if (status === 'STORED') return { type: 'ok' };
   // After a malformed command the server takes the value for another one, and a second answer follows.

@@ -88,7 +88,7 @@ async function handOver({ slot, source, target, withKeys, clock }: HandOver): Pr
   if (!taker.owns(slot)) {
     await target('CLUSTER', 'SETSLOT', slot, 'IMPORTING', giver.id);
     await source('CLUSTER', 'SETSLOT', slot, 'MIGRATING', taker.id);
-    if (withKeys) await moveKeys({ slot, source, target, taker });
+    if (withKeys) await moveKeys({ slot, source, target }, taker);
     await sleep(clock, halfwayMs);
     await target('CLUSTER', 'SETSLOT', slot, 'NODE', taker.id);
   }
@@ -100,11 +100,9 @@ async function itself(ask: Ask): Promise<ClusterNode> {
   return present(clusterNodes(await ask('CLUSTER', 'NODES')).find(({ isItself }) => isItself));
 }
 
-interface KeyMove extends Pick<HandOver, 'slot' | 'source' | 'target'> {
-  readonly taker: ClusterNode;
-}
+type Sides = Pick<HandOver, 'slot' | 'source' | 'target'>;
 
-async function moveKeys({ slot, source, target, taker }: KeyMove): Promise<void> {
+async function moveKeys({ slot, source, target }: Sides, taker: ClusterNode): Promise<void> {
   for (;;) {
     const keys = texts(await source('CLUSTER', 'GETKEYSINSLOT', slot, '100'));
     if (keys.length === 0) return;
@@ -118,7 +116,7 @@ async function moveKeys({ slot, source, target, taker }: KeyMove): Promise<void>
 }
 
 /** An earlier attempt has copied a key and not heard of it. As long as the old owner has the key, that one is right. */
-async function removeCopies({ slot, source, target }: Pick<KeyMove, 'slot' | 'source' | 'target'>): Promise<void> {
+async function removeCopies({ slot, source, target }: Sides): Promise<void> {
   for (const key of texts(await source('CLUSTER', 'GETKEYSINSLOT', slot, '100'))) {
     await target('ASKING');
     await target('DEL', key);

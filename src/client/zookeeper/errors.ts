@@ -60,10 +60,8 @@ export const zooKeeperErrors: readonly ZooKeeperError[] = [
   { code: -127, name: 'THROTTLEDOP', definite: true },
 ];
 
-const byCode = new Map(zooKeeperErrors.map(error => [error.code, error]));
-
 export function zooKeeperError(code: number): ZooKeeperError {
-  return byCode.get(code) ?? { code, name: 'unknown error', definite: false };
+  return zooKeeperErrors.find(error => error.code === code) ?? { code, name: 'unknown error', definite: false };
 }
 
 /** `BADVERSION (-103)` */

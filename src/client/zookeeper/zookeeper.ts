@@ -4,11 +4,12 @@
  * A read is answered by the member that was asked, from its own copy, which may lag behind. With `reads=sync` (the default)
  * the member first catches up with the leader that it knows.
  */
+import { buffer } from 'node:stream/consumers';
 import { z } from 'zod';
 import { connectedClient } from '../connected-client.ts';
 import { type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { connectTo } from '../socket.ts';
 import { childrenOfRoot, localValue, operations } from './client.ts';
-import { askFourLetters, epochIn, modeIn } from './four-letters.ts';
 import { elementsIn, keysIn } from './nodes.ts';
 import { openSession, type Session } from './session.ts';
 
@@ -48,9 +49,28 @@ export const zooKeeperProtocol = {
 
 const probeMs = 500;
 
-/** Asks this member what it is doing. */
+/**
+ * Asks this member what it is doing, by a four-letter command, which it answers in plain text even without a leader. Rejects when the
+ * answer is empty, which is what a proxy gives for a server that is not there.
+ */
 export function askMember(context: NodeContext<unknown>): Promise<string> {
-  return askFourLetters('srvr', { ...portOf(context, zooKeeperPort), deadlineMs: probeMs });
+  return connectTo({ ...portOf(context, zooKeeperPort), deadlineMs: probeMs }, async socket => {
+    socket.write('srvr');
+    const answer = (await buffer(socket)).toString();
+    if (answer === '') throw new Error('closed the connection without an answer');
+    return answer;
+  });
+}
+
+/** `leader`, `follower` or `standalone`; null for a server that is not serving. */
+export function modeIn(answer: string): string | null {
+  return /^Mode: (\w+)$/m.exec(answer)?.[1] ?? null;
+}
+
+/** The epoch of the last transaction that the server knows, in the upper half of its id; null for a server that is not serving. */
+function epochIn(answer: string): number | null {
+  const zxid = /^Zxid: (0x[0-9a-f]+)$/m.exec(answer)?.[1];
+  return zxid === undefined ? null : Number(BigInt(zxid) >> 32n);
 }
 
 const replicaMs = 2_000;

@@ -6,7 +6,8 @@
  * How it can mislead: `shrink` and `grow` exit with 0 also when they fail for a queue. So the replicas are looked up afterwards.
  */
 import type { JsonObject } from '../../base/json-object.ts';
-import { queue, type QueueSettings } from '../../client/amqp/amqp.ts';
+import type { QueueSettings } from '../../client/amqp/amqp.ts';
+import { queue } from '../../client/amqp/client.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
 import type { MemberContext, Membership } from '../docker/description.ts';
 

@@ -7,8 +7,7 @@ import { z } from 'zod';
 import type { NodeName } from '../../base/names.ts';
 import { packageFile } from '../../base/package-files.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
-import { modeIn } from '../../client/zookeeper/four-letters.ts';
-import { askMember, zooKeeperPort, zooKeeperProtocol } from '../../client/zookeeper/zookeeper.ts';
+import { askMember, modeIn, zooKeeperPort, zooKeeperProtocol } from '../../client/zookeeper/zookeeper.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 

@@ -4,7 +4,7 @@ import { Random } from '../../../src/base/random.ts';
 import { Frames } from '../../../src/client/frames.ts';
 import type { NodeContext } from '../../../src/client/protocol.ts';
 import { int32, Reader } from '../../../src/client/wire.ts';
-import { modeIn } from '../../../src/client/zookeeper/four-letters.ts';
+import { modeIn } from '../../../src/client/zookeeper/zookeeper.ts';
 import { frame, text, textIn } from '../../../src/client/zookeeper/wire.ts';
 import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
 import { zooKeeper } from '../../../src/system/zookeeper/zookeeper.ts';
