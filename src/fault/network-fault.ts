@@ -40,8 +40,7 @@ export function networkFault(options: NetworkFaultOptions): Fault {
       before = await count();
       // A begin that was given up on must not take effect after the end.
       if (isOver) return;
-      const add = (): Promise<void> => links.add(rules);
-      await (cuts ? cuts.cut(add) : add());
+      await (cuts ? cuts.cut() : links.add(rules));
     },
     async effect() {
       const counted = (await count()).map((after, at) => ({ link: rules[at] as Link, before: before[at], after }));
@@ -77,10 +76,10 @@ function cutProof({ context, rules }: NetworkFaultOptions) {
       stray = cuts.filter((link, index) => open[index] !== true && links.rulesOn(link).length === 0);
     },
     /** Rejects when a link stays open. */
-    async cut(add: () => Promise<void>): Promise<void> {
+    async cut(): Promise<void> {
       const since = clock.now();
       isCut = true;
-      await add();
+      await links.add(rules);
       const left = await awaitLinks({ ...common, wanted: 'closed', withinMs: closedWithinMs, links: () => cuts });
       if (left.length > 0) throw new Error(`still open after the cut: ${names(left)}`);
       closedAfterMs = Math.round((clock.now() - since) / nanosPerMs);

@@ -124,12 +124,8 @@ function chooseFaults(swarm: Swarm, name: string, options: ExpandOptions): reado
   const { random, nodes } = options;
   for (const { target, place } of swarm.faults) checkTarget(target, nodes, place);
   const possible = swarm.faults.filter(step => whyImpossible(step, options) === null);
-  if (possible.length === 0) {
-    throw new OrdealError(`no fault of ${name} is possible in a cluster of this size (${nodes.length})`, {
-      code: 'FAULT_IMPOSSIBLE',
-      hint: 'run it with more nodes, or choose another nemesis',
-    });
-  }
+  if (possible.length === 0)
+    throw impossible(`no fault of ${name} is possible in a cluster of this size (${nodes.length})`);
   const size = Math.min(possible.length, drawWhole(random.fork('size'), swarm.choose));
   return random.fork('choice').shuffle(possible).slice(0, size);
 }
@@ -160,12 +156,12 @@ function requirePossible(step: FaultStep, options: ExpandOptions): void {
   const { nodes } = options;
   checkTarget(step.target, nodes, step.place);
   const why = whyImpossible(step, options);
-  if (why === null) return;
-  throw new OrdealError(`${why}; this cluster has ${nodes.length}`, {
-    code: 'FAULT_IMPOSSIBLE',
-    hint: 'run it with more nodes, or choose another nemesis',
-    place: step.place,
-  });
+  if (why !== null) throw impossible(`${why}; this cluster has ${nodes.length}`, step.place);
+}
+
+function impossible(message: string, place?: Place): OrdealError {
+  const hint = 'run it with more nodes, or choose another nemesis';
+  return new OrdealError(message, { code: 'FAULT_IMPOSSIBLE', hint, place });
 }
 
 /** Whether a fault is possible depends on its words and not on its numbers, so the lowest numbers do. */

@@ -24,31 +24,19 @@ export const pauseClients: FaultKind = {
   contradiction: ({ target }) =>
     words.includes(target) ? null : `${target} selects nodes; clients are selected by ${words.join(', ')}`,
   whyNothing: 'no client runs in a process of its own now, as those of the workload locked-set do',
-  prepare(context) {
-    const nodes = clientsOf(context).names();
-    const random = context.random.fork('clients');
-    const { targets } = resolveTarget(context.target, {
-      nodes,
-      busy: new Set(),
-      down: new Set(),
-      primaries: [],
-      random,
-    });
-    return targets.length === 0 ? null : pauseClientsFault(context, targets);
-  },
+  prepare: pauseClientsFault,
 };
 
-function clientsOf({ cluster }: FaultContext) {
-  return present(cluster.clientProcesses, 'the cluster has the capability pause-clients');
-}
-
-function pauseClientsFault(context: FaultContext, chosen: readonly string[]): Fault {
-  const clients = clientsOf(context);
+function pauseClientsFault({ cluster, target, random, clock }: FaultContext): Fault | null {
+  const clients = present(cluster.clientProcesses, 'the cluster has the capability pause-clients');
+  const among = { nodes: clients.names(), busy: new Set<string>(), down: new Set<string>(), primaries: [] };
+  const { targets: chosen } = resolveTarget(target, { ...among, random: random.fork('clients') });
+  if (chosen.length === 0) return null;
   /** The clients that this fault has paused, with their pids; null until the pause was seen. */
   const paused = new Map<string, number | null>();
   let isOver = false;
   const awaitClient = (name: string, isWanted: (status: ProcessState['status']) => boolean): Promise<ProcessState> =>
-    awaitStatus({ clock: context.clock, inspect: () => clients.inspect(name) }, isWanted);
+    awaitStatus({ clock, inspect: () => clients.inspect(name) }, isWanted);
   /** The run may end a client at any time. */
   const isGone = (name: string): boolean => !clients.names().includes(name);
 
