@@ -3,7 +3,7 @@
  * word apart, and a cluster can be upgraded while it works.
  */
 import { z } from 'zod';
-import type { ImageSpec } from '../../runtime/docker/spec.ts';
+import type { GoProgram, ImageSpec } from '../../runtime/docker/spec.ts';
 import type { NodeSpec } from './description.ts';
 
 /** The store is used as the image has it. */
@@ -28,22 +28,31 @@ export function chosenImage(setting: string, builtIn: ImageSpec): ImageSpec {
   return setting === builtInImage ? builtIn : { name: setting };
 }
 
-export function versionSetting(product: string): z.ZodDefault<z.ZodString> {
-  return z
-    .string()
-    .regex(/^(image|\d+\.\d+\.\d+(-[\w.]+)?)$/, 'must be a version: X.Y.Z')
-    .default(imageVersion)
-    .describe(`${imageVersion}: what the image has; X.Y.Z: this version of ${product}, compiled here with Go`);
+export function goSettings(product: string): Record<'version' | 'upgrade-to', z.ZodDefault<z.ZodString>> {
+  const compiled = `X.Y.Z: this version of ${product}, compiled here with Go`;
+  return {
+    version: z
+      .string()
+      .regex(/^(image|\d+\.\d+\.\d+(-[\w.]+)?)$/, 'must be a version: X.Y.Z')
+      .default(imageVersion)
+      .describe(`${imageVersion}: what the image has; ${compiled}`),
+    'upgrade-to': z
+      .string()
+      .min(1)
+      .default(noUpgrade)
+      .describe(`what rolling-upgrade changes the nodes to: ${compiled}; or an image`),
+  };
 }
 
-export function upgradeSetting(product: string): z.ZodDefault<z.ZodString> {
-  return z
-    .string()
-    .min(1)
-    .default(noUpgrade)
-    .describe(
-      `what rolling-upgrade changes the nodes to: X.Y.Z: this version of ${product}, compiled here with Go; or an image`,
-    );
+/** The part of a node that says what it runs and to what it can be upgraded, by `imageSetting` and `goSettings`. */
+export function goImages(
+  chosen: Chosen & { readonly 'upgrade-to': string },
+  builtIn: ImageSpec,
+  program: Pick<GoProgram, 'name' | 'path'>,
+): Pick<NodeSpec, 'image' | 'upgradeTo'> {
+  const imageOf = ({ image, version }: Chosen): ImageSpec =>
+    version === imageVersion ? chosenImage(image, builtIn) : { name: builtIn.name, go: { ...program, version } };
+  return { image: imageOf(chosen), ...upgradeOf(chosen['upgrade-to'], imageOf) };
 }
 
 interface Chosen {

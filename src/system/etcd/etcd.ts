@@ -9,23 +9,15 @@ import { parseJsonObject } from '../../base/json-object.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { etcdPorts, etcdProtocol, health } from '../../client/etcd/etcd.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
-import type { BackupCommands, ImageSpec, NodeAddress } from '../../runtime/docker/spec.ts';
+import type { BackupCommands, NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import {
-  chosenImage,
-  imageSetting,
-  imageVersion,
-  upgradeOf,
-  upgradeSetting,
-  versionSetting,
-} from '../docker/version.ts';
+import { goImages, goSettings, imageSetting } from '../docker/version.ts';
 import type { SystemDefaults } from '../system.ts';
-import { addMember, isMember, peerUrl, removeMember } from './members.ts';
+import { members, peerUrl } from './members.ts';
 
 const settings = etcdProtocol.settings.extend({
   image: imageSetting({ program: 'etcd', example: 'quay.io/coreos/etcd:v3.5.17', builtIn: 'etcd 3.4 of Debian' }),
-  version: versionSetting('etcd'),
-  'upgrade-to': upgradeSetting('etcd'),
+  ...goSettings('etcd'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -41,12 +33,7 @@ export const etcd = {
   without: { wipe: 'a member that has lost its data must be removed and added again by an operator' },
   pod,
   formed,
-  membership: {
-    has: isMember,
-    remove: removeMember,
-    add: addMember,
-    joining: context => ({ [configFile]: configuration(context, 'existing') }),
-  },
+  membership: { ...members, joining: context => ({ [configFile]: configuration(context, 'existing') }) },
 } satisfies DockerDescription<typeof settings>;
 
 function defaults(_settings: Settings, workload: string = 'lin-kv'): SystemDefaults {
@@ -56,16 +43,16 @@ function defaults(_settings: Settings, workload: string = 'lin-kv'): SystemDefau
 const configFile = '/ordeal/etcd.json';
 
 function pod(context: PodContext<Settings>): NodeSpec {
-  const { settings: chosen } = context;
+  const builtIn = { name: 'etcd', build: { directory: packageFile('src/system/etcd/image') } };
+  const images = goImages(context.settings, builtIn, { name: 'etcd', path: 'go.etcd.io/etcd/server/v3' });
   return {
-    image: imageOf(chosen),
-    ...upgradeOf(chosen['upgrade-to'], imageOf),
+    ...images,
     entrypoint: ['etcd'],
     command: ['--config-file', configFile],
     files: { [configFile]: configuration(context, 'new') },
     data: { path: '/data', sizeBytes: 384 * 1024 * 1024 },
     // Other images may have neither etcdctl nor a shell.
-    ...(imageOf(chosen).build && { backup: backup(context) }),
+    ...(images.image.build && { backup: backup(context) }),
   };
 }
 
@@ -109,12 +96,6 @@ function backup({ node, nodes }: PodContext<Settings>): BackupCommands {
 
 function peersOf(nodes: readonly NodeAddress[]): string {
   return nodes.map(({ name, peerAddress }) => `${name}=${peerUrl(peerAddress)}`).join(',');
-}
-
-function imageOf({ image, version }: Pick<Settings, 'image' | 'version'>): ImageSpec {
-  if (version !== imageVersion)
-    return { name: 'etcd', go: { name: 'etcd', path: 'go.etcd.io/etcd/server/v3', version } };
-  return chosenImage(image, { name: 'etcd', build: { directory: packageFile('src/system/etcd/image') } });
 }
 
 /** Formed when every member has a leader and can read through it. */

@@ -6,8 +6,7 @@ import { isJsonObject } from '../../base/json-object.ts';
 import { ask } from '../../client/etcd/etcd.ts';
 import type { NodeContext } from '../../client/protocol.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
-
-type Context = NodeContext<unknown>;
+import type { Membership } from '../docker/description.ts';
 
 const peerPort = 2380;
 const deadlineMs = 2_000;
@@ -16,26 +15,23 @@ export function peerUrl(address: string): string {
   return `http://${address}:${peerPort}`;
 }
 
-export async function isMember(context: Context, node: NodeAddress): Promise<boolean> {
-  return (await memberId(context, node)) !== null;
-}
+export const members = {
+  has: async (context, node) => (await memberId(context, node)) !== null,
+  async remove(context, node) {
+    const id = await memberId(context, node);
+    if (id !== null) await ask(context, 'cluster/member/remove', { ID: id }, deadlineMs);
+  },
+  async add(context, node) {
+    const added = ask(context, 'cluster/member/add', { peerURLs: [peerUrl(node.peerAddress)] }, deadlineMs);
+    await added.catch((error: Error) => {
+      if (!/already exists/i.test(error.message)) throw error;
+    });
+  },
+} satisfies Membership<unknown>;
 
-export async function removeMember(context: Context, node: NodeAddress): Promise<void> {
-  const id = await memberId(context, node);
-  if (id !== null) await ask(context, 'cluster/member/remove', { ID: id }, deadlineMs);
-}
-
-/** Does nothing for a member. */
-export async function addMember(context: Context, node: NodeAddress): Promise<void> {
-  const added = ask(context, 'cluster/member/add', { peerURLs: [peerUrl(node.peerAddress)] }, deadlineMs);
-  await added.catch((error: Error) => {
-    if (!/already exists/i.test(error.message)) throw error;
-  });
-}
-
-async function memberId(context: Context, { peerAddress }: NodeAddress): Promise<unknown> {
-  const { members } = await ask(context, 'cluster/member/list', {}, deadlineMs);
-  const all = Array.isArray(members) ? members.filter(isJsonObject) : [];
+async function memberId(context: NodeContext<unknown>, { peerAddress }: NodeAddress): Promise<unknown> {
+  const { members: listed } = await ask(context, 'cluster/member/list', {}, deadlineMs);
+  const all = Array.isArray(listed) ? listed.filter(isJsonObject) : [];
   const found = all.find(({ peerURLs }) => Array.isArray(peerURLs) && peerURLs.includes(peerUrl(peerAddress)));
   return found?.['ID'] ?? null;
 }

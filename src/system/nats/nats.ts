@@ -5,22 +5,13 @@
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import { natsPorts, natsProtocol, streamMisses } from '../../client/nats/nats.ts';
-import type { ImageSpec } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import {
-  chosenImage,
-  imageSetting,
-  imageVersion,
-  upgradeOf,
-  upgradeSetting,
-  versionSetting,
-} from '../docker/version.ts';
+import { goImages, goSettings, imageSetting } from '../docker/version.ts';
 import { members, operator, serverName } from './members.ts';
 
 const settings = natsProtocol.settings.extend({
   image: imageSetting({ program: 'nats-server', example: 'nats:2.12', builtIn: 'NATS 2.9 of Debian' }),
-  version: versionSetting('NATS'),
-  'upgrade-to': upgradeSetting('NATS'),
+  ...goSettings('NATS'),
   sync: z
     .enum(['interval', 'always'])
     .default('interval')
@@ -50,10 +41,9 @@ const file = '/ordeal/nats.conf';
 const dataPath = '/data';
 
 function pod(context: PodContext<Settings>): NodeSpec {
-  const { settings: chosen } = context;
+  const builtIn = { name: 'nats', build: { directory: packageFile('src/system/nats/image') } };
   return {
-    image: imageOf(chosen),
-    ...upgradeOf(chosen['upgrade-to'], imageOf),
+    ...goImages(context.settings, builtIn, { name: 'nats-server', path: 'github.com/nats-io/nats-server/v2' }),
     entrypoint: ['nats-server', '--config', file],
     command: [],
     files: files(context, 0),
@@ -81,10 +71,4 @@ function files(
       '',
     ].join('\n'),
   };
-}
-
-function imageOf({ image, version }: Pick<Settings, 'image' | 'version'>): ImageSpec {
-  if (version !== imageVersion)
-    return { name: 'nats', go: { name: 'nats-server', path: 'github.com/nats-io/nats-server/v2', version } };
-  return chosenImage(image, { name: 'nats', build: { directory: packageFile('src/system/nats/image') } });
 }
