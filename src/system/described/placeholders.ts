@@ -10,6 +10,7 @@
  */
 import { present } from '../../base/assert.ts';
 import { nearest } from '../../base/by-name.ts';
+import { mapValues } from '../../base/json-object.ts';
 import type { ContainerSpec, NodeAddress, PodSpec } from '../../runtime/docker/spec.ts';
 import type { PodContext } from '../docker/description.ts';
 
@@ -24,25 +25,17 @@ export function fillPod(pod: PodSpec, context: PodContext<unknown>): PodSpec {
     ...filled(pod, fill),
     ...(pod.hostname === undefined ? {} : { hostname: fill(pod.hostname) }),
     ...(backup && { backup: { take: fill(backup.take), restore: fill(backup.restore) } }),
-    ...(beside
-      ? {
-          beside: Object.fromEntries(
-            Object.entries(beside).map(([name, container]) => [name, { ...container, ...filled(container, fill) }]),
-          ),
-        }
-      : {}),
+    ...(beside && { beside: mapValues(beside, container => ({ ...container, ...filled(container, fill) })) }),
   };
 }
 
 function filled(container: ContainerSpec, fill: (text: string) => string): Partial<ContainerSpec> {
   const { command, entrypoint, environment, files } = container;
-  const fillAll = (texts: Readonly<Record<string, string>>) =>
-    Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, fill(text)]));
   return {
     ...(command ? { command: command.map(fill) } : {}),
     ...(entrypoint ? { entrypoint: entrypoint.map(fill) } : {}),
-    ...(environment ? { environment: fillAll(environment) } : {}),
-    ...(files ? { files: fillAll(files) } : {}),
+    ...(environment ? { environment: mapValues(environment, fill) } : {}),
+    ...(files ? { files: mapValues(files, fill) } : {}),
   };
 }
 
