@@ -94,7 +94,7 @@ function programOf(machine: Machine, options: ToyNodeOptions, surroundings: Surr
     case 'rw-kv':
       return new RaftStore({ ...surroundings, journal: journalOn(machine), random, bugs, observe });
     case 'lww-map':
-      return replicate(lwwMap({ id, bugs, wallMs: machine.wallClock }));
+      return replicate(lwwMap({ node: id, bugs, wallMs: machine.wallClock }));
     case 'g-set':
     case 'broadcast':
       return replicate(growSet(workload, bugs));

@@ -32,7 +32,7 @@ function makeNode(surroundings: Surroundings): NodeProgram {
     case 'pn-counter':
       return replicate(counter(id, bugs));
     case 'lww-map':
-      return replicate(lwwMap({ id, bugs, wallMs: () => wallMs() + skewMs }));
+      return replicate(lwwMap({ node: id, bugs, wallMs: () => wallMs() + skewMs }));
     case 'echo':
       return answering(surroundings, echo);
     case 'unique-ids':

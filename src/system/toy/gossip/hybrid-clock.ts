@@ -13,33 +13,33 @@ import type { BugName } from '../bugs.ts';
 /** Compared from left to right. */
 export type Stamp = readonly [wallMs: number, count: number, node: string];
 
+export interface ClockOptions {
+  readonly node: string;
+  /** A clock that may jump, and may be wrong by seconds. */
+  readonly wallMs: () => number;
+  readonly bugs: ReadonlySet<BugName>;
+}
+
 export class HybridClock {
-  private readonly node: string;
-  private readonly wallMs: () => number;
-  private readonly bugs: ReadonlySet<BugName>;
+  private readonly options: ClockOptions;
   private lastMs = 0;
   private lastCount = 0;
 
-  constructor(options: {
-    readonly node: string;
-    readonly wallMs: () => number;
-    readonly bugs: ReadonlySet<BugName>;
-  }) {
-    this.node = options.node;
-    this.wallMs = options.wallMs;
-    this.bugs = options.bugs;
+  constructor(options: ClockOptions) {
+    this.options = options;
   }
 
   /** Returns a stamp that is newer than all that were returned or witnessed before. */
   next(): Stamp {
-    const wallMs = Math.floor(this.wallMs());
+    const { node, bugs } = this.options;
+    const wallMs = Math.floor(this.options.wallMs());
     // BUG clock-wins: a slow clock gives a new write an older stamp than the write that it replaces.
-    if (this.bugs.has('clock-wins')) return [wallMs, 0, this.node];
+    if (bugs.has('clock-wins')) return [wallMs, 0, node];
     if (wallMs > this.lastMs) {
       this.lastMs = wallMs;
       this.lastCount = 0;
     } else this.lastCount++;
-    return [this.lastMs, this.lastCount, this.node];
+    return [this.lastMs, this.lastCount, node];
   }
 
   /** Notes a stamp of another node, or one from before a restart. */

@@ -6,9 +6,8 @@
  */
 import type { Key } from '../../../base/names.ts';
 import { errorBody } from '../../../runtime/stdio/errors.ts';
-import type { BugName } from '../bugs.ts';
 import { type DataType, sortedRecord } from './data-type.ts';
-import { HybridClock, isNewer, type Stamp } from './hybrid-clock.ts';
+import { type ClockOptions, HybridClock, isNewer, type Stamp } from './hybrid-clock.ts';
 import type { Join, LatticeMap } from './lattice-map.ts';
 
 export type Write =
@@ -16,20 +15,13 @@ export type Write =
   /** A tombstone. */
   | { readonly stamp: Stamp; readonly removed: true };
 
-export interface LwwMapOptions {
-  readonly id: string;
-  /** A clock that may jump, and may be wrong by seconds. */
-  readonly wallMs: () => number;
-  readonly bugs: ReadonlySet<BugName>;
-}
-
-export function lwwMap({ id, wallMs, bugs }: LwwMapOptions): DataType<Write> {
-  const clock = new HybridClock({ node: id, wallMs, bugs });
+export function lwwMap(options: ClockOptions): DataType<Write> {
+  const clock = new HybridClock(options);
   return {
     join: joinWrites,
     witness: write => clock.witness(write.stamp),
     // BUG resurrect: without a tombstone, any replica that still has the value brings it back.
-    drops: write => 'removed' in write && bugs.has('resurrect'),
+    drops: write => 'removed' in write && options.bugs.has('resurrect'),
     handle(body, map) {
       const { type, key } = body;
       if (type !== 'put' && type !== 'remove' && type !== 'get') return null;
