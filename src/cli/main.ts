@@ -3,6 +3,7 @@
  * The command line. This file knows the names of the commands and how errors end. A command is loaded when it is called,
  * and the library that parses its flags with it, so `--help` answers at once.
  */
+import { once } from 'node:events';
 import nodeModule from 'node:module';
 import type { Command } from 'commander';
 import { byName } from '../base/by-name.ts';
@@ -10,7 +11,7 @@ import { exitCode } from '../base/errors.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { ifStillRunning } from '../base/time.ts';
 import { printError } from './failure.ts';
-import { makeSafe, outliveOutput } from './output.ts';
+import { exitWhenWritten, makeSafe, outliveOutput } from './output.ts';
 
 interface CommandEntry {
   readonly name: string;
@@ -108,6 +109,7 @@ Exit codes:
 `;
 
 const removalMs = 15_000;
+const closingMs = 1_000;
 
 async function main([name, ...flags]: readonly string[]): Promise<void> {
   if (name === 'help' && flags.length > 0) return await main([...flags, '--help']);
@@ -138,9 +140,14 @@ outliveOutput();
 // Also for a rejection that nothing handles. Node would exit with 1, which means "fail". The reapers remove the nodes.
 process.on('uncaughtException', error => process.exit(printError(error)));
 try {
-  await main(process.argv.slice(2));
+  const stuck = once(process, 'beforeExit').then(() => {
+    throw new Error('the command waits for a promise that nothing can settle any more');
+  });
+  await Promise.race([main(process.argv.slice(2)), stuck]);
+  // A module of the user's may still hold a socket or a timer.
+  ifStillRunning(closingMs, exitWhenWritten);
 } catch (error) {
   process.exitCode = printError(error);
   // The nodes may still be removed. But an engine that does not answer any more would keep this process alive for ever.
-  ifStillRunning(removalMs, () => process.exit());
+  ifStillRunning(removalMs, exitWhenWritten);
 }

@@ -46,6 +46,12 @@ export function makeSafe(stream: NodeJS.WriteStream): void {
     write(typeof chunk === 'string' ? hideInOwnWords(chunk).replaceAll(/[\u0080-\u009f]/g, escaped) : chunk, ...others);
 }
 
+/** `process.exit` alone would drop what a slow reader has not taken yet. */
+export function exitWhenWritten(): void {
+  const waiting = [process.stdout, process.stderr].filter(stream => stream.writableLength > 0);
+  void Promise.all(waiting.map(stream => new Promise(done => stream.write('', done)))).then(() => process.exit());
+}
+
 /** Whether this error ended standard output. It needs no further attention then. */
 export function endedOutput(error: unknown): boolean {
   return error === lost;

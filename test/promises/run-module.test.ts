@@ -1,11 +1,15 @@
 /**
  * `ordeal run ordeal.config.js`: a configuration in JavaScript, and in TypeScript where Node can read it.
  */
-import { writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { Workplace } from './ordeal.ts';
+import { entry, Workplace } from './ordeal.ts';
 
 const library = pathToFileURL(fileURLToPath(new URL('../../dist/index.js', import.meta.url))).href;
 const code = `import { defineConfig } from ${JSON.stringify(library)};
@@ -35,4 +39,28 @@ test('one in TypeScript is planned, or the message says which Node can read it',
   const stripsTypes = major > 22 || (major === 22 && minor >= 18);
   if (stripsTypes) expect([exit, stdout]).toEqual([0, expect.stringContaining('toy: 5 nodes')]);
   else expect([exit, stderr]).toEqual([64, expect.stringContaining('hint: use Node 22.18 or newer')]);
+});
+
+test('a timer of the module does not keep the command from ending, and a slow reader gets all of its output', async () => {
+  using workplace = new Workplace();
+  const settings = { nodes: 1, nemesis: 'none', workload: 'echo', 'time-limit': '1s' };
+  // More than a pipe holds. The timer ends the process at last, so that a failing test leaves nothing.
+  writeFileSync(
+    join(workplace.out, 'run.mjs'),
+    `console.log('x'.repeat(1e6)); setTimeout(() => process.exit(99), 40_000); export default ${JSON.stringify(settings)};`,
+  );
+  const flags = ['run', 'run.mjs', '--threshold', 'ok_rate > 1', '--out', '.'];
+  const running = spawn(process.execPath, [entry, ...flags], { cwd: workplace.out });
+  const ended = once(running, 'exit');
+  await expect.poll(() => existsSync(workplace.latest('summary.md')), { timeout: 30_000 }).toBe(true);
+  await sleep(3000);
+  expect((await text(running.stdout)).slice(1e6)).toMatch(/^\n.*run it again: .*plan\.json\n$/s);
+  expect(await ended).toEqual([4, null]);
+});
+
+test('a module that waits for what cannot happen is an error with a sentence', async () => {
+  using workplace = new Workplace();
+  writeFileSync(join(workplace.out, 'run.mjs'), 'await new Promise(() => {});');
+  const { exit, stderr } = await workplace.ordeal('run', 'run.mjs');
+  expect([exit, stderr]).toEqual([70, expect.stringContaining('waits for a promise that nothing can settle')]);
 });
