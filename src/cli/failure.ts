@@ -1,9 +1,9 @@
 /**
- * Prints the error that ends a command: a user's error with its place and a hint, a bug in ordeal with its stack.
+ * Prints the error that ends a command: a user's error with its place and a hint, any other with its stack.
  */
-import { styleText } from 'node:util';
+import { inspect, styleText } from 'node:util';
 import { type ExitCode, exitCode, formatPlace, OrdealError } from '../base/errors.ts';
-import { explained } from '../base/host-error.ts';
+import { explained, hostLimit } from '../base/host-error.ts';
 
 /** Returns the exit code. */
 export function printError(thrown: unknown): ExitCode {
@@ -12,15 +12,25 @@ export function printError(thrown: unknown): ExitCode {
   return error instanceof OrdealError ? error.exit : exitCode.software;
 }
 
+/** For an error that nothing has handled. Only its stack tells whose it is, unless this machine has run out of something. */
+export function printStray(error: unknown): ExitCode {
+  if (hostLimit(error)) return printError(error);
+  process.stderr.write(`${withStack(error)}\n`);
+  return exitCode.software;
+}
+
 export function describeError(thrown: unknown): string {
   const error = explained(thrown);
-  const red = (text: string) => styleText('red', text, { stream: process.stderr });
-  if (error instanceof OrdealError) {
-    const lines = [`${red('error')} ${error.code}: ${error.message}`];
-    if (error.place) lines.push(`   at: ${formatPlace(error.place)}`);
-    if (error.hint) lines.push(` hint: ${error.hint}`);
-    return lines.join('\n');
-  }
-  const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `${red('bug')} This is a bug in ordeal, not in your system. Please report it with these lines:\n${stack}`;
+  if (!(error instanceof OrdealError)) return withStack(error);
+  const lines = [`${red('error')} ${error.code}: ${error.message}`];
+  if (error.place) lines.push(`   at: ${formatPlace(error.place)}`);
+  if (error.hint) lines.push(` hint: ${error.hint}`);
+  return lines.join('\n');
 }
+
+function withStack(error: unknown): string {
+  const stack = error instanceof Error ? (error.stack ?? error.message) : inspect(error);
+  return `${red('bug')} This is a bug in ordeal, unless it comes from a module of yours. If it is ours, please report it with these lines:\n${stack}`;
+}
+
+const red = (text: string): string => styleText('red', text, { stream: process.stderr });

@@ -10,7 +10,7 @@ import { byName } from '../base/by-name.ts';
 import { exitCode } from '../base/errors.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { ifStillRunning } from '../base/time.ts';
-import { printError } from './failure.ts';
+import { printError, printStray } from './failure.ts';
 import { exitWhenWritten, makeSafe, outliveOutput } from './output.ts';
 
 interface CommandEntry {
@@ -104,7 +104,7 @@ Start here:
 Exit codes:
   0 pass   1 fail: something happened that cannot happen   2 unknown: a search ran out of budget
   3 vacuous: nothing was tested   4 limit: no wrong answer, but a threshold was crossed   64 wrong usage
-  69 this host cannot do it   70 a bug in ordeal, or a fault that could not be undone
+  69 this host cannot do it   70 a bug in ordeal or in your module, or a fault that could not be undone
   130 interrupted: what was recorded is saved and judged
 `;
 
@@ -138,7 +138,7 @@ async function main([name, ...flags]: readonly string[]): Promise<void> {
 for (const stream of [process.stdout, process.stderr]) makeSafe(stream);
 outliveOutput();
 // Also for a rejection that nothing handles. Node would exit with 1, which means "fail". The reapers remove the nodes.
-process.on('uncaughtException', error => process.exit(printError(error)));
+process.on('uncaughtException', error => process.exit(printStray(error)));
 try {
   const stuck = once(process, 'beforeExit').then(() => {
     throw new Error('the command waits for a promise that nothing can settle any more');

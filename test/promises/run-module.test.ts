@@ -64,3 +64,17 @@ test('a module that waits for what cannot happen is an error with a sentence', a
   const { exit, stderr } = await workplace.ordeal('run', 'run.mjs');
   expect([exit, stderr]).toEqual([70, expect.stringContaining('waits for a promise that nothing can settle')]);
 });
+
+test.each([
+  ['readFileSync("/nowhere")', /\nError: ENOENT.*\n +at .*run\.mjs/s],
+  ['throw Object.create(null)', /null prototype/],
+])('an error that nothing handles is shown as it is, and may be that of the module: %s', async (stray, shown) => {
+  using workplace = new Workplace();
+  writeFileSync(
+    join(workplace.out, 'run.mjs'),
+    `import { readFileSync } from 'node:fs'; await new Promise(() => setTimeout(() => { ${stray} }));`,
+  );
+  const { exit, stderr } = await workplace.ordeal('run', 'run.mjs');
+  expect([exit, stderr]).toEqual([70, expect.stringMatching(shown)]);
+  expect(stderr).toContain('unless it comes from a module of yours');
+});
