@@ -1,6 +1,7 @@
 /**
  * What is printed about episodes: before the first, while they run, and after the last.
  */
+import { existsSync } from 'node:fs';
 import { formatDurationMs } from '../../base/duration.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
@@ -76,7 +77,7 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     return [
       '',
       `${words}, in ${countOf(own.length, 'episode')}`,
-      `  the shortest:    ${path}/report.html`,
+      `  the shortest:    ${path}/${existsSync(`${path}/report.html`) ? 'report.html' : ' (its report could not be written)'}`,
       `  make it smaller: npx ordeal minimise ${shellWord(path)}`,
     ];
   });
