@@ -197,7 +197,7 @@ export class StdioCluster implements Cluster {
       onMessage: (message, line) => {
         const { dest, body } = message;
         if (!this.knows(dest)) {
-          this.oddities.note(`of ${name} went to ${JSON.stringify(dest)}, which does not exist`, body);
+          this.oddities.note(`of ${name} went to ${showValue(dest)}, which does not exist`, body);
         } else if (this.serving.has(dest) && isDeeper(body, mostLevels)) {
           this.oddities.note(`of ${name} to ${dest} had more than ${mostLevels} levels and got no answer`, body);
         } else this.route(name, { message, line });

@@ -387,6 +387,22 @@ describe('a node', () => {
     ]);
   });
 
+  test('may write to any number of nobodies, with names of any length; the remarks stay short', async () => {
+    await using cluster = await startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'on-request') });
+    const client = cluster.endpoint();
+    for (const dest of ['x'.repeat(1000), 'a', 'b', 'c', 'd', 'e', 'f', 'g', 'g'])
+      client.rpc('n1', { type: 'write-to', dest }).catch(() => undefined);
+    await client.rpc('n1', { type: 'echo' });
+    expect(cluster.remarks().map(remark => remark.replace(/, which does not exist.*/, ''))).toEqual([
+      '2 messages of n1 went to "g"',
+      expect.stringMatching(/^1 message of n1 went to "x{50,60}…$/),
+      '1 message of n1 went to "a"',
+      '1 message of n1 went to "b"',
+      '1 message of n1 went to "c"',
+      '3 more messages of the nodes reached nobody',
+    ]);
+  });
+
   test.each(['key', 'type', 'msg_id'])('may send a service a %s of any depth; that is remarked on', async field => {
     await using cluster = await startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'on-request') });
     const body = `{"type":"read","msg_id":1,"key":1,"${field}":${'['.repeat(20_000)}${']'.repeat(20_000)}}`;

@@ -2,10 +2,12 @@
  * What nodes do that no operation shows: they answer requests that nobody has made, or write to nodes that do not exist. Such
  * messages are dropped, and explain later why nothing was answered.
  */
+import { sum } from '../../../base/sum.ts';
 import { countOf, showValue } from '../../../base/text.ts';
 import type { Body } from '../message.ts';
 
 const shownCharacters = 120;
+const mostShown = 5;
 
 export class Oddities {
   private readonly found = new Map<string, { count: number; readonly example: string }>();
@@ -19,8 +21,11 @@ export class Oddities {
 
   /** The most frequent first. */
   sentences(): readonly string[] {
-    return [...this.found]
-      .toSorted(([, one], [, other]) => other.count - one.count)
-      .map(([what, { count, example }]) => `${countOf(count, 'message')} ${what}, such as ${example}`);
+    const all = [...this.found].toSorted(([, one], [, other]) => other.count - one.count);
+    const others = sum(all.splice(mostShown).map(([, { count }]) => count));
+    return [
+      ...all.map(([what, { count, example }]) => `${countOf(count, 'message')} ${what}, such as ${example}`),
+      ...(others === 0 ? [] : [`${countOf(others, 'more message')} of the nodes reached nobody`]),
+    ];
   }
 }
