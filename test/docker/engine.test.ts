@@ -2,10 +2,10 @@
  * The engine is reached in every way that the Docker command line supports, and images are built and pulled through it.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { globalAgent } from 'node:https';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import Docker from 'dockerode';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
@@ -216,6 +216,46 @@ describe('an image that is built', () => {
     expect(sentences).toHaveLength(5);
     const [labelled] = await plain.listImages({ filters: { reference: [name], label: ['ordeal.image'] } });
     expect(labelled?.RepoTags).toEqual([name]);
+  });
+
+  describe('beside a .dockerignore', () => {
+    function given(files: Readonly<Record<string, string>>): void {
+      for (const [path, text] of Object.entries(files)) {
+        mkdirSync(dirname(join(folder, path)), { recursive: true });
+        writeFileSync(join(folder, path), text);
+        chmodSync(join(folder, path), 0o666);
+      }
+    }
+
+    test.each([
+      ['Dockerfile\n.dockerignore\n**/*.env\n(c)', 'app app/empty app/link>main.py app/main.py:666'],
+      ['*\n!app/main.py', 'app app/main.py:666'],
+      ['*\n!app\napp/*.env\napp/link', 'app app/empty app/main.py:666'],
+    ])('with %j gets the files that docker build sends', async (rules, expected) => {
+      given({ '.dockerignore': rules, 'app/main.py': '', 'app/prod.env': '', '(c)/a': '', 'app/.ordeal/run': '' });
+      mkdirSync(join(folder, 'app/empty'));
+      symlinkSync('main.py', join(folder, 'app/link'));
+      const list = `find /x -mindepth 1 -type f -printf '%P:%m\\n' -o -type l -printf '%P>%l\\n' -o -printf '%P\\n'`;
+      const compare = `RUN echo $(${list} | sort) | tee /dev/stderr | grep -qxF '${expected}'`;
+      await expect(build([`FROM ${await holder()}`, 'COPY . /x', compare])).resolves.toContain('engine-test');
+    });
+
+    test('has a name that changes with all that is sent, and with nothing else', async () => {
+      given({ '.dockerignore': 'secret', script: '' });
+      const changes = [
+        () => undefined,
+        () => given({ secret: token() }),
+        () => chmodSync(join(folder, 'script'), 0o755),
+        () => symlinkSync('script', join(folder, 'link')),
+        () => mkdirSync(join(folder, 'empty')),
+      ];
+      const names: string[] = [];
+      for (const change of changes) {
+        change();
+        names.push(await build(['FROM scratch', 'COPY . /']));
+      }
+      expect(names.map(name => names.indexOf(name))).toEqual([0, 0, 2, 3, 4]);
+    });
   });
 
   test('and fails in a step is reported with the output, and leaves no container', async () => {

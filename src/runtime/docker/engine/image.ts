@@ -4,16 +4,15 @@
  * A built image is tagged with a digest of its folder. So a changed Dockerfile gives a new image, and an unchanged one
  * is built only once.
  */
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, relative, sep } from 'node:path';
+import { join } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import { label } from '../labels.ts';
 import type { GoProgram, ImageSpec } from '../spec.ts';
+import { archiveOf, type Build, digestOf } from './build-context.ts';
 import { messageOfEngine, statusOf } from './engine.ts';
 import { compileGo } from './go-program.ts';
 
@@ -66,22 +65,16 @@ async function exists(docker: Docker, name: string): Promise<boolean> {
   }
 }
 
-/** Earlier runs keep their files here. With them in the image, each run would have to build it again. */
-const recordings = '.ordeal';
-
-type Build = NonNullable<ImageSpec['build']>;
-
 const noReason = 'the engine gives no reason';
 
 async function build(name: string, { directory, ...rest }: Build, options: ImageOptions): Promise<void> {
   const { docker, onProgress, signal } = options;
   const title = `building the image ${name}`;
   onProgress(`${title}, once`);
-  const context = { context: directory, src: readdirSync(directory).filter(entry => entry !== recordings) };
   const lines: string[] = [];
   const failure = await follow(options, {
     begin: () =>
-      docker.buildImage(context, {
+      docker.buildImage(archiveOf({ directory, ...rest }), {
         t: name,
         // With it, the user finds the images of earlier versions and removes them.
         labels: { [label.image]: name.replace(/:.*/, '') },
@@ -176,23 +169,4 @@ async function follow(
   }
   signal.throwIfAborted();
   return failure?.trim() ?? null;
-}
-
-/** Covers the names and contents of all files in the folder except recordings, and the options of the build. */
-function digestOf({ directory, ...rest }: Build): string {
-  const hash = createHash('sha256').update(JSON.stringify(rest));
-  try {
-    const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter(entry => entry.isFile());
-    const paths = files.map(entry => join(entry.parentPath, entry.name)).toSorted();
-    const own = paths.filter(path => !relative(directory, path).split(sep).includes(recordings));
-    for (const path of own) hash.update(path.slice(directory.length)).update('\0').update(readFileSync(path));
-  } catch (error) {
-    throw new OrdealError(`no image can be built from this folder: ${(error as Error).message}`, {
-      code: 'IMAGE_BUILD_FAILED',
-      place: { file: directory },
-      exit: exitCode.unavailable,
-      cause: error,
-    });
-  }
-  return hash.digest('hex').slice(0, 12);
 }
