@@ -58,6 +58,7 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
   let last: Answering | null = null;
 
   async function carryOut(step: HttpStep, f: string, parts: Parts, signal: AbortSignal): Promise<Ended> {
+    last = null;
     const request = requestFor(step, spec.headers, parts);
     const outcomes = outcomesFor(step.outcomes, parts);
     const answering: Answering = { request, answer: null };

@@ -20,6 +20,8 @@ export interface Trial {
   readonly hint?: string;
   /** Whether a node that answers this knows nothing of the change that another node has accepted before. */
   isUnaware?(completion: Completion): boolean;
+  /** What is tried in its place, given the answer to the trial before it. The client that gave that answer is asked. */
+  after?(completion: Completion): Trial;
 }
 
 export interface SelfTest {

@@ -119,6 +119,13 @@ function store(): { readonly server: Server; readonly sockets: Set<unknown> } {
 }
 
 describe('a declared client', () => {
+  test('does not show the request before for one that could not be made', async () => {
+    await using client = await clientOf(await listening(store().server));
+    await outcome(client, read);
+    expect(await outcome(client, { ...write, value: null })).toMatchObject({ type: 'fail' });
+    expect(client.transcript?.()).toBeNull();
+  });
+
   test('does reads, writes and a cas over one connection', async () => {
     const { server, sockets } = store();
     await using client = await clientOf(await listening(server));

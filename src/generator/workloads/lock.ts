@@ -40,7 +40,8 @@ export const lock: Workload = {
         fits: ({ type, value }) => type === 'ok' && tokenOf(value) !== null,
         otherwise: 'acquire never returns a fencing token',
       };
-      return [acquired, accepted({ f: 'release', key, value: null })];
+      const released = (token: unknown): Trial => accepted({ f: 'release', key, value: token });
+      return [acquired, { ...released(1), after: ({ value }) => released(value) }];
     },
   },
   finalReads: () => [],

@@ -72,8 +72,11 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
     const trials = test.trials(round);
     let before: Attempt | null = null;
     const writers = new Map<unknown, NodeName>();
-    for (const [position, trial] of trials.entries()) {
-      const writer = writers.get(trial.invocation.key) ?? null;
+    for (const [position, planned] of trials.entries()) {
+      const trial: Trial = planned.after?.(present(before).completion) ?? planned;
+      const writer: NodeName | null = planned.after
+        ? present(before).node
+        : (writers.get(trial.invocation.key) ?? null);
       // Half of the time, so that a write that was lost for good gets a successor.
       const until = Math.min(deadline, clock.now() + (patience.othersMs / 2) * nanosPerMs);
       const attempt = await askAll({ ...options, nodes: nodesFor(trial, writer, options.nodes), asker, trial, until });

@@ -56,3 +56,30 @@ test('a store in which each key has a leader of its own can create keys', async 
   });
   expect(await clock.run(testing)).toBe(3);
 });
+
+test('a lock is released as in a run: by the client that holds it, with its token', async () => {
+  const clock = new FakeClock();
+  const released: unknown[] = [];
+  const connect = async (node: string): Promise<Client> => ({
+    async invoke({ f, value }) {
+      if (f === 'acquire') return node === 'n2' ? { type: 'ok', value: 42 } : { type: 'fail' };
+      released.push([node, value]);
+      return { type: 'ok' };
+    },
+    [Symbol.asyncDispose]: async () => undefined,
+  });
+  const testing = testClient({
+    test: lock.selfTest as SelfTest,
+    ...{
+      nodes: ['n1', 'n2'],
+      connect,
+      recorder: null,
+      clock,
+      operationTimeoutMs: 1_000,
+      convergenceDeadlineMs: 10_000,
+    },
+    signal: new AbortController().signal,
+  });
+  await clock.run(testing);
+  expect(released).toEqual([['n2', 42]]);
+});
