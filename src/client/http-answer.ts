@@ -74,7 +74,12 @@ export const unlisted = 'no declared outcome matches: ';
 export const reportsAnError = 'the answer reports an error (declare with json or body which answers are ok): ';
 
 /** How the operation `f` ends with this answer. After an `ok` without a value, its next step follows, if it has one. */
-export function completionOf(outcomes: readonly HttpOutcome[], f: string, answer: HttpAnswer): Completion {
+export function completionOf(
+  outcomes: readonly HttpOutcome[],
+  f: string,
+  answer: HttpAnswer,
+  empty: unknown = null,
+): Completion {
   const json = jsonOf(answer);
   const matching = outcomes.filter(outcome => matches(outcome, answer, json));
   const matched = (answer.status < 300 ? matching.find(looksAtBody) : undefined) ?? matching[0];
@@ -91,7 +96,7 @@ export function completionOf(outcomes: readonly HttpOutcome[], f: string, answer
   }
   if (matched.outcome === 'not-found' && isHttpRead(f)) {
     // Where the status does not tell, a person must see what was taken for a missing key.
-    return { type: 'ok', value: null, ...(answer.status === 404 ? {} : { error: said }) };
+    return { type: 'ok', value: empty, ...(answer.status === 404 ? {} : { error: said }) };
   }
   if (matched.outcome !== 'ok') return { type: 'fail', error: said };
   if (reported) {

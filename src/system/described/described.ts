@@ -217,6 +217,7 @@ function ownClient(client: OwnClient, described: DescribedSystem): Talking {
         ? connectProgram(client, described, context)
         : httpClient(client.http, {
             ...portOf(context, client.http.port),
+            workload: context.workload,
             redirected: to => redirected(to, described, context),
           }),
   };

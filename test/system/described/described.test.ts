@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { Random } from '../../../src/base/random.ts';
 import type { Client } from '../../../src/client/client.ts';
 import type { Protocol } from '../../../src/client/protocol.ts';
+import { workloads } from '../../../src/generator/workloads/catalogue.ts';
 import type { ClientPipe } from '../../../src/runtime/processes/client-processes.ts';
 import { type DescribedSystem, describedSystem } from '../../../src/system/described/described.ts';
 import { fillText, misspeltPlaceholder } from '../../../src/system/described/placeholders.ts';
@@ -229,6 +230,23 @@ test.each([
   await using client = await description.connect(contextOf(description, surroundings));
   const { signal } = new AbortController();
   expect((await client.invoke({ f: 'read', key: 1, value: null }, { signal })).type).toBe(expected);
+});
+
+const sets = workloads.filter(({ answers }) => answers === 'set' || answers === 'messages');
+
+test.each<readonly [string, unknown]>([
+  ['lin-kv', null],
+  ...['g-counter', 'pn-counter', 'cas-counter'].map(name => [name, 0] as const),
+  ...[...sets.map(({ name }) => name), 'saga'].map(name => [name, []] as const),
+])('a read of %s over HTTP that finds nothing returns %j', async (workload, value) => {
+  const server = createServer((_, response) => response.writeHead(404).end());
+  servers.push(server);
+  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
+  const { port } = server.address() as AddressInfo;
+  const read = [{ method: 'GET', path: '/', outcomes: [{ outcome: 'not-found', status: [404] }] }] as const;
+  const description = describedWith({ client: { type: 'http', http: { port, headers: {}, functions: { read } } } });
+  await using client = await description.connect({ ...context(), workload });
+  expect(await client.invoke({ f: 'read', key: null, value: null }, context())).toEqual({ type: 'ok', value });
 });
 
 test('a client program gets its node, the ports and the workload', async () => {
