@@ -17,7 +17,7 @@ import { hide, hideIn } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
 import { maximumDepth } from '../history/json/intern.ts';
 import { parseWithMarks, withoutMark } from '../runtime/stdio/message.ts';
-import { notBase64 } from '../history/malformed-answer.ts';
+import { notBase64, noValueAt } from '../history/malformed-answer.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';
@@ -125,7 +125,7 @@ function missing(source: HttpSource, answer: HttpAnswer): string {
   const [wrong] = undecodable(encoded);
   if (wrong !== undefined) return notBase64(hideIn(wrong));
   const where = typeof source === 'string' ? source : Object.values(source).join();
-  return `no value at ${where}: ${inWords(answer)}`;
+  return noValueAt(where, inWords(answer));
 }
 
 /** A rule for other answers often matches these as well. To call them `info` invents nothing. `"timed_out": false` says the opposite. */

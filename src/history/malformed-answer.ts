@@ -29,6 +29,11 @@ export function notBase64(value: unknown): string {
   return `the value is not text in base64: ${showValue(value)}`;
 }
 
+/** An answer over HTTP that is declared as `ok`, and lacks what it should have. */
+export function noValueAt(place: string, said: string): string {
+  return `no value at ${place}: ${said}`;
+}
+
 /** Whether the value is a list of whole numbers, as clients write it. */
 export function isWholeList(value: unknown): value is readonly number[] {
   return Array.isArray(value) && value.every(Number.isSafeInteger);
@@ -36,6 +41,9 @@ export function isWholeList(value: unknown): value is readonly number[] {
 
 /** Why no checker has seen the answer of an operation with this error: one of those above, or that it could not be recorded. */
 export function whyUnjudged(error: string): string | null {
+  if (/^no value at .*: status \d/.test(error)) {
+    return `${error}. If the store may answer so, declare what that means, with not-found or fail`;
+  }
   const isMalformed =
     /^the store holds a damaged value: |^the value is not text in base64: |^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/;
   return isMalformed.test(error) ? error : whyUnrecorded(error);

@@ -319,6 +319,16 @@ describe('outcomes', () => {
     });
   });
 
+  test('that are ok without their value keep the run from passing', () => {
+    const rules = declared({ outcome: 'ok', status: [200], value: '$.v' });
+    for (const body of ['{}', '{"v":1#?']) {
+      const { error = '' } = completionOf(rules, 'read', { status: 200, headers: {}, body });
+      expect(whyUnjudged(error)).toBe(
+        `no value at $.v: status 200, ${body}. If the store may answer so, declare what that means, with not-found or fail`,
+      );
+    }
+  });
+
   test('are tried in order, and null also matches a missing value', () => {
     const rules = declared(
       { outcome: 'not-found', status: [200], json: { '$.kvs': null } },
