@@ -18,15 +18,18 @@ export function unlistedAnswers(
     const prefix = [unlisted, reportsAnError].find(each => text.startsWith(each));
     if (prefix === undefined) return [];
     const answer = text.slice(prefix.length);
+    const asked = functions.reduce((sum, name) => sum + (coverage.functions[name]?.asked ?? 0), 0);
+    const some = `${showCount(count)} of ${showCount(asked)} ${enumerate(functions)} operations had an answer that`;
+    if (prefix === reportsAnError) {
+      return `${some} is ok by its status but speaks of an error or a timeout, which can hide bugs: ${answer}. Declare with json or body which answers are ok`;
+    }
     const [status = ''] = /\d+/.exec(answer) ?? [];
     if (Number(status) >= 500 || status === '408' || speaksOfTimeout(answer)) return [];
-    const asked = functions.reduce((sum, name) => sum + (coverage.functions[name]?.asked ?? 0), 0);
-    const names = enumerate(functions);
     const rule = status.startsWith('2') ? "{body: 'a part of it'}" : status;
     const mayBeCas = isIndirect || functions.includes('cas');
     const otherwise = mayBeCas ? `; or refused: ${rule}, if it also proves that a cas found another value` : '';
     return [
-      `${showCount(count)} of ${showCount(asked)} ${names} operations had an answer that the client does not list, which can hide bugs: ${answer}. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: ${rule}${otherwise}`,
+      `${some} the client does not list, which can hide bugs: ${answer}. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: ${rule}${otherwise}`,
     ];
   });
 }

@@ -85,8 +85,8 @@ test('after several runs it is said once for each case', () => {
   expect(warningsText(runs)).toBe('note: in a run of a, 5 were odd\n');
 });
 
-test('an error in the body of an answer that is listed as ok', () => {
-  expect(said('write', [[200, '{"error":"busy"}']], [{ outcome: 'ok', status: [200] }])).toEqual([
-    expect.stringContaining('which can hide bugs: status 200, {"error":"busy"}'),
+test.each(['{"error":"busy"}', '{"v":1,"cache":{"timeout":300}}'])('%s in an answer that is ok by its status', body => {
+  expect(said('write', [[200, body]], [{ outcome: 'ok', status: [200] }])).toEqual([
+    `1 of 2 write operations had an answer that is ok by its status but speaks of an error or a timeout, which can hide bugs: status 200, ${body}. Declare with json or body which answers are ok`,
   ]);
 });
