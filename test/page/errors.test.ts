@@ -29,7 +29,7 @@ test('errors that differ only in numbers are one row, with the nodes and the tim
     ['1', 'no leader', 'read', 'n2', '3.010 s'],
   ]);
   expect(await page.textContent('#errors .hint')).toContain('one row, with * where they differ');
-  await rows.first().getByTitle('list these operations').click();
+  await rows.first().getByTitle('search the operations for these words').click();
   await settled(page);
   await page.getByText('2 of 4 operations', { exact: true }).waitFor();
   await rows.last().locator('.when a').click();
@@ -37,10 +37,11 @@ test('errors that differ only in numbers are one row, with the nodes and the tim
   expect(await page.textContent('.timeline-shown')).toBe('2.990 s to 3.030 s of 4.00 s');
 });
 
-test('an error that is only a number leads nowhere, because the filter cannot tell it from others', async () => {
-  await using opened = await openReport(reportOfStory('1ms p0 invoke write x 1\n9ms p0 fail -- 503'));
-  expect(await opened.page.locator('#errors tbody td').allTextContents()).toContain('503');
-  expect(await opened.page.getByTitle('list these operations').count()).toBe(0);
+test('errors with different statuses lead to different operations', async () => {
+  const failed = (status: number) => `p${status} invoke write x 1\np${status} fail -- HTTP status ${status}`;
+  await using opened = await openReport(reportOfStory(`${failed(500)}\n${failed(503)}`));
+  await opened.page.getByTitle('search the operations for these words').first().click();
+  await opened.page.getByText('1 of 2 operations', { exact: true }).waitFor();
 });
 
 test('there is no such panel without errors', async () => {

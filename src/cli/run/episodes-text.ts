@@ -90,7 +90,7 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     ...found,
     '',
     `${countOf(runs.length, 'episode')} in ${showHours(elapsedMs)} (${perHour} an hour), seed ${drawing.seed}${starved}`,
-    `all runs on one page: npx ordeal report ${shownPath(out)}`,
+    `all runs on one page: npx ordeal report ${shellWord(shownPath(out))}`,
     '',
   ].join('\n');
 }

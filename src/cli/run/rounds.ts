@@ -2,7 +2,7 @@
  * The usual work of `ordeal run`: one run after the other, of each case, in as many rounds as `--runs` says.
  */
 import { shownPath } from '../../base/shown-path.ts';
-import { wrap } from '../../base/text.ts';
+import { shellWord, wrap } from '../../base/text.ts';
 import { systemClock } from '../../base/time.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunFile } from '../../config/run-file.ts';
@@ -76,7 +76,7 @@ function closingText(outcomes: readonly CaseOutcome[], rounds: Rounds, { out, si
     casesTable(outcomes),
     ...(rounds.length > 1 ? ['', successRates(outcomes)] : []),
     ...(signal.aborted ? [`interrupted: ${outcomes.length} of ${rounds.flat().length} cases were begun`] : []),
-    `all runs on one page: npx ordeal report ${shownPath(out)}`,
+    `all runs on one page: npx ordeal report ${shellWord(shownPath(out))}`,
     '',
   ].join('\n');
 }

@@ -58,7 +58,8 @@ export function runsThatCount(runs: readonly IndexRun[]): readonly IndexRun[] {
 export function missedLastNight(data: Runs): readonly number[] {
   return cellsOf(data).flatMap((nights, at) => {
     const last = nights.at(-1) ?? [];
-    const isMissed = last.length > 0 && last.every(({ verdict }) => verdict !== 'fail');
+    const isMissed =
+      last.length > 0 && last.every(({ verdict, findings }) => verdict !== 'fail' && findings.length === 0);
     return data.combinations[at]?.planted && isMissed ? [at] : [];
   });
 }

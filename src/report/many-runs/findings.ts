@@ -54,10 +54,13 @@ function findingOf(
   }));
   const since = tested.filter(at => at > last);
   const status = statusOf(nights);
-  const earlier = sum(tested.filter(at => at <= last));
-  // A run that is shorter than the earlier ones counts only in part.
-  const clean = Math.min(since.length, Math.round(((sum(since).ms + 1) * earlier.runs) / (earlier.ms + 1)));
-  const counts = { failed: seen.length, runs: earlier.runs, clean };
+  const isFixedIn = (combination: number): boolean => {
+    const own = (which: readonly number[]) => sum(which.filter(at => combinationOf(at) === combination));
+    const [earlier, later] = [own(tested.filter(at => at <= last)), own(since)];
+    // A run that is shorter than the earlier ones counts only in part.
+    const clean = Math.min(later.runs, Math.round(((later.ms + 1) * earlier.runs) / (earlier.ms + 1)));
+    return isFixed({ failed: own(seen).runs, runs: earlier.runs, clean });
+  };
   const plans = sightings.flatMap(({ found }) => found.plan ?? []);
   const latest = sightings.filter(({ at }) => nightOf(at) === nightOf(last)).map(({ found }) => found.quarantine);
   const quarantine = latest.every(each => each && !each.isOver) ? latest.at(-1) : undefined;
@@ -70,7 +73,7 @@ function findingOf(
     ...(example === undefined ? {} : { example }),
     combinations: [...where].toSorted((left, right) => left - right),
     runs: seen,
-    status: status === 'quiet' && isFixed(counts) ? 'fixed' : status,
+    status: status === 'quiet' && [...where].every(isFixedIn) ? 'fixed' : status,
     tested: sum(tested),
     nights,
     before: sum(tested.filter(at => at < first)),

@@ -2,7 +2,7 @@
  * What is new since the night before: the lines for somebody who has one minute.
  */
 import { countOf } from '../../base/text.ts';
-import { droppedLastNight, missedLastNight } from './cells.ts';
+import { droppedLastNight, isJudged, lastNightRuns, missedLastNight } from './cells.ts';
 import { type Combination, undated } from './data.ts';
 import { findingTitle, isNews, statusWords } from './finding-words.ts';
 import { showMeasure } from './show.ts';
@@ -41,9 +41,10 @@ export function newsLines(index: IndexFacts, outliers: readonly Outlier[]): read
       text: outlierInWords(index, outlier),
     }),
   );
+  const isTested = lastNightRuns(index).some(isJudged);
   const more = outliers.length - unusual.length;
   return [
-    ...(found.length > 0 ? found : [{ weight: 'good', text: 'nothing new was found' } as const]),
+    ...(found.length > 0 || !isTested ? found : [{ weight: 'good', text: 'nothing new was found' } as const]),
     ...shards,
     ...fixed,
     ...combinationLine(index, 'planted bug not found', missedLastNight(index)),

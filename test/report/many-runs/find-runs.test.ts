@@ -247,7 +247,9 @@ function indexOfNights(name: string, changes: readonly Record<string, object | s
     const startedAt = new Date(Date.UTC(2026, 10, 1 + at, 23)).toISOString();
     const history = Object.assign({ ...verdict.history, startedAt }, changed['history']);
     const stored = { ...verdict, facts: { ...verdict.facts, crashed: null }, ...changed, history };
-    return runDirectory(directory(`${name}/${at}`, { 'plan.json': plan, 'verdict.json': stored }));
+    return runDirectory(
+      directory(`${name}/${at}`, { 'plan.json': Object.assign({ ...plan }, changed['plan']), 'verdict.json': stored }),
+    );
   });
   return makeIndex({ runs, path: 'index.html' });
 }
@@ -282,6 +284,22 @@ test('runs that are much shorter than those that saw a finding do not make it fi
   const short = { ...withoutFinding('valid'), verdict: 'pass', history: { durationMs: 9_000 } };
   const { findings } = indexOfNights('short', [...Array.from({ length: 8 }, () => ({})), short, short, short]);
   expect(findings).toMatchObject([{ status: 'quiet' }]);
+});
+
+test('a finding is not fixed while a combination that showed it has not been run again', () => {
+  const other = { plan: { nemesis: ['none'] } };
+  const clean = { ...withoutFinding('valid'), verdict: 'pass', ...other };
+  const nights = [...Array.from({ length: 10 }, () => ({})), other, clean, clean, clean];
+  expect(indexOfNights('pooled', nights).findings).toMatchObject([{ status: 'quiet' }]);
+});
+
+test('a night that tested nothing brings no good news, and a planted bug in quarantine was not missed', () => {
+  const text = (name: string, last: Record<string, object | string>) =>
+    indexText(indexOfNights(name, [last, last]), { colour: false });
+  expect(text('nothing', { ...withoutFinding('unknown'), verdict: 'vacuous' })).not.toContain('nothing new');
+  const planted = { plan: { system: { name: 'toy', bugs: ['stale-read'] } }, verdict: 'pass' };
+  expect(text('missed', { ...planted, ...withoutFinding('valid') })).toContain('planted bug not found');
+  expect(text('found', planted)).not.toContain('planted bug not found');
 });
 
 test('a run that saw a finding could have found it, whatever its verdict', () => {

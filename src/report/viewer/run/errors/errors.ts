@@ -37,7 +37,7 @@ function row({ report, state }: Context, group: ErrorGroup): HTMLElement {
   const words = searchWords(text);
   const isFound = words.length > 0 && report.operations.errors.some(error => words.every(word => error.includes(word)));
   const filter = { ...noFilter, text: words.join(' '), at: 'table' };
-  const list = viewLink(state, filter, showCount(count), { title: 'list these operations' });
+  const list = viewLink(state, filter, showCount(count), { title: 'search the operations for these words' });
   const span = withSpace({ from, to }, state.whole, 1 / 10);
   const time = viewLink(state, span, timeWords({ from, to }), { title: 'show this time in all panels' });
   const isEverywhere = nodes.length > 1 && header.nodes.every(node => nodes.includes(node));
@@ -50,11 +50,11 @@ function row({ report, state }: Context, group: ErrorGroup): HTMLElement {
   );
 }
 
-/** What all errors of a group have in common: the words without numbers. The filter finds operations by them. */
+/** What all errors of a group have in common. The filter finds operations by them. */
 function searchWords(text: string): readonly string[] {
   return text
     .split(/\s+/)
-    .filter(word => word !== '' && !/[\d*]/.test(word))
+    .filter(word => word !== '' && !word.includes('*'))
     .slice(0, 8);
 }
 
