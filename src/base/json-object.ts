@@ -1,4 +1,5 @@
 /** Objects in JSON, as opposed to lists, null and plain values. */
+import { orElse } from './or-else.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -8,12 +9,8 @@ export function isJsonObject(value: unknown): value is JsonObject {
 
 /** Returns null when the text is not a JSON object. */
 export function parseJsonObject(text: string): JsonObject | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isJsonObject(value) ? value : null;
-  } catch {
-    return null;
-  }
+  const value = orElse((): unknown => JSON.parse(text), null);
+  return isJsonObject(value) ? value : null;
 }
 
 /** For types whose optional members must be left out, and may not be undefined. */

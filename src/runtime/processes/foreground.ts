@@ -12,7 +12,7 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import { exitCode, OrdealError } from '../../base/errors.ts';
 import { repeatUntil, sleep, systemClock } from '../../base/time.ts';
-import { processStatus, processTree } from './process-group.ts';
+import { processStatus, processTree, sendSignal } from './process-group.ts';
 
 export interface ForegroundEnding {
   /** As in a shell: 128 and its number when a signal ended the command. 130 after a signal to this process, however it ended. */
@@ -60,13 +60,7 @@ export async function runInForeground(
 
 async function endTree(root: number, signal: NodeJS.Signals): Promise<void> {
   const pids = await processTree(root);
-  for (const pid of pids) {
-    try {
-      process.kill(pid, signal);
-    } catch {
-      // It has ended in the meantime, or belongs to another user.
-    }
-  }
+  for (const pid of pids) sendSignal(pid, signal);
   const haveEnded = async () => (await Promise.all(pids.map(processStatus))).every(status => status === 'dead');
   await repeatUntil({ clock: systemClock(), withinMs: graceMs, everyMs: 20 }, haveEnded, Boolean);
 }

@@ -10,6 +10,7 @@
  * harness lives.
  */
 import { readdirSync, readFileSync } from 'node:fs';
+import { orElse } from '../../base/or-else.ts';
 import { ownerState } from './owner.ts';
 import { processStatus, sendSignal } from './process-group.ts';
 
@@ -53,9 +54,5 @@ export function endLeftovers(leftovers: readonly Leftover[]): void {
 
 /** Empty for a process that is gone, or that this user must not look at. */
 function fields(pid: number, file: 'environ' | 'cmdline'): string[] {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, 'utf8').split('\0').filter(Boolean);
-  } catch {
-    return [];
-  }
+  return orElse(() => readFileSync(`/proc/${pid}/${file}`, 'utf8').split('\0').filter(Boolean), []);
 }

@@ -7,6 +7,7 @@
  */
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { orElse } from '../../base/or-else.ts';
 import { processStatus, startTime } from './process-group.ts';
 
 /** `host@boot@namespace:pid:start`. The start time tells the process from a later one with the same pid. */
@@ -26,22 +27,10 @@ let known: string | null = null;
 
 /** Where a pid means the same process as here: on this host, since it was booted, in this PID namespace. */
 function placeOfPids(): string {
-  known ??= [hostname(), bootId(), pidNamespace()].join('@');
+  known ??= [
+    hostname(),
+    orElse(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim(), '?'),
+    orElse(() => readlinkSync('/proc/self/ns/pid').replaceAll(/\D/g, ''), '?'),
+  ].join('@');
   return known;
-}
-
-function bootId(): string {
-  try {
-    return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
-  } catch {
-    return '?';
-  }
-}
-
-function pidNamespace(): string {
-  try {
-    return readlinkSync('/proc/self/ns/pid').replaceAll(/\D/g, '');
-  } catch {
-    return '?';
-  }
 }

@@ -8,6 +8,7 @@
  * zombie still has its pid and its group, but counts as dead, because only its parent can remove it.
  */
 import { readdirSync, readFileSync } from 'node:fs';
+import { orElse } from '../../base/or-else.ts';
 import type { ProcessState } from '../cluster.ts';
 
 export type GroupSignal = 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
@@ -36,12 +37,8 @@ function stopNow(pid: number): void {
 }
 
 /** Returns whether the process exists and was sent the signal. A negative number stands for a group. */
-export function sendSignal(target: number, signal: GroupSignal): boolean {
-  try {
-    return process.kill(target, signal);
-  } catch {
-    return false;
-  }
+export function sendSignal(target: number, signal: NodeJS.Signals): boolean {
+  return orElse(() => process.kill(target, signal), false);
 }
 
 /** Asks the operating system for the state of a process; a missing pid stands for a process that never started. */
@@ -119,14 +116,11 @@ interface Stat {
 
 /** Counts the fields from the last bracket, because the command's name may itself contain brackets and blanks. */
 function readStat(pid: number): Stat | null {
-  try {
-    const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    const [parent = 0, group = 0, session = 0] = fields.slice(1, 4).map(Number);
-    return { pid, state: fields[0] ?? '', parent, group, session, startTime: fields[19] ?? '' };
-  } catch {
-    return null;
-  }
+  const text = orElse(() => readFileSync(`/proc/${pid}/stat`, 'latin1'), null);
+  if (text === null) return null;
+  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  const [parent = 0, group = 0, session = 0] = fields.slice(1, 4).map(Number);
+  return { pid, state: fields[0] ?? '', parent, group, session, startTime: fields[19] ?? '' };
 }
 
 function exists(target: number): boolean {

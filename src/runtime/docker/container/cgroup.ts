@@ -9,6 +9,7 @@
  */
 import { existsSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { orElse } from '../../../base/or-else.ts';
 import type { Engine } from '../engine/engine.ts';
 
 const systemRoot = '/sys/fs/cgroup';
@@ -53,19 +54,10 @@ function groupsIn(root: string): readonly { readonly run: string; readonly path:
 }
 
 function hasProcesses(group: string): boolean {
-  try {
-    return readFileSync(join(group, 'cgroup.procs'), 'utf8') !== '';
-  } catch {
-    return false;
-  }
+  return orElse(() => readFileSync(join(group, 'cgroup.procs'), 'utf8') !== '', false);
 }
 
 function foldersIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).flatMap(entry =>
-      entry.isDirectory() ? [join(folder, entry.name)] : [],
-    );
-  } catch {
-    return [];
-  }
+  const entries = orElse(() => readdirSync(folder, { withFileTypes: true }), []);
+  return entries.filter(entry => entry.isDirectory()).map(({ name }) => join(folder, name));
 }

@@ -9,6 +9,7 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { OrdealError } from '../../../base/errors.ts';
+import { orElse } from '../../../base/or-else.ts';
 
 export interface DockerContext {
   readonly name: string;
@@ -72,11 +73,7 @@ export function hasFiles({ ca, cert, key }: Tls): boolean {
 
 /** Null when the file does not exist or is not JSON. */
 function readJson(file: string): unknown {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8')) as unknown;
-  } catch {
-    return null;
-  }
+  return orElse((): unknown => JSON.parse(readFileSync(file, 'utf8')), null);
 }
 
 /** Null when the file does not exist. A file that cannot be read is an error. */

@@ -8,6 +8,7 @@ import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
+import { orElse } from '../../../base/or-else.ts';
 import { DeadlineError } from '../../../base/time.ts';
 import type { EngineLocation, Transport } from './locate.ts';
 
@@ -46,7 +47,7 @@ class UnexpectedAnswer extends Error {
 
 async function ask<T>(transport: Transport, path: string, signal: AbortSignal): Promise<Partial<T>> {
   const { status, text } = await get(transport, path, signal);
-  const content = parse(text);
+  const content = orElse((): unknown => JSON.parse(text), null);
   const message = (content as { message?: unknown } | null)?.message ?? text.trim();
   const said = typeof message === 'string' && message !== '' && !message.includes('<') ? `: ${firstLine(message)}` : '';
   if (status >= 500) throw new UnexpectedAnswer(`it answers with HTTP ${status}${said}`);
@@ -78,14 +79,6 @@ function get(transport: Transport, path: string, signal: AbortSignal): Promise<A
     });
     call.on('error', reject).end();
   });
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return null;
-  }
 }
 
 /** `DOCKER_UNAVAILABLE` (exit 69): the reason, and what to do. */

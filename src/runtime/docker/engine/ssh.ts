@@ -9,6 +9,7 @@
 import { type ChildProcessByStdio, execFileSync, spawn } from 'node:child_process';
 import { Agent } from 'node:http';
 import { Duplex, type Readable, type Writable } from 'node:stream';
+import { orElse } from '../../../base/or-else.ts';
 import type { Clock } from '../../../base/time.ts';
 
 export interface SshTarget {
@@ -49,13 +50,9 @@ const lookUpMs = 2_000;
 
 /** The real name of a host that the user's ssh settings may abbreviate. Other programs know only that one. */
 export function hostBehind(target: SshTarget): string {
-  try {
-    const flags = [...flagsOf(target), '-G', '--', target.host];
-    const settings = execFileSync('ssh', flags, { timeout: lookUpMs, stdio: ['ignore', 'pipe', 'ignore'] });
-    return /^hostname (\S+)$/m.exec(settings.toString('utf8'))?.[1] ?? target.host;
-  } catch {
-    return target.host;
-  }
+  const flags = [...flagsOf(target), '-G', '--', target.host];
+  const ask = () => execFileSync('ssh', flags, { timeout: lookUpMs, stdio: ['ignore', 'pipe', 'ignore'] });
+  return /^hostname (\S+)$/m.exec(orElse(ask, '').toString())?.[1] ?? target.host;
 }
 
 function connect(target: SshTarget): Duplex {

@@ -21,6 +21,7 @@
  */
 import { appendFileSync, closeSync, openSync } from 'node:fs';
 import type { Nanos, NodeName } from '../../../base/names.ts';
+import { orElse } from '../../../base/or-else.ts';
 import { hide, hideIn } from '../../../base/secrets/secrets.ts';
 import { toJson } from '../message.ts';
 import type { Parcel } from '../parcel.ts';
@@ -185,10 +186,6 @@ function bodyText(parcel: Parcel): string {
 }
 
 function wholeText({ message }: Parcel): string {
-  try {
-    return toJson(hideIn(message.body));
-  } catch {
-    // Arrays can be nested too deeply for `JSON.stringify`.
-    return JSON.stringify('a body that is nested too deeply to be written');
-  }
+  // Arrays can be nested too deeply for `JSON.stringify`.
+  return orElse(() => toJson(hideIn(message.body)), '"a body that is nested too deeply to be written"');
 }
