@@ -47,10 +47,7 @@ export function ifStillRunning(delayMs: number, callback: () => void): void {
 /** Rejects with the reason of the signal when that is aborted. */
 export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
-    if (signal?.aborted) {
-      reject(signal.reason as Error);
-      return;
-    }
+    signal?.throwIfAborted();
     const cancel = clock.schedule(delayMs, () => {
       signal?.removeEventListener('abort', abort);
       resolve();

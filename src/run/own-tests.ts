@@ -7,7 +7,7 @@
  */
 import type { ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
-import { type Clock, nanosPerMs } from '../base/time.ts';
+import { type Clock, nanosPerMs, signalAfter } from '../base/time.ts';
 import type { OtherRuns } from '../checker/properties/properties.ts';
 import { drawCommand, type DrawnCommand } from '../generator/test-commands/draw-command.ts';
 import { eachThread } from '../generator/threads.ts';
@@ -68,9 +68,7 @@ export class OwnTestsRun {
     const { commands } = tests;
     const having = new Set(commands.flatMap(({ containers }) => containers));
     const nodes = having.size > 0 ? [...having] : tests.containers.slice(0, 1);
-    const over = new AbortController();
-    const waits = this.kindOfEnd() === 'finally';
-    const cancel = waits ? null : clock.schedule(plan.timeLimitMs, () => over.abort());
+    using over = signalAfter(clock, this.kindOfEnd() === 'finally' ? undefined : plan.timeLimitMs);
     over.signal.addEventListener('abort', () => void tests.killAll());
     const { concurrency } = plan;
     const main = workload.main({ random, nodes, concurrency, commands });
@@ -81,7 +79,6 @@ export class OwnTestsRun {
       nodes,
       signal: AbortSignal.any([signal, over.signal]),
     });
-    cancel?.();
   }
 
   /** The command at the end, when all faults are healed. */

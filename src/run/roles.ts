@@ -8,7 +8,7 @@
  * from here, is shown as one that leads, although the others may have elected another long ago.
  */
 import type { NodeName } from '../base/names.ts';
-import { type Clock, sleep, withDeadline } from '../base/time.ts';
+import { type Clock, every, withDeadline } from '../base/time.ts';
 import type { Role } from '../history/event.ts';
 import type { Cluster } from '../runtime/cluster.ts';
 import type { OpenSystem } from '../system/system.ts';
@@ -41,7 +41,9 @@ export class Roles implements Disposable {
 
   constructor(options: RolesOptions) {
     this.options = options;
-    void this.askRegularly();
+    void this.ask();
+    const stop = every(options.clock, everyMs, () => void this.ask());
+    this.over.signal.addEventListener('abort', stop);
   }
 
   /** Asks now. Returns the nodes that say that they lead; when none does, those that are silent and said so last. Never rejects. */
@@ -61,14 +63,6 @@ export class Roles implements Disposable {
 
   [Symbol.dispose](): void {
     this.over.abort();
-  }
-
-  private async askRegularly(): Promise<void> {
-    const { signal } = this.over;
-    while (!signal.aborted) {
-      void this.ask();
-      await sleep(this.options.clock, everyMs, signal).catch(() => undefined);
-    }
   }
 
   private async askNode(node: NodeName): Promise<Role | null> {

@@ -8,6 +8,7 @@
  * Nothing waits forever: the interpreter, not the client, owns the deadline of an operation, and ignores an answer that
  * comes later. So each invocation gets exactly one completion, unless the recorder or the generator fails.
  */
+import { Alarm } from '../../base/alarm.ts';
 import { assert } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
@@ -18,7 +19,6 @@ import type { Completion, CompletionEvent, Invocation, InvokeEvent } from '../..
 import { isFailure, pauseMs } from './backoff.ts';
 import { type Call, Connection, type ConnectionOptions, notConnected } from './connection.ts';
 import { OperationContext } from './operation-context.ts';
-import { WakeUp } from './wake-up.ts';
 
 /** The part of a `Recorder` that the interpreter uses. */
 export interface OperationRecorder {
@@ -95,14 +95,16 @@ class Interpretation {
   private operations = 0;
   /** The earliest deadline of the operations in flight, or a time before it. */
   private nextDeadline: Nanos | null = null;
-  private readonly wakeUp: WakeUp;
+  private readonly alarm: Alarm;
+  /** Ends the sleep of the loop. Has no effect while it is awake. */
+  private resume: () => void = () => undefined;
   private failure: { readonly error: unknown } | null = null;
-  private readonly onAbort = (): void => this.wakeUp.wake();
+  private readonly wake = (): void => this.resume();
 
   constructor(options: InterpreterOptions) {
     const { threads, nodes, clock, firstProcess = 0 } = options;
     this.options = options;
-    this.wakeUp = new WakeUp(clock);
+    this.alarm = new Alarm(clock, this.wake);
     this.generator = options.generator;
     this.threads = Array.from({ length: threads }, (_, index) => {
       const node = nodes[index % nodes.length] as NodeName;
@@ -111,7 +113,7 @@ class Interpretation {
       return { index, node, connection, process, operation: null, failuresInARow: 0, restsUntil: 0 };
     });
     this.idle = [...this.threads];
-    options.signal?.addEventListener('abort', this.onAbort);
+    options.signal?.addEventListener('abort', this.wake);
   }
 
   async run(): Promise<InterpreterResult> {
@@ -126,7 +128,8 @@ class Interpretation {
       let wakeAt = soonest(askAgain, this.nextDeadline);
       for (const thread of this.resting) wakeAt = soonest(wakeAt, thread.restsUntil);
       assert(this.inFlight > 0 || wakeAt !== null, 'the generator waits for an event, but no operation is in flight');
-      await this.wakeUp.sleepUntil(wakeAt);
+      if (wakeAt !== null) this.alarm.set(wakeAt);
+      await new Promise<void>(resolve => (this.resume = resolve));
       // Answers that arrived meanwhile are handled in the same round, and other tasks get their turn.
       await yieldToEventLoop();
       if (this.failure !== null) throw this.failure.error;
@@ -207,7 +210,7 @@ class Interpretation {
     this.generator = this.generator.after(event, thread.index);
     this.options.onEvent?.(event);
     this.free(operation, event);
-    this.wakeUp.wake();
+    this.wake();
   }
 
   /** An answer that cannot be written as JSON cannot be judged, so its outcome is unknown. `coverage` then lets no run pass. */
@@ -262,7 +265,7 @@ class Interpretation {
 
   private fail(error: unknown): void {
     this.failure ??= { error };
-    this.wakeUp.wake();
+    this.wake();
   }
 
   private result(): InterpreterResult {
@@ -273,8 +276,8 @@ class Interpretation {
   }
 
   async close(): Promise<void> {
-    this.options.signal?.removeEventListener('abort', this.onAbort);
-    this.wakeUp.cancel();
+    this.options.signal?.removeEventListener('abort', this.wake);
+    this.alarm.cancel();
     for (const { operation } of this.threads) {
       if (operation === null) continue;
       // There are operations in flight only if the recorder or the generator failed.

@@ -4,20 +4,22 @@
  * How it can mislead: timers know only whole milliseconds. A message is never early, but up to a millisecond late, and
  * later when the machine is busy.
  */
+import { Alarm } from '../../base/alarm.ts';
 import type { Nanos } from '../../base/names.ts';
-import { type Clock, nanosPerMs } from '../../base/time.ts';
+import type { Clock } from '../../base/time.ts';
 import { DeadlineQueue } from '../../base/deadline-queue.ts';
 
 export class Transit<T> {
   private readonly clock: Clock;
   private readonly deliver: (item: T, now: Nanos) => void;
   private readonly queue = new DeadlineQueue<T>();
-  private timer: { readonly deadline: Nanos; readonly cancel: () => void } | null = null;
+  private readonly alarm: Alarm;
   private delivering = false;
 
   constructor(clock: Clock, deliver: (item: T, now: Nanos) => void) {
     this.clock = clock;
     this.deliver = deliver;
+    this.alarm = new Alarm(clock, () => this.deliverDue());
   }
 
   get size(): number {
@@ -47,7 +49,8 @@ export class Transit<T> {
     } finally {
       this.delivering = false;
     }
-    this.setTimer();
+    const next = this.queue.peek();
+    if (next) this.alarm.set(next.deadline);
   }
 
   removeIf(test: (item: T) => boolean): void {
@@ -56,22 +59,9 @@ export class Transit<T> {
 
   /** Stops the timer. Returns what was still in transit. */
   close(): readonly T[] {
-    this.timer?.cancel();
-    this.timer = null;
+    this.alarm.cancel();
     const left: T[] = [];
     for (let next = this.queue.pop(); next; next = this.queue.pop()) left.push(next.item);
     return left;
-  }
-
-  private setTimer(): void {
-    const next = this.queue.peek();
-    if (!next || (this.timer && this.timer.deadline <= next.deadline)) return;
-    this.timer?.cancel();
-    const delayMs = Math.ceil((next.deadline - this.clock.now()) / nanosPerMs);
-    const cancel = this.clock.schedule(Math.max(0, delayMs), () => {
-      this.timer = null;
-      this.deliverDue();
-    });
-    this.timer = { deadline: next.deadline, cancel };
   }
 }
