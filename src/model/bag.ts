@@ -8,7 +8,7 @@
  */
 import { showValue } from '../base/text.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Model } from './model.ts';
+import { describeAsking, type Model } from './model.ts';
 import { infosUntil, noticedUntil } from './noticeable.ts';
 import { sameValue, valueKey } from './value.ts';
 
@@ -34,10 +34,7 @@ export const bag: Model<State> = {
   malformed: ({ f, input }) =>
     f === 'put' && (input ?? null) === null ? 'the value of put cannot be null: null comes out when it is empty' : null,
   describe: {
-    operation({ f, input, output, outcome }) {
-      if (f === 'put') return `put ${showValue(input)}`;
-      return outcome === 'ok' ? `take -> ${showValue(output)}` : 'take';
-    },
+    operation: describeAsking('take'),
     state({ values, missing }) {
       if (values.length === missing) return 'the bag is empty';
       return `the bag holds ${missing === 0 ? '' : `all but ${missing} of `}${showValue(values)}`;

@@ -3,7 +3,7 @@
  */
 import { showValue } from '../base/text.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Model } from './model.ts';
+import { describeAsking, type Model } from './model.ts';
 
 export const kv: Model<string, string> = {
   name: 'kv',
@@ -19,10 +19,7 @@ export const kv: Model<string, string> = {
   stateKey: state => state,
   malformed: ({ f, input }) => (f === 'get' || typeof input === 'string' ? null : `the value of ${f} is a text`),
   describe: {
-    operation({ f, input, output, outcome }) {
-      if (f !== 'get') return `${f} ${showValue(input)}`;
-      return outcome === 'ok' ? `get -> ${showValue(output)}` : 'get';
-    },
+    operation: describeAsking('get'),
     state: state => `the text is ${showValue(state)}`,
   },
   hints: {

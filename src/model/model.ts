@@ -17,6 +17,7 @@
  */
 import type { Importable } from '../base/imports.ts';
 import type { Key } from '../base/names.ts';
+import { showValue } from '../base/text.ts';
 import type { Operation } from '../history/operation.ts';
 import { sameValue } from './value.ts';
 
@@ -146,4 +147,12 @@ export function isOverlooked(
 ): boolean {
   if (answers === undefined || answers.includes(f)) return false;
   return (output ?? null) !== null && output !== true && !sameValue(input, output);
+}
+
+/** `pop -> 3` for the operation that asks, and `push 3` for the others, which have an argument. */
+export function describeAsking(asking: string): (operation: Operation) => string {
+  return ({ f, input, output, outcome }) => {
+    if (f !== asking) return `${f} ${showValue(input)}`;
+    return outcome === 'ok' ? `${f} -> ${showValue(output)}` : f;
+  };
 }

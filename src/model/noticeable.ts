@@ -4,13 +4,11 @@
  */
 import type { Operation } from '../history/operation.ts';
 
-export type NoticedUntil = (key: string | number) => number;
-
 /** By key: the last return of an operation that notices it. `keysOf`: what a completed operation notices. */
 export function noticedUntil(
   operations: readonly Operation[],
   keysOf: (operation: Operation) => readonly (string | number)[],
-): NoticedUntil {
+): (key: string | number) => number {
   const until = new Map<string | number, number>();
   for (const operation of operations) {
     if (operation.outcome !== 'ok') continue;

@@ -11,7 +11,7 @@
 import { countWhile } from '../base/bisect.ts';
 import { showValue } from '../base/text.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Model } from './model.ts';
+import { describeAsking, type Model } from './model.ts';
 import { infosUntil, noticedUntil } from './noticeable.ts';
 import { sameValue, valueKey } from './value.ts';
 
@@ -35,10 +35,7 @@ export const priorityQueue: Model<Values> = {
       ? 'the value of insert is a number, which is its priority, or [priority, item] with a number first'
       : null,
   describe: {
-    operation({ f, input, output, outcome }) {
-      if (f === 'insert') return `insert ${showValue(input)}`;
-      return outcome === 'ok' ? `${f} -> ${showValue(output)}` : f;
-    },
+    operation: describeAsking('remove-min'),
     state: state => (state.length === 0 ? 'the queue is empty' : `the queue holds ${showValue(state)}`),
   },
   hints: {

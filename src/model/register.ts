@@ -18,13 +18,17 @@ export const register: Model = {
   stateOf: value => ({ state: value ?? null }),
   step: stepValue,
   stateKey: valueKey,
-  describe: { operation: describeValueOperation, state: describeValue },
+  describe: {
+    operation: describeValueOperation,
+    state: state => `the value is ${state === anotherValue ? 'something else' : showValue(state)}`,
+  },
   hints: {
     ignoresProcess: true,
     isRead: operation => operation.f === 'read',
     overwrites: operation => operation.f === 'write',
-    needs: needsValue,
-    leaves: leavesValue,
+    needs: operation =>
+      operation.f === 'write' || operation.outcome === 'fail' ? null : { state: neededBy(operation) ?? null },
+    leaves: operation => ({ state: leftBy(operation) ?? null }),
     noticeable: noticeableValues,
     simplify: simplifyValues,
     representatives: representativeValues,
@@ -116,18 +120,6 @@ export function describeValueOperation(operation: Operation): string {
   const [from, to] = casArguments(operation);
   const words = `cas ${showValue(from)} to ${showValue(to)}`;
   return operation.outcome === 'fail' ? `${words} -> refused` : words;
-}
-
-function describeValue(state: unknown): string {
-  return state === anotherValue ? 'the value is something else' : `the value is ${showValue(state)}`;
-}
-
-function needsValue(operation: Operation): { readonly state: unknown } | null {
-  return operation.f === 'write' || operation.outcome === 'fail' ? null : { state: neededBy(operation) ?? null };
-}
-
-function leavesValue(operation: Operation): { readonly state: unknown } {
-  return { state: leftBy(operation) ?? null };
 }
 
 /** The value that a read has found, or that a cas must find. */

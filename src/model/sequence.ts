@@ -4,7 +4,7 @@
  */
 import { showValue } from '../base/text.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Model, Replayed } from './model.ts';
+import { describeAsking, type Model, type Replayed } from './model.ts';
 import { infosUntil, noticedUntil } from './noticeable.ts';
 import { sameValue, valueKey } from './value.ts';
 
@@ -60,10 +60,7 @@ function sequence({ name, summary, insert, remove, next }: Discipline): Model<It
         ? `the value of ${insert} cannot be null: null comes out when it is empty`
         : null,
     describe: {
-      operation({ f, input, output, outcome }) {
-        if (f === insert) return `${f} ${showValue(input)}`;
-        return outcome === 'ok' ? `${f} -> ${showValue(output)}` : f;
-      },
+      operation: describeAsking(remove),
       state: state => (state.length === 0 ? `the ${name} is empty` : `the ${name} holds ${showValue(state)}`),
     },
     hints: {
