@@ -56,9 +56,7 @@ function shared<T>(bounds: readonly number[], parts: readonly Part<T>[]): Genera
 }
 
 function partOf(bounds: readonly number[], thread: number): number {
-  let part = bounds.length - 1;
-  while (part > 0 && thread < (bounds[part] as number)) part--;
-  return part;
+  return bounds.findLastIndex(first => first <= thread);
 }
 
 /** Makes a generator for each thread when the thread first asks. */

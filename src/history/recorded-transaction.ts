@@ -5,6 +5,7 @@
  * host share.
  */
 import { createHash } from 'node:crypto';
+import { mapValues } from '../base/json-object.ts';
 import type { Outcome } from './event.ts';
 
 export interface RecordedTransaction {
@@ -78,9 +79,7 @@ export interface RecordedChange {
 
 /** New values are only compared with those that somebody looked for, so a recording has no need of passwords and tokens. */
 export function hashesOf(texts: Texts): Texts {
-  return Object.fromEntries(
-    Object.entries(texts).map(([column, text]) => [column, text === null ? null : hashOf(text)]),
-  );
+  return mapValues(texts, text => (text === null ? null : hashOf(text)));
 }
 
 export function hashOf(text: string): string {

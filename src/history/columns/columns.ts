@@ -8,6 +8,7 @@
  * the operation instead, which is `Infinity` for an `info`.
  */
 import { assert } from '../../base/assert.ts';
+import { buckets } from '../../base/buckets.ts';
 import type { Key, NodeName } from '../../base/names.ts';
 import type { Outcome } from '../event.ts';
 import type { Operations } from '../history.ts';
@@ -105,17 +106,9 @@ export function columnsOf(operations: Operations): OperationColumns {
   return operations.columns;
 }
 
-function groupByKey(columns: OperationColumns): ReadonlyMap<Key | null, Int32Array> {
-  const counts = new Int32Array(columns.keys.length);
-  for (const key of columns.key) counts[key] = (counts[key] as number) + 1;
-  const groups = Array.from(counts, count => new Int32Array(count));
-  const filled = new Int32Array(columns.keys.length);
-  for (let id = 0; id < columns.key.length; id++) {
-    const key = columns.key[id] as number;
-    (groups[key] as Int32Array)[filled[key] as number] = id;
-    filled[key] = (filled[key] as number) + 1;
-  }
-  return new Map(groups.map((group, key) => [columns.keys[key] as Key | null, group]));
+function groupByKey({ key, keys }: OperationColumns): ReadonlyMap<Key | null, Int32Array> {
+  const { first, items } = buckets(key, keys.length);
+  return new Map(keys.map((name, id) => [name, items.subarray(first[id], first[id + 1])]));
 }
 
 /** Whether a `fail` is an answer, like a refused compare-and-set. Any other value may be the text of an error. */

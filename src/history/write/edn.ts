@@ -27,23 +27,17 @@ export function* ednLines(history: History): Generator<string> {
 }
 
 function members(event: HistoryEvent, open: Map<number, InvokeEvent>, independent: boolean): string {
-  switch (event.type) {
-    case 'invoke':
-      open.set(event.process, event);
-      return operation(event, event, event.value, independent);
-    case 'fault':
-    case 'phase':
-    case 'replica':
-    case 'role':
-      return nemesis(event);
-    default: {
-      const invocation = open.get(event.process) as InvokeEvent;
-      open.delete(event.process);
-      const { value, echo } = answer(invocation, event);
-      const error = event.error === undefined ? '' : `, :error ${ednString(event.error)}`;
-      return `${operation(event, invocation, value, independent)}${error}${echo}`;
-    }
+  const { type } = event;
+  if (type === 'fault' || type === 'phase' || type === 'replica' || type === 'role') return nemesis(event);
+  if (type === 'invoke') {
+    open.set(event.process, event);
+    return operation(event, event, event.value, independent);
   }
+  const invocation = open.get(event.process) as InvokeEvent;
+  open.delete(event.process);
+  const { value, echo } = answer(invocation, event);
+  const error = event.error === undefined ? '' : `, :error ${ednString(event.error)}`;
+  return `${operation(event, invocation, value, independent)}${error}${echo}`;
 }
 
 function operation(

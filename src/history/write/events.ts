@@ -4,6 +4,7 @@
 import { columnsOf } from '../columns/columns.ts';
 import type { HistoryEvent } from '../event.ts';
 import type { History } from '../history.ts';
+import { completionEvent } from '../record/codec.ts';
 
 /** Returns the events in order. The value of an `info` is missing, because a history does not keep it. */
 export function eventsOf(history: History): readonly HistoryEvent[] {
@@ -21,14 +22,8 @@ export function eventsOf(history: History): readonly HistoryEvent[] {
     events.push({ index: call, time: callTime, process, type: 'invoke', f, key, value: input, node });
     const index = completion[id] as number;
     if (index < 0) continue;
-    events.push({
-      index,
-      time: operation.returnTime,
-      process,
-      type: operation.outcome,
-      ...(output === undefined ? {} : { value: output }),
-      ...(error === null ? {} : { error }),
-    });
+    const { returnTime: time, outcome: type } = operation;
+    events.push(completionEvent({ index, time, process, type, value: output, error: error ?? undefined }));
   }
   return events.toSorted((a, b) => a.index - b.index);
 }
