@@ -122,7 +122,7 @@ test('a holder ends when its harness is lost, and not before', async () => {
   const ended = container.wait({ condition: 'removed' });
   await container.start();
   const clock = systemClock();
-  const shell = await HolderShell.open({ docker, container, name: 'n1', clock });
+  const shell = await HolderShell.open({ container, name: 'n1', clock });
   await sleep(clock, 3_000);
   expect(await shell.run('echo still here')).toBe('still here');
   shell[Symbol.dispose]();

@@ -7,7 +7,7 @@
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { present } from '../../base/assert.ts';
-import { exitCode, OrdealError } from '../../base/errors.ts';
+import { OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Clock } from '../../base/time.ts';
 import type { NodeImage } from '../environment.ts';
@@ -72,7 +72,6 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     throw new OrdealError('containers that use fixed addresses do not go through the overlay network', {
       code: 'FIXED_ADDRESSES',
       hint: 'run without --network overlay, or remove ipv4_address and let the services find each other by their names',
-      exit: exitCode.usage,
     });
   }
   const holderNamed = await ensureImage(holderImage, { ...options, docker });
@@ -232,7 +231,7 @@ async function createNode(
     container,
     upgraded,
     beside,
-    log: new ContainerLog(docker, join(directory, 'nodes', `${name}.log`)),
+    log: new ContainerLog(join(directory, 'nodes', `${name}.log`)),
   };
 }
 
@@ -243,7 +242,6 @@ async function requireVolume(node: NodeName, container: Docker.Container): Promi
   throw new OrdealError(`${node} has no volume, so it would lose its data when it is upgraded`, {
     code: 'UPGRADE_WITHOUT_VOLUME',
     hint: 'say in its description where the data is: data: /path',
-    exit: exitCode.usage,
   });
 }
 

@@ -63,7 +63,7 @@ export class SupportContainer implements Startable, AsyncDisposable {
     this.dependsOn = options.spec.dependsOn ?? {};
     this.options = options;
     this.container = container;
-    this.log = new ContainerLog(options.docker, join(options.directory, 'nodes', `${options.name}.log`));
+    this.log = new ContainerLog(join(options.directory, 'nodes', `${options.name}.log`));
   }
 
   async start(): Promise<void> {

@@ -71,7 +71,7 @@ export async function attach(project: string, options: Options): Promise<Parts> 
       holder,
       container: docker.getContainer(id),
       beside: [],
-      log: new ContainerLog(docker, join(directory, 'nodes', `${name}.log`)),
+      log: new ContainerLog(join(directory, 'nodes', `${name}.log`)),
     };
   });
   const spared = containers.flatMap(({ name, mayFail, inspection }) => {

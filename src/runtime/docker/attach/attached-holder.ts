@@ -100,7 +100,7 @@ async function join({ docker, clock, run, image, network, name, id }: AttachOpti
   await container.start();
   const [inspection, shell] = await Promise.all([
     docker.getContainer(id).inspect(),
-    HolderShell.open({ docker, container, name, clock }),
+    HolderShell.open({ container, name, clock }),
   ]);
   const peer = peerIn(network, name, inspection);
   if (peer) return { container, shell, peer, inspection };

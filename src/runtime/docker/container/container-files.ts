@@ -10,7 +10,7 @@ import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
 import type { NodeName } from '../../../base/names.ts';
-import { statusOf } from '../engine/engine.ts';
+import { nullIfMissing } from '../engine/engine.ts';
 import { archive } from './container.ts';
 
 export interface FileEntry {
@@ -118,9 +118,4 @@ export async function statOf(container: Docker.Container, path: string): Promise
   answer?.resume();
   const header = answer?.headers['x-docker-container-path-stat'];
   return typeof header === 'string' ? (JSON.parse(Buffer.from(header, 'base64').toString('utf8')) as Stat) : null;
-}
-
-function nullIfMissing(error: unknown): null {
-  if (statusOf(error) === 404) return null;
-  throw error;
 }

@@ -17,15 +17,13 @@ const longestLine = 500;
 
 export class ContainerLog implements AsyncDisposable {
   readonly path: string;
-  private readonly docker: Docker;
   private readonly file: WriteStream;
   private lines: readonly string[] = [];
   private end: () => void = () => undefined;
   private following: Promise<void> = Promise.resolve();
 
-  constructor(docker: Docker, path: string) {
+  constructor(path: string) {
     mkdirSync(dirname(path), { recursive: true });
-    this.docker = docker;
     this.path = path;
     this.file = createWriteStream(path, { flags: 'a' });
     // When our disk is full, the run has greater problems than its logs.
@@ -43,7 +41,7 @@ export class ContainerLog implements AsyncDisposable {
     this.lines = [];
     const stream = await container.attach({ stream: true, stdout: true, stderr: true });
     const outputs = [this.output(), this.output()] as const;
-    this.docker.modem.demuxStream(stream, ...outputs);
+    container.modem.demuxStream(stream, ...outputs);
     this.end = () => {
       // A container that was there before the run goes on printing.
       (stream as Duplex).destroy();

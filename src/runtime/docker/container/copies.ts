@@ -7,7 +7,7 @@
  */
 import { existsSync } from 'node:fs';
 import type Docker from 'dockerode';
-import { exitCode, OrdealError } from '../../../base/errors.ts';
+import { OrdealError } from '../../../base/errors.ts';
 import type { ImageOptions } from '../engine/image.ts';
 import { labelsOf } from '../labels.ts';
 import type { ContainerSpec } from '../spec.ts';
@@ -104,7 +104,6 @@ async function copy(source: string, volume: string, options: CopyOptions): Promi
   throw new OrdealError(`${source} ${why}, so the run cannot have a copy of it`, {
     code: 'CANNOT_COPY',
     hint: `mount it read-only: ${source}:...:ro`,
-    exit: exitCode.usage,
   });
 }
 

@@ -4,7 +4,7 @@
 import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
-import { exitCode, OrdealError } from '../../../base/errors.ts';
+import { OrdealError } from '../../../base/errors.ts';
 import { type Clock, DeadlineError, withDeadline } from '../../../base/time.ts';
 import type { ContainerSpec } from '../spec.ts';
 import { exitCodeOf, variablesOf } from './container.ts';
@@ -47,7 +47,6 @@ export async function runPostStart({ clock, name, container, spec, signal }: Pos
     throw new OrdealError(`post_start of ${name}: ${command.join(' ')} ${how}: ${words}`, {
       code: 'POST_START_FAILED',
       hint: 'the command runs right after the container was started, as with docker compose up',
-      exit: exitCode.usage,
     });
   }
 }

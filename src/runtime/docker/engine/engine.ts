@@ -91,6 +91,12 @@ export async function unless(statuses: readonly number[], request: Promise<unkno
   }
 }
 
+/** For `catch`: null when the engine does not have what was asked for. */
+export function nullIfMissing(error: unknown): null {
+  if (statusOf(error) === 404) return null;
+  throw error;
+}
+
 /**
  * The client library is large, so it is loaded only when there is an engine. It would also read the environment itself,
  * and fail because of files that nobody asked for, so `DOCKER_HOST` is hidden from it.

@@ -10,7 +10,7 @@ import { Agent as HttpsAgent } from 'node:https';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { exitCode, OrdealError } from '../../../base/errors.ts';
+import { OrdealError } from '../../../base/errors.ts';
 import type { Clock } from '../../../base/time.ts';
 import { certificatesIn, configFolder, currentContext, hasFiles, type Tls } from './context.ts';
 import { hostBehind, type SshTarget, sshAgent, sshCommand } from './ssh.ts';
@@ -130,7 +130,6 @@ function malformed({ endpoint, code }: Source, hint?: string): OrdealError {
   return new OrdealError(`${where} is "${endpoint}", which is not the address of a Docker Engine`, {
     code,
     hint: hint ?? 'write unix:///var/run/docker.sock, tcp://host:2375 or ssh://user@host',
-    exit: exitCode.usage,
   });
 }
 

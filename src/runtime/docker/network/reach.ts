@@ -6,13 +6,9 @@ import { probePort } from './direct/rules.ts';
 /** Tries to use the address, because a bridge without containers is not among the interfaces that Node lists. */
 export async function hasAddress(address: string): Promise<boolean> {
   const server = createServer();
-  try {
-    return await new Promise<boolean>(resolve => {
-      server.once('error', () => resolve(false)).listen({ host: address, port: 0 }, () => resolve(true));
-    });
-  } finally {
-    server.close();
-  }
+  return await new Promise<boolean>(resolve => {
+    server.once('error', () => resolve(false)).listen({ host: address, port: 0 }, () => resolve(true));
+  }).finally(() => server.close());
 }
 
 const probeDeadlineMs = 1_000;

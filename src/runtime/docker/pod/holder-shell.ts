@@ -7,14 +7,12 @@
  */
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
-import type { Duplex } from 'node:stream';
-import { PassThrough } from 'node:stream';
+import { type Duplex, PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
 import { type Clock, withDeadline } from '../../../base/time.ts';
 
 export interface ShellOptions {
-  readonly docker: Docker;
   readonly container: Docker.Container;
   /** The name of the node, for messages. */
   readonly name: string;
@@ -55,12 +53,12 @@ export class HolderShell implements Disposable {
     return new HolderShell(options, await exec.start({ hijack: true, stdin: true }));
   }
 
-  private constructor({ docker, name, clock }: ShellOptions, stream: Duplex) {
+  private constructor({ container, name, clock }: ShellOptions, stream: Duplex) {
     this.name = name;
     this.clock = clock;
     this.stream = stream;
     const output = new PassThrough();
-    docker.modem.demuxStream(stream, output, output);
+    container.modem.demuxStream(stream, output, output);
     createInterface({ input: output, crlfDelay: Infinity }).on('line', line => this.take(line));
     const end = (error?: Error): void => {
       const message = error?.message ?? `the shell in the holder of ${this.name} has ended`;

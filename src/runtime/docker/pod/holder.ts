@@ -59,10 +59,7 @@ export async function startHolder(options: HolderOptions): Promise<Holder> {
   const { name } = node;
   const container = await docker.createContainer(holderConfig(options));
   await container.start();
-  const [inspection, shell] = await Promise.all([
-    container.inspect(),
-    HolderShell.open({ docker, container, name, clock }),
-  ]);
+  const [inspection, shell] = await Promise.all([container.inspect(), HolderShell.open({ container, name, clock })]);
   return {
     container,
     shell,

@@ -8,13 +8,13 @@
  */
 import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
-import { exitCode, OrdealError } from '../../../base/errors.ts';
+import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { type Clock, repeatUntil, withDeadline } from '../../../base/time.ts';
 import type { ProcessState } from '../../cluster.ts';
 import { runPostStart } from '../container/post-start.ts';
 import type { ContainerLog } from '../container/container-log.ts';
-import { statusOf, unless } from '../engine/engine.ts';
+import { nullIfMissing, statusOf, unless } from '../engine/engine.ts';
 import type { NodeAddress, PodSpec } from '../spec.ts';
 import type { Holder } from './holder.ts';
 import { openPorts } from './open-ports.ts';
@@ -107,11 +107,10 @@ export class Pod implements Disposable {
     this.lifted.get(reason)?.();
     this.lifted.delete(reason);
     if (holds) this.excuses.add(reason);
-    else
-      this.lifted.set(
-        reason,
-        this.options.clock.schedule(lingersMs, () => void this.excuses.delete(reason)),
-      );
+    else {
+      const cancel = this.options.clock.schedule(lingersMs, () => void this.excuses.delete(reason));
+      this.lifted.set(reason, cancel);
+    }
   }
 
   start(signal?: AbortSignal): Promise<void> {
@@ -160,14 +159,8 @@ export class Pod implements Disposable {
 
   /** Answers at once, even while another call is being carried out. */
   async inspect(): Promise<ProcessState> {
-    let state: { Running: boolean; Paused: boolean; Pid: number };
-    try {
-      state = (await this.container.inspect()).State;
-    } catch (error) {
-      if (statusOf(error) === 404) return { status: 'dead', pid: null };
-      throw error;
-    }
-    if (!state.Running || state.Pid === 0) return { status: 'dead', pid: null };
+    const state = (await this.container.inspect().catch(nullIfMissing))?.State;
+    if (!state?.Running || state.Pid === 0) return { status: 'dead', pid: null };
     const paused = state.Paused || (this.stopped && (await this.isStopped(state.Pid)));
     return { status: paused ? 'paused' : 'running', pid: state.Pid };
   }
@@ -215,7 +208,6 @@ export class Pod implements Disposable {
       throw new OrdealError(`${this.name} could not be started: ${(error as Error).message}`, {
         code: 'NODE_NOT_STARTED',
         hint: 'check that the command is right and that the image contains it',
-        exit: exitCode.usage,
         cause: error,
       });
     }

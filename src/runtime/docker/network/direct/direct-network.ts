@@ -227,9 +227,5 @@ function parseQueues(text: string): ReadonlyMap<string, QueueCounts> {
 
 async function sendDatagram({ host, port }: ReturnType<DirectMember['clientProbe']>): Promise<void> {
   const socket = createSocket('udp4');
-  try {
-    await new Promise<void>(resolve => socket.send('probe', port, host, () => resolve()));
-  } finally {
-    socket.close();
-  }
+  await new Promise(resolve => socket.send('probe', port, host, resolve)).finally(() => socket.close());
 }
