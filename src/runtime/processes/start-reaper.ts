@@ -18,7 +18,13 @@ const running = new Set<Reaper>();
 /** `program` is the path of a compiled module. */
 export function startReaper(program: string, ...words: readonly string[]): Reaper {
   assert(existsSync(program), `${program} is missing: build first`);
-  const reaper = start(program, words);
+  const reaper = execa(process.execPath, [program, ...words], {
+    // In a session of its own, so that Ctrl-C does not reach it.
+    detached: true,
+    buffer: false,
+    reject: false,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
   running.add(reaper);
   void reaper.then(() => running.delete(reaper));
   // The harness must not keep running only because its reaper does.
@@ -31,16 +37,4 @@ export function startReaper(program: string, ...words: readonly string[]): Reape
 export async function reapNow(): Promise<void> {
   for (const reaper of running) reaper.stdin.end();
   await Promise.all(running);
-}
-
-/** In a session of its own, so that Ctrl-C does not reach it. */
-function start(program: string, words: readonly string[]) {
-  return execa(process.execPath, [program, ...words], {
-    detached: true,
-    buffer: false,
-    reject: false,
-    stdin: 'pipe',
-    stdout: 'ignore',
-    stderr: 'ignore',
-  });
 }

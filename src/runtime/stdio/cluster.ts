@@ -90,14 +90,14 @@ export class StdioCluster implements Cluster {
   static async start(options: StdioClusterOptions): Promise<StdioCluster> {
     options.signal?.throwIfAborted();
     const cluster = new StdioCluster(options);
-    const abort = (): void => void cluster.close();
+    const abort = (): void => void cluster[Symbol.asyncDispose]();
     options.signal?.addEventListener('abort', abort, { once: true });
     try {
       await Promise.all([...cluster.members.values()].map(node => node.start()));
       options.signal?.throwIfAborted();
       return cluster;
     } catch (error) {
-      await cluster.close();
+      await cluster[Symbol.asyncDispose]();
       options.signal?.throwIfAborted();
       throw error;
     } finally {
@@ -160,17 +160,13 @@ export class StdioCluster implements Cluster {
     return [...this.oddities.sentences(), ...unended];
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-
   /** May be called at any time, and more than once. */
-  private close(): Promise<void> {
-    this.closing ??= this.closeNow();
+  [Symbol.asyncDispose](): Promise<void> {
+    this.closing ??= this.close();
     return this.closing;
   }
 
-  private async closeNow(): Promise<void> {
+  private async close(): Promise<void> {
     this.messages.close();
     const ends = await Promise.allSettled([...this.members.values()].map(node => node.close()));
     this.endpoints.close();
@@ -251,7 +247,7 @@ export class StdioCluster implements Cluster {
   }
 
   private serve(service: Service, { to, message }: { readonly to: NodeName; readonly message: Message }): void {
-    const reply = service.handle(message.src, message.body);
+    const reply = service(message.src, message.body);
     const { msg_id } = message.body;
     // A request without a `msg_id` expects no reply.
     if (msg_id === undefined || !this.knows(message.src)) return;

@@ -7,25 +7,23 @@
 
 const newline = 10;
 
+export interface LineSplitterOptions {
+  /** Longer lines are dropped. */
+  readonly maxBytes: number;
+  /** Called with each line, newline included. */
+  readonly onLine: (line: Buffer) => void;
+  /** Called once with the beginning of a line that is too long. */
+  readonly onOverlong: (start: Buffer) => void;
+}
+
 export class LineSplitter {
-  private readonly maxBytes: number;
-  private readonly onLine: (line: Buffer) => void;
-  private readonly onOverlong: (start: Buffer) => void;
+  private readonly options: LineSplitterOptions;
   private parts: Buffer[] = [];
   private partBytes = 0;
   private skipping = false;
 
-  constructor(options: {
-    /** Longer lines are dropped. */
-    readonly maxBytes: number;
-    /** Called with each line, newline included. */
-    readonly onLine: (line: Buffer) => void;
-    /** Called once with the beginning of a line that is too long. */
-    readonly onOverlong: (start: Buffer) => void;
-  }) {
-    this.maxBytes = options.maxBytes;
-    this.onLine = options.onLine;
-    this.onOverlong = options.onOverlong;
+  constructor(options: LineSplitterOptions) {
+    this.options = options;
   }
 
   /** How many bytes came after the last newline. */
@@ -39,7 +37,7 @@ export class LineSplitter {
       const piece = chunk.subarray(start, end + 1);
       start = end + 1;
       if (this.skipping) this.skipping = false;
-      else this.onLine(this.parts.length === 0 ? piece : Buffer.concat([...this.parts, piece]));
+      else this.options.onLine(this.parts.length === 0 ? piece : Buffer.concat([...this.parts, piece]));
       this.clear();
     }
     if (start < chunk.length && !this.skipping) this.keep(chunk.subarray(start));
@@ -55,8 +53,8 @@ export class LineSplitter {
   private keep(piece: Buffer): void {
     this.parts.push(piece);
     this.partBytes += piece.length;
-    if (this.partBytes <= this.maxBytes) return;
-    this.onOverlong(Buffer.concat(this.parts).subarray(0, 1024));
+    if (this.partBytes <= this.options.maxBytes) return;
+    this.options.onOverlong(Buffer.concat(this.parts).subarray(0, 1024));
     this.skipping = true;
     this.clear();
   }

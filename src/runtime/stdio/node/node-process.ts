@@ -11,9 +11,9 @@ import { type Clock, nanosPerMs, repeatUntil, withDeadline } from '../../../base
 import { startChild } from '../../processes/child.ts';
 import { isGroupGone, signalGroup } from '../../processes/process-group.ts';
 import type { ReaperLink } from '../../processes/reaper-link.ts';
-import { LineSplitter } from './lines.ts';
+import { LineSplitter, type LineSplitterOptions } from './lines.ts';
 
-export interface NodeProcessOptions {
+export interface NodeProcessOptions extends Pick<LineSplitterOptions, 'onLine' | 'onOverlong'> {
   readonly node: NodeName;
   readonly command: readonly string[];
   /** An open file that takes standard error. */
@@ -22,12 +22,8 @@ export interface NodeProcessOptions {
   readonly reaper: ReaperLink;
   /** Whether the node has answered a request after it got ready, in this process or an earlier one. */
   readonly hasServed: () => boolean;
-  /** Called with each line of standard output, newline included. */
-  readonly onLine: (line: Buffer) => void;
   /** Called with what it printed after its last newline, if it ended by itself. */
   readonly onRest: (rest: Buffer) => void;
-  /** Called with the beginning of a line that is too long for a message. */
-  readonly onOverlong: (start: Buffer) => void;
 }
 
 export interface Ending {
@@ -78,11 +74,7 @@ export class NodeProcess {
     if (this.pid !== undefined) Reflect.set(this.child, 'stdin', null);
     this.alive = this.pid !== undefined;
     if (this.pid !== undefined) reaper.watch(this.pid);
-    this.splitter = new LineSplitter({
-      maxBytes: maxLineBytes,
-      onLine: options.onLine,
-      onOverlong: options.onOverlong,
-    });
+    this.splitter = new LineSplitter({ ...options, maxBytes: maxLineBytes });
     // Writing to a process that has just died fails. Its exit reports the death.
     this.stdin.on('error', () => undefined);
     this.child.stdout.on('error', () => undefined);

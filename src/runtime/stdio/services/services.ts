@@ -17,10 +17,8 @@ import type { Random } from '../../../base/random.ts';
 import type { Body } from '../message.ts';
 import { type Answer, type Canonical, notSupported, stepKeyValue } from './service-steps.ts';
 
-export interface Service {
-  /** Carries out a request and returns the reply, without `in_reply_to`. */
-  handle(client: NodeName, body: Body): Body;
-}
+/** Carries out a request and returns the reply, without `in_reply_to`. */
+export type Service = (client: NodeName, body: Body) => Body;
 
 export function services(random: Random): ReadonlyMap<NodeName, Service> {
   return new Map([
@@ -33,18 +31,16 @@ export function services(random: Random): ReadonlyMap<NodeName, Service> {
 
 function linearizable(): Service {
   const state = new Map<Canonical, unknown>();
-  return {
-    handle(_client, body) {
-      const { reply, write } = stepKeyValue(body, key => state.get(key));
-      if (write) state.set(write.key, write.value);
-      return reply;
-    },
+  return (_client, body) => {
+    const { reply, write } = stepKeyValue(body, key => state.get(key));
+    if (write) state.set(write.key, write.value);
+    return reply;
   };
 }
 
 function timestamps(): Service {
   let next = 0;
-  return { handle: (_client, body) => (body.type === 'ts' ? { type: 'ts_ok', ts: next++ } : notSupported(body).reply) };
+  return (_client, body) => (body.type === 'ts' ? { type: 'ts_ok', ts: next++ } : notSupported(body).reply);
 }
 
 const rememberedStates = 32;
@@ -66,19 +62,17 @@ function sequential(random: Random): Service {
     versions.set(key, [...entries.slice(Math.max(0, oldest)), { version: newest, value }]);
   }
 
-  return {
-    handle(client, body) {
-      const version = random.integer(Math.max(seen.get(client) ?? 0, newest - rememberedStates + 1, 0), newest);
-      const past = stepKeyValue(body, at(version));
-      if (!past.write || holds(at(version)(past.write.key), past.write.value)) {
-        seen.set(client, version);
-        return past.reply;
-      }
-      const present = stepKeyValue(body, at(newest));
-      if (present.write) write(present.write);
-      seen.set(client, newest);
-      return present.reply;
-    },
+  return (client, body) => {
+    const version = random.integer(Math.max(seen.get(client) ?? 0, newest - rememberedStates + 1, 0), newest);
+    const past = stepKeyValue(body, at(version));
+    if (!past.write || holds(at(version)(past.write.key), past.write.value)) {
+      seen.set(client, version);
+      return past.reply;
+    }
+    const present = stepKeyValue(body, at(newest));
+    if (present.write) write(present.write);
+    seen.set(client, newest);
+    return present.reply;
   };
 }
 
@@ -96,14 +90,12 @@ const replicaCount = 5;
 
 function lastWriteWins(random: Random): Service {
   const replicas: readonly Replica[] = Array.from({ length: replicaCount }, () => ({ clock: 0, entries: new Map() }));
-  return {
-    handle(_client, body) {
-      merge({ from: random.pick(replicas), into: random.pick(replicas) });
-      const replica = random.pick(replicas);
-      const { reply, write } = stepKeyValue(body, key => replica.entries.get(key)?.value);
-      if (write) replica.entries.set(write.key, { time: replica.clock++, value: write.value });
-      return reply;
-    },
+  return (_client, body) => {
+    merge({ from: random.pick(replicas), into: random.pick(replicas) });
+    const replica = random.pick(replicas);
+    const { reply, write } = stepKeyValue(body, key => replica.entries.get(key)?.value);
+    if (write) replica.entries.set(write.key, { time: replica.clock++, value: write.value });
+    return reply;
   };
 }
 

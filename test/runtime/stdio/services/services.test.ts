@@ -31,7 +31,7 @@ describe('lin-kv', () => {
       { type: 'cas', key: 'y', to: 5, create_if_not_exists: true },
       read('y'),
       { ...cas('y', 4, 6), create_if_not_exists: true },
-    ].map(body => kv.handle('n1', body));
+    ].map(body => kv('n1', body));
     expect(answers).toEqual([
       { type: 'error', code: 20, text: 'key does not exist' },
       { type: 'error', code: 20, text: 'key does not exist' },
@@ -49,7 +49,7 @@ describe('lin-kv', () => {
   test('refuses an unknown request with code 10, and one that lacks a field with code 12', () => {
     const kv = service('lin-kv');
     expect(
-      [{ type: 'delete', key: 1 }, {}, { type: 'read' }, { type: 'write', key: 1 }].map(body => kv.handle('n1', body)),
+      [{ type: 'delete', key: 1 }, {}, { type: 'read' }, { type: 'write', key: 1 }].map(body => kv('n1', body)),
     ).toEqual([
       { type: 'error', code: 10, text: 'this service has no operation "delete"' },
       { type: 'error', code: 10, text: 'this service has no operation null' },
@@ -60,21 +60,21 @@ describe('lin-kv', () => {
 
   test('compares keys and values as JSON, independent of the order of their fields; 1 and "1" are different keys', () => {
     const kv = service('lin-kv');
-    kv.handle('n1', write({ a: 1, b: [2] }, { c: 3, d: 4 }));
-    expect(kv.handle('n2', cas({ b: [2], a: 1 }, { d: 4, c: 3 }, 'new'))).toEqual({ type: 'cas_ok' });
-    expect(kv.handle('n2', read({ a: 1, b: [2] }))).toEqual({ type: 'read_ok', value: 'new' });
-    kv.handle('n1', write(1, 'number'));
-    kv.handle('n1', write('1', 'text'));
-    expect(kv.handle('n1', read(1))).toEqual({ type: 'read_ok', value: 'number' });
-    kv.handle('n1', write('null', null));
-    expect(kv.handle('n1', read('null'))).toEqual({ type: 'read_ok', value: null });
+    kv('n1', write({ a: 1, b: [2] }, { c: 3, d: 4 }));
+    expect(kv('n2', cas({ b: [2], a: 1 }, { d: 4, c: 3 }, 'new'))).toEqual({ type: 'cas_ok' });
+    expect(kv('n2', read({ a: 1, b: [2] }))).toEqual({ type: 'read_ok', value: 'new' });
+    kv('n1', write(1, 'number'));
+    kv('n1', write('1', 'text'));
+    expect(kv('n1', read(1))).toEqual({ type: 'read_ok', value: 'number' });
+    kv('n1', write('null', null));
+    expect(kv('n1', read('null'))).toEqual({ type: 'read_ok', value: null });
   });
 });
 
 describe('lin-tso', () => {
   test('counts from zero, and skips no timestamp on a bad request', () => {
     const oracle = service('lin-tso');
-    expect([{ type: 'ts' }, { type: 'time' }, { type: 'ts' }].map(body => oracle.handle('n1', body))).toEqual([
+    expect([{ type: 'ts' }, { type: 'time' }, { type: 'ts' }].map(body => oracle('n1', body))).toEqual([
       { type: 'ts_ok', ts: 0 },
       { type: 'error', code: 10, text: 'this service has no operation "time"' },
       { type: 'ts_ok', ts: 1 },
@@ -85,10 +85,10 @@ describe('lin-tso', () => {
 describe('seq-kv', () => {
   test('a client that only reads sees any of the last 32 states, and never an older one than before', () => {
     const kv = service('seq-kv');
-    for (let value = 1; value <= 100; value++) kv.handle('writer', write('x', value));
+    for (let value = 1; value <= 100; value++) kv('writer', write('x', value));
     const firsts = new Set<unknown>();
     for (let client = 0; client < 2_000; client++) {
-      const seen = [0, 1, 2, 3].map(() => kv.handle(`reader${client}`, read('x'))['value'] as number);
+      const seen = [0, 1, 2, 3].map(() => kv(`reader${client}`, read('x'))['value'] as number);
       expect(seen).toEqual(seen.toSorted((a, b) => a - b));
       firsts.add(seen[0]);
     }
@@ -100,17 +100,17 @@ describe('seq-kv', () => {
   test('a client sees its own writes', () => {
     const kv = service('seq-kv');
     for (let value = 0; value < 50; value++) {
-      kv.handle('n2', write('y', value));
-      kv.handle('n1', write('x', value));
-      expect(kv.handle('n1', read('x'))).toEqual({ type: 'read_ok', value });
+      kv('n2', write('y', value));
+      kv('n1', write('x', value));
+      expect(kv('n1', read('x'))).toEqual({ type: 'read_ok', value });
     }
   });
 
   test('a request that changes something acts on the newest state', () => {
     const kv = service('seq-kv');
     for (let value = 0; value < 50; value++) {
-      kv.handle('n1', write('x', value));
-      expect(kv.handle(`c${value}`, { ...cas('lock', null, value), create_if_not_exists: value === 0 }).type).toBe(
+      kv('n1', write('x', value));
+      expect(kv(`c${value}`, { ...cas('lock', null, value), create_if_not_exists: value === 0 }).type).toBe(
         value === 0 ? 'cas_ok' : 'error',
       );
     }
@@ -130,7 +130,7 @@ describe('seq-kv', () => {
     fc.assert(
       fc.property(fc.array(operation, { maxLength: 9 }), fc.integer(), (operations, seed) => {
         const kv = service('seq-kv', seed);
-        const seen = operations.map(({ client, body }) => ({ client, body, reply: kv.handle(client, body) }));
+        const seen = operations.map(({ client, body }) => ({ client, body, reply: kv(client, body) }));
         const perClient = ['n1', 'n2', 'n3'].map(name => seen.filter(({ client }) => client === name));
         expect(explains(perClient, new Map())).toBe(true);
       }),
@@ -142,11 +142,11 @@ describe('seq-kv', () => {
 describe('lww-kv', () => {
   test('replicas disagree for a while and then converge to the write with the latest time', () => {
     const kv = service('lww-kv');
-    for (let value = 1; value <= 20; value++) kv.handle('n1', write('x', value));
-    const during = new Set(Array.from({ length: 20 }, () => canonicalJson(kv.handle('n1', read('x')))));
+    for (let value = 1; value <= 20; value++) kv('n1', write('x', value));
+    const during = new Set(Array.from({ length: 20 }, () => canonicalJson(kv('n1', read('x')))));
     expect(during.size).toBeGreaterThan(1);
-    for (let turn = 0; turn < 500; turn++) kv.handle('n1', read('x'));
-    const after = new Set(Array.from({ length: 100 }, () => canonicalJson(kv.handle('n1', read('x')))));
+    for (let turn = 0; turn < 500; turn++) kv('n1', read('x'));
+    const after = new Set(Array.from({ length: 100 }, () => canonicalJson(kv('n1', read('x')))));
     expect(after.size).toBe(1);
   });
 
@@ -154,8 +154,8 @@ describe('lww-kv', () => {
     const kv = service('lww-kv');
     const answers = new Set<string>();
     for (let key = 0; key < 50; key++) {
-      kv.handle('n1', write(key, `value of ${key}`));
-      answers.add(canonicalJson(kv.handle('n2', read(key))).replace(`of ${key}`, 'of it'));
+      kv('n1', write(key, `value of ${key}`));
+      answers.add(canonicalJson(kv('n2', read(key))).replace(`of ${key}`, 'of it'));
     }
     expect([...answers].toSorted()).toEqual([
       '{"code":20,"text":"key does not exist","type":"error"}',
@@ -166,7 +166,7 @@ describe('lww-kv', () => {
   test('the same seed gives the same replies', () => {
     const history = (seed: number): Body[] => {
       const kv = service('lww-kv', seed);
-      return Array.from({ length: 50 }, (_, turn) => kv.handle('n1', turn % 2 === 0 ? write('x', turn) : read('x')));
+      return Array.from({ length: 50 }, (_, turn) => kv('n1', turn % 2 === 0 ? write('x', turn) : read('x')));
     };
     expect(history(1)).toEqual(history(1));
     expect(history(1)).not.toEqual(history(2));
