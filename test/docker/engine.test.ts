@@ -2,7 +2,16 @@
  * The engine is reached in every way that the Docker command line supports, and images are built and pulled through it.
  */
 import { randomBytes } from 'node:crypto';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { globalAgent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -229,6 +238,7 @@ describe('an image that is built', () => {
 
     test.each([
       ['Dockerfile\n.dockerignore\n**/*.env\n(c)', 'app app/empty app/link>main.py app/main.py:666'],
+      ['Dockerfile\n.dockerignore\n**.env\n(c)', 'app app/empty app/link>main.py app/main.py:666'],
       ['*\n!app/main.py', 'app app/main.py:666'],
       ['*\n!app\napp/*.env\napp/link', 'app app/empty app/main.py:666'],
     ])('with %j gets the files that docker build sends', async (rules, expected) => {
@@ -238,6 +248,25 @@ describe('an image that is built', () => {
       const list = `find /x -mindepth 1 -type f -printf '%P:%m\\n' -o -type l -printf '%P>%l\\n' -o -printf '%P\\n'`;
       const compare = `RUN echo $(${list} | sort) | tee /dev/stderr | grep -qxF '${expected}'`;
       await expect(build([`FROM ${await holder()}`, 'COPY . /x', compare])).resolves.toContain('engine-test');
+    });
+
+    test('may have its Dockerfile elsewhere, which does not get into the image', async () => {
+      given({
+        'app/main.py': '',
+        'docker/Dockerfile': `FROM ${await holder()}\nCOPY . /x\nRUN test $(ls -A /x) = main.py`,
+      });
+      const options = { docker: plain, onProgress: () => undefined, signal: never };
+      for (const dockerfile of ['../docker/Dockerfile', join(folder, 'docker/Dockerfile')]) {
+        const image = { ...ours(), build: { directory: join(folder, 'app'), dockerfile } };
+        await expect(ensureImage(image, options)).resolves.toContain('engine-test');
+      }
+    });
+
+    test('may have a file that grows while it is sent', async () => {
+      given({ log: 'x'.repeat(5_000_000) });
+      const writing = setInterval(() => appendFileSync(join(folder, 'log'), 'x'), 1);
+      const built = build(['FROM scratch', 'COPY Dockerfile /']).finally(() => clearInterval(writing));
+      await expect(built).resolves.toContain('engine-test');
     });
 
     test('has a name that changes with all that is sent, and with nothing else', async () => {

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { join, posix, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import dockerignore from '@balena/dockerignore';
 import { type Headers, pack } from 'tar-stream';
@@ -13,6 +13,15 @@ import type { ImageSpec } from '../spec.ts';
 
 export type Build = NonNullable<ImageSpec['build']>;
 
+type Entry = Headers & { readonly content?: string };
+
+/** The name under which the engine gets the Dockerfile, which may be ignored, or outside of the folder. */
+export const sentDockerfile = '.ordeal.Dockerfile';
+
+export function dockerfileOf({ directory, dockerfile = 'Dockerfile' }: Build): string {
+  return resolve(directory, dockerfile);
+}
+
 /** Covers the names, modes and contents of all that the engine gets, and the options of the build. */
 export function digestOf(build: Build): string {
   const { directory, ...rest } = build;
@@ -20,7 +29,7 @@ export function digestOf(build: Build): string {
   try {
     for (const { mtime: _, ...entry } of entriesOf(build)) {
       hash.update(JSON.stringify(entry));
-      if (entry.type === 'file') hash.update(readFileSync(join(directory, entry.name)));
+      if (entry.size) hash.update(readFileSync(join(directory, entry.name)));
     }
   } catch (error) {
     throw new OrdealError(`no image can be built from this folder: ${(error as Error).message}`, {
@@ -37,9 +46,11 @@ export function digestOf(build: Build): string {
 export function archiveOf(build: Build): NodeJS.ReadableStream {
   const tar = pack();
   async function fill(): Promise<void> {
-    for (const entry of entriesOf(build)) {
-      if (entry.type === 'file') await pipeline(createReadStream(join(build.directory, entry.name)), tar.entry(entry));
-      else tar.entry(entry);
+    for (const { content, ...entry } of entriesOf(build)) {
+      // A file may grow meanwhile.
+      if (entry.size)
+        await pipeline(createReadStream(join(build.directory, entry.name), { end: entry.size - 1 }), tar.entry(entry));
+      else tar.entry(entry, content ?? '');
     }
     tar.finalize();
   }
@@ -50,19 +61,20 @@ export function archiveOf(build: Build): NodeJS.ReadableStream {
 /** Earlier runs keep their files here. With them in the image, each run would have to build it again. */
 const recordings = '.ordeal';
 
-function entriesOf({ directory, dockerfile = 'Dockerfile' }: Build): Iterable<Headers> {
+function* entriesOf(build: Build): Iterable<Entry> {
+  const { directory } = build;
   const file = join(directory, '.dockerignore');
-  // The engine needs these two, and removes them itself if they are ignored.
-  const rules = `${existsSync(file) ? readFileSync(file, 'utf8') : ''}\n!.dockerignore\n!${posix.normalize(dockerfile)}`;
-  // The library would take these signs for those of a regular expression.
-  const ignored = dockerignore.default({ ignorecase: false }).add(rules.replaceAll(/(?<!\\)[+()|{}]/g, '\\$&'));
+  const rules = existsSync(file) ? readFileSync(file, 'utf8') : '.dockerignore';
+  // The library would take these signs for those of a regular expression, and `**.key` for `**/.key`.
+  const patterns = rules.replaceAll(/(?<!\\)[+()|{}]/g, '\\$&').replaceAll(/^(\s*!?)\*\*(?=[^/*\s])/gm, '$1**/*');
+  const ignored = dockerignore.default({ ignorecase: false }).add(patterns);
   // An ignored folder may be huge or unreadable, so it is entered only if an exception can lie inside of a folder.
   const hasInnerException = /^\s*!.*(\/|\*\*)/m.test(rules);
-  function* inside(folder: string): Iterable<Headers> {
+  function* inside(folder: string): Iterable<Entry> {
     for (const child of readdirSync(join(directory, folder)).toSorted()) {
       const name = posix.join(folder, child);
       const isSent = !ignored.ignores(name);
-      if (child === recordings || !(isSent || hasInnerException)) continue;
+      if (child === recordings || name === '.dockerignore' || !(isSent || hasInnerException)) continue;
       const path = join(directory, name);
       const stats = lstatSync(path);
       const entry = { name, mode: stats.mode & 0o7777, mtime: stats.mtime };
@@ -72,5 +84,8 @@ function entriesOf({ directory, dockerfile = 'Dockerfile' }: Build): Iterable<He
       if (stats.isDirectory()) yield* inside(name);
     }
   }
-  return inside('');
+  // The engine removes these two itself if they are ignored.
+  yield { name: sentDockerfile, content: readFileSync(dockerfileOf(build), 'utf8') };
+  yield { name: '.dockerignore', content: `${rules}\n${sentDockerfile}\n` };
+  yield* inside('');
 }

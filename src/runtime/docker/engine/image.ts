@@ -12,7 +12,7 @@ import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import { label } from '../labels.ts';
 import type { GoProgram, ImageSpec } from '../spec.ts';
-import { archiveOf, type Build, digestOf } from './build-context.ts';
+import { archiveOf, type Build, digestOf, dockerfileOf, sentDockerfile } from './build-context.ts';
 import { messageOfEngine, statusOf } from './engine.ts';
 import { compileGo } from './go-program.ts';
 
@@ -67,25 +67,25 @@ async function exists(docker: Docker, name: string): Promise<boolean> {
 
 const noReason = 'the engine gives no reason';
 
-async function build(name: string, { directory, ...rest }: Build, options: ImageOptions): Promise<void> {
+async function build(name: string, spec: Build, options: ImageOptions): Promise<void> {
   const { docker, onProgress, signal } = options;
   const title = `building the image ${name}`;
   onProgress(`${title}, once`);
   const lines: string[] = [];
   const failure = await follow(options, {
     begin: () =>
-      docker.buildImage(archiveOf({ directory, ...rest }), {
+      docker.buildImage(archiveOf(spec), {
         t: name,
         // With it, the user finds the images of earlier versions and removes them.
         labels: { [label.image]: name.replace(/:.*/, '') },
-        dockerfile: rest.dockerfile ?? 'Dockerfile',
+        dockerfile: sentDockerfile,
         // The build reaches package mirrors as the host does.
         networkmode: 'host',
         // Removes the container of a failed step as well.
         forcerm: true,
         abortSignal: signal,
-        ...(rest.target === undefined ? {} : { target: rest.target }),
-        ...(rest.arguments === undefined ? {} : { buildargs: rest.arguments }),
+        ...(spec.target === undefined ? {} : { target: spec.target }),
+        ...(spec.arguments === undefined ? {} : { buildargs: spec.arguments }),
       }),
     onEvent: ({ stream: text }) => {
       if (!text?.trim()) return;
@@ -97,7 +97,7 @@ async function build(name: string, { directory, ...rest }: Build, options: Image
   if (failure === null && (await exists(docker, name))) return;
   throw new OrdealError(`the image ${name} could not be built: ${failure ?? noReason}`, {
     code: 'IMAGE_BUILD_FAILED',
-    place: { file: join(directory, rest.dockerfile ?? 'Dockerfile') },
+    place: { file: dockerfileOf(spec) },
     hint: lines.length === 0 ? null : `its last lines: ${lines.slice(-3).join(' / ')}`,
     exit: exitCode.unavailable,
   });
