@@ -114,7 +114,7 @@ export async function getOnce(options: HttpOptions, path: string): Promise<HttpA
   return await connection.get(path, options.signal);
 }
 
-/** Rejects when the connection ends before the body does, and when the body is not in UTF-8. */
+/** Rejects when the connection ends before the body does, and when the body of a success is not in UTF-8. */
 async function readBody(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
@@ -123,5 +123,6 @@ async function readBody(response: IncomingMessage): Promise<string> {
     if (bytes > mostBodyBytes) throw new Error(`the answer is longer than ${mostBodyBytes} bytes`);
     chunks.push(chunk as Buffer);
   }
-  return decodeUtf8(Buffer.concat(chunks));
+  const body = Buffer.concat(chunks);
+  return Number(response.statusCode) < 300 ? decodeUtf8(body) : body.toString();
 }

@@ -170,6 +170,13 @@ describe('a declared client', () => {
     const error = 'what it answered is not text in UTF-8';
     expect(await outcome(client, write)).toEqual({ type: 'info', error });
     expect(await outcome(client, read)).toEqual({ type: 'fail', error });
+    expect(whyUnjudged(error)).toBe(error);
+  });
+
+  test('reads the page of an error in any encoding', async () => {
+    const server = httpServer((_, __, response) => response.writeHead(502).end(Buffer.from('gestört', 'latin1')));
+    await using client = await clientOf(await listening(server));
+    expect((await outcome(client, write)).error).toContain('status 502');
   });
 
   test('does not follow redirects within a node', async () => {
