@@ -44,15 +44,16 @@ const width = 100;
 type Recorded = History | Iterable<SimpleEvent>;
 
 expect.extend({
-  toBeLinearizable(recorded: Recorded, model: string | Model) {
+  toBeLinearizable(recorded: Recorded, model: string | Model, more?: unknown) {
+    if (more !== undefined) throw new TypeError('toBeLinearizable takes only a model');
     return result(judgementOfRecorded(recorded, ['linearizable'], model), this.isNot);
   },
   toPassCheckers(recorded: Recorded, ...asked: readonly (string | WithModel)[]) {
     const checkers = asked.filter(each => typeof each === 'string');
-    const model = asked.find(each => typeof each !== 'string')?.model;
-    if (checkers.length === 0 || checkers.length + (model ? 1 : 0) < asked.length)
+    const others = asked.filter(each => typeof each !== 'string');
+    if (checkers.length === 0 || !['', 'model'].includes(others.flatMap(Object.keys).join()))
       throw new TypeError('name a checker (npx ordeal list checkers), or several, and perhaps a { model } after them');
-    return result(judgementOfRecorded(recorded, checkers, model), this.isNot);
+    return result(judgementOfRecorded(recorded, checkers, others[0]?.model), this.isNot);
   },
 });
 
