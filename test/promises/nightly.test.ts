@@ -1,7 +1,7 @@
 /**
  * A night from the command line: episodes find a bug, its plan is kept and made smaller, a node is replayed, and shards are merged.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -91,6 +91,14 @@ test.concurrent('a night that has no time for a regression plan, or for any epis
     3,
     expect.stringContaining('the time of --for was up before its turn'),
   ]);
+});
+
+test.concurrent('a call that has run all its episodes passes, though the time is up and a case had none', async () => {
+  using workplace = new Workplace();
+  writeFileSync(join(workplace.out, 'two.yaml'), 'nodes: 1\nnemesis: none\nmatrix: { rate: [50, 100] }\n');
+  const { exit, stdout } = await workplace.ordeal('run', 'two.yaml', '--episodes', '1', '--for', '3s');
+  // On a slow machine, the time may be up before the episode begins.
+  expect(exit, stdout).toBe(stdout.includes('1 passed') ? 0 : 3);
 });
 
 test.concurrent('a node that is replayed gives the answers that it gave in the run', async () => {
