@@ -101,6 +101,26 @@ test.concurrent('a call that has run all its episodes passes, though the time is
   expect(exit, stdout).toBe(stdout.includes('1 passed') ? 0 : 3);
 });
 
+test.concurrent('when a finding does not show again, minimise says how the runs ended', async () => {
+  using workplace = new Workplace();
+  const program = fileURLToPath(new URL('../../examples/node.py', import.meta.url));
+  const node = join(workplace.out, 'node.sh');
+  writeFileSync(node, `python3 ${program} | sed -u 's/"value": *[0-9]*/"value": 99/'`);
+  await workplace.ordeal('run', '--bin', `sh ${node}`, '--nodes', '1', '--nemesis', 'none', '--time-limit', '1s');
+  writeFileSync(node, `sed -u 3q | python3 ${program}; exit 3`);
+  const minimise = () => workplace.ordeal('minimise', 'latest', '--runs', '1', '--budget', '1ms');
+  expect((await minimise()).stdout).toContain(
+    'It did not fail in this way again in 1 run (1 failed in another way or came to no verdict)',
+  );
+
+  // What an earlier call has written may be better.
+  const files = ['minimal-plan.json', 'minimal-history.jsonl', 'minimal.html'].map(name => workplace.latest(name));
+  for (const file of files) writeFileSync(file, 'earlier');
+  const { exit, stdout } = await minimise();
+  expect(files.map(file => readFileSync(file, 'utf8').slice(0, 10))).toEqual(['earlier', 'earlier', 'earlier']);
+  expect([exit, stdout]).toEqual([0, expect.stringContaining('minimal-plan.json is from an earlier call')]);
+});
+
 test.concurrent('a node that is replayed gives the answers that it gave in the run', async () => {
   using workplace = new Workplace();
   const program = fileURLToPath(new URL('../../examples/node.py', import.meta.url));

@@ -105,6 +105,10 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const rate = example ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };
   const plan = { ...smallest, failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 10) } };
   const file = join(out, basename(directory.minimalPlan));
+  if (example === null && existsSync(file)) {
+    process.stdout.write(`${notAgain(after)}\n${shownPath(file)} is from an earlier call, and stays as it is.\n`);
+    return;
+  }
   writeJson(file, plan);
 
   const request = {
@@ -122,7 +126,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     ...(plan.schedule.length > 0 ? [scheduleTable(plan)] : []),
     example
       ? `It fails in ${inWords(after)}${before ? `; the plan of the run failed in ${inWords(before)}` : ''}. This took ${showHours(elapsedMs)}.`
-      : `It did not fail again in ${countOf(after.runs, 'run')}, and neither did a smaller plan. Try more: --runs ${5 * runs}`,
+      : notAgain(after),
     ...(minimal.isCutShort ? ['There was no time for more steps: give it a greater --budget.'] : []),
     `  run it again: ${reproduce}`,
     // What is there already may be better than a plan that did not fail again, or whose steps were interrupted.
@@ -160,6 +164,11 @@ async function shownSteps(
 
 function inWords({ failed, runs }: Counts): string {
   return `${failed} of ${countOf(runs, 'run')}`;
+}
+
+function notAgain({ runs, passed }: Counts): string {
+  const others = runs > passed ? ` (${runs - passed} failed in another way or came to no verdict)` : '';
+  return `It did not fail in this way again in ${countOf(runs, 'run')}${others}, and neither did a smaller plan. Try more: --runs ${5 * runs}`;
 }
 
 /** Finds out before the work that the results can be written. */
