@@ -55,11 +55,11 @@ function findingOf(
   const since = tested.filter(at => at > last);
   const status = statusOf(nights);
   const isFixedIn = (combination: number): boolean => {
-    const own = (which: readonly number[]) => sum(which.filter(at => combinationOf(at) === combination));
-    const [earlier, later] = [own(tested.filter(at => at <= last)), own(since)];
-    // A run that is shorter than the earlier ones counts only in part.
-    const clean = Math.min(later.runs, Math.round(((later.ms + 1) * earlier.runs) / (earlier.ms + 1)));
-    return isFixed({ failed: own(seen).runs, runs: earlier.runs, clean });
+    const own = (which: readonly number[]) => which.filter(at => combinationOf(at) === combination);
+    const shortestMs = own(seen).reduce((least, at) => Math.min(least, lengthMs(runs[at])), Infinity);
+    // Runs of the same plan differ a little in length.
+    const clean = own(since).filter(at => lengthMs(runs[at]) >= 0.9 * shortestMs).length;
+    return isFixed({ failed: own(seen).length, runs: own(tested).length - own(since).length, clean });
   };
   const plans = sightings.flatMap(({ found }) => found.plan ?? []);
   const latest = sightings.filter(({ at }) => nightOf(at) === nightOf(last)).map(({ found }) => found.quarantine);
@@ -80,6 +80,12 @@ function findingOf(
     since: sum(since),
     smallest: plans.toSorted((left, right) => left.timeLimitMs - right.timeLimitMs)[0] ?? null,
   };
+}
+
+/** A run may end before its time limit, and final reads may go on long after it. */
+function lengthMs(placed: PlacedRun | undefined): number {
+  const { durationMs, timeLimitMs = Infinity } = present(placed).run;
+  return Math.min(durationMs ?? 0, timeLimitMs);
 }
 
 function statusOf(nights: IndexFinding['nights']): FindingStatus {

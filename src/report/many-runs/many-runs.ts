@@ -70,7 +70,7 @@ export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers }: R
     nights,
     combinations: [...combinations.values()],
     runs: placed.map(({ run, ...place }, at): IndexRun => {
-      const { about: _, findings: __, decidedCheckers: ___, reach: ____, hasReport, ...rest } = run;
+      const { about: _, findings: __, decidedCheckers: ___, reach: ____, timeLimitMs: _____, hasReport, ...rest } = run;
       const report = hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
       const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
       return { ...rest, ...place, report, findings: found };

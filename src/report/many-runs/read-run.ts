@@ -23,6 +23,8 @@ export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findi
   readonly findings: readonly ReadFinding[];
   /** Names of the checkers that came to a result. None if the run tested nothing, or came to no result itself. */
   readonly decidedCheckers: readonly string[];
+  /** Missing if the run came to no result. */
+  readonly timeLimitMs?: number;
   /** Missing if the run did not get to its end. */
   readonly reach?: ReadReach;
 }
@@ -95,6 +97,7 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
     ...result,
     ...(stricter?.verdict && { verdict: stricter.verdict, reasons: [stricter.sentence], reasonsLeftOut: 0 }),
     findings,
+    timeLimitMs: own.timeLimitMs,
     ...(version && { version }),
     ...(reach && { reach: reachOf(own, reach) }),
   };

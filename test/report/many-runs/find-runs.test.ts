@@ -113,6 +113,7 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
   expect(readRunForIndex(runDirectory(path))).toEqual({
     path,
     hasReport: true,
+    timeLimitMs: 90_000,
     about: {
       system: 'etcd reads=serializable',
       workload: 'lin-kv, sequential',
@@ -280,11 +281,20 @@ test.each([
   expect(findings).toMatchObject([{ status, tested: { runs } }]);
 });
 
-test('runs that are much shorter than those that saw a finding do not make it fixed', () => {
-  const short = { ...withoutFinding('valid'), verdict: 'pass', history: { durationMs: 9_000 } };
-  const { findings } = indexOfNights('short', [...Array.from({ length: 8 }, () => ({})), short, short, short]);
-  expect(findings).toMatchObject([{ status: 'quiet' }]);
-});
+test.each([
+  [30_000, 30_000, 'quiet'],
+  [90_000, 30_000, 'quiet'],
+  [30_000, 200_000, 'quiet'],
+  [90_000, 89_000, 'fixed'],
+])(
+  'after runs with a limit of %d ms that took %d ms, a finding of runs of 90 s is %s',
+  (timeLimitMs, durationMs, status) => {
+    const failed = { history: { durationMs: 150_000 } };
+    const clean = { ...withoutFinding('valid'), verdict: 'pass', plan: { timeLimitMs }, history: { durationMs } };
+    const nights = Array.from({ length: 20 }, (_, at) => (at < 10 ? failed : clean));
+    expect(indexOfNights(`short-${timeLimitMs}-${durationMs}`, nights).findings).toMatchObject([{ status }]);
+  },
+);
 
 test('a finding is not fixed while a combination that showed it has not been run again', () => {
   const other = { plan: { nemesis: ['none'] } };
