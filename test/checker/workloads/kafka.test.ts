@@ -155,6 +155,14 @@ describe('messages that are missing', () => {
     expect(shortVerdict(kafka, cut().poll('n1', 5, []).history())).toBe('unseen-message');
   });
 
+  test('a limited answer casts no doubt on a message that a final poll has returned, but an empty one does', () => {
+    const read = () => threeSent().phase('final-reads').poll('n1', 0, three).poll('n1', 0, three.slice(0, 2));
+    expect(shortVerdict(kafka, read().poll('n1', 6, []).history())).toBe('valid');
+    expect(shortVerdict(kafka, read().poll('n1', 5, []).history())).toBe('unseen-message');
+    const missedSince = read().poll('n1', 5, []).poll('n1', 0, three.slice(0, 2));
+    expect(shortVerdict(kafka, missedSince.history())).toBe('unknown no-data');
+  });
+
   test('the limit may be for all logs together', () => {
     const logs = threeSent().run('n1', 'send', { key: 'b', input: 'w', output: 0 }).phase('final-reads');
     logs.run('n1', 'poll', { input: { a: 0, b: 0 }, output: { a: three, b: [] } });

@@ -28,9 +28,11 @@ export function judgeUnseen(history: History, seen: LogObservations, findings: F
   const mayBeCut = new Set(filled.map(({ operation }) => operation.id));
   let open = 0;
   for (const log of seen.logs.values()) {
+    const found = stillThere(finalPolls(log), mayBeCut);
     for (const { send, last } of notReached(log, finalPolls(log))) {
-      if (last.some(({ operation }) => mayBeCut.has(operation.id))) open++;
-      else findings.add('unseen-message', () => unseenMessage(log, send, last, seen));
+      const isCertain = !last.some(({ operation }) => mayBeCut.has(operation.id));
+      if (isCertain) findings.add('unseen-message', () => unseenMessage(log, send, last, seen));
+      else if (!found.has(send.message)) open++;
     }
   }
   const unread = [...seen.logs.values()].find(log => log.acknowledged.length > 0 && finalPolls(log).length === 0);
@@ -41,6 +43,17 @@ export function judgeUnseen(history: History, seen: LogObservations, findings: F
   }
   if (open === 0) return isForeign(history.header) ? neverPolled(history, seen) : null;
   return `the final polls end before ${countOf(open, 'acknowledged message')}, but were not continued until nothing came, so a loss is not certain`;
+}
+
+/** The messages that a poll has returned, and that no empty answer has missed since. */
+function stillThere(polls: readonly LogPoll[], mayBeCut: ReadonlySet<number>): ReadonlySet<number> {
+  const found = new Set<number>();
+  let end = Infinity;
+  for (const { operation, start, entries } of polls.toReversed()) {
+    if (!mayBeCut.has(operation.id)) end = Math.min(end, start);
+    for (const { message, offset } of entries) if (offset < end) found.add(message);
+  }
+  return found;
 }
 
 /** The final polls of another tool may begin behind a message that nobody has seen. */
