@@ -142,7 +142,7 @@ function chosenCheckers(
       code: 'NOTHING_TO_JUDGE',
       hint: isForeign(header)
         ? 'name a model (--model cas-register) or a checker (--checker set)'
-        : `name the model (--model) and the checkers (--checker) of ${header.workload}; ordeal report shows how its run was judged`,
+        : `name the model (--model) and the checkers (--checker) of ${header.workload}${header.model === null ? '' : `; the history calls its model ${header.model}`}`,
       place: { file },
     });
   }

@@ -114,10 +114,13 @@ describe('a judgement', () => {
       const file = recorded(new Story('mine', ['n1'], model).run('n1', 'read', { output: 0 }));
       expect(await errorOf(judge({ file }))).toMatchObject({
         code: 'NOTHING_TO_JUDGE',
-        hint: 'name the model (--model) and the checkers (--checker) of mine; ordeal report shows how its run was judged',
+        hint: `name the model (--model) and the checkers (--checker) of mine; the history calls its model ${model}`,
       });
       for (const request of [{ consistency: 'sequential' }, { checkers: ['linearizable'] }])
-        expect(await errorOf(judge({ file, ...request }))).toMatchObject({ code: 'NO_MODEL' });
+        expect(await errorOf(judge({ file, ...request }))).toMatchObject({
+          code: 'NO_MODEL',
+          message: `the workload mine is not one of ours, so its model ${model} may not be either`,
+        });
       const { results } = await judge({ file, model: 'register', initial: 0 });
       expect(results[2]).toMatchObject({ checker: 'linearizable', validity: 'valid' });
     },

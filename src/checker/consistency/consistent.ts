@@ -65,7 +65,11 @@ export function consistent(
 function modelOf({ header }: History): Model {
   if (header.model !== null && allWorkloads.some(({ name }) => name === header.workload))
     return modelByName(header.model);
-  throw new OrdealError('the history does not say which model it should be judged against', {
+  const message =
+    header.model === null
+      ? 'the history does not say which model it should be judged against'
+      : `the workload ${header.workload} is not one of ours, so its model ${header.model} may not be either`;
+  throw new OrdealError(message, {
     code: 'NO_MODEL',
     hint: 'name one with --model (ordeal list models)',
   });
