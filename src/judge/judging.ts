@@ -176,8 +176,9 @@ function factsOf(history: History, expectation: Expectation): Omit<HistoryFacts,
 
 function resultOf(checker: Checker, history: History, { file, budget }: JudgeTask): CheckResult {
   try {
-    // A checker of the user may leave its name out.
-    return Object.assign({ checker: checker.name }, wellFormed(checker.check(history, budget)));
+    const result = wellFormed(checker.check(history, budget));
+    // A checker of the user may leave these out.
+    return Object.assign({ checker: checker.name, summary: result.validity, stats: {} }, result);
   } catch (error) {
     if (error instanceof UnsupportedOperation) throw error.in(fileName(file), history);
     if (error instanceof OrdealError) throw error;
@@ -195,6 +196,7 @@ function wellFormed(result: CheckResult | undefined): CheckResult {
     throw new TypeError('check() must return a result whose validity is valid, invalid or unknown');
   if (result.validity === 'invalid' && !result.anomalies?.length)
     throw new TypeError('an invalid result must have anomalies');
+  if (result.validity === 'unknown' && !result.detail) throw new TypeError('an unknown result must have a detail');
   return result;
 }
 

@@ -203,6 +203,7 @@ describe('a checker that breaks', () => {
     [() => Promise.reject(new Error('later')), 'check() must not be async'],
     [() => undefined, 'check() must return a result whose validity is valid, invalid or unknown'],
     [() => ({ validity: 'fail' }), 'check() must return a result whose validity is valid, invalid or unknown'],
+    [() => ({ validity: 'unknown' }), 'an unknown result must have a detail'],
     [() => ({ validity: 'invalid' }), 'an invalid result must have anomalies'],
     [() => ({ validity: 'invalid', anomalies: [] }), 'an invalid result must have anomalies'],
   ])('by returning what is no result, has crashed (%#)', async (check, sentence) => {
@@ -213,6 +214,12 @@ describe('a checker that breaks', () => {
       reason: 'crash',
       detail: expect.stringContaining(sentence),
     });
+  });
+
+  test('by leaving out its summary and its stats, gets plain ones', async () => {
+    const checkers = [{ name: 'mine', summary: 'mine', check: () => ({ validity: 'valid' }) } as unknown as Checker];
+    const { results } = await judge({ file: recorded(lostSet()), checkers });
+    expect(results[2]).toEqual({ checker: 'mine', validity: 'valid', summary: 'valid', stats: {} });
   });
 
   test('by ending its thread, loses its own verdict only', async () => {
