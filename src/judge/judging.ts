@@ -142,7 +142,7 @@ function chosenCheckers(
       code: 'NOTHING_TO_JUDGE',
       hint: isForeign(header)
         ? 'name a model (--model cas-register) or a checker (--checker set)'
-        : `name the model (--model) and the checkers (--checker) of ${header.workload}${header.model === null ? '' : `; the history calls its model ${header.model}`}`,
+        : `name the model (--model) and the checkers (--checker) of ${header.workload}${header.model === null ? '' : `; the history calls its model ${header.model}`}. Those of your own are given to judge(), in code`,
       place: { file },
     });
   }
@@ -176,7 +176,7 @@ function factsOf(history: History, expectation: Expectation): Omit<HistoryFacts,
 
 function resultOf(checker: Checker, history: History, { file, budget }: JudgeTask): CheckResult {
   try {
-    const result = wellFormed(checker.check(history, budget));
+    const result = wellFormed(checker.check(history, budget), history);
     // A checker of the user may leave these out.
     return Object.assign({ checker: checker.name, summary: result.validity, stats: {} }, result);
   } catch (error) {
@@ -187,7 +187,7 @@ function resultOf(checker: Checker, history: History, { file, budget }: JudgeTas
 }
 
 /** A checker of the user may return anything, and what is no result would count as a pass. */
-function wellFormed(result: CheckResult | undefined): CheckResult {
+function wellFormed(result: CheckResult | undefined, history: History): CheckResult {
   if (result instanceof Promise) {
     result.catch(() => undefined);
     throw new TypeError('check() must not be async');
@@ -196,7 +196,13 @@ function wellFormed(result: CheckResult | undefined): CheckResult {
     throw new TypeError('check() must return a result whose validity is valid, invalid or unknown');
   if (result.validity === 'invalid' && !result.anomalies?.length)
     throw new TypeError('an invalid result must have anomalies');
-  if (result.validity === 'unknown' && !result.detail) throw new TypeError('an unknown result must have a detail');
+  const isId = (id: number): boolean => Number.isInteger(id) && id >= 0 && id < history.operations.length;
+  for (const { kind, signature, explanation, operations } of anomaliesIn(result)) {
+    if (![kind, signature, explanation].every(text => typeof text === 'string') || !operations?.every(isId))
+      throw new TypeError('an anomaly must have a kind, a signature, an explanation, and the ids of its operations');
+  }
+  if (result.validity === 'unknown' && typeof result.detail !== 'string')
+    throw new TypeError('an unknown result must have a detail');
   return result;
 }
 

@@ -1,6 +1,7 @@
 /**
  * Adds the user's own models and checkers to the catalogues. A name finds the user's object first.
  */
+import { conflict } from '../base/errors.ts';
 import type { Importable } from '../base/imports.ts';
 import { checkerByName, checkers } from '../checker/catalogue.ts';
 import type { Checker } from '../checker/checker.ts';
@@ -20,8 +21,16 @@ function isChecker(object: Importable): object is Checker {
   return 'check' in object;
 }
 
+/** Checkers are found by their names, so the second of a name would never judge. Throws `CONFLICTING_FLAGS`. */
+export function checkersAmong(own: readonly Importable[]): readonly Checker[] {
+  const all = [...new Set(own.filter(isChecker))];
+  const second = all.find(({ name }, at) => all.findIndex(other => other.name === name) < at);
+  if (second) throw conflict(`two checkers are called ${second.name}`, 'give each a name of its own');
+  return all;
+}
+
 export function catalogueWith(own: readonly Importable[]): CheckerByName {
-  const ownCheckers = own.filter(isChecker);
+  const ownCheckers = checkersAmong(own);
   const ownModels = own.filter(isModel);
   return (name, options) => {
     const model = ownModels.find(each => each.name === options.model) ?? options.model ?? null;

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
 import { type Clock, systemClock } from '../../src/base/time.ts';
 import type { Checker } from '../../src/checker/checker.ts';
+import { planRun } from '../../src/config/plan/plan-run.ts';
 import { encodeEvent, encodeHeader } from '../../src/history/record/codec.ts';
 import { judge } from '../../src/judge/judge.ts';
 import type { JudgeOptions } from '../../src/judge/workers.ts';
@@ -114,7 +115,7 @@ describe('a judgement', () => {
       const file = recorded(new Story('mine', ['n1'], model).run('n1', 'read', { output: 0 }));
       expect(await errorOf(judge({ file }))).toMatchObject({
         code: 'NOTHING_TO_JUDGE',
-        hint: `name the model (--model) and the checkers (--checker) of mine; the history calls its model ${model}`,
+        hint: `name the model (--model) and the checkers (--checker) of mine; the history calls its model ${model}. Those of your own are given to judge(), in code`,
       });
       for (const request of [{ consistency: 'sequential' }, { checkers: ['linearizable'] }])
         expect(await errorOf(judge({ file, ...request }))).toMatchObject({
@@ -206,6 +207,10 @@ describe('a checker that breaks', () => {
     [() => ({ validity: 'unknown' }), 'an unknown result must have a detail'],
     [() => ({ validity: 'invalid' }), 'an invalid result must have anomalies'],
     [() => ({ validity: 'invalid', anomalies: [] }), 'an invalid result must have anomalies'],
+    ...[undefined, [{ id: 0 }], [1e6]].map((operations): [() => unknown, string] => [
+      () => ({ validity: 'invalid', anomalies: [{ kind: 'k', signature: 's', explanation: 'e', operations }] }),
+      'the ids of its operations',
+    ]),
   ])('by returning what is no result, has crashed (%#)', async (check, sentence) => {
     const checkers = [{ name: 'mine', summary: 'mine', check } as unknown as Checker];
     const { results } = await judge({ file: recorded(lostSet()), checkers });
@@ -214,6 +219,12 @@ describe('a checker that breaks', () => {
       reason: 'crash',
       detail: expect.stringContaining(sentence),
     });
+  });
+
+  test('by having the name of another one, is refused', async () => {
+    const checkers = [1, 2].map(() => ({ name: 'mine', check: () => ({ validity: 'valid' }) }) as unknown as Checker);
+    await expect(judge({ file: recorded(lostSet()), checkers })).rejects.toThrow('two checkers are called mine');
+    await expect(planRun({ checkers })).rejects.toThrow('two checkers are called mine');
   });
 
   test('by leaving out its summary and its stats, gets plain ones', async () => {

@@ -8,6 +8,7 @@ import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { workloadByName } from '../../generator/workloads/catalogue.ts';
+import { checkersAmong } from '../../judge/own.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { systemFor } from '../../system/catalogue.ts';
 import type { System } from '../../system/system.ts';
@@ -38,6 +39,7 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
     request.plan === undefined ? given : await Promise.all((plan.imports ?? []).map(importObject));
   const find = <T extends Importable>(method: keyof T, name: string): T | undefined =>
     own.find((object): object is T => typeof object === 'object' && method in object && object.name === name);
+  const ownCheckers = checkersAmong(own.filter(object => typeof object === 'object'));
   const choice = toRun && 'secrets' in plan.system ? withValues(plan.system, process.env) : plan.system;
   const judged = judgedAs(plan, find<Workload>('main', plan.workload) ?? workloadByName(plan.workload));
   if (judged.checkers.length === 0 && !plan.checkers?.length) {
@@ -51,7 +53,7 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
     workload: judged,
     system: find<System>('open', plan.system.name) ?? atPlace(request, 'system', () => systemFor(choice)),
     faults: own.filter((object): object is FaultKind => typeof object === 'object' && 'prepare' in object),
-    checkers: (plan.checkers ?? []).map(name => find<Checker>('check', name) ?? name),
+    checkers: (plan.checkers ?? []).map(name => ownCheckers.find(checker => checker.name === name) ?? name),
     quarantine,
     notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan)],
   };
