@@ -10,7 +10,6 @@
  */
 import { Agent, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { decodeUtf8 } from '../base/text.ts';
 import { couldNotConnect } from './client.ts';
 import { type ConnectOptions, connectTo } from './socket.ts';
 import { encrypted, type TlsSpec } from './tls.ts';
@@ -114,7 +113,7 @@ export async function getOnce(options: HttpOptions, path: string): Promise<HttpA
   return await connection.get(path, options.signal);
 }
 
-/** Rejects when the connection ends before the body does, and when the body of a success is not in UTF-8. */
+/** Rejects when the connection ends before the body does. A byte that is not UTF-8 becomes U+FFFD, which no workload writes. */
 async function readBody(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
@@ -123,6 +122,5 @@ async function readBody(response: IncomingMessage): Promise<string> {
     if (bytes > mostBodyBytes) throw new Error(`the answer is longer than ${mostBodyBytes} bytes`);
     chunks.push(chunk as Buffer);
   }
-  const body = Buffer.concat(chunks);
-  return Number(response.statusCode) < 300 ? decodeUtf8(body) : body.toString();
+  return Buffer.concat(chunks).toString();
 }

@@ -164,19 +164,16 @@ describe('a declared client', () => {
     });
   });
 
-  test('does not take bytes that are not UTF-8 for text', async () => {
-    const server = httpServer((_, __, response) => response.end(Buffer.from([0x22, 0xff, 0x22])));
+  test('passes on a value that is not UTF-8 as one that nobody wrote, and ignores such bytes elsewhere', async () => {
+    const server = httpServer((_, __, response) => response.end(Buffer.from('{"value":"\xff"}', 'latin1')));
     await using client = await clientOf(await listening(server));
-    const error = 'what it answered is not text in UTF-8';
-    expect(await outcome(client, write)).toEqual({ type: 'info', error });
-    expect(await outcome(client, read)).toEqual({ type: 'fail', error });
-    expect(whyUnjudged(error)).toBe(error);
+    expect(await outcome(client, write)).toEqual({ type: 'ok' });
+    expect(await outcome(client, read)).toEqual({ type: 'ok', value: '\uFFFD' });
   });
 
-  test('reads the page of an error in any encoding', async () => {
-    const server = httpServer((_, __, response) => response.writeHead(502).end(Buffer.from('gestört', 'latin1')));
-    await using client = await clientOf(await listening(server));
-    expect((await outcome(client, write)).error).toContain('status 502');
+  test('does not take a quoted page for a client program that cannot be heard', () => {
+    expect(whyUnjudged('the client program cannot be heard: what it answered is not text in UTF-8')).not.toBeNull();
+    expect(whyUnjudged('no declared outcome matches: status 500, the key is not text in UTF-8')).toBeNull();
   });
 
   test('does not follow redirects within a node', async () => {
