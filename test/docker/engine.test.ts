@@ -238,7 +238,7 @@ describe('an image that is built', () => {
 
     test.each([
       ['Dockerfile\n.dockerignore\n**/*.env\n(c)', 'app app/empty app/link>main.py app/main.py:666'],
-      ['Dockerfile\n.dockerignore\n**.env\n(c)', 'app app/empty app/link>main.py app/main.py:666'],
+      ['Dockerfile\n.dockerignore\n./**.env\n(c)', 'app app/empty app/link>main.py app/main.py:666'],
       ['*\n!app/main.py', 'app app/main.py:666'],
       ['*\n!app\napp/*.env\napp/link', 'app app/empty app/main.py:666'],
     ])('with %j gets the files that docker build sends', async (rules, expected) => {

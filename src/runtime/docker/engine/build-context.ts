@@ -66,7 +66,9 @@ function* entriesOf(build: Build): Iterable<Entry> {
   const file = join(directory, '.dockerignore');
   const rules = existsSync(file) ? readFileSync(file, 'utf8') : '.dockerignore';
   // The library would take these signs for those of a regular expression, and `**.key` for `**/.key`.
-  const patterns = rules.replaceAll(/(?<!\\)[+()|{}]/g, '\\$&').replaceAll(/^(\s*!?)\*\*(?=[^/*\s])/gm, '$1**/*');
+  const patterns = rules
+    .replaceAll(/(?<!\\)[+()|{}]/g, '\\$&')
+    .replaceAll(/^(\s*!?)(?:\.?\/)*\*\*(?=[^/*\s])/gm, '$1**/*');
   const ignored = dockerignore.default({ ignorecase: false }).add(patterns);
   // An ignored folder may be huge or unreadable, so it is entered only if an exception can lie inside of a folder.
   const hasInnerException = /^\s*!.*(\/|\*\*)/m.test(rules);
