@@ -51,7 +51,7 @@ expect.extend({
   toPassCheckers(recorded: Recorded, ...asked: readonly (string | WithModel)[]) {
     const checkers = asked.filter(each => typeof each === 'string');
     const others = asked.filter(each => typeof each !== 'string');
-    if (checkers.length === 0 || !['', 'model'].includes(others.flatMap(Object.keys).join()))
+    if (checkers.length === 0 || others.some((other, at) => at > 0 || Object.keys({ ...other }).join() !== 'model'))
       throw new TypeError('name a checker (npx ordeal list checkers), or several, and perhaps a { model } after them');
     return result(judgementOfRecorded(recorded, checkers, others[0]?.model), this.isNot);
   },

@@ -39,7 +39,7 @@ export interface JudgeRequest {
   readonly initial?: unknown;
   /** Consistency models or isolation levels, of which the history must keep to one: `linearizable,sequential`. @default 'linearizable' */
   readonly consistency?: string | undefined;
-  /** Checkers, or their names. @default those of the workload that the history names */
+  /** Checkers, or their names. One of your own replaces the built-in one of its name. @default those of the workload that the history names */
   readonly checkers?: readonly (string | Checker)[];
   /** For each checker. @default defaultBudget */
   readonly budget?: Budget;

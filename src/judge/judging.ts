@@ -178,7 +178,8 @@ function resultOf(checker: Checker, history: History, { file, budget }: JudgeTas
   try {
     const result = wellFormed(checker.check(history, budget), history);
     // A checker of the user may leave these out.
-    return Object.assign({ checker: checker.name, summary: result.validity, stats: {} }, result);
+    const { checker: name = checker.name, summary = result.validity, stats = {} } = result as Partial<CheckResult>;
+    return { ...result, checker: name, summary, stats };
   } catch (error) {
     if (error instanceof UnsupportedOperation) throw error.in(fileName(file), history);
     if (error instanceof OrdealError) throw error;

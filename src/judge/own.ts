@@ -22,10 +22,12 @@ function isChecker(object: Importable): object is Checker {
 }
 
 /** Checkers are found by their names, so the second of a name would never judge. Throws `CONFLICTING_FLAGS`. */
-export function checkersAmong(own: readonly Importable[]): readonly Checker[] {
+export function checkersAmong(own: readonly Importable[], beside: readonly Checker[] = []): readonly Checker[] {
   const all = [...new Set(own.filter(isChecker))];
-  const second = all.find(({ name }, at) => all.findIndex(other => other.name === name) < at);
-  if (second) throw conflict(`two checkers are called ${second.name}`, 'give each a name of its own');
+  const known = [...beside, ...all];
+  const second = all.find(checker => known.find(({ name }) => name === checker.name) !== checker);
+  if (second)
+    throw conflict(`two checkers are called ${second.name}`, 'give yours a name of its own (ordeal list checkers)');
   return all;
 }
 

@@ -227,8 +227,15 @@ describe('a checker that breaks', () => {
     await expect(planRun({ checkers })).rejects.toThrow('two checkers are called mine');
   });
 
+  test('by having the name of a built-in one, is refused', async () => {
+    const checkers = [{ name: 'linearizable', check: () => ({ validity: 'valid' }) } as unknown as Checker];
+    await expect(planRun({ checkers })).rejects.toThrow('two checkers are called linearizable');
+  });
+
   test('by leaving out its summary and its stats, gets plain ones', async () => {
-    const checkers = [{ name: 'mine', summary: 'mine', check: () => ({ validity: 'valid' }) } as unknown as Checker];
+    const checkers = [
+      { name: 'mine', summary: 'mine', check: () => ({ validity: 'valid', stats: undefined }) } as unknown as Checker,
+    ];
     const { results } = await judge({ file: recorded(lostSet()), checkers });
     expect(results[2]).toEqual({ checker: 'mine', validity: 'valid', summary: 'valid', stats: {} });
   });

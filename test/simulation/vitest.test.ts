@@ -82,6 +82,7 @@ test('a checker that judges by a model is given one, and a mistake in the call i
   expect(() => expect(stale).toPassCheckers({ model: 'register' } as never)).toThrow('name a checker');
   expect(() => expect(stale).toPassCheckers('set', ['causal'] as never)).toThrow('name a checker');
   expect(() => expect(stale).toPassCheckers('convergence', { model: 'register' })).toThrow('Stale reads');
+  expect(() => expect(stale).toPassCheckers('causal', { model: 'register' }, 5 as never)).toThrow('name a checker');
   const initial = { model: 'register', initial: 5 };
   expect(() => expect(stale).toPassCheckers('sequential', initial)).toThrow('name a checker');
   // @ts-expect-error Vitest does not check types.

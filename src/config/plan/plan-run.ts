@@ -4,6 +4,7 @@
  */
 import { OrdealError } from '../../base/errors.ts';
 import { type Import, type Importable, importObject, importOnly } from '../../base/imports.ts';
+import { checkers as builtInCheckers } from '../../checker/catalogue.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
@@ -39,7 +40,10 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
     request.plan === undefined ? given : await Promise.all((plan.imports ?? []).map(importObject));
   const find = <T extends Importable>(method: keyof T, name: string): T | undefined =>
     own.find((object): object is T => typeof object === 'object' && method in object && object.name === name);
-  const ownCheckers = checkersAmong(own.filter(object => typeof object === 'object'));
+  const ownCheckers = checkersAmong(
+    own.filter(object => typeof object === 'object'),
+    builtInCheckers,
+  );
   const choice = toRun && 'secrets' in plan.system ? withValues(plan.system, process.env) : plan.system;
   const judged = judgedAs(plan, find<Workload>('main', plan.workload) ?? workloadByName(plan.workload));
   if (judged.checkers.length === 0 && !plan.checkers?.length) {
