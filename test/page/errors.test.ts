@@ -38,7 +38,7 @@ test('errors that differ only in numbers are one row, with the nodes and the tim
 });
 
 test('errors with different statuses lead to different operations', async () => {
-  const failed = (status: number) => `p${status} invoke write x 1\np${status} fail -- HTTP status ${status}`;
+  const failed = (status: number) => `p${status} invoke write x 1\np${status} fail -- HTTP status ${status} for #7`;
   await using opened = await openReport(reportOfStory(`${failed(500)}\n${failed(503)}`));
   await opened.page.getByTitle('search the operations for these words').first().click();
   await opened.page.getByText('1 of 2 operations', { exact: true }).waitFor();

@@ -105,8 +105,10 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const rate = example ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };
   const plan = { ...smallest, failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 10) } };
   const file = join(out, basename(directory.minimalPlan));
+  const cutShort = minimal.isCutShort ? ['There was no time for more steps: give it a greater --budget.'] : [];
   if (example === null && existsSync(file)) {
-    process.stdout.write(`${notAgain(after)}\n${shownPath(file)} is from an earlier call, and stays as it is.\n`);
+    const stays = `${shownPath(file)} is from an earlier call, and stays as it is.\n`;
+    process.stdout.write([notAgain(after), ...cutShort, stays].join('\n'));
     return;
   }
   writeJson(file, plan);
@@ -127,7 +129,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     example
       ? `It fails in ${inWords(after)}${before ? `; the plan of the run failed in ${inWords(before)}` : ''}. This took ${showHours(elapsedMs)}.`
       : notAgain(after),
-    ...(minimal.isCutShort ? ['There was no time for more steps: give it a greater --budget.'] : []),
+    ...cutShort,
     `  run it again: ${reproduce}`,
     // What is there already may be better than a plan that did not fail again, or whose steps were interrupted.
     ...(regressions === null || example === null || limits.signal.aborted
@@ -168,7 +170,7 @@ function inWords({ failed, runs }: Counts): string {
 
 function notAgain({ runs, passed }: Counts): string {
   const others = runs > passed ? ` (${runs - passed} failed in another way or came to no verdict)` : '';
-  return `It did not fail in this way again in ${countOf(runs, 'run')}${others}, and neither did a smaller plan. Try more: --runs ${5 * runs}`;
+  return `It did not fail in this way again in ${countOf(runs, 'run')}${others}, and no smaller plan was found that does. Try more: --runs ${5 * runs}`;
 }
 
 /** Finds out before the work that the results can be written. */

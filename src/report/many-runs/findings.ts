@@ -56,9 +56,10 @@ function findingOf(
   const status = statusOf(nights);
   const isFixedIn = (combination: number): boolean => {
     const own = (which: readonly number[]) => which.filter(at => combinationOf(at) === combination);
-    const shortestMs = own(seen).reduce((least, at) => Math.min(least, lengthMs(runs[at])), Infinity);
+    const lengths = Float64Array.from(own(seen), at => lengthMs(runs[at])).toSorted();
+    const medianMs = present(lengths[lengths.length >> 1]);
     // Runs of the same plan differ a little in length.
-    const clean = own(since).filter(at => lengthMs(runs[at]) >= 0.9 * shortestMs).length;
+    const clean = own(since).filter(at => lengthMs(runs[at]) >= 0.9 * medianMs).length;
     return isFixed({ failed: own(seen).length, runs: own(tested).length - own(since).length, clean });
   };
   const plans = sightings.flatMap(({ found }) => found.plan ?? []);

@@ -296,6 +296,13 @@ test.each([
   },
 );
 
+test('one short run that saw a finding does not let short runs clear it of what long ones saw', () => {
+  const short = { history: { durationMs: 4_000 } };
+  const clean = { ...withoutFinding('valid'), verdict: 'pass', ...short };
+  const nights = [...Array.from({ length: 9 }, () => ({})), short, clean, clean];
+  expect(indexOfNights('one short', nights).findings).toMatchObject([{ status: 'quiet' }]);
+});
+
 test('a finding is not fixed while a combination that showed it has not been run again', () => {
   const other = { plan: { nemesis: ['none'] } };
   const clean = { ...withoutFinding('valid'), verdict: 'pass', ...other };

@@ -50,11 +50,11 @@ function row({ report, state }: Context, group: ErrorGroup): HTMLElement {
   );
 }
 
-/** What all errors of a group have in common. The filter finds operations by them. */
+/** What all errors of a group have in common. The filter finds operations by them, but takes `#3` for an id. */
 function searchWords(text: string): readonly string[] {
   return text
     .split(/\s+/)
-    .filter(word => word !== '' && !word.includes('*'))
+    .filter(word => word !== '' && !/\*|^#\d+$/.test(word))
     .slice(0, 8);
 }
 
