@@ -84,8 +84,13 @@ export function completionOf(
   const matching = outcomes.filter(outcome => matches(outcome, answer, json));
   const matched = (answer.status < 300 ? matching.find(looksAtBody) : undefined) ?? matching[0];
   const said = inWords(answer);
-  if (!matched) return { type: 'info', error: `${unlisted}${said}` };
   const isTimeout = speaksOfTimeout(answer.body);
+  if (!matched) {
+    // A success that should be JSON with a value, and is no JSON, may be a damaged value.
+    const wanted = outcomes.find(outcome => outcome.json && outcome.value)?.value;
+    const isDamaged = wanted && answer.status < 300 && !isTimeout && json() === undefined;
+    return { type: 'info', error: isDamaged ? missing(wanted, answer) : `${unlisted}${said}` };
+  }
   if (matched.outcome !== 'ok' && isTimeout) {
     const error = `after a timeout nobody knows whether it took effect, whatever the configuration says: ${said}`;
     return { type: 'info', error };

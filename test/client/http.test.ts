@@ -171,6 +171,19 @@ describe('a declared client', () => {
     expect(await outcome(client, read)).toEqual({ type: 'ok', value: '\uFFFD' });
   });
 
+  test('sends headers in UTF-8, with a body and without, so that a secret that comes back is recognised', async () => {
+    const heard: string[] = [];
+    const server = httpServer(({ headers }, _, response) => {
+      heard.push(Buffer.from(String(headers['x-token']), 'latin1').toString());
+      response.end();
+    });
+    const endpoint = { host: '127.0.0.1', port: await listening(server), proxied: false };
+    const spec = { port: endpoint.port, headers: { 'x-token': 'päss' }, functions };
+    await using client = await httpClient(spec, { endpoint, clock: systemClock() });
+    for (const invocation of [read, write]) await outcome(client, invocation);
+    expect(heard).toEqual(['päss', 'päss']);
+  });
+
   test('does not take a quoted page for a client program that cannot be heard', () => {
     expect(whyUnjudged('the client program cannot be heard: what it answered is not text in UTF-8')).not.toBeNull();
     expect(whyUnjudged('no declared outcome matches: status 500, the key is not text in UTF-8')).toBeNull();
@@ -331,6 +344,14 @@ describe('outcomes', () => {
         `no value at $.v: status 200, ${body}. If the store may answer so, declare what that means, with not-found or fail`,
       );
     }
+  });
+
+  test('that need JSON to give a value keep the run from passing when a success is no JSON', () => {
+    const rules = declared({ outcome: 'ok', status: [], json: { '$.ok': true }, value: '$.v' });
+    const why = (status: number, body: string) =>
+      whyUnjudged(completionOf(rules, 'read', { status, headers: {}, body }).error ?? '');
+    expect(why(200, '{"ok":true,"v":1\uFFFD}')).toContain('no value at $.v');
+    expect([why(200, '{"ok":false}'), why(200, 'timeout'), why(502, '<html>')]).toEqual([null, null, null]);
   });
 
   test('are tried in order, and null also matches a missing value', () => {
