@@ -243,6 +243,7 @@ describe('an image that is built', () => {
       ['*\n!app\napp/*.env\napp/link', 'app app/empty app/main.py:666'],
     ])('with %j gets the files that docker build sends', async (rules, expected) => {
       given({ '.dockerignore': rules, 'app/main.py': '', 'app/prod.env': '', '(c)/a': '', 'app/.ordeal/run': '' });
+      if (rules.startsWith('*')) given({ constructor: '' });
       mkdirSync(join(folder, 'app/empty'));
       symlinkSync('main.py', join(folder, 'app/link'));
       const list = `find /x -mindepth 1 -type f -printf '%P:%m\\n' -o -type l -printf '%P>%l\\n' -o -printf '%P\\n'`;

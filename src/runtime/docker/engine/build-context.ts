@@ -70,6 +70,8 @@ function* entriesOf(build: Build): Iterable<Entry> {
     .replaceAll(/(?<!\\)[+()|{}]/g, '\\$&')
     .replaceAll(/^(\s*!?)(?:\.?\/)*\*\*(?=[^/*\s])/gm, '$1**/*');
   const ignored = dockerignore.default({ ignorecase: false }).add(patterns);
+  // Its own cache would find a file named `constructor` in the prototype.
+  Object.assign(ignored, { _cache: Object.create(null) });
   // An ignored folder may be huge or unreadable, so it is entered only if an exception can lie inside of a folder.
   const hasInnerException = /^\s*!.*(\/|\*\*)/m.test(rules);
   function* inside(folder: string): Iterable<Entry> {
