@@ -14,6 +14,7 @@ import { isConsistency } from '../checker/consistency/levels.ts';
 import { type Availability, availabilityOf } from '../checker/measure/availability.ts';
 import { type Coverage, coverageOf, type Expectation } from '../checker/measure/coverage.ts';
 import { UnsupportedOperation } from '../checker/unsupported.ts';
+import { violations } from '../checker/violations.ts';
 import { citedInDiagnosis, type Diagnosis, diagnose } from '../diagnosis/diagnosis.ts';
 import { allWorkloads } from '../generator/workloads/catalogue.ts';
 import { isForeign } from '../history/event.ts';
@@ -178,8 +179,8 @@ function resultOf(checker: Checker, history: History, { file, budget }: JudgeTas
   try {
     const result = wellFormed(checker.check(history, budget), history);
     // A checker of the user may leave these out.
-    const { checker: name = checker.name, summary = result.validity, stats = {} } = result as Partial<CheckResult>;
-    return { ...result, checker: name, summary, stats };
+    const { checker: name, summary, stats } = result as Partial<CheckResult>;
+    return { ...result, checker: name ?? checker.name, summary: summary ?? result.validity, stats: stats ?? {} };
   } catch (error) {
     if (error instanceof UnsupportedOperation) throw error.in(fileName(file), history);
     if (error instanceof OrdealError) throw error;
@@ -198,9 +199,14 @@ function wellFormed(result: CheckResult | undefined, history: History): CheckRes
   if (result.validity === 'invalid' && !result.anomalies?.length)
     throw new TypeError('an invalid result must have anomalies');
   const isId = (id: number): boolean => Number.isInteger(id) && id >= 0 && id < history.operations.length;
-  for (const { kind, signature, explanation, operations } of anomaliesIn(result)) {
-    if (![kind, signature, explanation].every(text => typeof text === 'string') || !operations?.every(isId))
-      throw new TypeError('an anomaly must have a kind, a signature, an explanation, and the ids of its operations');
+  for (const { kind, key, signature, explanation, operations, violation = 'wrong-answer' } of anomaliesIn(result)) {
+    const hasTexts = [kind, signature, explanation].every(text => typeof text === 'string');
+    if (!hasTexts || key === undefined || !operations?.every(isId))
+      throw new TypeError(
+        'an anomaly must have a kind, a key, a signature, an explanation, and the ids of its operations',
+      );
+    if (!violations.some(({ name }) => name === violation))
+      throw new TypeError(`an anomaly must have a violation that ordeal knows, or none, and not ${violation}`);
   }
   if (result.validity === 'unknown' && typeof result.detail !== 'string')
     throw new TypeError('an unknown result must have a detail');

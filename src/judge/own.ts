@@ -5,6 +5,7 @@ import { conflict } from '../base/errors.ts';
 import type { Importable } from '../base/imports.ts';
 import { checkerByName, checkers } from '../checker/catalogue.ts';
 import type { Checker } from '../checker/checker.ts';
+import { isConsistency } from '../checker/consistency/levels.ts';
 import { models } from '../model/catalogue.ts';
 import type { Model } from '../model/model.ts';
 import type { CheckerByName } from './judging.ts';
@@ -22,10 +23,13 @@ function isChecker(object: Importable): object is Checker {
 }
 
 /** Checkers are found by their names, so the second of a name would never judge. Throws `CONFLICTING_FLAGS`. */
-export function checkersAmong(own: readonly Importable[], beside: readonly Checker[] = []): readonly Checker[] {
+export function checkersAmong(own: readonly Importable[], { mayReplace = true } = {}): readonly Checker[] {
   const all = [...new Set(own.filter(isChecker))];
-  const known = [...beside, ...all];
-  const second = all.find(checker => known.find(({ name }) => name === checker.name) !== checker);
+  const isBuiltIn = (name: string): boolean => isConsistency(name) || checkers.some(other => other.name === name);
+  const second = all.find(
+    (one, at) =>
+      all.findIndex(({ name }) => name === one.name) < at || (!mayReplace && isOwn(one) && isBuiltIn(one.name)),
+  );
   if (second)
     throw conflict(`two checkers are called ${second.name}`, 'give yours a name of its own (ordeal list checkers)');
   return all;

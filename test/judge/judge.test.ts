@@ -207,9 +207,18 @@ describe('a checker that breaks', () => {
     [() => ({ validity: 'unknown' }), 'an unknown result must have a detail'],
     [() => ({ validity: 'invalid' }), 'an invalid result must have anomalies'],
     [() => ({ validity: 'invalid', anomalies: [] }), 'an invalid result must have anomalies'],
-    ...[undefined, [{ id: 0 }], [1e6]].map((operations): [() => unknown, string] => [
-      () => ({ validity: 'invalid', anomalies: [{ kind: 'k', signature: 's', explanation: 'e', operations }] }),
-      'the ids of its operations',
+    ...[
+      { operations: undefined },
+      { operations: [{ id: 0 }] },
+      { operations: [1e6] },
+      { key: undefined },
+      { violation: 'too-big' },
+    ].map((wrong): [() => unknown, string] => [
+      () => ({
+        validity: 'invalid',
+        anomalies: [{ kind: 'k', key: null, signature: 's', explanation: 'e', operations: [], ...wrong }],
+      }),
+      'an anomaly must have',
     ]),
   ])('by returning what is no result, has crashed (%#)', async (check, sentence) => {
     const checkers = [{ name: 'mine', summary: 'mine', check } as unknown as Checker];
@@ -227,14 +236,14 @@ describe('a checker that breaks', () => {
     await expect(planRun({ checkers })).rejects.toThrow('two checkers are called mine');
   });
 
-  test('by having the name of a built-in one, is refused', async () => {
-    const checkers = [{ name: 'linearizable', check: () => ({ validity: 'valid' }) } as unknown as Checker];
-    await expect(planRun({ checkers })).rejects.toThrow('two checkers are called linearizable');
+  test.each(['linearizable', 'set', 'serializable'])('by having the name %s, is refused in a run', async name => {
+    const checkers = [{ name, check: () => ({ validity: 'valid' }) } as unknown as Checker];
+    await expect(planRun({ checkers })).rejects.toThrow(`two checkers are called ${name}`);
   });
 
   test('by leaving out its summary and its stats, gets plain ones', async () => {
     const checkers = [
-      { name: 'mine', summary: 'mine', check: () => ({ validity: 'valid', stats: undefined }) } as unknown as Checker,
+      { name: 'mine', summary: 'mine', check: () => ({ validity: 'valid', stats: null }) } as unknown as Checker,
     ];
     const { results } = await judge({ file: recorded(lostSet()), checkers });
     expect(results[2]).toEqual({ checker: 'mine', validity: 'valid', summary: 'valid', stats: {} });

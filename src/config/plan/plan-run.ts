@@ -4,7 +4,6 @@
  */
 import { OrdealError } from '../../base/errors.ts';
 import { type Import, type Importable, importObject, importOnly } from '../../base/imports.ts';
-import { checkers as builtInCheckers } from '../../checker/catalogue.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
@@ -42,7 +41,7 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
     own.find((object): object is T => typeof object === 'object' && method in object && object.name === name);
   const ownCheckers = checkersAmong(
     own.filter(object => typeof object === 'object'),
-    builtInCheckers,
+    { mayReplace: false },
   );
   const choice = toRun && 'secrets' in plan.system ? withValues(plan.system, process.env) : plan.system;
   const judged = judgedAs(plan, find<Workload>('main', plan.workload) ?? workloadByName(plan.workload));
