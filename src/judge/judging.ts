@@ -199,11 +199,13 @@ function wellFormed(result: CheckResult | undefined, history: History): CheckRes
   if (result.validity === 'invalid' && !result.anomalies?.length)
     throw new TypeError('an invalid result must have anomalies');
   const isId = (id: number): boolean => Number.isInteger(id) && id >= 0 && id < history.operations.length;
-  for (const { kind, key, signature, explanation, operations, violation = 'wrong-answer' } of anomaliesIn(result)) {
-    const hasTexts = [kind, signature, explanation].every(text => typeof text === 'string');
+  for (const { kind, key, signature, explanation, operations, title = '', violation = 'wrong-answer' } of anomaliesIn(
+    result,
+  )) {
+    const hasTexts = [kind, signature, explanation, title].every(text => typeof text === 'string');
     if (!hasTexts || key === undefined || !operations?.every(isId))
       throw new TypeError(
-        'an anomaly must have a kind, a key, a signature, an explanation, and the ids of its operations',
+        'an anomaly must have a key, ids of operations, and texts as kind, signature, explanation and any title',
       );
     if (!violations.some(({ name }) => name === violation))
       throw new TypeError(`an anomaly must have a violation that ordeal knows, or none, and not ${violation}`);

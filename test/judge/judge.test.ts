@@ -212,6 +212,7 @@ describe('a checker that breaks', () => {
       { operations: [{ id: 0 }] },
       { operations: [1e6] },
       { key: undefined },
+      { title: null },
       { violation: 'too-big' },
     ].map((wrong): [() => unknown, string] => [
       () => ({
