@@ -87,7 +87,9 @@ export function completionOf(
   const isTimeout = speaksOfTimeout(answer.body);
   if (!matched) {
     // A success that should be JSON with a value, and is no JSON, may be a damaged value.
-    const wanted = outcomes.find(outcome => outcome.json && outcome.value)?.value;
+    const wanted = outcomes.find(
+      ({ status, value }) => typeof value === 'string' && value !== 'body' && matches({ status }, answer, json),
+    )?.value;
     const isDamaged = wanted && answer.status < 300 && !isTimeout && json() === undefined;
     return { type: 'info', error: isDamaged ? missing(wanted, answer) : `${unlisted}${said}` };
   }
@@ -151,7 +153,11 @@ export function looksAtBody({ json, body }: HttpOutcome): boolean {
   return json !== undefined || body !== undefined;
 }
 
-function matches({ status, json, body }: HttpOutcome, answer: HttpAnswer, parsed: () => unknown): boolean {
+function matches(
+  { status, json, body }: Omit<HttpOutcome, 'outcome'>,
+  answer: HttpAnswer,
+  parsed: () => unknown,
+): boolean {
   if (status.length > 0 && !status.includes(answer.status)) return false;
   if (body !== undefined && !new RegExp(body).test(answer.body)) return false;
   return Object.entries(json ?? {}).every(([path, wanted]) => {

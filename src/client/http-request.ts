@@ -4,6 +4,7 @@
  *
  * Whatever looks like a placeholder and has no such name stays as it is, because JSON and query languages have braces, too.
  */
+import { mapValues } from '../base/json-object.ts';
 import type { Invocation } from '../history/event.ts';
 import { DefiniteError } from './client.ts';
 import type { HttpRequest } from './http-connection.ts';
@@ -45,7 +46,8 @@ export function requestFor(
     path: filledText(path, parts, encodeURIComponent),
     headers: {
       ...(body === undefined || isText || typed ? {} : { 'content-type': 'application/json' }),
-      ...Object.fromEntries(Object.entries(headers).map(([name, text]) => [name, filledText(text, parts)])),
+      // Each character of a header is one byte, as in those that were kept from an answer.
+      ...mapValues(headers, text => filledText(Buffer.from(text).toString('latin1'), parts)),
     },
     body: body === undefined ? null : isText ? filledText(body, parts) : JSON.stringify(filledJson(body, parts)),
   };

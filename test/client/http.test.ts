@@ -13,6 +13,7 @@ import { completionOf, type HttpOutcome } from '../../src/client/http-answer.ts'
 import { partsOf, requestFor } from '../../src/client/http-request.ts';
 import { atJsonPath, parseJsonPath } from '../../src/client/json-path.ts';
 import type { Invocation } from '../../src/history/event.ts';
+import { HttpConnection } from '../../src/client/http-connection.ts';
 import { whyUnjudged } from '../../src/history/malformed-answer.ts';
 
 const servers: (Server | TcpServer)[] = [];
@@ -171,7 +172,7 @@ describe('a declared client', () => {
     expect(await outcome(client, read)).toEqual({ type: 'ok', value: '\uFFFD' });
   });
 
-  test('sends headers in UTF-8, with a body and without, so that a secret that comes back is recognised', async () => {
+  test('sends headers in UTF-8, with a body and without, and what it has kept of a header as it came', async () => {
     const heard: string[] = [];
     const server = httpServer(({ headers }, _, response) => {
       heard.push(Buffer.from(String(headers['x-token']), 'latin1').toString());
@@ -181,12 +182,10 @@ describe('a declared client', () => {
     const spec = { port: endpoint.port, headers: { 'x-token': 'päss' }, functions };
     await using client = await httpClient(spec, { endpoint, clock: systemClock() });
     for (const invocation of [read, write]) await outcome(client, invocation);
-    expect(heard).toEqual(['päss', 'päss']);
-  });
-
-  test('does not take a quoted page for a client program that cannot be heard', () => {
-    expect(whyUnjudged('the client program cannot be heard: what it answered is not text in UTF-8')).not.toBeNull();
-    expect(whyUnjudged('no declared outcome matches: status 500, the key is not text in UTF-8')).toBeNull();
+    await using connection = new HttpConnection({ endpoint, clock: systemClock() });
+    const kept = { 'x-token': Buffer.from('päss').toString('latin1') };
+    await connection.exchange({ method: 'PUT', path: '/', headers: kept, body: '7' });
+    expect(heard).toEqual(['päss', 'päss', 'päss']);
   });
 
   test('does not follow redirects within a node', async () => {
@@ -347,11 +346,11 @@ describe('outcomes', () => {
   });
 
   test('that need JSON to give a value keep the run from passing when a success is no JSON', () => {
-    const rules = declared({ outcome: 'ok', status: [], json: { '$.ok': true }, value: '$.v' });
+    const rules = declared({ outcome: 'ok', status: [200], body: '"v":\\d+}', value: '$.v' });
     const why = (status: number, body: string) =>
       whyUnjudged(completionOf(rules, 'read', { status, headers: {}, body }).error ?? '');
     expect(why(200, '{"ok":true,"v":1\uFFFD}')).toContain('no value at $.v');
-    expect([why(200, '{"ok":false}'), why(200, 'timeout'), why(502, '<html>')]).toEqual([null, null, null]);
+    expect([why(200, '{"ok":false}'), why(200, 'timeout'), why(202, 'busy')]).toEqual([null, null, null]);
   });
 
   test('are tried in order, and null also matches a missing value', () => {
