@@ -87,9 +87,7 @@ export function completionOf(
   const isTimeout = speaksOfTimeout(answer.body);
   if (!matched) {
     // A success that should be JSON with a value, and is no JSON, may be a damaged value.
-    const wanted = outcomes.find(
-      ({ status, value }) => typeof value === 'string' && value !== 'body' && matches({ status }, answer, json),
-    )?.value;
+    const wanted = outcomes.find(({ status, value }) => isInJson(value) && matches({ status }, answer, json))?.value;
     const isDamaged = wanted && answer.status < 300 && !isTimeout && json() === undefined;
     return { type: 'info', error: isDamaged ? missing(wanted, answer) : `${unlisted}${said}` };
   }
@@ -169,10 +167,17 @@ function matches(
   });
 }
 
+function isInJson(source: HttpSource = 'body'): boolean {
+  return typeof source === 'string' ? source !== 'body' : 'base64' in source && isInJson(source.base64);
+}
+
 function valueIn(source: HttpSource, answer: HttpAnswer, parsed: () => unknown): unknown {
   if (source === 'body') return answer.body.trim();
   if (typeof source === 'string') return atJsonPath(parsed(), pathOf(source));
-  if ('header' in source) return answer.headers[source.header.toLowerCase()];
+  if ('header' in source) {
+    const bytes = answer.headers[source.header.toLowerCase()];
+    return mapElements(bytes, each => (typeof each === 'string' ? Buffer.from(each, 'latin1').toString() : each));
+  }
   if ('base64' in source) {
     const encoded = valueIn(source.base64, answer, parsed);
     return undecodable(encoded).length > 0 ? undefined : mapElements(encoded, fromBase64);

@@ -10,6 +10,7 @@
  */
 import { Agent, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import { mapValues } from '../base/json-object.ts';
 import { couldNotConnect } from './client.ts';
 import { type ConnectOptions, connectTo } from './socket.ts';
 import { encrypted, type TlsSpec } from './tls.ts';
@@ -79,8 +80,10 @@ export class HttpConnection implements AsyncDisposable {
   private send({ method, path, headers, body }: HttpRequest, signal?: AbortSignal): Promise<HttpAnswer> {
     const { host, port } = this.options.endpoint;
     const length = body === null ? {} : { 'content-length': String(Buffer.byteLength(body)) };
+    // Node sends each character of a header as one byte, unless the body is given as text.
+    const bytes = mapValues(headers, text => Buffer.from(text).toString('latin1'));
     return new Promise((resolve, reject) => {
-      const request = httpRequest({ agent: this.agent, host, port, method, path, headers: { ...headers, ...length } });
+      const request = httpRequest({ agent: this.agent, host, port, method, path, headers: { ...bytes, ...length } });
       // The option `signal` of the request would hide the reason.
       const abort = () => request.destroy(signal?.reason as Error);
       signal?.addEventListener('abort', abort, { once: true });
@@ -95,8 +98,7 @@ export class HttpConnection implements AsyncDisposable {
           .then(text => resolve({ status: response.statusCode ?? 0, headers: response.headers, body: text }), reject);
       });
       if (signal?.aborted) abort();
-      // Sent in one piece, so that a paused server has received all of the request or nothing. With a body as text, Node would
-      // encode the headers in another way than without.
+      // Sent in one piece, so that a paused server has received all of the request or nothing.
       else request.end(body === null ? undefined : Buffer.from(body));
     });
   }

@@ -4,7 +4,6 @@
  *
  * Whatever looks like a placeholder and has no such name stays as it is, because JSON and query languages have braces, too.
  */
-import { mapValues } from '../base/json-object.ts';
 import type { Invocation } from '../history/event.ts';
 import { DefiniteError } from './client.ts';
 import type { HttpRequest } from './http-connection.ts';
@@ -46,8 +45,7 @@ export function requestFor(
     path: filledText(path, parts, encodeURIComponent),
     headers: {
       ...(body === undefined || isText || typed ? {} : { 'content-type': 'application/json' }),
-      // Each character of a header is one byte, as in those that were kept from an answer.
-      ...mapValues(headers, text => filledText(Buffer.from(text).toString('latin1'), parts)),
+      ...Object.fromEntries(Object.entries(headers).map(([name, text]) => [name, filledText(text, parts)])),
     },
     body: body === undefined ? null : isText ? filledText(body, parts) : JSON.stringify(filledJson(body, parts)),
   };

@@ -9,11 +9,10 @@ import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { DefiniteError } from '../../src/client/client.ts';
 import { type HttpClientSpec, httpClient } from '../../src/client/http.ts';
-import { completionOf, type HttpOutcome } from '../../src/client/http-answer.ts';
+import { completionOf, type HttpOutcome, keptFrom } from '../../src/client/http-answer.ts';
 import { partsOf, requestFor } from '../../src/client/http-request.ts';
 import { atJsonPath, parseJsonPath } from '../../src/client/json-path.ts';
 import type { Invocation } from '../../src/history/event.ts';
-import { HttpConnection } from '../../src/client/http-connection.ts';
 import { whyUnjudged } from '../../src/history/malformed-answer.ts';
 
 const servers: (Server | TcpServer)[] = [];
@@ -172,7 +171,7 @@ describe('a declared client', () => {
     expect(await outcome(client, read)).toEqual({ type: 'ok', value: '\uFFFD' });
   });
 
-  test('sends headers in UTF-8, with a body and without, and what it has kept of a header as it came', async () => {
+  test('sends headers in UTF-8, with a body and without, so that a secret that comes back is recognised', async () => {
     const heard: string[] = [];
     const server = httpServer(({ headers }, _, response) => {
       heard.push(Buffer.from(String(headers['x-token']), 'latin1').toString());
@@ -182,10 +181,12 @@ describe('a declared client', () => {
     const spec = { port: endpoint.port, headers: { 'x-token': 'päss' }, functions };
     await using client = await httpClient(spec, { endpoint, clock: systemClock() });
     for (const invocation of [read, write]) await outcome(client, invocation);
-    await using connection = new HttpConnection({ endpoint, clock: systemClock() });
-    const kept = { 'x-token': Buffer.from('päss').toString('latin1') };
-    await connection.exchange({ method: 'PUT', path: '/', headers: kept, body: '7' });
-    expect(heard).toEqual(['päss', 'päss', 'päss']);
+    expect(heard).toEqual(['päss', 'päss']);
+  });
+
+  test('does not take a quoted page for a client program that cannot be heard', () => {
+    expect(whyUnjudged('the client program cannot be heard: what it answered is not text in UTF-8')).not.toBeNull();
+    expect(whyUnjudged('no declared outcome matches: status 500, the key is not text in UTF-8')).toBeNull();
   });
 
   test('does not follow redirects within a node', async () => {
@@ -345,12 +346,20 @@ describe('outcomes', () => {
     }
   });
 
-  test('that need JSON to give a value keep the run from passing when a success is no JSON', () => {
-    const rules = declared({ outcome: 'ok', status: [200], body: '"v":\\d+}', value: '$.v' });
-    const why = (status: number, body: string) =>
-      whyUnjudged(completionOf(rules, 'read', { status, headers: {}, body }).error ?? '');
-    expect(why(200, '{"ok":true,"v":1\uFFFD}')).toContain('no value at $.v');
-    expect([why(200, '{"ok":false}'), why(200, 'timeout'), why(202, 'busy')]).toEqual([null, null, null]);
+  test.each(['$.v', { base64: '$.v' }])(
+    'with the value %j keep the run from passing when a success is no JSON',
+    value => {
+      const rules = declared({ outcome: 'ok', status: [200], body: '"v":\\d+}', value });
+      const why = (status: number, body: string) =>
+        whyUnjudged(completionOf(rules, 'read', { status, headers: {}, body }).error ?? '');
+      expect(why(200, '{"ok":true,"v":1\uFFFD}')).toContain('no value at $.v');
+      expect([why(200, '{"ok":false}'), why(200, 'timeout'), why(202, 'busy')]).toEqual([null, null, null]);
+    },
+  );
+
+  test('read a header as UTF-8, in which it is sent again', () => {
+    const headers = { etag: Buffer.from('€1').toString('latin1') };
+    expect(keptFrom({ tag: { header: 'ETag' } }, { status: 200, headers, body: '' })).toEqual({ tag: '€1' });
   });
 
   test('are tried in order, and null also matches a missing value', () => {

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { decodeUtf8 } from '../../base/text.ts';
 import type { Clock } from '../../base/time.ts';
 import type { ClientProcesses, ProcessState } from '../cluster.ts';
 import { describeEnding, endChild, startChild } from './child.ts';
@@ -121,6 +122,6 @@ async function* linesOf(child: ReturnType<typeof startChild>, program: Program):
   // Lines are split as bytes: text would be split at some characters that JSON may contain.
   child.stdout.setEncoding('latin1');
   for await (const line of createInterface({ input: child.stdout, crlfDelay: Infinity })) {
-    yield Buffer.from(line, 'latin1').toString();
+    yield decodeUtf8(Buffer.from(line, 'latin1'));
   }
 }
