@@ -5,6 +5,7 @@
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { orElse } from '../../base/or-else.ts';
 import { countOf } from '../../base/text.ts';
 import { loadCompose } from '../../config/compose/compose.ts';
 import { composeFileIn } from '../../config/compose/compose-file.ts';
@@ -27,12 +28,8 @@ export function foundTests(folder: string): string | null {
 }
 
 function filesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).map(name => join(folder, name));
-  } catch {
-    // The run will say that it is missing.
-    return [];
-  }
+  // The run will say that it is missing.
+  return orElse(() => readdirSync(folder), []).map(name => join(folder, name));
 }
 
 const longestBytes = 1_000_000;

@@ -2,7 +2,7 @@
  * Reads the description of a user's own system: an image for all nodes, or a compose file, and a client.
  */
 
-import { withoutUndefined } from '../../base/json-object.ts';
+import { mapValues, withoutUndefined } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { HttpClientSpec } from '../../client/http.ts';
 import type { PodSpec } from '../../runtime/docker/spec.ts';
@@ -136,8 +136,5 @@ function withVariables(http: HttpClientSpec, field: Field, { lookup }: UserEnvir
 function withPorts(pods: DescribedSystem['pods'], ports: readonly number[]): DescribedSystem['pods'] {
   const more = (pod: PodSpec): PodSpec => ({ ...pod, ports: [...new Set([...pod.ports, ...ports])] });
   if (pods.form === 'alike') return { ...pods, pod: more(pods.pod) };
-  return {
-    form: 'each',
-    pods: Object.fromEntries(Object.entries(pods.pods).map(([name, pod]) => [name, more(pod)])),
-  };
+  return { form: 'each', pods: mapValues(pods.pods, more) };
 }

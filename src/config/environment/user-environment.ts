@@ -7,6 +7,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
+import { orElse } from '../../base/or-else.ts';
 import { shortestSecret } from '../../base/secrets/search.ts';
 import { hide, keepSecret } from '../../base/secrets/secrets.ts';
 import { showCount } from '../../base/text.ts';
@@ -47,12 +48,8 @@ export class UserEnvironment {
 
   /** Looks up a variable here, and then in this `.env` if there is one. Throws an `Error` when that is malformed. */
   withDefaults(file: string): Lookup {
-    let text: string;
-    try {
-      text = readFileSync(file, 'utf8');
-    } catch {
-      return this.lookup;
-    }
+    const text = orElse(() => readFileSync(file, 'utf8'), null);
+    if (text === null) return this.lookup;
     const parts = new Map<string, readonly Part[]>();
     const values = parseEnvironmentFile(text, name => this.variables[name], parts);
     const fromFile = (name: string): string | undefined => {

@@ -6,6 +6,7 @@
  * operations are not left out, but have unknown outcomes.
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { orElse } from '../../base/or-else.ts';
 import { yieldToEventLoop } from '../../base/time.ts';
 import type { Finding } from '../../diagnosis/finding.ts';
 import { answersOf } from '../../generator/workloads/catalogue.ts';
@@ -29,13 +30,8 @@ export async function minimiseHistory(history: History, options: HistoryOptions)
   const { findings, budget } = options;
   const [{ signature, title, cases }] = findings;
   const events = eventsByOperation(history);
-  const foundIn = (part: readonly HistoryEvent[]): readonly Finding[] => {
-    try {
-      return options.findingsIn(historyFromEvents(history.header, part));
-    } catch {
-      return [];
-    }
-  };
+  const foundIn = (part: readonly HistoryEvent[]): readonly Finding[] =>
+    orElse(() => options.findingsIn(historyFromEvents(history.header, part)), []);
   // The title counts too: it takes a later read to prove that a stale one lost nothing.
   const isSame = (found: readonly Finding[]): boolean =>
     found.some(each => each.signature === signature && each.title === title) &&
