@@ -29,9 +29,7 @@ export function conclude(judgement: Judgement, facts: RunFacts | null, threshold
   const isKnown = findings.length > 0 && unexplained === 0 && !findings.some(isNew);
   const reasons: Record<RunVerdict, readonly string[]> = {
     fail: [
-      ...judgement.results.flatMap(result =>
-        result.validity === 'invalid' && !isKnown ? [`${result.checker}: ${result.summary}`] : [],
-      ),
+      ...(isKnown ? [] : summaries(judgement, 'invalid')),
       ...quarantineInWords(findings.filter(isNew)),
       ...(facts?.crashed ? [facts.crashed] : []),
     ],
@@ -39,12 +37,7 @@ export function conclude(judgement: Judgement, facts: RunFacts | null, threshold
     unknown: [...(facts?.notReady ?? []), ...unknowns(judgement, reason => reason !== 'crash' && reason !== 'no-data')],
     vacuous: unknowns(judgement, reason => reason === 'no-data'),
     limit: crossedThresholds(judgement.results, thresholds),
-    pass: [
-      ...judgement.results.flatMap(result =>
-        result.validity === 'valid' ? [`${result.checker}: ${result.summary}`] : [],
-      ),
-      ...quarantineInWords(findings),
-    ],
+    pass: [...summaries(judgement, 'valid'), ...quarantineInWords(findings)],
   };
   const found = runVerdicts.find(candidate => reasons[candidate].length > 0) ?? 'pass';
   const isExcused = facts?.starved !== undefined && mayBeForLackOfTime(found, judgement, facts);
@@ -61,6 +54,10 @@ function mayBeForLackOfTime(verdict: RunVerdict, { diagnosis }: Judgement, { cra
   const news = diagnosis.findings.filter(isNew);
   const isExplained = crashed === null && diagnosis.unexplained === 0 && news.length > 0;
   return isExplained && news.every(({ violation }) => dependsOnTime(violation));
+}
+
+function summaries({ results }: Judgement, wanted: CheckResult['validity']): readonly string[] {
+  return results.filter(({ validity }) => validity === wanted).map(({ checker, summary }) => `${checker}: ${summary}`);
 }
 
 type Reason = Extract<CheckResult, { readonly validity: 'unknown' }>['reason'];

@@ -108,10 +108,8 @@ function standstills({ longestGap, recovery }: Availability): readonly string[] 
 const known = new WeakMap<History, Availability>();
 
 export function availabilityOf(history: History): Availability {
-  const before = known.get(history);
-  if (before !== undefined) return before;
-  const found = measure(history);
-  known.set(history, found);
+  let found = known.get(history);
+  if (!found) known.set(history, (found = measure(history)));
   return found;
 }
 

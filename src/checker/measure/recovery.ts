@@ -65,10 +65,7 @@ export function recoveries(history: History): readonly Recovery[] {
 
 /** The slowest; null when no fault ended. */
 export function slowestRecovery(history: History): Recovery | null {
-  return recoveries(history).reduce<Recovery | null>(
-    (slowest, each) => (slowest === null || each.time > slowest.time ? each : slowest),
-    null,
-  );
+  return recoveries(history).toSorted((left, right) => right.time - left.time)[0] ?? null;
 }
 
 /** `13.100 s from 20.900 s on, after fault #3 (partition n1 | n2 n3) was lifted at 20.500 s` */

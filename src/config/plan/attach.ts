@@ -78,11 +78,8 @@ function noClient(project: string): OrdealError {
 
 function chooseWorkload({ workload }: RunRequest, description: DockerDescription): string | Workload {
   const keyed = workloads.filter(({ isKeyed }) => isKeyed).map(({ name }) => name);
-  const refusal = (message: string): OrdealError =>
-    new OrdealError(message, {
-      code: 'NEEDS_EMPTY_STORE',
-      hint: `only ${keyed.join(' and ')} keep to keys of their own`,
-    });
+  const hint = `only ${keyed.join(' and ')} keep to keys of their own`;
+  const refusal = (message: string): OrdealError => new OrdealError(message, { code: 'NEEDS_EMPTY_STORE', hint });
   if (workload === undefined) {
     const possible = description.workloads(description.settings.parse({})).find(name => keyed.includes(name));
     if (possible !== undefined) return possible;

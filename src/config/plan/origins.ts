@@ -22,7 +22,7 @@ export function originsOf(request: RunRequest, { plan, system }: PlannedRun): re
   if (request.plan !== undefined) return [{ choice: 'plan', value: request.plan, from: placeIn(request, 'plan') }];
   const isOwn = plan.imports?.some(({ type }) => type === 'system') ?? false;
   const usual = defaultsOf(plan, chooseSystem(isOwn ? { ...request, system } : request).defaults);
-  const choices = Array.from(runKeys, ([choice, { sets }]): readonly Origin[] => {
+  return [...runKeys].flatMap(([choice, { sets }]): readonly Origin[] => {
     if (choice === 'settings') return settingsOf(request, plan);
     const given = sets.find(name => request[name] !== undefined);
     if (given) return [{ choice, value: inWords(request[given]), from: placeIn(request, given) }];
@@ -31,7 +31,6 @@ export function originsOf(request: RunRequest, { plan, system }: PlannedRun): re
       return value === undefined || from === undefined ? [] : [{ choice, value: String(value), from }];
     });
   });
-  return choices.flat();
 }
 
 type Defaults = Readonly<

@@ -35,14 +35,13 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
   // A mistake in it must show before the run, not after.
   if (quarantine !== undefined) atPlace(request, 'quarantine', () => loadQuarantine(quarantine));
   const given = [asked.system, asked.workload, ...(asked.checkers ?? []), ...(asked.faults ?? [])];
-  const own: readonly (string | Importable | undefined)[] =
-    request.plan === undefined ? given : await Promise.all((plan.imports ?? []).map(importObject));
+  const own: readonly Importable[] =
+    request.plan === undefined
+      ? given.filter(object => typeof object === 'object')
+      : await Promise.all((plan.imports ?? []).map(importObject));
   const find = <T extends Importable>(method: keyof T, name: string): T | undefined =>
-    own.find((object): object is T => typeof object === 'object' && method in object && object.name === name);
-  const ownCheckers = checkersAmong(
-    own.filter(object => typeof object === 'object'),
-    { mayReplace: false },
-  );
+    own.find((object): object is T => method in object && object.name === name);
+  const ownCheckers = checkersAmong(own, { mayReplace: false });
   const choice = toRun && 'secrets' in plan.system ? withValues(plan.system, process.env) : plan.system;
   const judged = judgedAs(plan, find<Workload>('main', plan.workload) ?? workloadByName(plan.workload));
   if (judged.checkers.length === 0 && !plan.checkers?.length) {
@@ -55,7 +54,7 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
     plan,
     workload: judged,
     system: find<System>('open', plan.system.name) ?? atPlace(request, 'system', () => systemFor(choice)),
-    faults: own.filter((object): object is FaultKind => typeof object === 'object' && 'prepare' in object),
+    faults: own.filter((object): object is FaultKind => 'prepare' in object),
     checkers: (plan.checkers ?? []).map(name => ownCheckers.find(checker => checker.name === name) ?? name),
     quarantine,
     notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan)],

@@ -222,13 +222,8 @@ const longestLatencyMs = 10_000;
 function latency(text: string): Latency {
   const [distribution, mean] = text.split(':');
   const meanMs = parseDurationMs(mean ?? '');
-  if (
-    (distribution === 'constant' || distribution === 'uniform' || distribution === 'exponential') &&
-    meanMs !== null &&
-    meanMs <= longestLatencyMs
-  ) {
-    return { distribution, meanMs };
-  }
+  const isKnown = distribution === 'constant' || distribution === 'uniform' || distribution === 'exponential';
+  if (isKnown && meanMs !== null && meanMs <= longestLatencyMs) return { distribution, meanMs };
   throw new OrdealError(`latency: "${text}" is not a latency`, {
     code: 'BAD_LATENCY',
     hint: 'write exponential:2ms, uniform:5ms or constant:0ms; at most 10s',

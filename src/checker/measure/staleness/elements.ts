@@ -30,11 +30,8 @@ export function elementAges(operations: Operations, looks = mostLooks): Ages | n
   let reads = 0;
   for (const ids of operations.byKey().values()) {
     const looked = ids.filter(id => deed[id] === read && reads++ % every === 0);
-    const ranks = ranksOf(
-      ids.filter(id => deed[id] === addition),
-      columns,
-    );
-    findAges({ looked, ranks, columns }, ages);
+    const additions = ids.filter(id => deed[id] === addition);
+    findAges(looked, ranksOf(additions, columns), columns, ages);
   }
   return ages;
 }
@@ -66,14 +63,8 @@ function readsOf({ f, functions, outcome, output, values }: OperationColumns): {
   return { deed, length };
 }
 
-/** The reads of one key. */
-interface SetReads {
-  readonly looked: Int32Array;
-  readonly ranks: Ranks;
-  readonly columns: OperationColumns;
-}
-
-function findAges({ looked, ranks, columns }: SetReads, ages: Ages): void {
+/** `looked`: reads of one key. */
+function findAges(looked: Int32Array, ranks: Ranks, columns: OperationColumns, ages: Ages): void {
   const { call, callTime, output, returnTime, values } = columns;
   /** For each answer, the first rank that it lacks. */
   const lacking = new Map<number, number>();

@@ -95,8 +95,7 @@ interface Listed {
 
 function judge(asked: Listed, findings: Findings<CommitKind>): void {
   const { list, listed, commits } = asked;
-  const before = commits === undefined ? 0 : countBelow(commits.calls, list.return);
-  const greatest = before === 0 ? -1 : (commits?.greatest[before - 1] ?? -1);
+  const greatest = commits?.greatest[countBelow(commits.calls, list.return) - 1] ?? -1;
   if (listed !== null && listed > greatest + 1) findings.add('phantom-commit', () => phantom(asked, greatest));
   const lost = commits === undefined ? null : lostCommit(commits, { list, listed: listed ?? Number.NEGATIVE_INFINITY });
   if (lost !== null) findings.add('lost-commit', () => lostFinding(asked, lost));
