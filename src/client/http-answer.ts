@@ -174,10 +174,7 @@ function isInJson(source: HttpSource = 'body'): boolean {
 function valueIn(source: HttpSource, answer: HttpAnswer, parsed: () => unknown): unknown {
   if (source === 'body') return answer.body.trim();
   if (typeof source === 'string') return atJsonPath(parsed(), pathOf(source));
-  if ('header' in source) {
-    const bytes = answer.headers[source.header.toLowerCase()];
-    return mapElements(bytes, each => (typeof each === 'string' ? Buffer.from(each, 'latin1').toString() : each));
-  }
+  if ('header' in source) return answer.headers[source.header.toLowerCase()];
   if ('base64' in source) {
     const encoded = valueIn(source.base64, answer, parsed);
     return undecodable(encoded).length > 0 ? undefined : mapElements(encoded, fromBase64);

@@ -93,9 +93,10 @@ export class HttpConnection implements AsyncDisposable {
         reject(error);
       });
       request.on('response', response => {
+        const read = mapValues(response.headers, each => (typeof each === 'string' ? inUtf8(each) : each?.map(inUtf8)));
         readBody(response)
           .finally(settle)
-          .then(text => resolve({ status: response.statusCode ?? 0, headers: response.headers, body: text }), reject);
+          .then(text => resolve({ status: response.statusCode ?? 0, headers: read, body: text }), reject);
       });
       if (signal?.aborted) abort();
       // Sent in one piece, so that a paused server has received all of the request or nothing.
@@ -115,6 +116,8 @@ export async function getOnce(options: HttpOptions, path: string): Promise<HttpA
   await using connection = new HttpConnection(options);
   return await connection.get(path, options.signal);
 }
+
+const inUtf8 = (bytes: string): string => Buffer.from(bytes, 'latin1').toString();
 
 /** Rejects when the connection ends before the body does. A byte that is not UTF-8 becomes U+FFFD, which no workload writes. */
 async function readBody(response: IncomingMessage): Promise<string> {

@@ -9,7 +9,7 @@ import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { DefiniteError } from '../../src/client/client.ts';
 import { type HttpClientSpec, httpClient } from '../../src/client/http.ts';
-import { completionOf, type HttpOutcome, keptFrom } from '../../src/client/http-answer.ts';
+import { completionOf, type HttpOutcome } from '../../src/client/http-answer.ts';
 import { partsOf, requestFor } from '../../src/client/http-request.ts';
 import { atJsonPath, parseJsonPath } from '../../src/client/json-path.ts';
 import type { Invocation } from '../../src/history/event.ts';
@@ -184,6 +184,13 @@ describe('a declared client', () => {
     expect(heard).toEqual(['päss', 'päss']);
   });
 
+  test('reads headers as UTF-8', async () => {
+    const location = Buffer.from('/päss').toString('latin1');
+    const server = httpServer((_, __, response) => response.writeHead(302, { location }).end());
+    await using client = await clientOf(await listening(server));
+    expect((await outcome(client, write)).error).toContain('302 to /päss');
+  });
+
   test('does not take a quoted page for a client program that cannot be heard', () => {
     expect(whyUnjudged('the client program cannot be heard: what it answered is not text in UTF-8')).not.toBeNull();
     expect(whyUnjudged('no declared outcome matches: status 500, the key is not text in UTF-8')).toBeNull();
@@ -356,11 +363,6 @@ describe('outcomes', () => {
       expect([why(200, '{"ok":false}'), why(200, 'timeout'), why(202, 'busy')]).toEqual([null, null, null]);
     },
   );
-
-  test('read a header as UTF-8, in which it is sent again', () => {
-    const headers = { etag: Buffer.from('€1').toString('latin1') };
-    expect(keptFrom({ tag: { header: 'ETag' } }, { status: 200, headers, body: '' })).toEqual({ tag: '€1' });
-  });
 
   test('are tried in order, and null also matches a missing value', () => {
     const rules = declared(
