@@ -288,6 +288,11 @@ describe('an image that is built', () => {
     });
   });
 
+  test('and needs BuildKit is refused with what to do instead', async () => {
+    const failed = build(['FROM scratch', 'COPY --chmod=755 Dockerfile /']);
+    await expect(failed).rejects.toMatchObject({ hint: expect.stringContaining('build the image yourself') });
+  });
+
   test('and fails in a step is reported with the output, and leaves no container', async () => {
     const text = token();
     const failed = build([`FROM ${await holder()}`, `RUN echo the disk is on fire ${text}; exit 7`]);

@@ -95,10 +95,11 @@ async function build(name: string, spec: Build, options: ImageOptions): Promise<
     },
   });
   if (failure === null && (await exists(docker, name))) return;
+  const last = lines.length === 0 ? '' : `its last lines: ${lines.slice(-3).join(' / ')}; `;
   throw new OrdealError(`the image ${name} could not be built: ${failure ?? noReason}`, {
     code: 'IMAGE_BUILD_FAILED',
     place: { file: dockerfileOf(spec) },
-    hint: lines.length === 0 ? null : `its last lines: ${lines.slice(-3).join(' / ')}`,
+    hint: `${last}if the Dockerfile needs BuildKit, build the image yourself, and write image: in place of build:`,
     exit: exitCode.unavailable,
   });
 }
