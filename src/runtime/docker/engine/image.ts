@@ -99,7 +99,7 @@ async function build(name: string, spec: Build, options: ImageOptions): Promise<
   throw new OrdealError(`the image ${name} could not be built: ${failure ?? noReason}`, {
     code: 'IMAGE_BUILD_FAILED',
     place: { file: dockerfileOf(spec) },
-    hint: `${last}if the Dockerfile needs BuildKit, build the image yourself, and write image: in place of build:`,
+    hint: `${last}if a Dockerfile of yours needs BuildKit, build the image yourself and name it in place of the build`,
     exit: exitCode.unavailable,
   });
 }
