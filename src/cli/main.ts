@@ -151,3 +151,5 @@ try {
   // The nodes may still be removed. But an engine that does not answer any more would keep this process alive for ever.
   ifStillRunning(removalMs, exitWhenWritten);
 }
+// Left to end by itself, Node removes the handlers of signals first, and a signal in that moment would replace the exit code.
+process.on('beforeExit', () => process.exit());

@@ -74,6 +74,22 @@ describe('a run that is ended early', () => {
     },
   );
 
+  test('a signal in the last moment does not replace the exit code', async () => {
+    using workplace = new Workplace();
+    const signalling = join(workplace.out, 'signalling.cjs');
+    // Signals keep coming from the last line of JavaScript until the process is gone.
+    writeFileSync(
+      signalling,
+      `if (require('node:worker_threads').isMainThread) process.on('exit', () => {
+        require('node:child_process').spawn('sh', ['-c', 'while kill $PPID; do :; done'], { stdio: 'ignore' });
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+      });`,
+    );
+    const run = ['run', '--time-limit', '3s', '--nemesis', 'none', '--out', workplace.out];
+    const { exitCode } = await execa(process.execPath, ['-r', signalling, entry, ...run], workplace.options);
+    expect(exitCode).toBe(0);
+  });
+
   test('Ctrl-C while a history is judged again is noticed, too', async () => {
     using workplace = new Workplace();
     const [signalling, configuration] = [join(workplace.out, 'signalling.cjs'), join(workplace.out, 'cases.yaml')];
