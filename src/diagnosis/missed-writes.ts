@@ -13,7 +13,7 @@ import type { Operation } from '../history/operation.ts';
 import { sameValue, valueKey } from '../model/value.ts';
 import { causesOf } from './causes.ts';
 import type { FoundCase, Refusal } from './finding.ts';
-import { adding, holder, isAnswer, isEmpty, isWrite, type Step, stepsOf, stepsOn, taking } from './steps.ts';
+import { adding, holder, isAnswer, isEmpty, isWrite, type KeyStep, stepsOf, stepsOn, taking } from './steps.ts';
 import { at, duringFault, faultAfter, node, notFoundLater, rivalLeaders } from './words.ts';
 
 /** Of the stale read that an anomaly cites: why something may be lost all the same. Nothing if it was only late. */
@@ -21,7 +21,7 @@ export function doubtsAbout(history: History, operations: readonly Operation[], 
   const cited = operations.flatMap(stepsOf);
   const completed = cited.filter(({ operation }) => operation.outcome === 'ok');
   // What was there at first counts as added before all else. An answer that is cited alone lacks some of it.
-  const first: readonly Step[] = completed.slice(0, 1).flatMap(({ operation, key }) => {
+  const first: readonly KeyStep[] = completed.slice(0, 1).flatMap(({ operation, key }) => {
     const added = { operation: { ...operation, id: -1, call: -1, return: -1 }, key, f: 'add' };
     return Array.isArray(initial) ? initial.map((value: unknown) => ({ ...added, value })) : [];
   });
@@ -34,7 +34,7 @@ export function doubtsAbout(history: History, operations: readonly Operation[], 
 }
 
 /** What the last read lacks although nothing removes it, in a sentence. `first`: what was there at first. */
-function missingInTheEnd(steps: readonly Step[], first: readonly Step[]): string | null {
+function missingInTheEnd(steps: readonly KeyStep[], first: readonly KeyStep[]): string | null {
   const reads = plainReads(steps);
   const last = reads.at(-1);
   if (!last) return null;
@@ -50,7 +50,7 @@ function missingInTheEnd(steps: readonly Step[], first: readonly Step[]): string
     steps.filter(({ f }) => f === 'remove'),
     ({ value }) => valueKey(value),
   );
-  const mayBeRemoved = ({ value, operation }: Step) =>
+  const mayBeRemoved = ({ value, operation }: KeyStep) =>
     removals.get(valueKey(value))?.some(removal => removal.operation.return > operation.call);
   // A read that overlaps the last one may be the later of the two.
   const latest = reads.filter(({ operation }) => operation.return > call).map(holder);
@@ -65,7 +65,7 @@ function missingInTheEnd(steps: readonly Step[], first: readonly Step[]): string
 }
 
 /** Whether a cited answer lacked this write or removal, a later one has it, and nothing had done the same again. */
-function isFoundLater(history: History, change: Step, cited: readonly Step[]): boolean {
+function isFoundLater(history: History, change: KeyStep, cited: readonly KeyStep[]): boolean {
   if (!isWrite(change) && change.f !== 'remove') return false;
   const { operation, key, f, value } = change;
   const lacking = cited.findLast(
@@ -88,7 +88,7 @@ function isFoundLater(history: History, change: Step, cited: readonly Step[]): b
 }
 
 /** Whether an answer shows the effect of a write or a removal; null if it says nothing about it. */
-function shows(step: Step, change: Step): boolean | null {
+function shows(step: KeyStep, change: KeyStep): boolean | null {
   const isAdded = change.f !== 'remove';
   if (isAnswer(step)) return holder(step)(change) === isAdded;
   const { f, outcome, input, output } = step.operation;
@@ -115,7 +115,7 @@ export function lostWrites(history: History, { checker, refuted }: Refusal): rea
 }
 
 interface Loss {
-  readonly write: Step;
+  readonly write: KeyStep;
   /** The reads that lack it, in order of their calls. */
   readonly reads: readonly Operation[];
   /** An earlier read that had it. */
@@ -124,7 +124,7 @@ interface Loss {
   readonly proof: string;
 }
 
-function goneInTheEnd(steps: readonly Step[], finals: readonly Step[]): Loss | null {
+function goneInTheEnd(steps: readonly KeyStep[], finals: readonly KeyStep[]): Loss | null {
   if (finals.length === 0) return null;
   if (steps.some(step => step.f === 'remove' || (isWrite(step) && isEmpty(step)))) return null;
   // What is missing of values that replace each other may have been replaced, unless nothing is left.
@@ -138,7 +138,7 @@ function goneInTheEnd(steps: readonly Step[], finals: readonly Step[]): Loss | n
 }
 
 /** An entry that the last read of each node lacks, and in whose place the very last one has another. No lag leads to that. */
-function displaced(steps: readonly Step[]): Loss | null {
+function displaced(steps: readonly KeyStep[]): Loss | null {
   const lasts = lastReads(steps);
   const last = lasts.at(-1);
   if (!last || !Array.isArray(last.value) || steps.some(step => isWrite(step) && step.f !== 'append')) return null;
@@ -146,7 +146,7 @@ function displaced(steps: readonly Step[]): Loss | null {
   const lacked = lackedBy([last], steps);
   const holders = lasts.map(holder);
   const gone = new Map(lacked.filter(one => !holders.some(holds => holds(one))).map(one => [valueKey(one.value), one]));
-  const loss = (write: Step, place: number, shownBy?: Operation): Loss => {
+  const loss = (write: KeyStep, place: number, shownBy?: Operation): Loss => {
     const had = shownBy ? `#${shownBy.id} read it as entry ${place}` : `It was told that it is entry ${place}`;
     const instead = `the last read (#${last.operation.id}) has ${showValue(entries[place])} in its place`;
     const proof = `${had}, but ${instead}: the list went on without ${showValue(write.value)}.`;
@@ -170,7 +170,7 @@ function displaced(steps: readonly Step[]): Loss | null {
  * An item that never came out although nothing was left in the end, and that removals of unknown outcome are too few to have taken.
  * Without final reads, a queue must also have given out an item that went in later: no lag leads to that.
  */
-function neverTaken(steps: readonly Step[], finals: readonly Step[] | null, initial: unknown): Loss | null {
+function neverTaken(steps: readonly KeyStep[], finals: readonly KeyStep[] | null, initial: unknown): Loss | null {
   const ends = finals ?? lastReads(steps);
   if (ends.length === 0 || ends.some(({ value }) => (value ?? null) !== null)) return null;
   const taken = new Set(steps.filter(isAnswer).map(({ value }) => valueKey(value)));
@@ -192,18 +192,18 @@ function neverTaken(steps: readonly Step[], finals: readonly Step[] | null, init
   return { write, reads, proof };
 }
 
-function onlyGrows(steps: readonly Step[]): boolean {
+function onlyGrows(steps: readonly KeyStep[]): boolean {
   return steps.every(step => (isWrite(step) ? adding.has(step.f) : step.f !== 'remove'));
 }
 
 /** Without those of transactions that write the key too, and so see what is not committed. */
-function plainReads(steps: readonly Step[]): readonly Step[] {
+function plainReads(steps: readonly KeyStep[]): readonly KeyStep[] {
   const writers = new Set(steps.filter(isWrite).map(({ operation }) => operation.id));
   return steps.filter(step => isAnswer(step) && !writers.has(step.operation.id));
 }
 
 /** The last one of each node, and all that had not returned when the very last one began; in order of their calls. */
-function lastReads(steps: readonly Step[]): readonly Step[] {
+function lastReads(steps: readonly KeyStep[]): readonly KeyStep[] {
   const reads = plainReads(steps);
   const byNode = new Map(reads.map(read => [read.operation.node, read]));
   const begin = reads.at(-1)?.operation.call ?? 0;
@@ -211,13 +211,13 @@ function lastReads(steps: readonly Step[]): readonly Step[] {
 }
 
 /** The writes that were acknowledged before all of these reads began, and that none of them has. */
-function lackedBy(reads: readonly Step[], steps: readonly Step[]): readonly Step[] {
+function lackedBy(reads: readonly KeyStep[], steps: readonly KeyStep[]): readonly KeyStep[] {
   const holders = reads.map(holder);
   const asking = Math.min(...reads.map(({ operation }) => operation.call));
   return steps.filter(step => isAcknowledged(step, asking) && !holders.some(holds => holds(step)));
 }
 
-function isAcknowledged(step: Step, before: number): boolean {
+function isAcknowledged(step: KeyStep, before: number): boolean {
   return isWrite(step) && step.operation.outcome === 'ok' && step.operation.return < before;
 }
 

@@ -11,7 +11,7 @@ import { leftBy } from '../model/register.ts';
 import { valueKey } from '../model/value.ts';
 
 /** What an operation, or a part of a transaction, wrote to a key or found there. */
-export interface Step {
+export interface KeyStep {
   readonly operation: Operation;
   readonly f: string;
   readonly key: Key | null;
@@ -23,7 +23,7 @@ const reading = new Set([...taking, 'r', 'read', 'get']);
 export const adding = new Set(['add', 'append']);
 const writing = new Set([...adding, 'w', 'write', 'cas', 'put', 'enqueue', 'push']);
 
-export function stepsOf(operation: Operation): readonly Step[] {
+export function stepsOf(operation: Operation): readonly KeyStep[] {
   const { f, key, input, output, outcome } = operation;
   if (outcome === 'fail') return [];
   if (f !== 'txn') {
@@ -34,26 +34,29 @@ export function stepsOf(operation: Operation): readonly Step[] {
   return steps.map(access => ({ operation, f: access[0], key: access[1], value: access[2] }));
 }
 
-export function stepsOn({ operations }: History, { operation, key }: Pick<Step, 'operation' | 'key'>): readonly Step[] {
+export function stepsOn(
+  { operations }: History,
+  { operation, key }: Pick<KeyStep, 'operation' | 'key'>,
+): readonly KeyStep[] {
   const ids = operation.f === 'txn' ? undefined : operations.byKey().get(key);
   const steps = ids ? Array.from(ids, id => stepsOf(operations.get(id))) : Array.from(operations, stepsOf);
   return steps.flat().filter(step => step.key === key);
 }
 
-export function isWrite({ f }: Step): boolean {
+export function isWrite({ f }: KeyStep): boolean {
   return writing.has(f);
 }
 
-export function isAnswer({ f, operation }: Step): boolean {
+export function isAnswer({ f, operation }: KeyStep): boolean {
   return reading.has(f) && operation.outcome === 'ok';
 }
 
-export function isEmpty({ value = null }: Step): boolean {
+export function isEmpty({ value = null }: KeyStep): boolean {
   return value === null || value === '' || (Array.isArray(value) && value.length === 0);
 }
 
 /** Tells whether an answer is what a write wrote, or has it among its elements or in its text. */
-export function holder({ value: answer = null }: Step): (write: Step) => boolean {
+export function holder({ value: answer = null }: KeyStep): (write: KeyStep) => boolean {
   const held = new Set([answer, ...(Array.isArray(answer) ? (answer as readonly unknown[]) : [])].map(valueKey));
   return ({ f, value }) =>
     held.has(valueKey(value)) || (f === 'append' && typeof answer === 'string' && answer.includes(String(value)));

@@ -58,7 +58,7 @@ export interface HistoryFacts
   readonly coverage: Coverage;
 }
 
-export type Step =
+export type JudgingStep =
   | { readonly kind: 'loaded'; readonly facts: HistoryFacts; readonly checkers: readonly string[] }
   /** `operations` are those that the anomalies cite. */
   | { readonly kind: 'result'; readonly result: CheckResult; readonly operations: readonly Operation[] }
@@ -76,12 +76,16 @@ export interface Judgement extends HistoryFacts {
 }
 
 /** Throws an `OrdealError` when the file cannot be read, a name is unknown, or a checker refuses the history. */
-export function* judging(task: JudgeTask, checkerByName: CheckerByName): Generator<Step> {
+export function* judging(task: JudgeTask, checkerByName: CheckerByName): Generator<JudgingStep> {
   yield* judgingHistory(readHistory(task.file, { ...task.reading, header: 'optional' }), task, checkerByName);
 }
 
 /** As `judging`, for a history that was read already. */
-export function* judgingHistory(history: History, task: JudgeTask, checkerByName: CheckerByName): Generator<Step> {
+export function* judgingHistory(
+  history: History,
+  task: JudgeTask,
+  checkerByName: CheckerByName,
+): Generator<JudgingStep> {
   const measures = measuresOf(history);
   const names = [...new Set([...measures, ...chosenCheckers(task, history)])];
   const checkers = names.map(name => checkerByName(name, task));
@@ -112,7 +116,7 @@ function measuresOf({ application, header }: History): readonly string[] {
 }
 
 /** All steps of a judgement put together. */
-export function judgementOf(steps: Iterable<Step>): Judgement {
+export function judgementOf(steps: Iterable<JudgingStep>): Judgement {
   let facts: HistoryFacts | null = null;
   const results: CheckResult[] = [];
   let diagnosis: Diagnosis = { findings: [], unexplained: 0, errors: [] };

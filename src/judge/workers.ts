@@ -13,7 +13,7 @@ import { exitCode, OrdealError, type OrdealErrorOptions } from '../base/errors.t
 import { compiledFile } from '../base/package-files.ts';
 import { type Clock, systemClock } from '../base/time.ts';
 import type { CheckResult } from '../checker/checker.ts';
-import { type Judgement, type JudgeTask, judgementOf, type Loss, type Step, withoutVerdict } from './judging.ts';
+import { type Judgement, type JudgeTask, judgementOf, type Loss, type JudgingStep, withoutVerdict } from './judging.ts';
 
 export interface JudgeOptions {
   /** Aborted: the judgement is given up at once, and the promise rejects with the signal's reason. */
@@ -26,12 +26,14 @@ export interface JudgeOptions {
 }
 
 /** Sent by a worker: each step when it is done, or the user's error that ended it, as the arguments of `OrdealError`. */
-export type WorkerMessage = Step | { readonly kind: 'refused'; readonly error: readonly [string, OrdealErrorOptions] };
+export type WorkerMessage =
+  | JudgingStep
+  | { readonly kind: 'refused'; readonly error: readonly [string, OrdealErrorOptions] };
 
 /** Errors: those of `judging`, and `HISTORY_TOO_LARGE`. */
 export async function judgeInWorkers(task: JudgeTask, options: JudgeOptions): Promise<Judgement> {
   const { memoryMb = 2_000 } = options;
-  const steps: Step[] = [];
+  const steps: JudgingStep[] = [];
   for (;;) {
     const stepsBefore = steps.length;
     const { refusal, loss } = await runWorker({ ...task, earlier: resultsIn(steps) }, steps, { ...options, memoryMb });
@@ -48,7 +50,7 @@ export async function judgeInWorkers(task: JudgeTask, options: JudgeOptions): Pr
   }
 }
 
-function resultsIn(steps: readonly Step[]): readonly CheckResult[] {
+function resultsIn(steps: readonly JudgingStep[]): readonly CheckResult[] {
   return steps.flatMap(step => (step.kind === 'result' ? [step.result] : []));
 }
 
@@ -61,7 +63,7 @@ interface WorkerEnd {
 /** Appends the steps of one worker, and resolves when it has exited. */
 function runWorker(
   task: JudgeTask,
-  steps: Step[],
+  steps: JudgingStep[],
   options: JudgeOptions & { readonly memoryMb: number },
 ): Promise<WorkerEnd> {
   const { signal, clock = systemClock(), graceMs = 10_000, memoryMb } = options;

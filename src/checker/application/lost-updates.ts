@@ -9,21 +9,21 @@
  * How it can mislead: whether the new value really depends on what was read, only the application knows.
  */
 import type { RowVersion } from '../../history/recorded-transaction.ts';
-import type { Step, Unit } from './units.ts';
+import type { UnitStep, Unit } from './units.ts';
 import { changedBy, type Version, type Versions } from './versions.ts';
 
 export interface LostUpdate {
   readonly row: string;
   readonly columns: readonly string[];
-  readonly read: Step;
-  readonly write: Step;
+  readonly read: UnitStep;
+  readonly write: UnitStep;
   /** What nobody will see any more. */
-  readonly lost: Step;
+  readonly lost: UnitStep;
 }
 
 export function* lostUpdates(units: readonly Unit[], versions: Versions): Generator<LostUpdate> {
   for (const unit of units) {
-    const reads = new Map<string, { readonly read: Step; readonly version: RowVersion }>();
+    const reads = new Map<string, { readonly read: UnitStep; readonly version: RowVersion }>();
     for (const step of unit.steps) {
       for (const [row] of step.statement.writes) {
         const before = reads.get(row);
@@ -38,10 +38,10 @@ export function* lostUpdates(units: readonly Unit[], versions: Versions): Genera
 
 interface ReadAndWrite {
   readonly unit: Unit;
-  readonly read: Step;
+  readonly read: UnitStep;
   /** What it read. */
   readonly version: RowVersion;
-  readonly write: Step;
+  readonly write: UnitStep;
 }
 
 function lostBetween({ unit, read, version, write }: ReadAndWrite, versions: Versions): LostUpdate | null {

@@ -8,7 +8,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { History } from '../../history/history.ts';
 import type { RecordedStatement, RecordedTransaction } from '../../history/recorded-transaction.ts';
 
-export interface Step {
+export interface UnitStep {
   /** The id of the operation. */
   readonly id: number;
   readonly transaction: RecordedTransaction;
@@ -16,7 +16,7 @@ export interface Step {
 }
 
 export interface Unit {
-  readonly steps: readonly Step[];
+  readonly steps: readonly UnitStep[];
   readonly from: number;
   readonly to: number;
 }

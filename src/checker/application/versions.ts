@@ -10,12 +10,12 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import type { RowVersion } from '../../history/recorded-transaction.ts';
-import type { Step, Unit } from './units.ts';
+import type { UnitStep, Unit } from './units.ts';
 
 export interface Version {
   readonly unit: Unit;
   /** The statements that wrote it. */
-  readonly steps: readonly [Step, ...Step[]];
+  readonly steps: readonly [UnitStep, ...UnitStep[]];
   /** What `xmin` said. A transaction with savepoints has several numbers. */
   readonly names: readonly string[];
 }
@@ -24,7 +24,7 @@ export interface Versions {
   /** The recorded versions of a row. */
   of(row: string): readonly Version[];
   /** The place of what a statement read there; -1 for what was there before all of them. */
-  placeOf(read: RowVersion, by: Step): number;
+  placeOf(read: RowVersion, by: UnitStep): number;
 }
 
 export function versionsOf(units: readonly Unit[]): Versions {
@@ -37,7 +37,7 @@ export function versionsOf(units: readonly Unit[]): Versions {
       ([row, ofRow]) => {
         const versions = Array.from(groupBy(ofRow, ({ step }) => step.id).values(), own => ({
           unit: own[0]!.unit,
-          steps: own.map(({ step }) => step) as [Step, ...Step[]],
+          steps: own.map(({ step }) => step) as [UnitStep, ...UnitStep[]],
           names: own.map(({ name }) => name!),
         }));
         return [row, versions.toSorted(inOrder)];

@@ -7,13 +7,13 @@
  */
 import type { RecordedCondition } from '../../history/recorded-transaction.ts';
 import { fitOf } from './fit.ts';
-import { concurrentWriters, type Step, type Unit } from './units.ts';
+import { concurrentWriters, type UnitStep, type Unit } from './units.ts';
 import { changedBy, type Versions } from './versions.ts';
 
 /** Somebody did not see what somebody else wrote. */
 export interface Missed {
-  readonly read: Step;
-  readonly write: Step;
+  readonly read: UnitStep;
+  readonly write: UnitStep;
   /** A row, or the table with the condition. */
   readonly what: string;
   readonly isCertain: boolean;
@@ -35,7 +35,7 @@ function missedBy(reader: Unit, writer: Unit, versions: Versions): Missed | null
 }
 
 /** What its changes can depend on: nothing that came after the last one. */
-function decisive({ steps }: Unit): readonly Step[] {
+function decisive({ steps }: Unit): readonly UnitStep[] {
   return steps.slice(0, steps.findLastIndex(({ statement }) => statement.change) + 1);
 }
 

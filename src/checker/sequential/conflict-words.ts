@@ -51,10 +51,10 @@ function isWriterOf(operation: Operation, value: unknown): boolean {
 }
 
 /** Operations of one process, in its own order. */
-type Step = readonly [Operation, Operation];
+type Succession = readonly [Operation, Operation];
 
 /** One process saw, or wrote, a version and then an earlier one. */
-function wentBack(model: Model, steps: readonly Step[]): Omit<Defect, 'operations'> {
+function wentBack(model: Model, steps: readonly Succession[]): Omit<Defect, 'operations'> {
   const { told, named } = phrases(model);
   const [first, second] = present(steps.toSorted(([, one], [, other]) => one.id - other.id).at(-1));
   const [newer, older] = [valueAt(first), valueAt(second)];
@@ -69,7 +69,7 @@ function wentBack(model: Model, steps: readonly Step[]): Omit<Defect, 'operation
 }
 
 /** Processes that do not agree on the order of the versions. */
-function disagreement(model: Model, steps: readonly Step[]): Omit<Defect, 'operations'> {
+function disagreement(model: Model, steps: readonly Succession[]): Omit<Defect, 'operations'> {
   const { named } = phrases(model);
   const orders = steps.map(([first, second]) => {
     const [earlier, later] = [showValue(valueAt(first)), showValue(valueAt(second))];

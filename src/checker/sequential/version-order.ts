@@ -42,14 +42,14 @@ function candidates({ versions }: VersionGraph, refused: Operation): readonly nu
     .toSorted((one, other) => distance(other) - distance(one) || 0);
 }
 
-interface Step {
+interface BlockEdge {
   readonly from: number;
   readonly operations: readonly [Operation, Operation];
 }
 
 function blocksInOrder(graph: VersionGraph, assigned: Assigned): readonly number[] | Conflict {
   const { blocks, versions, sequences } = graph;
-  const before: Step[][] = blocks.map(() => []);
+  const before: BlockEdge[][] = blocks.map(() => []);
   const after: number[][] = blocks.map(() => []);
   for (const sequence of sequences) {
     let first: Operation | null = null;
@@ -90,7 +90,7 @@ function isInOrder({ versions }: VersionGraph, first: [number, Operation], secon
 /** The initial version's block comes first; then, of the blocks that wait for no other, always the one with the earliest hint. */
 function topological(
   { blocks, versions }: VersionGraph,
-  before: readonly (readonly Step[])[],
+  before: readonly (readonly BlockEdge[])[],
   after: readonly (readonly number[])[],
 ): readonly number[] | Conflict {
   const waitsFor = before.map(steps => steps.length);
@@ -114,9 +114,9 @@ function topological(
 }
 
 /** Each remaining block waits for another one of them. So going back from block to block leads into a cycle. */
-function cycleAmong(before: readonly (readonly Step[])[], waitsFor: readonly number[]): Conflict {
+function cycleAmong(before: readonly (readonly BlockEdge[])[], waitsFor: readonly number[]): Conflict {
   const seen = new Map<number, number>();
-  const steps: Step['operations'][] = [];
+  const steps: BlockEdge['operations'][] = [];
   let block = waitsFor.findIndex(count => count > 0);
   while (!seen.has(block)) {
     seen.set(block, steps.length);

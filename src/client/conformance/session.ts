@@ -19,7 +19,7 @@ import { type Address, type AnswerFate, Relay } from './relay.ts';
 /** What is done to one operation: nothing; its answer is late or cut off; nobody listens; the store refuses, or says 500. */
 export type Trouble = 'none' | 'late' | 'cut' | 'nobody' | 'refuses' | 'unclear';
 
-export interface Attempt extends Step, Answer {
+export interface Attempt extends TrialStep, Answer {
   /** What the key held before; null when it did not exist. */
   readonly before: unknown;
   /** Whether the program had got anything from the store when it answered. */
@@ -45,7 +45,7 @@ export interface Session {
 }
 
 /** One operation, and what is done to it. */
-export interface Step {
+export interface TrialStep {
   readonly trouble: Trouble;
   readonly invocation: Invocation;
 }
@@ -89,7 +89,7 @@ export class Sessions {
   }
 
   /** Ends early when the program cannot go on. The first session must have no trouble, because it shows what is usual. */
-  async hold(steps: readonly Step[]): Promise<Session> {
+  async hold(steps: readonly TrialStep[]): Promise<Session> {
     const { clock, endpoints } = this.options;
     const lines: Line[] = [];
     const note = (text: string): void => void lines.push({ by: 'store', text });
@@ -104,7 +104,7 @@ export class Sessions {
     }
   }
 
-  private async converse(steps: readonly Step[], setting: Setting): Promise<Session> {
+  private async converse(steps: readonly TrialStep[], setting: Setting): Promise<Session> {
     const { lines, relays } = setting;
     const isAway = steps.some(({ trouble }) => trouble === 'nobody');
     const endpoints = Array.from(relays, ([port, { endpoint }]) => [port, isAway ? nowhere : endpoint]);
@@ -139,7 +139,10 @@ export class Sessions {
     return await startProgram({ pipe, hello: { process, node: 'n1', workload, endpoints }, clock, lines });
   }
 
-  private async attempt(step: Step, setting: Setting & { readonly program: ClientProgram; readonly before: unknown }) {
+  private async attempt(
+    step: TrialStep,
+    setting: Setting & { readonly program: ClientProgram; readonly before: unknown },
+  ) {
     const { trouble, invocation } = step;
     const { lines, store, program, before } = setting;
     const relays = [...setting.relays.values()];

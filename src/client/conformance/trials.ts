@@ -4,7 +4,7 @@
  */
 import { wallMs } from '../../base/time.ts';
 import type { Invocation } from '../../history/event.ts';
-import { fits, type Session, Sessions, type Step, type TrialOptions, type Trouble } from './session.ts';
+import { fits, type Session, Sessions, type TrialStep, type TrialOptions, type Trouble } from './session.ts';
 
 /** When the program does not work while nothing is wrong, that session is the only one. */
 export async function tryProgram(options: TrialOptions): Promise<readonly Session[]> {
@@ -28,7 +28,7 @@ function* unusedNumbers(): Generator<number, never> {
   for (let next = 1_000_000_000 + ((wallMs() + process.pid * 100_003) % 10_000_000) * 100; ; next++) yield next;
 }
 
-function calmSteps(numbers: Generator<number, never>, hasCas: boolean): readonly Step[] {
+function calmSteps(numbers: Generator<number, never>, hasCas: boolean): readonly TrialStep[] {
   const [key, first, second, other, never] = Array.from({ length: 5 }, () => numbers.next().value);
   const read = { f: 'read', key, value: null };
   const cas = [{ f: 'cas', key, value: [first, second] }, read, { f: 'cas', key, value: [other, never] }, read];
@@ -41,10 +41,10 @@ function troubledSteps(
   numbers: Generator<number, never>,
   trouble: Trouble,
   f: 'read' | 'write' | 'cas',
-): readonly Step[] {
+): readonly TrialStep[] {
   const [key, first, second] = Array.from({ length: 3 }, () => numbers.next().value) as [number, number, number];
   const value = { read: null, write: second, cas: [first, second] }[f];
-  const prepared: Step = { trouble: 'none', invocation: { f: 'write', key, value: first } };
+  const prepared: TrialStep = { trouble: 'none', invocation: { f: 'write', key, value: first } };
   return [...(trouble === 'nobody' ? [] : [prepared]), { trouble, invocation: { f, key, value } }];
 }
 

@@ -8,11 +8,11 @@
  * Nothing waits forever: the interpreter, not the client, owns the deadline of an operation, and ignores an answer that
  * comes later. So each invocation gets exactly one completion, unless the recorder or the generator fails.
  */
-import { Alarm } from '../../base/alarm.ts';
 import { assert } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
 import { DeadlineError, nanosPerMs, yieldToEventLoop } from '../../base/time.ts';
+import { WakeUp } from '../../base/wake-up.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { soonest } from '../../generator/step.ts';
 import type { Completion, CompletionEvent, Invocation, InvokeEvent } from '../../history/event.ts';
@@ -95,7 +95,7 @@ class Interpretation {
   private operations = 0;
   /** The earliest deadline of the operations in flight, or a time before it. */
   private nextDeadline: Nanos | null = null;
-  private readonly alarm: Alarm;
+  private readonly wakeUp: WakeUp;
   /** Ends the sleep of the loop. Has no effect while it is awake. */
   private resume: () => void = () => undefined;
   private failure: { readonly error: unknown } | null = null;
@@ -104,7 +104,7 @@ class Interpretation {
   constructor(options: InterpreterOptions) {
     const { threads, nodes, clock, firstProcess = 0 } = options;
     this.options = options;
-    this.alarm = new Alarm(clock, this.wake);
+    this.wakeUp = new WakeUp(clock, this.wake);
     this.generator = options.generator;
     this.threads = Array.from({ length: threads }, (_, index) => {
       const node = nodes[index % nodes.length] as NodeName;
@@ -128,7 +128,7 @@ class Interpretation {
       let wakeAt = soonest(askAgain, this.nextDeadline);
       for (const thread of this.resting) wakeAt = soonest(wakeAt, thread.restsUntil);
       assert(this.inFlight > 0 || wakeAt !== null, 'the generator waits for an event, but no operation is in flight');
-      if (wakeAt !== null) this.alarm.set(wakeAt);
+      if (wakeAt !== null) this.wakeUp.set(wakeAt);
       await new Promise<void>(resolve => (this.resume = resolve));
       // Answers that arrived meanwhile are handled in the same round, and other tasks get their turn.
       await yieldToEventLoop();
@@ -277,7 +277,7 @@ class Interpretation {
 
   async close(): Promise<void> {
     this.options.signal?.removeEventListener('abort', this.wake);
-    this.alarm.cancel();
+    this.wakeUp.cancel();
     for (const { operation } of this.threads) {
       if (operation === null) continue;
       // There are operations in flight only if the recorder or the generator failed.

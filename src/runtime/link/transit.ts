@@ -4,22 +4,22 @@
  * How it can mislead: timers know only whole milliseconds. A message is never early, but up to a millisecond late, and
  * later when the machine is busy.
  */
-import { Alarm } from '../../base/alarm.ts';
 import type { Nanos } from '../../base/names.ts';
 import type { Clock } from '../../base/time.ts';
 import { DeadlineQueue } from '../../base/deadline-queue.ts';
+import { WakeUp } from '../../base/wake-up.ts';
 
 export class Transit<T> {
   private readonly clock: Clock;
   private readonly deliver: (item: T, now: Nanos) => void;
   private readonly queue = new DeadlineQueue<T>();
-  private readonly alarm: Alarm;
+  private readonly wakeUp: WakeUp;
   private delivering = false;
 
   constructor(clock: Clock, deliver: (item: T, now: Nanos) => void) {
     this.clock = clock;
     this.deliver = deliver;
-    this.alarm = new Alarm(clock, () => this.deliverDue());
+    this.wakeUp = new WakeUp(clock, () => this.deliverDue());
   }
 
   get size(): number {
@@ -50,7 +50,7 @@ export class Transit<T> {
       this.delivering = false;
     }
     const next = this.queue.peek();
-    if (next) this.alarm.set(next.deadline);
+    if (next) this.wakeUp.set(next.deadline);
   }
 
   removeIf(test: (item: T) => boolean): void {
@@ -59,7 +59,7 @@ export class Transit<T> {
 
   /** Stops the timer. Returns what was still in transit. */
   close(): readonly T[] {
-    this.alarm.cancel();
+    this.wakeUp.cancel();
     const left: T[] = [];
     for (let next = this.queue.pop(); next; next = this.queue.pop()) left.push(next.item);
     return left;

@@ -11,7 +11,7 @@ import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome } from '../cases.ts';
 import type { Pool } from '../pool/pool.ts';
 import { type Counts, repeat, shows } from '../pool/repeat.ts';
-import { fewerFaults, largerAgain, reductions, type Step, surerPlans } from './smaller-plans.ts';
+import { fewerFaults, largerAgain, reductions, type PlanStep, surerPlans } from './smaller-plans.ts';
 
 export interface MinimiseOptions {
   readonly pool: Pool;
@@ -51,13 +51,13 @@ const boldSteps = 6;
 /** Rejects with the error of the plan if that cannot be run at all. */
 export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions): Promise<MinimalPlan> {
   const { runs, budget, signal, signature, onStep } = options;
-  const count = ({ plan, words }: Step, limits: Limits) =>
+  const count = ({ plan, words }: PlanStep, limits: Limits) =>
     countFailures({ ...planned, plan }, words, { ...options, ...limits });
   let best: Tried = { plan: planned.plan, counts: { failed: 0, passed: 0, runs: 0 }, example: null };
   /** By the text of a plan, the fewest failures that it did not reach. */
   const missed = new Map<string, number>();
   /** Whether one of the steps was taken. */
-  const takeOne = async (steps: readonly Step[], needed: number): Promise<boolean> => {
+  const takeOne = async (steps: readonly PlanStep[], needed: number): Promise<boolean> => {
     for (const step of steps) {
       const text = canonicalJson(step.plan);
       if (budget.aborted || needed > runs || needed >= (missed.get(text) ?? Infinity)) continue;

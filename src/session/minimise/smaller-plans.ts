@@ -10,14 +10,14 @@ import { type Margins, timetableOf } from '../../fault/part-of-schedule.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { describedNodes } from '../../system/described/described.ts';
 
-export interface Step {
+export interface PlanStep {
   /** For people: `3 nodes instead of 5`. */
   readonly words: string;
   readonly plan: Plan;
 }
 
 /** One way to make a plan smaller. `suspects` are the ids of the faults that the diagnosis of its last failure names. */
-export type Reduction = (planned: PlannedRun, suspects: readonly number[]) => readonly Step[];
+export type Reduction = (planned: PlannedRun, suspects: readonly number[]) => readonly PlanStep[];
 
 /** Faults, nodes and time come first, because every later step is tried faster then. */
 export const reductions: readonly Reduction[] = [
@@ -34,11 +34,11 @@ const shortestMs = 200;
 /** A plan with so many is still easy to understand. */
 const fewFaults = 3;
 
-export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): readonly Step[] {
+export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): readonly PlanStep[] {
   const { plan } = planned;
   const { schedule } = plan;
   if (schedule.length === 0) return [];
-  const stepsTo = (subsets: readonly (readonly ScheduledFault[])[]): readonly Step[] =>
+  const stepsTo = (subsets: readonly (readonly ScheduledFault[])[]): readonly PlanStep[] =>
     subsets
       .filter(({ length }) => length > 0 && length < schedule.length)
       .map(faults => ({
@@ -70,7 +70,7 @@ const manyKeys = 30;
  * waits for an answer sees nothing, so more clients see more. A loss shows only on a key that nobody writes again, which is likelier
  * among many keys, and when nothing follows the last fault.
  */
-function withMoreChances({ words, plan }: Step, { workload }: PlannedRun): readonly Step[] {
+function withMoreChances({ words, plan }: PlanStep, { workload }: PlannedRun): readonly PlanStep[] {
   const crowded = { ...plan, concurrency: Math.max(plan.concurrency, manyClientsPerNode * plan.nodes.length) };
   const timeLimitMs = Math.max(...plan.schedule.map(({ endMs }) => endMs));
   return [
@@ -91,7 +91,7 @@ function marginsOf({ schedule, timeLimitMs }: Plan, most: Margins): Margins {
   };
 }
 
-function shorter({ plan }: PlannedRun): readonly Step[] {
+function shorter({ plan }: PlannedRun): readonly PlanStep[] {
   const half = (timeMs: number): number => Math.min(timeMs, Math.max(shortestMs, Math.round(timeMs / 2)));
   const halved = plan.schedule.map(fault => scaled(fault, timeMs => Math.round(timeMs / 2)));
   const timetables = [
@@ -108,7 +108,7 @@ function shorter({ plan }: PlannedRun): readonly Step[] {
     }));
 }
 
-function fewerNodes({ plan, faults }: PlannedRun): readonly Step[] {
+function fewerNodes({ plan, faults }: PlannedRun): readonly PlanStep[] {
   const isFixed =
     plan.attach !== undefined || ('described' in plan.system && describedNodes(plan.system.described) !== null);
   const fits = (fault: ScheduledFault, count: number): boolean =>
@@ -126,7 +126,7 @@ function fewerNodes({ plan, faults }: PlannedRun): readonly Step[] {
 }
 
 /** Clients are dealt to the nodes, so with fewer clients than nodes, some are never asked. */
-function fewerClients({ plan }: PlannedRun): readonly Step[] {
+function fewerClients({ plan }: PlannedRun): readonly PlanStep[] {
   return [plan.nodes.length, Math.ceil(plan.concurrency / 2)]
     .filter(concurrency => concurrency < plan.concurrency)
     .map(concurrency => ({
@@ -135,7 +135,7 @@ function fewerClients({ plan }: PlannedRun): readonly Step[] {
     }));
 }
 
-function fewerKeys({ plan, workload }: PlannedRun): readonly Step[] {
+function fewerKeys({ plan, workload }: PlannedRun): readonly PlanStep[] {
   return workload.isKeyed && plan.activeKeys !== 1
     ? [{ words: 'one key at a time', plan: { ...plan, activeKeys: 1 } }]
     : [];
@@ -143,13 +143,13 @@ function fewerKeys({ plan, workload }: PlannedRun): readonly Step[] {
 
 const lowestRate = 10;
 
-function fewerOperations({ plan }: PlannedRun): readonly Step[] {
+function fewerOperations({ plan }: PlannedRun): readonly PlanStep[] {
   const rate = plan.rate === 0 ? 500 : Math.round(plan.rate / 2);
   return rate < lowestRate ? [] : [{ words: `${rate} operations a second`, plan: { ...plan, rate } }];
 }
 
 /** For a result that fails less often than the whole plan did: a little larger again, the smallest first. */
-export function largerAgain(plan: Plan, whole: Plan): readonly Step[] {
+export function largerAgain(plan: Plan, whole: Plan): readonly PlanStep[] {
   const concurrency = Math.max(plan.concurrency, manyClientsPerNode * plan.nodes.length);
   const busy = {
     words: `${countOf(concurrency, 'client')} and as many operations as before`,
@@ -181,7 +181,7 @@ export function largerAgain(plan: Plan, whole: Plan): readonly Step[] {
 const patienceMs = 2_000;
 
 /** Not smaller, but perhaps more certain: a fault hits whoever leads, or waits for an event instead of its time. */
-export function surerPlans({ plan, system }: PlannedRun): readonly Step[] {
+export function surerPlans({ plan, system }: PlannedRun): readonly PlanStep[] {
   const changed = (fault: ScheduledFault, change: Partial<ScheduledFault>): Plan => ({
     ...plan,
     schedule: plan.schedule.map(other => (other === fault ? { ...fault, ...change } : other)),

@@ -1,7 +1,7 @@
 /**
  * The versions of each key, grouped by the chain of their writers, and in its order.
  */
-import type { Timeline } from './timeline.ts';
+import type { ChainCover } from './chain-cover.ts';
 import type { Versions } from './versions.ts';
 
 /** The versions `ofKey[i]` for `i` from `from` to `to` are those that the chain wrote to the key. */
@@ -20,7 +20,7 @@ export interface ChainWriters {
   readonly runs: readonly (readonly Run[])[];
 }
 
-export function writersByChain({ count, key, firstWritten }: Versions, { chains }: Timeline): ChainWriters {
+export function writersByChain({ count, key, firstWritten }: Versions, { chains }: ChainCover): ChainWriters {
   const keys = firstWritten[0]!;
   const firstOfKey = new Int32Array(keys + 1);
   for (let version = keys; version < count; version++) firstOfKey[key[version]! + 1]!++;

@@ -7,20 +7,20 @@
 import { reason } from '../graph/edges.ts';
 import type { Precedence } from './precedence.ts';
 import { Reach } from './reach.ts';
-import { timelineOf } from './timeline.ts';
+import { chainCoverOf } from './chain-cover.ts';
 import type { Versions } from './versions.ts';
 
 /** Returns false also when nothing is known. Adds the guessed order to `precedence`. */
 export function hasConsistentView(precedence: Precedence): boolean {
   const { versions } = precedence;
-  const known = timelineOf(precedence);
+  const known = chainCoverOf(precedence);
   if (!known) return false;
   const next = laterWriters(versions, known.place);
   for (let version = 0; version < versions.count; version++) {
     const [one, other] = [versions.writer[version]!, next[version]!];
     if (one >= 0 && other >= 0) precedence.conclude(one, other, reason.ww);
   }
-  const line = timelineOf(precedence);
+  const line = chainCoverOf(precedence);
   if (!line) return false;
   const missed: (readonly [reader: number, writer: number])[][] = line.chains.map(() => []);
   for (let version = 0; version < versions.count; version++) {

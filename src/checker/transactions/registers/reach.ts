@@ -3,28 +3,28 @@
  * chain that leads there, and the first one that can be reached from there.
  */
 import { countWhile } from '../../../base/bisect.ts';
-import type { Timeline } from './timeline.ts';
+import type { ChainCover } from './chain-cover.ts';
 
 /** The events of a chain are numbered in their order. */
 export class Reach {
-  private readonly timeline: Timeline;
+  private readonly cover: ChainCover;
   private readonly perTransaction: 1 | 2;
   /** By place: number of the last event of the chain that comes before it, or is there; -1 when there is none. */
   private readonly last: Int32Array;
   /** By place: number of the first event of the chain that comes after it, or is there; `none` when there is none. */
   private readonly first: Int32Array;
 
-  constructor(timeline: Timeline, perTransaction: 1 | 2) {
-    this.timeline = timeline;
+  constructor(cover: ChainCover, perTransaction: 1 | 2) {
+    this.cover = cover;
     this.perTransaction = perTransaction;
-    this.last = new Int32Array(timeline.graph.nodes);
-    this.first = new Int32Array(timeline.graph.nodes);
+    this.last = new Int32Array(cover.graph.nodes);
+    this.first = new Int32Array(cover.graph.nodes);
   }
 
   /** Only places from `from` to `to` will be asked about. */
   load(chain: number, from: number, to: number): void {
     const { last, first, perTransaction } = this;
-    const { graph, chains, place } = this.timeline;
+    const { graph, chains, place } = this.cover;
     last.fill(-1, from, to + 1);
     first.fill(none, from, to + 1);
     const members = chains[chain]!;
@@ -59,11 +59,11 @@ export class Reach {
   }
 
   lastBefore(event: number): number {
-    return this.last[this.timeline.place[event]!]!;
+    return this.last[this.cover.place[event]!]!;
   }
 
   firstAfter(event: number): number {
-    return this.first[this.timeline.place[event]!]!;
+    return this.first[this.cover.place[event]!]!;
   }
 }
 

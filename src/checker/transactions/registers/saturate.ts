@@ -20,7 +20,7 @@ import { nobody } from '../inference.ts';
 import { type ChainWriters, type Run, writersByChain } from './chain-writers.ts';
 import type { Precedence } from './precedence.ts';
 import { Reach } from './reach.ts';
-import { type Timeline, timelineOf } from './timeline.ts';
+import { type ChainCover, chainCoverOf } from './chain-cover.ts';
 import type { Versions } from './versions.ts';
 
 /** `stable`: nothing more can be concluded. */
@@ -28,12 +28,12 @@ export type Saturation = 'cyclic' | 'stable' | 'stopped';
 
 export function saturate(precedence: Precedence, isOver: () => boolean): Saturation {
   for (;;) {
-    const timeline = timelineOf(precedence);
-    if (!timeline) return 'cyclic';
+    const cover = chainCoverOf(precedence);
+    if (!cover) return 'cyclic';
     const before = precedence.edges.size;
     precedence.rounds.push(before);
-    const round = new Round(precedence, timeline);
-    for (let chain = 0; chain < timeline.chains.length; chain++) {
+    const round = new Round(precedence, cover);
+    for (let chain = 0; chain < cover.chains.length; chain++) {
       if (isOver()) return 'stopped';
       round.conclude(chain);
     }
@@ -45,21 +45,21 @@ export function saturate(precedence: Precedence, isOver: () => boolean): Saturat
 class Round {
   private readonly precedence: Precedence;
   private readonly versions: Versions;
-  private readonly timeline: Timeline;
+  private readonly cover: ChainCover;
   private readonly isView: boolean;
   private readonly writers: ChainWriters;
   private readonly spans: Spans;
   private readonly reach: Reach;
 
-  constructor(precedence: Precedence, timeline: Timeline) {
+  constructor(precedence: Precedence, cover: ChainCover) {
     const { versions, rules } = precedence;
     this.precedence = precedence;
     this.versions = versions;
-    this.timeline = timeline;
+    this.cover = cover;
     this.isView = rules.isolation === 'consistent-view';
-    this.writers = writersByChain(versions, timeline);
-    this.spans = spansOf(timeline, precedence);
-    this.reach = new Reach(timeline, precedence.perTransaction);
+    this.writers = writersByChain(versions, cover);
+    this.spans = spansOf(cover, precedence);
+    this.reach = new Reach(cover, precedence.perTransaction);
   }
 
   conclude(chain: number): void {
@@ -151,7 +151,7 @@ class Round {
 
   /** Of the commit of a transaction, among the events of its chain. */
   private number(t: number): number {
-    return this.precedence.commit(this.timeline.rank[t]!);
+    return this.precedence.commit(this.cover.rank[t]!);
   }
 }
 
@@ -163,7 +163,7 @@ interface Spans {
   readonly isNew: (key: number) => boolean;
 }
 
-function spansOf({ place, graph }: Timeline, { versions, edges, rounds, perTransaction }: Precedence): Spans {
+function spansOf({ place, graph }: ChainCover, { versions, edges, rounds, perTransaction }: Precedence): Spans {
   const { firstWritten, firstSeen, seen, key } = versions;
   const keys = firstWritten[0]!;
   const [from, to] = [new Int32Array(keys).fill(graph.nodes), new Int32Array(keys)];

@@ -21,16 +21,16 @@
  */
 import { never } from '../../../parts/subhistory.ts';
 import { none } from '../dense.ts';
-import type { QueueItems, Timeline } from './timeline.ts';
+import type { QueueItems, Sweep } from './sweep.ts';
 
 /** All items in order; or two items that contradict each other, because the later one was dequeued first. */
 export type Line =
   | { readonly items: Int32Array; readonly bySegment: Int32Array }
   | { readonly overtaken: number; readonly overtaker: number };
 
-export function lineUp(items: QueueItems, timeline: Timeline): Line {
+export function lineUp(items: QueueItems, sweep: Sweep): Line {
   const { insertCall, inserted, removeCall, removeReturn, length } = items;
-  const { byInserted, byDequeueReturn, segment, cuts } = timeline;
+  const { byInserted, byDequeueReturn, segment, cuts } = sweep;
   const byDequeueCall = orderByDequeueCall(items);
   const bySegment = new Int32Array(cuts + 1);
   for (let item = 0; item < length; item++) bySegment[segment[item]!] = bySegment[segment[item]!]! + 1;
@@ -87,11 +87,11 @@ function orderByDequeueCall({ subhistory, length, itemOf, insertion, removal }: 
 /** Returns the positions of all operations in order. */
 export function orderOf(
   items: QueueItems,
-  timeline: Timeline,
+  sweep: Sweep,
   { items: line, bySegment }: { readonly items: Int32Array; readonly bySegment: Int32Array },
 ): Int32Array {
   const { insertion, removal, insertCall, removeReturn, subhistory } = items;
-  const { cuts, cutStart, empties } = timeline;
+  const { cuts, cutStart, empties } = sweep;
   const leave = new Int32Array(line.length);
   for (let index = line.length - 1, soonest: number = never; index >= 0; index--) {
     soonest = Math.min(soonest, removeReturn[line[index]!]!);

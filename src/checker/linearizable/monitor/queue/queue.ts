@@ -6,13 +6,13 @@
  * although some value was inside at each of its moments. This monitor also handles `info` operations. An `info` dequeue
  * may have taken any item that no completed dequeue took (such an item is *left over*), or nothing.
  *
- * There are three steps: find a moment for each dequeue that found nothing (`timeline.ts`); assign `info` dequeues to
+ * There are three steps: find a moment for each dequeue that found nothing (`sweep.ts`); assign `info` dequeues to
  * the left-over items that cannot have stayed in the queue; put the items in order (`order.ts`).
  *
  * Proof of the second step. A left-over item a must be taken before any item that was enqueued after the insertion of
  * a. Let D(a) be the first return of a completed dequeue of such an item. The later an item was inserted, the later is
  * its D. So the items that have a D, or a cut after them, are the first ones among the left-over items; and the i-th of
- * them needs i `info` dequeues that were called before its D. (The timeline has made sure that i of them were called
+ * them needs i `info` dequeues that were called before its D. (The sweep has made sure that i of them were called
  * before its cut.) This is necessary. It is also sufficient to assign the i-th `info` dequeue to the i-th item. Let a
  * be left over, and b be enqueued after the insertion of a:
  * - If a completed dequeue took b, then a has a D no later than its return. So a dequeue is assigned to a that was
@@ -27,7 +27,7 @@ import { itemsOf } from '../items/items.ts';
 import type { Monitor, MonitorVerdict } from '../monitor.ts';
 import { lineUp, orderOf } from './order.ts';
 import { refuteEmpty, refuteLoss, refutePair } from './refutation.ts';
-import { type QueueItems, type Timeline, timelineOf } from './timeline.ts';
+import { type QueueItems, type Sweep, sweepOf } from './sweep.ts';
 
 export const queueMonitor: Monitor = { name: 'queue-order', judge };
 
@@ -36,19 +36,19 @@ function judge(subhistory: Subhistory): MonitorVerdict {
   if ('validity' in found) return found;
   const inserted = found.insertReturn.map((end, item) => Math.min(end, found.removeReturn[item]!));
   const items: QueueItems = { ...found, subhistory, inserted };
-  const timeline = timelineOf(items);
-  if (timeline.refuted !== none) return refuteEmpty(items, timeline);
-  const lost = assignDequeues(items, timeline);
-  if (lost) return refuteLoss(items, timeline, lost);
-  const line = lineUp(items, timeline);
-  if ('overtaken' in line) return refutePair(items, timeline, line);
-  return { validity: 'valid', order: orderOf(items, timeline, line) };
+  const sweep = sweepOf(items);
+  if (sweep.refuted !== none) return refuteEmpty(items, sweep);
+  const lost = assignDequeues(items, sweep);
+  if (lost) return refuteLoss(items, sweep, lost);
+  const line = lineUp(items, sweep);
+  if ('overtaken' in line) return refutePair(items, sweep, line);
+  return { validity: 'valid', order: orderOf(items, sweep, line) };
 }
 
 /** Assigns `info` dequeues to left-over items. Returns the first item for which there is none in time, and its D; or null. */
 function assignDequeues(
   { subhistory, length, itemOf, removal, removeCall, removeReturn }: QueueItems,
-  { left, leftBefore, crashed, segment, cuts }: Timeline,
+  { left, leftBefore, crashed, segment, cuts }: Sweep,
 ): { readonly index: number; readonly deadline: number } | null {
   if (left.length === 0) return null;
   /** By item: the first return of a dequeue of this item, or of one whose enqueue was called later. */

@@ -14,12 +14,12 @@ import { never } from '../../../parts/subhistory.ts';
 import { none } from '../dense.ts';
 import { kinds } from '../items/items.ts';
 import type { MonitorVerdict } from '../monitor.ts';
-import type { QueueItems, Timeline } from './timeline.ts';
+import type { QueueItems, Sweep } from './sweep.ts';
 
 /** One item was enqueued before the other, and its dequeue was called after that of the other had returned. */
 export function refutePair(
   items: QueueItems,
-  { crashed }: Timeline,
+  { crashed }: Sweep,
   { overtaken, overtaker }: { readonly overtaken: number; readonly overtaker: number },
 ): MonitorVerdict {
   const { insertion, removal, removeReturn, subhistory } = items;
@@ -35,24 +35,24 @@ export function refutePair(
 /** The items up to `left[index]` had to be taken before `deadline`, when the dequeue of a later item returned. */
 export function refuteLoss(
   items: QueueItems,
-  timeline: Timeline,
+  sweep: Sweep,
   { index, deadline }: { readonly index: number; readonly deadline: number },
 ): MonitorVerdict {
   const { insertion, removal, itemOf, subhistory } = items;
   const later = itemOf[subhistory.events[deadline]! >> 1]!;
-  const lost = Array.from(timeline.left.subarray(0, index + 1), item => insertion[item]!);
+  const lost = Array.from(sweep.left.subarray(0, index + 1), item => insertion[item]!);
   return {
     validity: 'invalid',
-    culprits: [...lost, ...timeline.crashed.subarray(0, index), insertion[later]!, removal[later]!],
+    culprits: [...lost, ...sweep.crashed.subarray(0, index), insertion[later]!, removal[later]!],
     until: settled(items, deadline),
   };
 }
 
-/** Some item was inside at every moment of the dequeue `timeline.refuted`, which found nothing. */
-export function refuteEmpty(items: QueueItems, timeline: Timeline): MonitorVerdict {
+/** Some item was inside at every moment of the dequeue `sweep.refuted`, which found nothing. */
+export function refuteEmpty(items: QueueItems, sweep: Sweep): MonitorVerdict {
   const { insertion, removal, removeReturn, subhistory } = items;
-  const { refuted: empty, crashed, left } = timeline;
-  const { chosen, isWhole } = cover(items, timeline);
+  const { refuted: empty, crashed, left } = sweep;
+  const { chosen, isWhole } = cover(items, sweep);
   const lost = isWhole ? [] : left.subarray(0, crashed.length + 1);
   const shared = isWhole ? [] : crashed;
   const end = subhistory.return[empty]!;
@@ -70,8 +70,8 @@ export function refuteEmpty(items: QueueItems, timeline: Timeline): MonitorVerdi
  * `isWhole` is false if there are gaps, in which there were too many left-over items for the `info` dequeues. If there
  * are no `info` dequeues, a left-over item stays for ever.
  */
-function cover({ subhistory, inserted, removal, removeCall }: QueueItems, timeline: Timeline) {
-  const { byInserted, crashed, refuted } = timeline;
+function cover({ subhistory, inserted, removal, removeCall }: QueueItems, sweep: Sweep) {
+  const { byInserted, crashed, refuted } = sweep;
   const end = subhistory.return[refuted]!;
   const chosen: number[] = [];
   let isWhole = true;

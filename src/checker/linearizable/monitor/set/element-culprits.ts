@@ -18,21 +18,21 @@ import {
   positionCell,
   returnOf,
   step,
-  type Timeline,
-} from './timeline.ts';
+  type ElementEvents,
+} from './element-events.ts';
 
 /** With at most this many culprits, each look is tried to be left out. */
 const few = 64;
 
 /** Returns positions in the order of calls. `until`: the first impossible event. */
-export function elementCulprits(presence: Presence, timeline: Timeline, until: number): readonly number[] {
-  const refutes = (some: Timeline) => presence.decide(some, until) >= 0;
-  const heard = onlyThose(timeline, event =>
-    isWrite(timeline.cells[event + codeCell]!) ? callOf(timeline, event) <= until : returnOf(timeline, event) <= until,
+export function elementCulprits(presence: Presence, events: ElementEvents, until: number): readonly number[] {
+  const refutes = (some: ElementEvents) => presence.decide(some, until) >= 0;
+  const heard = onlyThose(events, event =>
+    isWrite(events.cells[event + codeCell]!) ? callOf(events, event) <= until : returnOf(events, event) <= until,
   );
   const isHeardWrite = (event: number) => isWrite(heard.cells[event + codeCell]!);
   const anchors = callsOf(heard).filter(event => isHeardWrite(event) && returnOf(heard, event) <= until);
-  const since = (back: number): Timeline => {
+  const since = (back: number): ElementEvents => {
     const anchor = anchors[anchors.length - back]!;
     const [call, end] = [callOf(heard, anchor), returnOf(heard, anchor)];
     return onlyThose(heard, event =>
@@ -49,13 +49,13 @@ export function elementCulprits(presence: Presence, timeline: Timeline, until: n
 }
 
 /** Returns the calls among the events. */
-function callsOf({ cells, from, to }: Timeline): readonly number[] {
+function callsOf({ cells, from, to }: ElementEvents): readonly number[] {
   const calls: number[] = [];
   for (let event = from; event < to; event += step) if (!isReturn(cells[event + codeCell]!)) calls.push(event);
   return calls;
 }
 
-function withoutNeedless(culprits: Timeline, refutes: (some: Timeline) => boolean): readonly number[] {
+function withoutNeedless(culprits: ElementEvents, refutes: (some: ElementEvents) => boolean): readonly number[] {
   const { cells } = culprits;
   const calls = callsOf(culprits);
   const needless = new Set<number>();

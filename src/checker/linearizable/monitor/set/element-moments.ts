@@ -8,7 +8,7 @@
 import { never, type Subhistory } from '../../../parts/subhistory.ts';
 import { Moments } from './moments.ts';
 import type { Presence } from './presence.ts';
-import { codeCell, isReturn, isWrite, partnerCell, positionCell, step, type Timeline } from './timeline.ts';
+import { codeCell, isReturn, isWrite, partnerCell, positionCell, step, type ElementEvents } from './element-events.ts';
 
 export class ElementMoments {
   /** Each moment is directly before the event of that rank. */
@@ -30,11 +30,11 @@ export class ElementMoments {
   }
 
   /** Adds the operations on an element that `found` has just decided to be possible. */
-  add(timeline: Timeline, found: Presence): void {
-    const { cells, from, to } = timeline;
+  add(events: ElementEvents, found: Presence): void {
+    const { cells, from, to } = events;
     const { isMaker, flips, waiting } = this;
     const count = found.flips(flips);
-    if (count > 0) this.findMakers(timeline, count);
+    if (count > 0) this.findMakers(events, count);
     let flipped = 0;
     for (let event = from; event < to; event += step) {
       const rank = cells[event]!;
@@ -63,7 +63,7 @@ export class ElementMoments {
   }
 
   /** A write that returns makes the oldest flip that it can make, and `info` writes make the rest: see `presence.ts`. */
-  private findMakers({ cells, from, to }: Timeline, count: number): void {
+  private findMakers({ cells, from, to }: ElementEvents, count: number): void {
     const { flips } = this;
     /** By value: the flips without a maker, and the `info` writes. */
     const open: readonly [number[], number[]] = [[], []];

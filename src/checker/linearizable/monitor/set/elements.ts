@@ -23,8 +23,8 @@ import {
   rankCell,
   removal,
   step,
-  type Timeline,
-} from './timeline.ts';
+  type ElementEvents,
+} from './element-events.ts';
 
 /** The kind of a look whose result is neither true nor false. */
 const impossible = 4;
@@ -37,16 +37,16 @@ export function judgeElements(subhistory: Subhistory): MonitorVerdict {
   const moments = new ElementMoments(subhistory, most);
   const last = events.length - 1;
   let until = firstImpossible(subhistory, kinds);
-  let refuted: Timeline | null = null;
-  let unsure: Timeline | null = null;
+  let refuted: ElementEvents | null = null;
+  let unsure: ElementEvents | null = null;
   for (let element = 0; element + 1 < starts.length; element++) {
-    const timeline = { cells, from: starts[element]!, to: starts[element + 1]! };
-    const found = judge.decide(timeline, until - 1);
-    if (found === undecided) unsure = timeline;
+    const own = { cells, from: starts[element]!, to: starts[element + 1]! };
+    const found = judge.decide(own, until - 1);
+    if (found === undecided) unsure = own;
     else if (found !== possible) {
       until = found;
-      refuted = timeline;
-    } else if (until > last) moments.add(timeline, judge);
+      refuted = own;
+    } else if (until > last) moments.add(own, judge);
   }
   if (refuted) return { validity: 'invalid', culprits: elementCulprits(judge, refuted, until), until };
   if (until <= last) return { validity: 'invalid', culprits: [events[until]! >> 1], until };
@@ -55,7 +55,7 @@ export function judgeElements(subhistory: Subhistory): MonitorVerdict {
   return { validity: 'inapplicable', why: `too many at once add and remove ${showValue(element)}` };
 }
 
-/** The kind of each class: see `timeline.ts`. */
+/** The kind of each class: see `element-events.ts`. */
 function kindsOf({ classes }: Subhistory): Uint8Array {
   const ofFunction = classes.functions.map(name => (name === 'add' ? addition : name === 'remove' ? removal : absence));
   const ofClass = new Uint8Array(classes.length);
@@ -78,7 +78,7 @@ function firstImpossible({ events, class: classOf }: Subhistory, kinds: Uint8Arr
 }
 
 /**
- * Returns the events of all elements, grouped as `Timeline` describes. `starts`: where each element begins, and the
+ * Returns the events of all elements, grouped as `ElementEvents` describes. `starts`: where each element begins, and the
  * end. `most`: the number of events of the element that has most.
  */
 function byElement(subhistory: Subhistory, kinds: Uint8Array) {

@@ -31,7 +31,7 @@
  */
 import { never } from '../../../parts/subhistory.ts';
 import { Courses } from './courses.ts';
-import { codeCell, isReturn, isWrite, partnerCell, step, type Timeline } from './timeline.ts';
+import { codeCell, isReturn, isWrite, partnerCell, step, type ElementEvents } from './element-events.ts';
 
 /** Returned by `decide` instead of the rank of the first impossible event. */
 export const possible = -1;
@@ -64,10 +64,10 @@ export class Presence {
   }
 
   /** Returns `possible`, `undecided`, or the rank of the first impossible event. Ignores events after `until`. */
-  decide(timeline: Timeline, until: number): number {
-    const { cells, from, to } = timeline;
+  decide(events: ElementEvents, until: number): number {
+    const { cells, from, to } = events;
     const { courses } = this;
-    this.begin(timeline);
+    this.begin(events);
     if (this.isSettled()) return possible;
     for (let event = from, index = 0; event < to; event += step, index++) {
       const rank = cells[event]!;
@@ -83,7 +83,7 @@ export class Presence {
       const at = { value, index, rank } as const;
       if (!(isWrite(code) ? this.returnWrite(at, cells[event + partnerCell]!) : this.returnLook(at))) continue;
       if (courses.size === 0) return rank;
-      if (courses.size > 1) courses.prune([this.oldestOpen(timeline, 0, rank), this.oldestOpen(timeline, 1, rank)]);
+      if (courses.size > 1) courses.prune([this.oldestOpen(events, 0, rank), this.oldestOpen(events, 1, rank)]);
       if (courses.areTooMany) return undecided;
       if (this.isSettled()) return possible;
     }
@@ -98,7 +98,7 @@ export class Presence {
     return this.courses.flips(this.chosen, into);
   }
 
-  private begin({ cells, from, to }: Timeline): void {
+  private begin({ cells, from, to }: ElementEvents): void {
     const [absent, present] = this.dues;
     let firstAbsent: number = never;
     let firstPresent: number = never;
@@ -168,7 +168,7 @@ export class Presence {
   }
 
   /** Returns the call of the completed write of this value that has been open for the longest time. */
-  private oldestOpen({ cells }: Timeline, value: 0 | 1, rank: number): number {
+  private oldestOpen({ cells }: ElementEvents, value: 0 | 1, rank: number): number {
     const writes = this.writes[value];
     let first = this.oldest[value];
     while (first < this.written[value] && cells[writes[first]! + partnerCell]! <= rank) first++;

@@ -14,7 +14,7 @@ export const [removal, addition, absence, presence] = [0, 1, 2, 3] as const;
  * rank, its code, the rank of the return (or `never`) if it is a call and of the call if it is a return, and the
  * position of the operation.
  */
-export interface Timeline {
+export interface ElementEvents {
   readonly cells: Int32Array;
   readonly from: number;
   readonly to: number;
@@ -34,18 +34,18 @@ export function isWrite(code: number): boolean {
 }
 
 /** Returns the rank of the call of the operation to which the event belongs. */
-export function callOf({ cells }: Timeline, event: number): number {
+export function callOf({ cells }: ElementEvents, event: number): number {
   return cells[event + (isReturn(cells[event + codeCell]!) ? partnerCell : rankCell)]!;
 }
 
 /** Returns the rank of the return of the operation to which the event belongs, or `never`. */
-export function returnOf({ cells }: Timeline, event: number): number {
+export function returnOf({ cells }: ElementEvents, event: number): number {
   return cells[event + (isReturn(cells[event + codeCell]!) ? rankCell : partnerCell)]!;
 }
 
 /** Returns the events of some operations. `holds` must give the same answer for the call and the return of an operation. */
-export function onlyThose(timeline: Timeline, holds: (event: number) => boolean): Timeline {
-  const { cells, from, to } = timeline;
+export function onlyThose(events: ElementEvents, holds: (event: number) => boolean): ElementEvents {
+  const { cells, from, to } = events;
   const kept = new Int32Array(to - from);
   let length = 0;
   for (let event = from; event < to; event += step) {

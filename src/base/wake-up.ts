@@ -8,7 +8,7 @@ import { type Clock, nanosPerMs } from './time.ts';
 /** Timers of Node cannot be much longer. */
 const longestMs = 3_600_000;
 
-export class Alarm {
+export class WakeUp {
   private readonly clock: Clock;
   private readonly ring: () => void;
   private timer: { readonly at: Nanos; readonly cancel: () => void } | null = null;

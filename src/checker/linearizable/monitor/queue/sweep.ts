@@ -19,7 +19,7 @@ export interface QueueItems extends Items {
   readonly inserted: Int32Array;
 }
 
-export interface Timeline {
+export interface Sweep {
   /** The items in the order of their insertions. */
   readonly byInserted: Int32Array;
   /** The items that completed dequeues took, in the order in which these returned. */
@@ -37,11 +37,11 @@ export interface Timeline {
   readonly empties: Int32Array;
   /** By cut: the index in `empties` of its first dequeue. There is one more at the end. */
   readonly cutStart: Int32Array;
-  /** The position of a dequeue that cannot have found nothing, or `none`. The timeline ends at its return. */
+  /** The position of a dequeue that cannot have found nothing, or `none`. The sweep ends at its return. */
   readonly refuted: number;
 }
 
-export function timelineOf(items: QueueItems): Timeline {
+export function sweepOf(items: QueueItems): Sweep {
   const { kind, itemOf, inserted, removal, removeCall } = items;
   const { events } = items.subhistory;
   const byItem = (): Int32Array => new Int32Array(items.length);

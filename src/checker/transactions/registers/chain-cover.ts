@@ -10,7 +10,7 @@ import { type Graph, graphOf } from '../graph/graph.ts';
 import { topologicalOrder } from '../graph/topological.ts';
 import type { Precedence } from './precedence.ts';
 
-export interface Timeline {
+export interface ChainCover {
   /** Its nodes are places on the line. */
   readonly graph: Graph;
   /** By event. */
@@ -24,7 +24,7 @@ export interface Timeline {
 }
 
 /** Null when there is a cycle. */
-export function timelineOf(precedence: Precedence): Timeline | null {
+export function chainCoverOf(precedence: Precedence): ChainCover | null {
   const graph = graphOf(precedence.nodes, precedence.edges);
   const order = topologicalOrder(graph);
   if (!order) return null;
@@ -32,7 +32,7 @@ export function timelineOf(precedence: Precedence): Timeline | null {
   order.forEach((node, at) => {
     place[node] = at;
   });
-  return { graph: moved(graph, order, place), place, ...cover(graph, { order, place }, precedence) };
+  return { graph: moved(graph, order, place), place, ...chainsOf(graph, { order, place }, precedence) };
 }
 
 function moved({ nodes, first, to, reasons }: Graph, order: Int32Array, place: Int32Array): Graph {
@@ -47,11 +47,11 @@ function moved({ nodes, first, to, reasons }: Graph, order: Int32Array, place: I
 }
 
 /** Each transaction is followed by the next one of its process, or else by the nearest that follows it and is not taken yet. */
-function cover(
+function chainsOf(
   { first, to, reasons }: Graph,
   { order, place }: Readonly<Record<'order' | 'place', Int32Array>>,
   { committed, perTransaction }: Precedence,
-): Pick<Timeline, 'chainOf' | 'rank' | 'chains'> {
+): Pick<ChainCover, 'chainOf' | 'rank' | 'chains'> {
   const chainOf = new Int32Array(committed.length).fill(-1);
   const rank = new Int32Array(committed.length);
   const chains: number[][] = [];
