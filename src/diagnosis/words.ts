@@ -3,7 +3,7 @@
  */
 import type { NodeName } from '../base/names.ts';
 import { countOf, cut, enumerate, showValue } from '../base/text.ts';
-import { moment, onKey, showKey } from '../checker/findings/words.ts';
+import { moment, onKey, showKey } from '../checker/flaws/words.ts';
 import { nameFault } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';

@@ -5,7 +5,7 @@
  * to be linearizable after all, `withFalseAlarm` reports a bug of ours.
  */
 import type { Clock } from '../base/time.ts';
-import { showKey } from '../checker/findings/words.ts';
+import { showKey } from '../checker/flaws/words.ts';
 import { LiveCheck } from '../checker/linearizable/live/live.ts';
 import { models } from '../model/catalogue.ts';
 import type { PlannedRun } from '../run/plan.ts';

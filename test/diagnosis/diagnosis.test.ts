@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { type Checker, defaultBudget } from '../../src/checker/checker.ts';
 import { consistent } from '../../src/checker/consistency/consistent.ts';
 import { convergence } from '../../src/checker/convergence/convergence.ts';
-import { createFindings } from '../../src/checker/findings/findings.ts';
+import { createFlaws } from '../../src/checker/flaws/flaws.ts';
 import { casCounter } from '../../src/checker/workloads/cas-counter.ts';
 import { set } from '../../src/checker/workloads/set/set.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
@@ -172,9 +172,9 @@ test('an operation that failed is not counted as one without an answer', () => {
 
 test('keys are counted only if all of them are known', () => {
   const said = (keys: readonly number[]): readonly string[] => {
-    const findings = createFindings('logs', { swapped: { noun: 'swap', violation: 'wrong-order' } });
-    for (const key of keys) findings.add('swapped', () => ({ key, explanation: '', operations: [] }));
-    return diagnose(history(''), [findings.result({ stats: {}, summary: '' })]).findings.map(inOneLine);
+    const flaws = createFlaws('logs', { swapped: { noun: 'swap', violation: 'wrong-order' } });
+    for (const key of keys) flaws.add('swapped', () => ({ key, explanation: '', operations: [] }));
+    return diagnose(history(''), [flaws.result({ stats: {}, summary: '' })]).findings.map(inOneLine);
   };
   expect([said([0, 0, 1]), said([0, 0, 0, 0, 0, 1, 2])]).toEqual([['Wrong order (2 keys)'], ['Wrong order (7 cases)']]);
 });

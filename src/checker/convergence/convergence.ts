@@ -23,8 +23,8 @@ import type { AnswerKind } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { createFindings, type Finding } from '../findings/findings.ts';
-import { atNode, moment, showKey } from '../findings/words.ts';
+import { createFlaws, type Flaw } from '../flaws/flaws.ts';
+import { atNode, moment, showKey } from '../flaws/words.ts';
 import { lackingElements } from './compare-answers.ts';
 import { finalOperations, finalStatements } from './final-reads.ts';
 import { findSilence, type Silence, type Unreadable } from './silence.ts';
@@ -60,7 +60,7 @@ export const convergence: Checker = {
 };
 
 function check(history: History): CheckResult {
-  const findings = createFindings('convergence', kinds);
+  const flaws = createFlaws('convergence', kinds);
   const { nodes } = history.header;
   const kind = answersOf(history);
   const standings = createStandings(kind);
@@ -71,14 +71,14 @@ function check(history: History): CheckResult {
   const { silent, unreadable, untested } = findSilence(history, asked, standings);
   const isCutShort = history.truncated !== null && differing.length + silent.length + unreadable.length > 0;
   if (!isCutShort) {
-    if (differing.length > 0) findings.add('not-converged', () => disagreement(differing, { nodes, kind }));
-    for (const silence of silent) findings.add('never-answered', () => silenceInWords(silence));
-    for (const key of unreadable) findings.add('unreadable', () => unreadableInWords(key));
+    if (differing.length > 0) flaws.add('not-converged', () => disagreement(differing, { nodes, kind }));
+    for (const silence of silent) flaws.add('never-answered', () => silenceInWords(silence));
+    for (const key of unreadable) flaws.add('unreadable', () => unreadableInWords(key));
   }
   const last = statements.at(-1);
   const copies = last && 'copies' in last ? last.copies.size : 0;
   const { when, notes, afterMs } = timeOfAgreement(history, asked, standings);
-  const result = findings.result({
+  const result = flaws.result({
     stats: {
       subjects: new Set(asked.map(subjectName)).size,
       nodes: nodes.length,
@@ -133,7 +133,7 @@ const shownSubjects = 5;
 function disagreement(
   differing: readonly Standing[],
   { nodes, kind }: { readonly nodes: readonly NodeName[]; readonly kind: AnswerKind },
-): Finding {
+): Flaw {
   const shown = differing
     .map(standing => ({ standing, sides: sidesOf(standing, nodes).map(side => withoutAccess(standing, side)) }))
     .map(each => ({ ...each, size: JSON.stringify(each.sides.map(({ value }) => value)).length }))
@@ -187,7 +187,7 @@ function sidesInWords(sides: readonly Side[], kind: AnswerKind): string {
     .join('; ');
 }
 
-function silenceInWords({ node, before, reads }: Silence): Finding {
+function silenceInWords({ node, before, reads }: Silence): Flaw {
   const latest = [...new Map(reads.map(read => [subjectName(read), read])).values()];
   const answered = `It had answered ${subjectWords(before)} (#${before.id}) at ${moment(before.returnTime, before.return)}.`;
   return {
@@ -198,8 +198,8 @@ function silenceInWords({ node, before, reads }: Silence): Finding {
   };
 }
 
-/** Only the sentence names the key: findings with a `key` are counted only as far as they are explained. */
-function unreadableInWords({ reads, proof }: Unreadable): Finding {
+/** Only the sentence names the key: flaws with a `key` are counted only as far as they are explained. */
+function unreadableInWords({ reads, proof }: Unreadable): Flaw {
   const firstOfEach = new Map(reads.toReversed().map(read => [read.node, read])).values();
   const first = present(reads[0]);
   return {

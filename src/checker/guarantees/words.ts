@@ -6,7 +6,7 @@ import type { Key } from '../../base/names.ts';
 import { showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { leftBy, neededBy } from '../../model/register.ts';
-import { onKey, showKey } from '../findings/words.ts';
+import { onKey, showKey } from '../flaws/words.ts';
 import type { Violation } from '../violations.ts';
 import type { Accesses } from './accesses.ts';
 import type { Link } from './constraints.ts';

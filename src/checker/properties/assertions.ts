@@ -20,8 +20,8 @@ export function assertionProperties(history: History): readonly FoundProperty[] 
     const operations = failedIn.get(id);
     const property = { id: `assertion ${id}`, name: `"${message}"` };
     if (operations) {
-      const finding = { title: message, explanation: explained(report), operations };
-      return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-assertion', finding } };
+      const flaw = { title: message, explanation: explained(report), operations };
+      return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-assertion', flaw } };
     }
     const lacks = missing(report);
     return { property: { ...property, ...(lacks === null ? { state: 'holds' } : { state: 'missing', lacks }) } };

@@ -26,8 +26,8 @@ export function commandProperties(history: History): readonly FoundProperty[] {
         return { property: { ...property, ...(hasSucceeded ? { state: 'holds' } : { state: 'missing', lacks }) } };
       }
       const explanation = `${name} failed in ${first.node}, ${countOf(failed.length, 'time')} of ${runs.length}: ${first.error}`;
-      const finding = { title: `${name} failed`, explanation, operations: failed.slice(0, 5).map(({ id }) => id) };
-      return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-command', finding } };
+      const flaw = { title: `${name} failed`, explanation, operations: failed.slice(0, 5).map(({ id }) => id) };
+      return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-command', flaw } };
     },
   );
 }

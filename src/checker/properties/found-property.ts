@@ -1,11 +1,11 @@
 /** A property, and what refutes it. */
 import type { Property } from '../checker.ts';
-import type { Finding } from '../findings/findings.ts';
+import type { Flaw } from '../flaws/flaws.ts';
 
 export interface FoundProperty {
   readonly property: Property;
   readonly failure?: {
     readonly kind: 'failed-assertion' | 'failed-command';
-    readonly finding: Finding;
+    readonly flaw: Flaw;
   };
 }

@@ -8,7 +8,7 @@
 import { enumerate } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import type { Checker, CheckResult, Property } from '../checker.ts';
-import { createFindings } from '../findings/findings.ts';
+import { createFlaws } from '../flaws/flaws.ts';
 import { assertionProperties } from './assertions.ts';
 import { commandProperties } from './commands.ts';
 
@@ -39,10 +39,10 @@ export function propertiesChecker(others: OtherRuns): Checker {
 }
 
 function check(history: History, { earlier, moreToCome }: OtherRuns): CheckResult {
-  const findings = createFindings('properties', kinds);
+  const flaws = createFlaws('properties', kinds);
   const here = [...assertionProperties(history), ...commandProperties(history)];
   for (const { failure, property } of here) {
-    if (failure) findings.add(failure.kind, () => ({ ...failure.finding, variant: property.name }));
+    if (failure) flaws.add(failure.kind, () => ({ ...failure.flaw, variant: property.name }));
   }
   const all = withEarlier(
     here.map(({ property }) => property),
@@ -53,9 +53,9 @@ function check(history: History, { earlier, moreToCome }: OtherRuns): CheckResul
   const hold = `${holding} of ${all.length} properties hold`;
   const summary = missing.length === 0 ? hold : `${hold}; so far, ${enumerate(missing)}`;
   const stats = { properties: all.length, missing: missing.length };
-  if (all.length === 0) return findings.result({ stats, summary, missing: nothingReported });
+  if (all.length === 0) return flaws.result({ stats, summary, missing: nothingReported });
   const isLast = missing.length > 0 && !moreToCome;
-  const result = findings.result({
+  const result = flaws.result({
     stats,
     summary,
     missing: isLast ? `${enumerate(missing, missing.length)}; ${advice}` : null,

@@ -10,7 +10,7 @@ import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Holding, isNothing, transactionFault, writing } from '../../model/transactional.ts';
 import { sameValue } from '../../model/value.ts';
-import { showKey } from '../findings/words.ts';
+import { showKey } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { info, ok, open, ownNumbers, read, type Transactions, unknown, write } from './columns.ts';
 

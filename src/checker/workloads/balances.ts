@@ -10,8 +10,8 @@ import { addsExactly, sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';
-import type { Finding } from '../findings/findings.ts';
-import { atNode, leftOut } from '../findings/words.ts';
+import type { Flaw } from '../flaws/flaws.ts';
+import { atNode, leftOut } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { subsetSums } from './counter/subset-sums.ts';
 
@@ -70,7 +70,7 @@ export interface End {
 }
 
 /** Of accounts that began with nothing. */
-export function impossibleBalance(bookings: Bookings, { finals, accounts, balances }: End): Finding | null {
+export function impossibleBalance(bookings: Bookings, { finals, accounts, balances }: End): Flaw | null {
   const asking = Math.min(...finals.map(({ call }) => call));
   for (const [place, account] of accounts.entries()) {
     const own = bookings.get(valueKey(account)) ?? [];

@@ -19,8 +19,8 @@ import type { Operation } from '../../history/operation.ts';
 import { sameValue } from '../../model/value.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { lastAnswers } from '../convergence/final-reads.ts';
-import { createFindings, type Finding } from '../findings/findings.ts';
-import { atNode } from '../findings/words.ts';
+import { createFlaws, type Flaw } from '../flaws/flaws.ts';
+import { atNode } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { bookingsOf, cancelOut, type End, impossibleBalance, omitsAccount } from './balances.ts';
 import { requireShape } from './shape.ts';
@@ -47,7 +47,7 @@ interface Statement {
 
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'bank', functions: ['transfer', 'read'], looks: ['read'] });
-  const findings = createFindings('bank', kinds);
+  const flaws = createFlaws('bank', kinds);
   const beginsEmpty = (history.header.operationsOf ?? history.header.workload) === 'bank';
   const statements: Statement[] = [];
   const transfers: Operation[] = [];
@@ -58,9 +58,9 @@ function check(history: History): CheckResult {
     if (statement === null && isForeign(history.header)) throw unreadable(operation);
     const flaw =
       statement === null
-        ? finding(operation, ', which is no list of numbers.')
+        ? withBalances(operation, ', which is no list of numbers.')
         : otherAccounts(statement, statements[0] ?? null);
-    if (flaw !== null) findings.add('malformed-answer', flaw);
+    if (flaw !== null) flaws.add('malformed-answer', flaw);
     else if (statement !== null) statements.push(statement);
   }
   const [first = null, last = null] = [statements[0], statements.at(-1)];
@@ -72,10 +72,10 @@ function check(history: History): CheckResult {
   const finals = statements.filter(({ read }) => finalIds.has(read.id));
   const mended = last !== null && ![...finals, last].some(isWrong) ? last : null;
   for (const statement of statements.filter(isWrong))
-    findings.add('wrong-total', wrongTotal(statement, { right, mended }));
+    flaws.add('wrong-total', wrongTotal(statement, { right, mended }));
   const end = bookings && beginsEmpty && mended && endOf(history, finals);
   const impossible = end && impossibleBalance(bookings, end);
-  if (impossible) findings.add('impossible-balance', impossible);
+  if (impossible) flaws.add('impossible-balance', impossible);
   const [reads, changed] = [statements.length, transfers.filter(({ outcome }) => outcome === 'ok').length];
   const isAsAtFirst = ({ read: { output } }: Statement): boolean =>
     beginsEmpty ? Object.values(output ?? []).every(balance => balance === 0) : sameValue(output, first?.read.output);
@@ -86,7 +86,7 @@ function check(history: History): CheckResult {
   const single =
     reads === 1 && !isClosed && !end ? 'the accounts were read only once, so there is no total to compare with' : null;
   const limit = end ? '' : '; only totals were checked, so lost transfers may have gone unnoticed';
-  return findings.result({
+  return flaws.result({
     stats: { reads, transfers: changed },
     summary: `${countOf(reads, 'read')} of all accounts after ${countOf(changed, 'transfer')}, and the total is always ${first?.total}${limit}`,
     missing:
@@ -132,25 +132,25 @@ function unreadable({ id, output, return: event }: Operation): UnsupportedOperat
 }
 
 /** A read returns the accounts that it names. Where it names none, accounts may come and go, unless a total of 0 would hide that all went. */
-function otherAccounts({ read, accounts }: Statement, first: Statement | null): Finding | null {
+function otherAccounts({ read, accounts }: Statement, first: Statement | null): Flaw | null {
   if (Array.isArray(read.input)) {
     const asked = read.input.length;
-    return accounts === asked ? null : finding(read, `, although it was asked for ${countOf(asked, 'account')}.`);
+    return accounts === asked ? null : withBalances(read, `, although it was asked for ${countOf(asked, 'account')}.`);
   }
   if (first === null || first.total !== 0 || accounts >= first.accounts) return null;
-  return finding(read, `, although ${atNode(first.read)} had found ${countOf(first.accounts, 'account')}.`, first);
+  return withBalances(read, `, although ${atNode(first.read)} had found ${countOf(first.accounts, 'account')}.`, first);
 }
 
 /** `mended`: the last read, if the total is right in the end. */
 function wrongTotal(
   { read, total }: Statement,
   { right, mended }: Readonly<Record<'right' | 'mended', Statement | null>>,
-): Finding {
+): Flaw {
   const rule =
     right === null
       ? 'every transfer leaves the total at 0'
       : `${atNode(right.read)} found a total of ${right.total}, which no transfer changes`;
-  const wrong = finding(read, `. They add up to ${total}, although ${rule}.`, right);
+  const wrong = withBalances(read, `. They add up to ${total}, although ${rule}.`, right);
   // Before the first read with the right total, the total may really have been another one.
   if (mended === null || mended.read.call < read.return || read.id < (right?.read.id ?? 0)) return wrong;
   return {
@@ -161,7 +161,7 @@ function wrongTotal(
   };
 }
 
-function finding(read: Operation, end: string, other: Statement | null = null): Finding {
+function withBalances(read: Operation, end: string, other: Statement | null = null): Flaw {
   const explanation = `${atNode(read)} returned the balances ${showValue(read.output)}${end}`;
   return { explanation, operations: other === null ? [read.id] : [other.read.id, read.id] };
 }

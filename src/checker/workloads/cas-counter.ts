@@ -13,9 +13,9 @@ import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { lastAnswers } from '../convergence/final-reads.ts';
-import { wrongAnswer } from '../findings/answers.ts';
-import { createFindings, type Finding } from '../findings/findings.ts';
-import { acknowledged, atNode, finalReads } from '../findings/words.ts';
+import { wrongAnswer } from '../flaws/answers.ts';
+import { createFlaws, type Flaw } from '../flaws/flaws.ts';
+import { acknowledged, atNode, finalReads } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { silentNodes } from './ending.ts';
 import { type Given, greatestGiven, isGiven, notGreater, numberOf } from './given-numbers.ts';
@@ -40,23 +40,23 @@ const functions = ['increment', 'read'];
 
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'cas-counter', functions, looks: functions });
-  const findings = createFindings('cas-counter', kinds);
+  const flaws = createFlaws('cas-counter', kinds);
   const answered = [...history.operations].filter(
     ({ f, outcome }) => outcome === 'ok' && (f === 'increment' || f === 'read'),
   );
   for (const operation of answered.filter(one => !givesCount(one))) {
-    findings.add('malformed-answer', () => malformed(operation));
+    flaws.add('malformed-answer', () => malformed(operation));
   }
   const increments = answered.filter(givesCount).filter(({ f }) => f === 'increment');
   const reads = answered.filter(givesCount).filter(({ f }) => f === 'read');
   const attempts = attemptsIn(history);
   for (const operation of answered.filter(givesCount)) {
     const most = countWhile(attempts.length, index => (attempts[index]?.call ?? 0) < operation.return);
-    if (numberOf(operation) > most) findings.add('excess-number', () => excess(operation, most));
+    if (numberOf(operation) > most) flaws.add('excess-number', () => excess(operation, most));
   }
   const ends = lastAnswers(history, ({ f }) => f === 'read');
   const gone = new Set(areOfAll(ends, history) ? goneInTheEnd(increments, ends) : []);
-  for (const increment of gone) findings.add('lost-increment', lost(increment, ends));
+  for (const increment of gone) flaws.add('lost-increment', lost(increment, ends));
   const tooSmall = new Map(Array.from(notGreater(increments), ([before, increment]) => [increment, before]));
   // Only a read shows the number that an increment of unknown outcome has taken.
   const greatest = greatestGiven([...increments, ...reads]);
@@ -65,7 +65,7 @@ function check(history: History): CheckResult {
     const before = tooSmall.get(increment) ?? (seen && numberOf(seen) >= numberOf(increment) ? seen : null);
     if (before === null || gone.has(increment)) continue;
     const explain = before.f === 'increment' && numberOf(before) === numberOf(increment) ? twice : older;
-    findings.add('lost-increment', () => explain(before, increment));
+    flaws.add('lost-increment', () => explain(before, increment));
   }
   const finals = phaseStart(history, 'final-reads')?.index ?? Infinity;
   // Before its last answer, a node may still be catching up. Last answers that show a loss have been reported.
@@ -73,9 +73,9 @@ function check(history: History): CheckResult {
   for (const read of reads.filter(({ id, call }) => call < finals || last.has(id))) {
     const before = greatest(read.call);
     if (before === null || numberOf(before) <= numberOf(read)) continue;
-    findings.add('old-number', () => older(before, read));
+    flaws.add('old-number', () => older(before, read));
   }
-  return findings.result({
+  return flaws.result({
     stats: { increments: increments.length, reads: reads.length },
     summary: `${countOf(increments.length, 'increment')}, each with a greater number than all before`,
     missing: increments.length === 0 ? 'no increment succeeded' : null,
@@ -118,7 +118,7 @@ function goneInTheEnd(increments: readonly Given[], ends: readonly Operation[]):
     .toSorted((one, other) => Number(other.output) - Number(one.output));
 }
 
-function lost(increment: Given, ends: readonly Operation[]): Finding {
+function lost(increment: Given, ends: readonly Operation[]): Flaw {
   const most = Math.max(...ends.map(({ output }) => Number(output)));
   const explanation =
     `${acknowledged(increment)} with the number ${increment.output}, ` +
@@ -126,12 +126,12 @@ function lost(increment: Given, ends: readonly Operation[]): Finding {
   return { explanation, operations: [increment.id, ...ends.map(({ id }) => id)], violation: 'lost-write' };
 }
 
-function excess(operation: Given, most: number): Finding {
+function excess(operation: Given, most: number): Flaw {
   const why = `the counter begins at 0, and only ${countOf(most, 'increment')} can have taken effect by then`;
   return wrongAnswer(operation, `answered ${operation.f} with ${operation.output}, although ${why}`);
 }
 
-function malformed(operation: Operation): Finding {
+function malformed(operation: Operation): Flaw {
   const { f, output } = operation;
   const wanted = isGiven(operation)
     ? `a whole number from ${leastOf(operation)} on: the counter begins at 0, and an increment returns the new number`
@@ -139,14 +139,14 @@ function malformed(operation: Operation): Finding {
   return wrongAnswer(operation, `answered ${f} with ${showValue(output)}, which is not ${wanted}`);
 }
 
-function twice(first: Given, second: Given): Finding {
+function twice(first: Given, second: Given): Flaw {
   const explanation =
     `Two increments returned ${first.output}: by ${atNode(first)} and by ${atNode(second)}. ` +
     'The counter has grown by one, and not by two.';
   return { explanation, operations: [first.id, second.id] };
 }
 
-function older(before: Given, operation: Given): Finding {
+function older(before: Given, operation: Given): Flaw {
   const explanation =
     `${atNode(operation)} answered ${operation.f} with ${operation.output}, ` +
     `although ${before.f === 'read' ? 'a read' : 'an increment'} had returned ${before.output} before that was asked: by ${atNode(before)}.`;

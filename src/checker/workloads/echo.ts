@@ -5,8 +5,8 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { wrongAnswer } from '../findings/answers.ts';
-import { createFindings } from '../findings/findings.ts';
+import { wrongAnswer } from '../flaws/answers.ts';
+import { createFlaws } from '../flaws/flaws.ts';
 import { requireShape } from './shape.ts';
 
 const kinds = { 'wrong-echo': { noun: 'wrong answer', violation: 'wrong-answer' } } as const;
@@ -20,18 +20,18 @@ export const echo: Checker = {
 
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'echo', functions: ['echo'] });
-  const findings = createFindings('echo', kinds);
+  const flaws = createFlaws('echo', kinds);
   let answers = 0;
   for (const operation of history.operations) {
     if (operation.f !== 'echo' || operation.outcome !== 'ok') continue;
     answers++;
     const { input, output } = operation;
     if (canonicalJson(input ?? null) === canonicalJson(output ?? null)) continue;
-    findings.add('wrong-echo', () =>
+    flaws.add('wrong-echo', () =>
       wrongAnswer(operation, `was asked to echo ${showValue(input)} and answered ${showValue(output)}`),
     );
   }
-  return findings.result({
+  return flaws.result({
     stats: { answers },
     summary: `${countOf(answers, 'answer')}, each the value that was sent`,
     missing: answers === 0 ? 'no echo was answered' : null,

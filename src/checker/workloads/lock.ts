@@ -18,8 +18,8 @@ import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { createFindings, type Findings } from '../findings/findings.ts';
-import { atNode, moment } from '../findings/words.ts';
+import { createFlaws, type Flaws } from '../flaws/flaws.ts';
+import { atNode, moment } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { greatestBefore, isGiven, notGreater, numberOf } from './given-numbers.ts';
 import { requireShape } from './shape.ts';
@@ -47,17 +47,17 @@ interface Hold {
 
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'lock', functions: ['acquire', 'renew', 'release'] });
-  const findings = createFindings('lock', kinds);
+  const flaws = createFlaws('lock', kinds);
   const holds = [...groupBy([...history.operations], ({ key }) => key).values()].map(holdsIn);
   if (isForeign(history.header)) requireTokens(holds.flat());
   for (const ofLock of holds) {
-    const overlapping = judgeHolders(ofLock, findings);
-    if (overlapping === 0) judgeOrder(ofLock, findings);
-    judgeTokens(ofLock, findings);
+    const overlapping = judgeHolders(ofLock, flaws);
+    if (overlapping === 0) judgeOrder(ofLock, flaws);
+    judgeTokens(ofLock, flaws);
   }
   const acquired = holds.flat().length;
   const released = holds.flat().filter(({ end }) => end?.f === 'release').length;
-  return findings.result({
+  return flaws.result({
     stats: { locks: holds.length, acquired, released },
     summary: `${countOf(holds.length, 'lock')}, held ${times(acquired)} by one client at a time, with tokens that grow`,
     missing: released === 0 ? 'no client acquired a lock and released it' : null,
@@ -91,10 +91,10 @@ function requireTokens(holds: readonly Hold[]): void {
   });
 }
 
-type Found = Findings<keyof typeof kinds>;
+type Found = Flaws<keyof typeof kinds>;
 
 /** Returns how many it has found. */
-function judgeHolders(holds: readonly Hold[], findings: Found): number {
+function judgeHolders(holds: readonly Hold[], flaws: Found): number {
   let found = 0;
   const longest = greatestBefore(
     holds.filter(({ end }) => end !== null),
@@ -106,7 +106,7 @@ function judgeHolders(holds: readonly Hold[], findings: Found): number {
     if (!before?.end || before.end.call < acquire.return) continue;
     const { end: last, acquire: begin } = before;
     found++;
-    findings.add('two-holders', () => ({
+    flaws.add('two-holders', () => ({
       key: acquire.key,
       explanation:
         `${giver(acquire)} gave the lock to process ${acquire.process} by ${moment(acquire.returnTime, acquire.return)}, while process ` +
@@ -118,7 +118,7 @@ function judgeHolders(holds: readonly Hold[], findings: Found): number {
 }
 
 /** Of two acquires at the same time, that with the smaller token was first. */
-function judgeOrder(holds: readonly Hold[], findings: Found): void {
+function judgeOrder(holds: readonly Hold[], flaws: Found): void {
   const granted = holds.filter(({ acquire }) => isGiven(acquire));
   const longest = greatestBefore(
     granted.filter(({ end }) => end !== null),
@@ -128,7 +128,7 @@ function judgeOrder(holds: readonly Hold[], findings: Found): void {
     const { acquire: first, end } = longest(numberOf(acquire)) ?? {};
     // A smaller token that was asked for afterwards is an old token.
     if (!first || !end || end.call < acquire.return || acquire.return < first.call) continue;
-    findings.add('early-token', () => ({
+    flaws.add('early-token', () => ({
       key: acquire.key,
       explanation:
         `${giver(acquire)} gave the lock with the token ${showValue(acquire.output)} by ${moment(acquire.returnTime, acquire.return)}. ` +
@@ -146,11 +146,11 @@ function ended({ id, f, call, callTime }: Operation): string {
   return `${f === 'renew' ? 'renewed it' : 'released it only'} after ${moment(callTime, call)} (#${id})`;
 }
 
-function judgeTokens(holds: readonly Hold[], findings: Found): void {
+function judgeTokens(holds: readonly Hold[], flaws: Found): void {
   const acquires = holds.map(({ acquire }) => acquire);
   for (const acquire of acquires.filter(one => !isGiven(one))) {
     const explanation = `${giver(acquire)} gave the lock with the token ${showValue(acquire.output)}, which is not a number.`;
-    findings.add('malformed-answer', { key: acquire.key, explanation, operations: [acquire.id] });
+    flaws.add('malformed-answer', { key: acquire.key, explanation, operations: [acquire.id] });
   }
   const granted = acquires.filter(isGiven);
   for (const [before, acquire] of notGreater(granted)) {
@@ -159,6 +159,6 @@ function judgeTokens(holds: readonly Hold[], findings: Found): void {
         ? `The token ${acquire.output} was given twice: by ${giver(before)} and by ${giver(acquire)}.`
         : `${giver(acquire)} gave the lock with the token ${acquire.output}, which is not greater than ${before.output}, ` +
           `the token that ${giver(before)} gave before.`;
-    findings.add('old-token', () => ({ key: acquire.key, explanation, operations: [before.id, acquire.id] }));
+    flaws.add('old-token', () => ({ key: acquire.key, explanation, operations: [before.id, acquire.id] }));
   }
 }

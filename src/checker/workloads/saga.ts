@@ -10,9 +10,9 @@ import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { dirtyRead, wrongAnswer } from '../findings/answers.ts';
-import { createFindings, type Finding, type Findings } from '../findings/findings.ts';
-import { acknowledged, atNode } from '../findings/words.ts';
+import { dirtyRead, wrongAnswer } from '../flaws/answers.ts';
+import { createFlaws, type Flaw, type Flaws } from '../flaws/flaws.ts';
+import { acknowledged, atNode } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { finalsBegin, nothingWritten, silentNodes, withAdvice } from './ending.ts';
 import { requireMember, requireShape } from './shape.ts';
@@ -33,7 +33,7 @@ export const saga: Checker = {
   check,
 };
 
-type SagaFindings = Findings<keyof typeof kinds>;
+type SagaFlaws = Flaws<keyof typeof kinds>;
 
 /** The last answer of a service: how often it has carried out each step. */
 interface Service {
@@ -46,12 +46,12 @@ function check(history: History): CheckResult {
   if (isForeign(history.header)) {
     requireMember(history, { checker: 'saga', functions: ['read'], member: 'node', meaning: 'the service' });
   }
-  const findings: SagaFindings = createFindings('saga', kinds);
+  const flaws: SagaFlaws = createFlaws('saga', kinds);
   const services = lastReads(history).flatMap((read): readonly Service[] => {
     const times = timesOf(read.output);
     if (times !== null) return [{ read, times }];
     const did = `answered a read with ${showValue(read.output)}, which is not a list of numbers`;
-    findings.add('malformed-answer', wrongAnswer(read, did));
+    flaws.add('malformed-answer', wrongAnswer(read, did));
     return [];
   });
   const asked = [...history.operations].filter(({ f }) => f === 'start');
@@ -62,8 +62,8 @@ function check(history: History): CheckResult {
   const silent = silentNodes(history, answers);
   const isComplete = services.length > 0 && silent.length === 0;
   const unanswered = silent.length === 0 ? 'no service answered' : `${enumerate(silent)} never answered`;
-  for (const id of sagas) judge({ id, starts: starts.get(id) ?? [], services, isComplete }, findings);
-  return findings.result({
+  for (const id of sagas) judge({ id, starts: starts.get(id) ?? [], services, isComplete }, flaws);
+  return flaws.result({
     stats: { sagas: sagas.size },
     summary: `${countOf(sagas.size, 'saga')}, each of them done by all services or by none`,
     missing: isComplete
@@ -110,7 +110,7 @@ interface Saga {
   readonly isComplete: boolean;
 }
 
-function judge({ id, starts, services, isComplete }: Saga, findings: SagaFindings): void {
+function judge({ id, starts, services, isComplete }: Saga, flaws: SagaFlaws): void {
   // A service may go on listing a step that it has undone.
   const done = services.filter(({ times }) => times.has(id) && !times.has(-id));
   const undone = services.filter(({ times }) => times.has(-id));
@@ -118,31 +118,31 @@ function judge({ id, starts, services, isComplete }: Saga, findings: SagaFinding
   // What was refused may be listed as undone.
   const mustHaveBegun = starts.length > 0 ? done : [...done, ...undone];
   const first = mustHaveBegun.find(({ read }) => cause === undefined || cause.call > read.return);
-  if (first) findings.add('phantom-saga', phantom(id, starts, first));
+  if (first) flaws.add('phantom-saga', phantom(id, starts, first));
   const asked = cause ?? starts[0];
   if (first || asked === undefined) return;
   for (const service of services) {
     const step = [id, -id].find(each => (service.times.get(each) ?? 0) > 1);
-    if (step !== undefined) findings.add('repeated-step', () => repeated(step, asked, service));
+    if (step !== undefined) flaws.add('repeated-step', () => repeated(step, asked, service));
   }
   if (done.length > 0 && done.length < services.length) {
     const others = services.filter(service => !done.includes(service));
-    findings.add('half-done-saga', () => halfDone(asked, done, others));
+    flaws.add('half-done-saga', () => halfDone(asked, done, others));
   }
   if (!isComplete || done.length + undone.length > 0) return;
   const start = starts.find(
     ({ outcome, return: end }) => outcome === 'ok' && services.every(({ read: { call } }) => end < call),
   );
-  if (start) findings.add('lost-saga', () => lost(start, services));
+  if (start) flaws.add('lost-saga', () => lost(start, services));
 }
 
-function phantom(id: number, starts: readonly Operation[], { read }: Service): Finding {
+function phantom(id: number, starts: readonly Operation[], { read }: Service): Flaw {
   const failed = starts.find(({ outcome, call }) => outcome === 'fail' && call < read.return);
   const did = `lists a step of saga ${id}`;
   return failed ? dirtyRead(read, did, failed) : wrongAnswer(read, `${did}, which nobody had started`);
 }
 
-function repeated(step: number, start: Operation, { read, times }: Service): Finding {
+function repeated(step: number, start: Operation, { read, times }: Service): Flaw {
   const what = step > 0 ? 'carried out' : 'undid';
   return {
     title: 'A step was carried out more than once',
@@ -151,7 +151,7 @@ function repeated(step: number, start: Operation, { read, times }: Service): Fin
   };
 }
 
-function halfDone(start: Operation, done: readonly Service[], others: readonly Service[]): Finding {
+function halfDone(start: Operation, done: readonly Service[], others: readonly Service[]): Flaw {
   const have = (services: readonly Service[], what: string): readonly string[] =>
     services.length === 0
       ? []
@@ -169,7 +169,7 @@ function halfDone(start: Operation, done: readonly Service[], others: readonly S
   };
 }
 
-function lost(start: Operation, services: readonly Service[]): Finding {
+function lost(start: Operation, services: readonly Service[]): Flaw {
   return {
     explanation: `${acknowledged(start)}, but in the end no service has carried it out or undone it: not ${enumerate(services.map(({ read }) => atNode(read)))}.`,
     operations: [start.id, ...services.map(({ read }) => read.id)],

@@ -6,7 +6,7 @@ import { enumerate } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isOfTests } from '../../history/own-tests/test-command.ts';
-import { showKey } from '../findings/words.ts';
+import { showKey } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 
 export interface Shape {

@@ -9,9 +9,9 @@ import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { wrongAnswer } from '../findings/answers.ts';
-import { createFindings } from '../findings/findings.ts';
-import { atNode } from '../findings/words.ts';
+import { wrongAnswer } from '../flaws/answers.ts';
+import { createFlaws } from '../flaws/flaws.ts';
+import { atNode } from '../flaws/words.ts';
 import { requireShape } from './shape.ts';
 
 const kinds = {
@@ -28,23 +28,23 @@ export const uniqueIds: Checker = {
 
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'unique-ids', functions: ['generate'], looks: ['generate'] });
-  const findings = createFindings('unique-ids', kinds);
+  const flaws = createFlaws('unique-ids', kinds);
   const table = new Interner<unknown>();
   const first: Operation[] = [];
   let generated = 0;
   for (const operation of history.operations) {
     if (operation.f !== 'generate' || operation.outcome !== 'ok') continue;
     if (operation.output === undefined || operation.output === null) {
-      findings.add('malformed-answer', wrongAnswer(operation, 'answered generate without an id'));
+      flaws.add('malformed-answer', wrongAnswer(operation, 'answered generate without an id'));
       continue;
     }
     generated++;
     const id = table.id(operation.output, true);
     const before = first[id];
     if (before === undefined) first[id] = operation;
-    else findings.add('duplicate-id', () => duplicate(before, operation));
+    else flaws.add('duplicate-id', () => duplicate(before, operation));
   }
-  return findings.result({
+  return flaws.result({
     stats: { ids: generated },
     summary: `${countOf(generated, 'id')}, all different`,
     missing: generated === 0 ? 'no id was generated' : null,

@@ -3,7 +3,7 @@
  */
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import { formatNanos } from '../../base/time.ts';
-import { showKey } from '../../checker/findings/words.ts';
+import { showKey } from '../../checker/flaws/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import { describeValueOperation } from '../../model/register.ts';
 import { sameValue } from '../../model/value.ts';

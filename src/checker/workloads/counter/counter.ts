@@ -17,9 +17,9 @@ import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { counter as model } from '../../../model/counter.ts';
 import type { Budget, Checker, CheckResult } from '../../checker.ts';
-import { wrongAnswer } from '../../findings/answers.ts';
-import { createFindings, type Finding } from '../../findings/findings.ts';
-import { atNode, finalReads, leftOut } from '../../findings/words.ts';
+import { wrongAnswer } from '../../flaws/answers.ts';
+import { createFlaws, type Flaw } from '../../flaws/flaws.ts';
+import { atNode, finalReads, leftOut } from '../../flaws/words.ts';
 import { requireExactSums } from '../../parts/as-meant.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
@@ -55,30 +55,30 @@ interface Addition {
 function check(history: History, budget: Budget): CheckResult {
   requireShape(history, { checker: 'counter', functions: ['add', 'read'], looks: ['read'] });
   requireExactSums(model, history);
-  const findings = createFindings('counter', kinds);
+  const flaws = createFlaws('counter', kinds);
   const additions: Addition[] = [];
   const reads: Operation<unknown, number>[] = [];
   for (const operation of history.operations) {
     if (operation.f === 'add' && operation.outcome !== 'fail') additions.push(additionOf(operation));
     if (operation.f !== 'read' || operation.outcome !== 'ok') continue;
     if (isNumberRead(operation)) reads.push(operation);
-    else findings.add('malformed-answer', () => malformed(operation));
+    else flaws.add('malformed-answer', () => malformed(operation));
   }
   const bounds = runningBounds(additions);
   for (const read of reads) {
     const limits = bounds(read.return);
-    if (!limits.has(read.output ?? 0)) findings.add('impossible-read', () => beyond(read, limits));
+    if (!limits.has(read.output ?? 0)) flaws.add('impossible-read', () => beyond(read, limits));
   }
   const finals = finalAnswers(history, ['read'], isNumberRead).filter(isNumberRead);
   for (const group of impossibleTotals(finals, finalJudge(additions, budget))) {
-    findings.add('impossible-total', () => impossible(group));
+    flaws.add('impossible-total', () => impossible(group));
   }
   const acknowledged = additions.filter(({ operation }) => operation.outcome === 'ok').length;
   const unproven =
     finals.length > 0
       ? nothingWritten(history, acknowledged)
       : withAdvice(history, 'no final read was answered, so lost additions cannot be found');
-  return findings.result({
+  return flaws.result({
     stats: {
       additions: acknowledged,
       unknown: additions.length - acknowledged,
@@ -109,7 +109,7 @@ function isNumberRead(operation: Operation): operation is Operation<unknown, num
   return typeof operation.output === 'number';
 }
 
-function malformed(operation: Operation): Finding {
+function malformed(operation: Operation): Flaw {
   return wrongAnswer(operation, `answered a read with ${showValue(operation.output)}, which is not a number`);
 }
 
@@ -137,7 +137,7 @@ function runningBounds(additions: readonly Addition[]): (before: number) => Boun
   };
 }
 
-function beyond(read: Operation<unknown, number>, limits: Bounds): Finding {
+function beyond(read: Operation<unknown, number>, limits: Bounds): Flaw {
   const value = read.output ?? 0;
   const asked = limits.asked();
   const words = `the ${countOf(asked.length, 'addition')} that had begun by then`;
@@ -193,7 +193,7 @@ interface Group {
   readonly reads: Operation[];
 }
 
-/** Replicas that have converged to the same wrong total are one finding. */
+/** Replicas that have converged to the same wrong total are one flaw. */
 function impossibleTotals(
   finals: readonly Operation<unknown, number>[],
   judge: (read: Operation) => Possible,
@@ -210,7 +210,7 @@ function impossibleTotals(
   return groups;
 }
 
-function impossible({ value, possible: { certain, open, base, sums }, reads }: Group): Finding {
+function impossible({ value, possible: { certain, open, base, sums }, reads }: Group): Flaw {
   const rest =
     open.length === 0
       ? 'and no other can have happened'

@@ -15,9 +15,9 @@ import type { Key } from '../../../base/names.ts';
 import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { wrongAnswer } from '../../findings/answers.ts';
-import type { Finding, Findings } from '../../findings/findings.ts';
-import { acknowledged, atNode, showKey } from '../../findings/words.ts';
+import { wrongAnswer } from '../../flaws/answers.ts';
+import type { Flaw, Flaws } from '../../flaws/flaws.ts';
+import { acknowledged, atNode, showKey } from '../../flaws/words.ts';
 import { offsetsAsked } from './observations.ts';
 
 export type CommitKind = 'lost-commit' | 'phantom-commit';
@@ -40,7 +40,7 @@ interface LogCommits {
 }
 
 /** Returns the number of acknowledged commits. */
-export function judgeCommits(history: History, findings: Findings<CommitKind | 'malformed-answer'>): number {
+export function judgeCommits(history: History, flaws: Flaws<CommitKind | 'malformed-answer'>): number {
   const logs = new Map<string, LogCommits>();
   let count = 0;
   for (const operation of history.operations) {
@@ -52,12 +52,12 @@ export function judgeCommits(history: History, findings: Findings<CommitKind | '
     if (list.f !== 'list_committed_offsets' || list.outcome !== 'ok') continue;
     const answer = list.output;
     if (!isJsonObject(answer)) {
-      findings.add('malformed-answer', () => malformed(list));
+      flaws.add('malformed-answer', () => malformed(list));
       continue;
     }
     for (const [key, listed] of listedOffsets(list, answer)) {
-      if (typeof listed === 'number' || listed === null) judge({ list, key, listed, commits: logs.get(key) }, findings);
-      else findings.add('malformed-answer', () => malformed(list));
+      if (typeof listed === 'number' || listed === null) judge({ list, key, listed, commits: logs.get(key) }, flaws);
+      else flaws.add('malformed-answer', () => malformed(list));
     }
   }
   return count;
@@ -81,7 +81,7 @@ function listedOffsets(list: Operation, answer: object): readonly (readonly [str
   return asked.map(key => [key, listed.get(key) ?? null]);
 }
 
-function malformed(list: Operation): Finding {
+function malformed(list: Operation): Flaw {
   return wrongAnswer(list, `listed committed offsets as ${showValue(list.output)}, which are no offsets by log`);
 }
 
@@ -93,12 +93,12 @@ interface Listed {
   readonly commits: LogCommits | undefined;
 }
 
-function judge(asked: Listed, findings: Findings<CommitKind>): void {
+function judge(asked: Listed, flaws: Flaws<CommitKind>): void {
   const { list, listed, commits } = asked;
   const greatest = commits?.greatest[countBelow(commits.calls, list.return) - 1] ?? -1;
-  if (listed !== null && listed > greatest + 1) findings.add('phantom-commit', () => phantom(asked, greatest));
+  if (listed !== null && listed > greatest + 1) flaws.add('phantom-commit', () => phantom(asked, greatest));
   const lost = commits === undefined ? null : lostCommit(commits, { list, listed: listed ?? Number.NEGATIVE_INFINITY });
-  if (lost !== null) findings.add('lost-commit', () => lostFinding(asked, lost));
+  if (lost !== null) flaws.add('lost-commit', () => lostFlaw(asked, lost));
 }
 
 /**
@@ -122,13 +122,13 @@ function lostCommit(commits: LogCommits, asked: { readonly list: Operation; read
   return isExcused ? null : lost;
 }
 
-function phantom({ list, key, listed }: Listed, greatest: number): Finding {
+function phantom({ list, key, listed }: Listed, greatest: number): Flaw {
   const asked =
     greatest < 0 ? 'nobody had asked to commit anything' : `the greatest offset asked for by then is ${greatest}`;
   return wrongAnswer(list, `lists ${listed} as the committed offset of the log ${showKey(key)}, but ${asked}`, key);
 }
 
-function lostFinding({ list, key, listed }: Listed, lost: Commit): Finding {
+function lostFlaw({ list, key, listed }: Listed, lost: Commit): Flaw {
   const says = listed === null ? 'does not list the log' : `lists ${listed}`;
   return {
     key,

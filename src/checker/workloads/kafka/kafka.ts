@@ -20,7 +20,7 @@
 import { countOf } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { createFindings, type Kind } from '../../findings/findings.ts';
+import { createFlaws, type Kind } from '../../flaws/flaws.ts';
 import { nothingWritten } from '../ending.ts';
 import { requireMember, requireShape } from '../shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';
@@ -58,16 +58,16 @@ export const kafka: Checker = {
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'kafka', functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'] });
   requireMember(history, { checker: 'kafka', functions: ['send'], member: 'key', meaning: 'the log' });
-  const findings = createFindings('kafka', kinds);
-  const seen = observeLogs(history, findings);
-  judgeOffsets(seen, findings);
-  judgePolls(seen, findings);
-  judgeSkips(seen, findings);
-  const open = judgeUnseen(history, seen, findings);
-  const commits = judgeCommits(history, findings);
+  const flaws = createFlaws('kafka', kinds);
+  const seen = observeLogs(history, flaws);
+  judgeOffsets(seen, flaws);
+  judgePolls(seen, flaws);
+  judgeSkips(seen, flaws);
+  const open = judgeUnseen(history, seen, flaws);
+  const commits = judgeCommits(history, flaws);
   const logs = [...seen.logs.values()];
   const sends = logs.reduce((total, log) => total + log.acknowledged.length, 0);
-  return findings.result({
+  return flaws.result({
     stats: { logs: logs.length, sends, polls: seen.polls, commits },
     summary:
       `${countOf(sends, 'acknowledged message')} in ${countOf(logs.length, 'log')}, ` +

@@ -10,9 +10,9 @@ import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { wrongAnswer } from '../../findings/answers.ts';
-import type { Findings } from '../../findings/findings.ts';
-import { showRequest } from '../../findings/words.ts';
+import { wrongAnswer } from '../../flaws/answers.ts';
+import type { Flaws } from '../../flaws/flaws.ts';
+import { showRequest } from '../../flaws/words.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
 
 /** One log. Messages are indexes into `LogObservations.messages`. */
@@ -57,7 +57,7 @@ export interface LogObservations {
   readonly polls: number;
 }
 
-export function observeLogs(history: History, findings: Findings<'malformed-answer'>): LogObservations {
+export function observeLogs(history: History, flaws: Flaws<'malformed-answer'>): LogObservations {
   const table = new Interner<unknown>();
   const logs = new Map<string, Log>();
   let polls = 0;
@@ -74,7 +74,7 @@ export function observeLogs(history: History, findings: Findings<'malformed-answ
       polls++;
       problem = notePoll(operation, logOf, table);
     }
-    if (problem !== null) findings.add('malformed-answer', wrongAnswer(operation, problem));
+    if (problem !== null) flaws.add('malformed-answer', wrongAnswer(operation, problem));
   }
   for (const log of logs.values()) collectKnown(log);
   return { logs, messages: table.values, polls };

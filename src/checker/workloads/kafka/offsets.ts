@@ -8,25 +8,25 @@
 import { addTo } from '../../../base/group-by.ts';
 import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
-import type { Finding, Findings } from '../../findings/findings.ts';
-import { acknowledged, atNode, showKey } from '../../findings/words.ts';
+import type { Flaw, Flaws } from '../../flaws/flaws.ts';
+import { acknowledged, atNode, showKey } from '../../flaws/words.ts';
 import type { AcknowledgedSend, Log, LogObservations } from './observations.ts';
 
 export type OffsetKind = 'inconsistent-offset' | 'duplicate-message' | 'nonmonotonic-send';
 
-export function judgeOffsets(seen: LogObservations, findings: Findings<OffsetKind>): void {
+export function judgeOffsets(seen: LogObservations, flaws: Flaws<OffsetKind>): void {
   for (const log of seen.logs.values()) {
     const placed = placesOf(log);
     for (const [offset, polled] of disputedOffsets(log)) {
       const loss = replaced(log, offset, { polled, placed, seen });
-      findings.add('inconsistent-offset', loss ?? (() => inconsistent(log, offset, seen)));
+      flaws.add('inconsistent-offset', loss ?? (() => inconsistent(log, offset, seen)));
     }
     for (const [message, places] of placed) {
       const sends = log.sends.get(message) ?? [];
       if (places.length <= sends.length) continue;
-      findings.add('duplicate-message', () => duplicate(log, places, sends, seen.messages[message]));
+      flaws.add('duplicate-message', () => duplicate(log, places, sends, seen.messages[message]));
     }
-    for (const pair of backwardSends(log)) findings.add('nonmonotonic-send', () => backward(log, pair));
+    for (const pair of backwardSends(log)) flaws.add('nonmonotonic-send', () => backward(log, pair));
   }
 }
 
@@ -50,7 +50,7 @@ function replaced(
   log: Log,
   offset: number,
   { polled, placed, seen }: { polled: readonly Polled[]; placed: Map<number, Place[]>; seen: LogObservations },
-): Finding | null {
+): Flaw | null {
   const last = polled.at(-1);
   // A phantom says nothing about the contents of a log.
   if (!last || !log.sends.has(last.message)) return null;
@@ -71,7 +71,7 @@ function replaced(
   return null;
 }
 
-function inconsistent(log: Log, offset: number, seen: LogObservations): Finding {
+function inconsistent(log: Log, offset: number, seen: LogObservations): Flaw {
   const holders = [...(log.known.get(offset) ?? [])];
   const words = holders.map(([message, operation]) => `${showValue(seen.messages[message])} by ${atNode(operation)}`);
   const shown = holders.slice(0, 2);
@@ -102,7 +102,7 @@ function placesOf(log: Log): Map<number, Place[]> {
   return places;
 }
 
-function duplicate(log: Log, places: readonly Place[], sends: readonly Operation[], value: unknown): Finding {
+function duplicate(log: Log, places: readonly Place[], sends: readonly Operation[], value: unknown): Flaw {
   const words = places.map(({ offset, operation }) => `${offset} by ${atNode(operation)}`);
   const shown = places.slice(0, sends.length + 1);
   return {
@@ -124,7 +124,7 @@ function* backwardSends(log: Log): Generator<readonly [AcknowledgedSend, Acknowl
   }
 }
 
-function backward(log: Log, [before, after]: readonly [AcknowledgedSend, AcknowledgedSend]): Finding {
+function backward(log: Log, [before, after]: readonly [AcknowledgedSend, AcknowledgedSend]): Flaw {
   return {
     key: log.key,
     explanation:

@@ -2,38 +2,38 @@
  * The answer to a poll has increasing offsets, not below the one that was asked for, and only messages that were sent.
  */
 import { showValue } from '../../../base/text.ts';
-import { phantom, wrongAnswer } from '../../findings/answers.ts';
-import type { Findings } from '../../findings/findings.ts';
-import { showKey } from '../../findings/words.ts';
+import { phantom, wrongAnswer } from '../../flaws/answers.ts';
+import type { Flaws } from '../../flaws/flaws.ts';
+import { showKey } from '../../flaws/words.ts';
 import type { Log, LogObservations } from './observations.ts';
 
 export type PollKind = 'phantom-message' | 'nonmonotonic-poll' | 'below-start';
 
-export function judgePolls(seen: LogObservations, findings: Findings<PollKind>): void {
+export function judgePolls(seen: LogObservations, flaws: Flaws<PollKind>): void {
   for (const log of seen.logs.values()) {
-    judgeOrder(log, findings);
-    judgePhantoms(log, seen, findings);
+    judgeOrder(log, flaws);
+    judgePhantoms(log, seen, flaws);
   }
 }
 
-/** At most one finding of each kind for an answer. */
-function judgeOrder(log: Log, findings: Findings<PollKind>): void {
+/** At most one flaw of each kind for an answer. */
+function judgeOrder(log: Log, flaws: Flaws<PollKind>): void {
   for (const { operation, start, entries } of log.polls) {
     const offsets = entries.map(({ offset }) => offset);
     const at = offsets.findIndex((offset, index) => index > 0 && offset <= (offsets[index - 1] ?? 0));
     if (at > 0) {
       const did = `answered a poll of the log ${showKey(log.key)} with offset ${offsets[at - 1]} and then ${offsets[at]}`;
-      findings.add('nonmonotonic-poll', wrongAnswer(operation, did, log.key));
+      flaws.add('nonmonotonic-poll', wrongAnswer(operation, did, log.key));
     }
     const below = offsets.find(offset => offset < start);
     if (below === undefined) continue;
     const did = `was asked for the log ${showKey(log.key)} from offset ${start} on and answered with offset ${below}`;
-    findings.add('below-start', wrongAnswer(operation, did, log.key));
+    flaws.add('below-start', wrongAnswer(operation, did, log.key));
   }
 }
 
 /** Reports each message once, with the first poll that returned it. */
-function judgePhantoms(log: Log, seen: LogObservations, findings: Findings<PollKind>): void {
+function judgePhantoms(log: Log, seen: LogObservations, flaws: Flaws<PollKind>): void {
   const reported = new Set<number>();
   for (const poll of log.polls) {
     for (const { message } of poll.entries) {
@@ -42,7 +42,7 @@ function judgePhantoms(log: Log, seen: LogObservations, findings: Findings<PollK
       reported.add(message);
       const did = `answered a poll of the log ${showKey(log.key)} with ${showValue(seen.messages[message])}`;
       const writes = { key: log.key, written: 'sent', write: send, failed: log.failed.get(message) };
-      findings.add('phantom-message', phantom(poll.operation, did, writes));
+      flaws.add('phantom-message', phantom(poll.operation, did, writes));
     }
   }
 }

@@ -12,19 +12,19 @@ import { present } from '../../../base/assert.ts';
 import { countBelow } from '../../../base/bisect.ts';
 import { showValue } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
-import type { Finding, Findings } from '../../findings/findings.ts';
-import { acknowledged, atNode, showKey } from '../../findings/words.ts';
+import type { Flaw, Flaws } from '../../flaws/flaws.ts';
+import { acknowledged, atNode, showKey } from '../../flaws/words.ts';
 import type { AcknowledgedSend, Log, LogObservations, LogPoll } from './observations.ts';
 import { withSend } from './offsets.ts';
 
 export type SkipKind = 'lost-write' | 'skipped-message';
 
 /** Reports each offset once: as `lost-write` when the message was acknowledged and no poll ever returned it. */
-export function judgeSkips(seen: LogObservations, findings: Findings<SkipKind>): void {
-  for (const log of seen.logs.values()) judgeLog(log, seen, findings);
+export function judgeSkips(seen: LogObservations, flaws: Flaws<SkipKind>): void {
+  for (const log of seen.logs.values()) judgeLog(log, seen, flaws);
 }
 
-function judgeLog(log: Log, seen: LogObservations, findings: Findings<SkipKind>): void {
+function judgeLog(log: Log, seen: LogObservations, flaws: Flaws<SkipKind>): void {
   const returned = new Map<number, Operation>();
   for (const { operation, entries } of log.polls) {
     for (const { message } of entries) if (!returned.has(message)) returned.set(message, operation);
@@ -33,8 +33,8 @@ function judgeLog(log: Log, seen: LogObservations, findings: Findings<SkipKind>)
   for (const skip of firstSkips(log).values()) {
     const send = acknowledgedAt.get(skip.offset);
     if (send !== undefined && !returned.has(send.message)) {
-      findings.add('lost-write', () => lostWrite(log, skip, send));
-    } else findings.add('skipped-message', () => skipped(log, skip, seen, returned));
+      flaws.add('lost-write', () => lostWrite(log, skip, send));
+    } else flaws.add('skipped-message', () => skipped(log, skip, seen, returned));
   }
 }
 
@@ -94,7 +94,7 @@ class Settled {
   }
 }
 
-function lostWrite(log: Log, skip: Skip, send: AcknowledgedSend): Finding {
+function lostWrite(log: Log, skip: Skip, send: AcknowledgedSend): Flaw {
   return {
     key: log.key,
     explanation:
@@ -105,7 +105,7 @@ function lostWrite(log: Log, skip: Skip, send: AcknowledgedSend): Finding {
 }
 
 /** `returned`: the first poll that returned each message. */
-function skipped(log: Log, skip: Skip, seen: LogObservations, returned: ReadonlyMap<number, Operation>): Finding {
+function skipped(log: Log, skip: Skip, seen: LogObservations, returned: ReadonlyMap<number, Operation>): Flaw {
   const holders = [...(log.known.get(skip.offset) ?? [])];
   const [message, operation] = present(holders.find(([held]) => returned.has(held)) ?? holders[0]);
   const poll = returned.get(message) ?? operation;

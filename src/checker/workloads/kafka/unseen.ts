@@ -13,15 +13,15 @@ import { groupBy } from '../../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../../base/text.ts';
 import { isForeign } from '../../../history/event.ts';
 import type { History } from '../../../history/history.ts';
-import type { Finding, Findings } from '../../findings/findings.ts';
-import { acknowledged, atNode, showKey } from '../../findings/words.ts';
+import type { Flaw, Flaws } from '../../flaws/flaws.ts';
+import { acknowledged, atNode, showKey } from '../../flaws/words.ts';
 import { finalsBegin, withAdvice } from '../ending.ts';
 import type { AcknowledgedSend, Log, LogObservations, LogPoll } from './observations.ts';
 
 export type UnseenKind = 'unseen-message';
 
 /** Returns what could not be judged, in words; null when everything could. */
-export function judgeUnseen(history: History, seen: LogObservations, findings: Findings<UnseenKind>): string | null {
+export function judgeUnseen(history: History, seen: LogObservations, flaws: Flaws<UnseenKind>): string | null {
   const begin = finalsBegin(history, f => f === 'send');
   const finalPolls = (log: Log) => log.polls.filter(({ operation }) => operation.call > begin);
   const filled = [...seen.logs.values()].flatMap(finalPolls).filter(({ entries }) => entries.length > 0);
@@ -31,7 +31,7 @@ export function judgeUnseen(history: History, seen: LogObservations, findings: F
     const found = stillThere(finalPolls(log), mayBeCut);
     for (const { send, last } of notReached(log, finalPolls(log))) {
       const isCertain = !last.some(({ operation }) => mayBeCut.has(operation.id));
-      if (isCertain) findings.add('unseen-message', () => unseenMessage(log, send, last, seen));
+      if (isCertain) flaws.add('unseen-message', () => unseenMessage(log, send, last, seen));
       else if (!found.has(send.message)) open++;
     }
   }
@@ -96,7 +96,7 @@ function endOf({ entries }: LogPoll): number {
   return entries.reduce((end, { offset }) => Math.max(end, offset), Number.NEGATIVE_INFINITY);
 }
 
-function unseenMessage(log: Log, send: AcknowledgedSend, last: readonly LogPoll[], seen: LogObservations): Finding {
+function unseenMessage(log: Log, send: AcknowledgedSend, last: readonly LogPoll[], seen: LogObservations): Flaw {
   const earlier = log.polls.find(({ entries }) => entries.some(({ message }) => message === send.message));
   const ends = last.map(({ operation, start }) => `${atNode(operation)} has nothing from offset ${start} on`);
   const before =

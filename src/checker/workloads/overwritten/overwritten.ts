@@ -33,9 +33,9 @@ import type { History } from '../../../history/history.ts';
 import { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { phantom } from '../../findings/answers.ts';
-import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
-import { acknowledged, atNode, showKey, showRequest } from '../../findings/words.ts';
+import { phantom } from '../../flaws/answers.ts';
+import { createFlaws, type Flaw, type Flaws } from '../../flaws/flaws.ts';
+import { acknowledged, atNode, showKey, showRequest } from '../../flaws/words.ts';
 import { nothingWritten } from '../ending.ts';
 import { forgettingSpans, type Span } from '../forgetting.ts';
 import { requireMember, requireShape } from '../shape.ts';
@@ -54,14 +54,14 @@ export const overwritten: Checker = {
   check,
 };
 
-type OverwrittenFindings = Findings<keyof typeof kinds>;
+type OverwrittenFlaws = Flaws<keyof typeof kinds>;
 
 function check(history: History): CheckResult {
   const shape = { checker: 'overwritten', functions: ['put', 'remove', 'get'] };
   requireShape(history, shape);
   requireMember(history, { ...shape, member: 'key', meaning: 'the entry of the map' });
   requireMember(history, { ...shape, member: 'node', meaning: 'the replica that was asked' });
-  const findings: OverwrittenFindings = createFindings('overwritten', kinds);
+  const flaws: OverwrittenFlaws = createFlaws('overwritten', kinds);
   const table = new Interner<unknown>();
   const forgotten = forgettingOf(history);
   let overwrites = 0;
@@ -73,12 +73,12 @@ function check(history: History): CheckResult {
     const register = observeRegister(key, operations, table);
     answers += operations.filter(({ f, outcome }) => f === 'get' && outcome === 'ok').length;
     changes += operations.filter(({ f, outcome }) => f !== 'get' && outcome === 'ok').length;
-    findPhantoms(register, findings);
+    findPhantoms(register, flaws);
     const bans = bansOf(register, forgotten);
     overwrites += bans.length;
-    findReturns(register, bans, findings);
+    findReturns(register, bans, flaws);
   }
-  return findings.result({
+  return flaws.result({
     stats: { gets: answers, overwrites, keys: history.operations.byKey().size },
     summary: `${countOf(overwrites, 'overwritten value')}, none of which came back`,
     missing: answers === 0 ? 'no get was answered' : nothingWritten(history, changes),
@@ -96,7 +96,7 @@ function forgettingOf(history: History): ForgettingOf {
 }
 
 /** Reports each value once. */
-function findPhantoms({ key, puts, failed, gets }: Register, findings: OverwrittenFindings): void {
+function findPhantoms({ key, puts, failed, gets }: Register, flaws: OverwrittenFlaws): void {
   const reported = new Set<number>();
   for (const { operation, value } of gets) {
     const put = puts.get(value)?.[0] ?? null;
@@ -104,12 +104,12 @@ function findPhantoms({ key, puts, failed, gets }: Register, findings: Overwritt
     reported.add(value);
     const did = `answered get ${showKey(key)} with ${showValue(operation.output)}`;
     const writes = { key, written: 'put', write: put, failed: failed.get(value) };
-    findings.add('phantom-value', phantom(operation, did, writes));
+    flaws.add('phantom-value', phantom(operation, did, writes));
   }
 }
 
 /** Reports each ban at most once, with the first get that breaks it. */
-function findReturns(register: Register, bans: readonly Ban[], findings: OverwrittenFindings): void {
+function findReturns(register: Register, bans: readonly Ban[], flaws: OverwrittenFlaws): void {
   const gets = groupBy(register.gets, ({ operation, value }) => `${value} ${operation.node}`);
   for (const ban of bans) {
     const same = gets.get(`${ban.value} ${ban.node}`) ?? [];
@@ -122,7 +122,7 @@ function findReturns(register: Register, bans: readonly Ban[], findings: Overwri
     const removal = register.removes.find(
       ({ call, return: end, node }) => call < again.return && end > (node === ban.node ? newer.call : from),
     );
-    findings.add(removal ? 'resurrected' : 'dropped-newer-write', () =>
+    flaws.add(removal ? 'resurrected' : 'dropped-newer-write', () =>
       returned(register, { ...ban, newer }, { again, removal: removal ?? null }),
     );
   }
@@ -134,7 +134,7 @@ interface Return {
   readonly removal: Operation | null;
 }
 
-function returned(register: Register, { node, value, known, newer }: Ban, { again, removal }: Return): Finding {
+function returned(register: Register, { node, value, known, newer }: Ban, { again, removal }: Return): Flaw {
   const key = showKey(register.key);
   const shown = showValue(again.output);
   const knew =

@@ -17,8 +17,8 @@ import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { createFindings, type Finding } from '../../findings/findings.ts';
-import { acknowledged, atNode } from '../../findings/words.ts';
+import { createFlaws, type Flaw } from '../../flaws/flaws.ts';
+import { acknowledged, atNode } from '../../flaws/words.ts';
 import { finalAnswers, isUnmarked, nothingWritten, silentNodes, withAdvice } from '../ending.ts';
 import { findPhantom, type Message, observeQueue, phantomKind, takes } from './observations.ts';
 
@@ -36,19 +36,19 @@ export const atLeastOnce: Checker = {
 };
 
 function check(history: History): CheckResult {
-  const findings = createFindings('at-least-once', kinds);
+  const flaws = createFlaws('at-least-once', kinds);
   const { messages, unanswered } = observeQueue(history, 'at-least-once');
-  for (const message of messages) findPhantom(message, findings);
+  for (const message of messages) findPhantom(message, flaws);
 
   const { last, missing } = draining(history);
   const promised = messages.flatMap(acknowledgements);
   const absent = missing === null ? messages.flatMap(message => absentSince(message, last)) : [];
   const lost = unanswered.some(({ f }) => f === 'drain') ? [] : absent.slice(unanswered.length);
-  for (const loss of lost) findings.add('lost-message', () => lostMessage(loss, last));
+  for (const loss of lost) flaws.add('lost-message', () => lostMessage(loss, last));
 
   const again = messages.filter(({ attempts, deliveries }) => deliveries.length > Math.max(1, attempts.length)).length;
   const open = `${countOf(absent.length, 'acknowledged message')} never came out, but ${countOf(unanswered.length, 'dequeue')} without an answer may have taken messages`;
-  return findings.result({
+  return flaws.result({
     stats: { messages: promised.length, 'delivered again': again, 'unanswered dequeues': unanswered.length },
     summary: `${countOf(promised.length, 'acknowledged message')}, all of them delivered${again === 0 ? '' : `, ${again} more than once`}`,
     missing: missing ?? (absent.length > 0 ? open : nothingWritten(history, promised.length)),
@@ -84,7 +84,7 @@ function absentSince(message: Message, last: readonly Operation[]): readonly Los
   return before.slice(message.deliveries.length).map(enqueue => ({ message, enqueue }));
 }
 
-function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Finding {
+function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Flaw {
   const { value, deliveries } = message;
   const enqueues = deliveries.length === 0 ? [enqueue] : acknowledgements(message);
   const loss =

@@ -8,8 +8,8 @@
 import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { createFindings, type Finding } from '../../findings/findings.ts';
-import { atNode } from '../../findings/words.ts';
+import { createFlaws, type Flaw } from '../../flaws/flaws.ts';
+import { atNode } from '../../flaws/words.ts';
 import { findPhantom, type Message, observeQueue, phantomKind } from './observations.ts';
 
 const kinds = { 'duplicate-message': { noun: 'duplicate message', violation: 'duplicate' }, ...phantomKind } as const;
@@ -22,14 +22,14 @@ export const atMostOnce: Checker = {
 };
 
 function check(history: History): CheckResult {
-  const findings = createFindings('at-most-once', kinds);
+  const flaws = createFlaws('at-most-once', kinds);
   const delivered = observeQueue(history, 'at-most-once').messages.filter(({ deliveries }) => deliveries.length > 0);
   for (const message of delivered) {
-    findPhantom(message, findings);
+    findPhantom(message, flaws);
     const duplicate = duplicateOf(message);
-    if (duplicate !== null) findings.add('duplicate-message', () => duplicate);
+    if (duplicate !== null) flaws.add('duplicate-message', () => duplicate);
   }
-  return findings.result({
+  return flaws.result({
     stats: { delivered: delivered.length },
     summary: `${countOf(delivered.length, 'message')}, none delivered more often than it was enqueued`,
     missing: delivered.length === 0 ? 'no message was delivered' : null,
@@ -37,7 +37,7 @@ function check(history: History): CheckResult {
 }
 
 /** The n-th delivery needs n attempts that began before it ended. A first one without any is a phantom. */
-function duplicateOf({ value, attempts, deliveries }: Message): Finding | null {
+function duplicateOf({ value, attempts, deliveries }: Message): Flaw | null {
   const inOrder = deliveries.toSorted((left, right) => left.return - right.return);
   const surplus = inOrder.findLast((one, index) => index > 0 && (attempts[index]?.call ?? Infinity) > one.return);
   if (surplus === undefined) return null;

@@ -7,8 +7,8 @@ import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { phantom } from '../../findings/answers.ts';
-import type { Findings } from '../../findings/findings.ts';
+import { phantom } from '../../flaws/answers.ts';
+import type { Flaws } from '../../flaws/flaws.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
 import { requireShape } from '../shape.ts';
 
@@ -67,11 +67,11 @@ function takenBy({ id, f, output = null, return: event }: Operation): readonly u
 export const phantomKind = { 'phantom-message': { noun: 'phantom message', violation: 'phantom' } } as const;
 
 /** Reports a message that came out although nobody had put it in, which no kind of delivery allows; with the first such answer. */
-export function findPhantom(message: Message, findings: Findings<keyof typeof phantomKind>): void {
+export function findPhantom(message: Message, flaws: Flaws<keyof typeof phantomKind>): void {
   const { value, attempts, failed, deliveries } = message;
   const [write] = attempts;
   const early = deliveries.find(delivery => write === undefined || write.call > delivery.return);
   if (early === undefined) return;
   const did = `answered a ${early.f} with ${showValue(value)}`;
-  findings.add('phantom-message', phantom(early, did, { written: 'enqueued', write, failed }));
+  flaws.add('phantom-message', phantom(early, did, { written: 'enqueued', write, failed }));
 }

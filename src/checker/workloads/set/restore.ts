@@ -16,8 +16,8 @@ import { nameFault } from '../../../history/event.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { createFindings, type Finding } from '../../findings/findings.ts';
-import { acknowledged, atNode, showRequest } from '../../findings/words.ts';
+import { createFlaws, type Flaw } from '../../flaws/flaws.ts';
+import { acknowledged, atNode, showRequest } from '../../flaws/words.ts';
 import { observeSet, requireSet, type SetObservations, type SetRead } from './observations.ts';
 import { finalSetReads, findWrongAnswers, kindOfLoss, type Loss, lost, noFinalRead, setKinds } from './set.ts';
 
@@ -46,9 +46,9 @@ interface Judged extends Rollback {
 
 function check(history: History): CheckResult {
   requireSet(history, 'restore');
-  const findings = createFindings('restore', kinds);
+  const flaws = createFlaws('restore', kinds);
   const seen = observeSet(history);
-  findWrongAnswers(seen, findings);
+  findWrongAnswers(seen, flaws);
   const finals = finalSetReads(history, seen);
   const failed = backupsAndRestores(history).filter(({ fault }) => fault.tookEffect !== true);
   const added = failed.some(({ fault }) => fault.kind === restoreKind) ? [] : addedOnce(seen, finals);
@@ -58,10 +58,10 @@ function check(history: History): CheckResult {
     const discarding = rollbacks.find(rollback => discards(rollback, each.addition));
     if (discarding) {
       stats.discarded++;
-      if (each.holders.length > 0) findings.add('surviving-element', () => survived(each, discarding));
+      if (each.holders.length > 0) flaws.add('surviving-element', () => survived(each, discarding));
     } else if (rollbacks.every(rollback => keeps(rollback, each.addition))) {
       stats.kept++;
-      if (each.missing.length > 0) findings.add(kindOfLoss(each), () => notKept(each, rollbacks));
+      if (each.missing.length > 0) flaws.add(kindOfLoss(each), () => notKept(each, rollbacks));
     }
   }
   const [missing = null] = [
@@ -73,7 +73,7 @@ function check(history: History): CheckResult {
   const summary =
     `after ${countOf(stats.restores, 'restore')}, the set has the ${countOf(stats.kept, 'element')} that it must have, ` +
     `and none of the ${showCount(stats.discarded)} that were added between backup and restore`;
-  return findings.result({ stats, summary, missing });
+  return flaws.result({ stats, summary, missing });
 }
 
 function addedOnce({ elements }: SetObservations, finals: readonly SetRead[]): readonly Added[] {
@@ -103,7 +103,7 @@ function keeps({ backup, restore: { end }, newest }: Judged, addition: Operation
   return addition.return < (newest?.call ?? backup.begin) || end < addition.call;
 }
 
-function survived({ element, addition, holders }: Added, rollback: Rollback): Finding {
+function survived({ element, addition, holders }: Added, rollback: Rollback): Flaw {
   return {
     explanation:
       `${acknowledged(addition)}, after ${nameFault(rollback.backup.fault)} was complete.\n` +
@@ -113,17 +113,17 @@ function survived({ element, addition, holders }: Added, rollback: Rollback): Fi
   };
 }
 
-function notKept(added: Added, rollbacks: readonly Judged[]): Finding {
-  const { explanation, operations, ...finding } = lost(added);
+function notKept(added: Added, rollbacks: readonly Judged[]): Flaw {
+  const { explanation, operations, ...flaw } = lost(added);
   const next = rollbacks.find(rollback => added.addition.call < rollback.restore.end);
-  if (!next) return { ...finding, explanation, operations };
+  if (!next) return { ...flaw, explanation, operations };
   const backup = nameFault(next.backup.fault);
   const later = added.addition.return < next.backup.begin ? undefined : next.newest;
   const why = later
     ? `The later ${showRequest(later)} (#${later.id}) was restored, so ${backup} is not a snapshot of one moment.`
     : `That was before ${backup} began, so a restore should have brought it back.`;
   return {
-    ...finding,
+    ...flaw,
     explanation: `${explanation}\n${why}`,
     operations: [...operations, ...(later ? [later.id] : [])],
   };

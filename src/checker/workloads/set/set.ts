@@ -18,9 +18,9 @@ import { countOf, showCount, enumerate, showValue } from '../../../base/text.ts'
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { phantom, wrongAnswer } from '../../findings/answers.ts';
-import { createFindings, type Finding, type Findings } from '../../findings/findings.ts';
-import { acknowledged, atNode, finalReads } from '../../findings/words.ts';
+import { phantom, wrongAnswer } from '../../flaws/answers.ts';
+import { createFlaws, type Flaw, type Flaws } from '../../flaws/flaws.ts';
+import { acknowledged, atNode, finalReads } from '../../flaws/words.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
 import { forgettingSpans } from '../forgetting.ts';
 import { observeSet, requireSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
@@ -43,19 +43,19 @@ export const set: Checker = {
   check,
 };
 
-type SetFindings = Findings<keyof typeof setKinds>;
+type SetFlaws = Flaws<keyof typeof setKinds>;
 
 function check(history: History): CheckResult {
   requireSet(history, 'set');
-  const findings: SetFindings = createFindings('set', setKinds);
+  const flaws: SetFlaws = createFlaws('set', setKinds);
   const seen = observeSet(history);
-  findWrongAnswers(seen, findings);
-  if (seen.areMessages) findVanished(history, seen, findings);
+  findWrongAnswers(seen, flaws);
+  if (seen.areMessages) findVanished(history, seen, flaws);
 
   const finals = finalSetReads(history, seen);
   const promised = seen.elements.filter(element => element.acknowledged !== null).length;
-  if (finals.length > 0) findLost(history, seen, finals, findings);
-  return findings.result({
+  if (finals.length > 0) findLost(history, seen, finals, flaws);
+  return flaws.result({
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}`,
     missing:
@@ -81,14 +81,14 @@ function stuck({ header, operations }: History): string | null {
 export const noFinalRead = 'no final read was answered, so lost elements cannot be found';
 
 /** Finds what is wrong with an answer whatever the store has lost. */
-export function findWrongAnswers(seen: SetObservations, findings: SetFindings): void {
+export function findWrongAnswers(seen: SetObservations, flaws: SetFlaws): void {
   for (const operation of seen.malformed) {
-    findings.add('malformed-answer', () =>
+    flaws.add('malformed-answer', () =>
       wrongAnswer(operation, `answered a read with ${showValue(operation.output)}, which is not a list`),
     );
   }
-  findPhantoms(seen, findings);
-  findDuplicates(seen, findings);
+  findPhantoms(seen, flaws);
+  findDuplicates(seen, flaws);
 }
 
 /** The last answer of each node to the final reads. */
@@ -99,7 +99,7 @@ export function finalSetReads(history: History, seen: SetObservations): readonly
 }
 
 /** Reports each element once, with the first read that returned it. */
-function findPhantoms(seen: SetObservations, findings: SetFindings): void {
+function findPhantoms(seen: SetObservations, flaws: SetFlaws): void {
   const reported = new Set<number>();
   for (const { operation, elements } of seen.reads) {
     for (const id of elements) {
@@ -109,13 +109,13 @@ function findPhantoms(seen: SetObservations, findings: SetFindings): void {
       reported.add(id);
       const { value, addition, failed } = element;
       const did = `answered a read with ${showValue(value)} among the elements`;
-      findings.add('phantom-element', phantom(operation, did, { written: 'added', write: addition, failed }));
+      flaws.add('phantom-element', phantom(operation, did, { written: 'added', write: addition, failed }));
     }
   }
 }
 
 /** Reports each element once. A message that was sent twice may be returned twice; a set has an element once. */
-function findDuplicates(seen: SetObservations, findings: SetFindings): void {
+function findDuplicates(seen: SetObservations, flaws: SetFlaws): void {
   const reported = new Set<number>();
   const counted = new Int32Array(seen.elements.length);
   for (const { operation, elements } of seen.reads) {
@@ -127,7 +127,7 @@ function findDuplicates(seen: SetObservations, findings: SetFindings): void {
       if (times <= 1 || element === undefined || reported.has(id)) continue;
       if (seen.areMessages && times <= element.attempts) continue;
       reported.add(id);
-      findings.add('duplicated-element', () => ({
+      flaws.add('duplicated-element', () => ({
         explanation: `${atNode(operation)} answered a read with a list that holds ${showValue(element.value)} ${times} times.`,
         operations: [operation.id, ...(element.addition === null ? [] : [element.addition.id])],
       }));
@@ -136,7 +136,7 @@ function findDuplicates(seen: SetObservations, findings: SetFindings): void {
 }
 
 /** Finds elements that were acknowledged or read, and are missing in the end. */
-function findLost(history: History, seen: SetObservations, finals: readonly SetRead[], findings: SetFindings): void {
+function findLost(history: History, seen: SetObservations, finals: readonly SetRead[], flaws: SetFlaws): void {
   const held = finals.map(({ elements }) => new Set(elements));
   const sightings = lastingSightings(history, seen);
   for (const [id, element] of seen.elements.entries()) {
@@ -146,9 +146,9 @@ function findLost(history: History, seen: SetObservations, finals: readonly SetR
     if (missing.length === 0) continue;
     const holders = finals.filter((_, index) => held[index]?.has(id));
     const loss = { element, missing, holders };
-    if (element.acknowledged !== null) findings.add(kindOfLoss(loss), () => lost(loss));
+    if (element.acknowledged !== null) flaws.add(kindOfLoss(loss), () => lost(loss));
     else if (missing.length === finals.length) {
-      findings.add('vanished-element', () => vanished(element, since, missing));
+      flaws.add('vanished-element', () => vanished(element, since, missing));
     }
   }
 }
@@ -176,7 +176,7 @@ function lastingSightings(history: History, seen: SetObservations): readonly (Op
   return sightings;
 }
 
-export function lost({ element, missing, holders }: Loss): Finding {
+export function lost({ element, missing, holders }: Loss): Flaw {
   const addition = present(element.acknowledged);
   const lacks = `the ${finalReads(missing.map(read => read.operation))} ${missing.length === 1 ? 'lacks' : 'lack'}`;
   const others = enumerate(holders.map(read => atNode(read.operation)));
@@ -188,7 +188,7 @@ export function lost({ element, missing, holders }: Loss): Finding {
   };
 }
 
-function vanished(element: SetElement, sighting: Operation, missing: readonly SetRead[]): Finding {
+function vanished(element: SetElement, sighting: Operation, missing: readonly SetRead[]): Flaw {
   const addition = element.addition === null ? [] : [element.addition.id];
   const where = enumerate(missing.map(read => atNode(read.operation)));
   return {

@@ -12,13 +12,13 @@ import { groupBy } from '../../../base/group-by.ts';
 import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
-import type { Findings } from '../../findings/findings.ts';
-import { atNode } from '../../findings/words.ts';
+import type { Flaws } from '../../flaws/flaws.ts';
+import { atNode } from '../../flaws/words.ts';
 import { forgettingSpans, stretchOf } from '../forgetting.ts';
 import type { SetObservations, SetRead } from './observations.ts';
 
 /** Reports each element once for each node. */
-export function findVanished(history: History, seen: SetObservations, findings: Findings<'vanished-element'>): void {
+export function findVanished(history: History, seen: SetObservations, flaws: Flaws<'vanished-element'>): void {
   for (const [node, reads] of groupBy(seen.reads, read => read.operation.node)) {
     if (node === null) continue;
     const spans = forgettingSpans(history, { node, heldIn: 'memory' });
@@ -32,7 +32,7 @@ export function findVanished(history: History, seen: SetObservations, findings: 
         const element = seen.elements[id];
         if (element === undefined || reported.has(id)) continue;
         reported.add(id);
-        findings.add('vanished-element', () => ({
+        flaws.add('vanished-element', () => ({
           explanation:
             `${atNode(before)} answered a read with ${showValue(element.value)} among the elements; ` +
             `its later answer (#${after.id}) lacks it. Nothing is ever removed, and ${node} cannot have forgotten it.`,

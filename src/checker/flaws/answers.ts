@@ -1,14 +1,14 @@
 /**
- * Findings that many checkers of workloads have: an answer that is wrong by itself, and one that shows what nobody had written.
+ * Flaws that many checkers of workloads have: an answer that is wrong by itself, and one that shows what nobody had written.
  */
 
 import type { Key } from '../../base/names.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Finding } from './findings.ts';
+import type { Flaw } from './flaws.ts';
 import { atNode, showRequest } from './words.ts';
 
 /** `did`: what the node did, without a full stop: `answered a read with 3, which is not a list`. */
-export function wrongAnswer(operation: Operation, did: string, key: Key | null = null): Finding {
+export function wrongAnswer(operation: Operation, did: string, key: Key | null = null): Flaw {
   return { key, explanation: `${atNode(operation)} ${did}.`, operations: [operation.id] };
 }
 
@@ -22,7 +22,7 @@ interface Phantom {
 }
 
 /** `did`: as for `wrongAnswer`. */
-export function phantom(read: Operation, did: string, { key, written, write, failed }: Phantom): Finding {
+export function phantom(read: Operation, did: string, { key, written, write, failed }: Phantom): Flaw {
   if (failed && failed.call < read.return) return { ...dirtyRead(read, did, failed), key: key ?? null };
   if (!write) return wrongAnswer(read, `${did}, which was never ${written}${key === undefined ? '' : ' there'}`, key);
   const why = `it was not ${written} before ${showRequest(write)} (#${write.id}), which began later`;
@@ -30,7 +30,7 @@ export function phantom(read: Operation, did: string, { key, written, write, fai
 }
 
 /** The read shows what a failed write would have written. */
-export function dirtyRead(read: Operation, did: string, failed: Operation): Finding {
+export function dirtyRead(read: Operation, did: string, failed: Operation): Flaw {
   const reason = failed.error === null ? '' : ` (${failed.error})`;
   return {
     explanation: `${atNode(read)} ${did}, but ${showRequest(failed)} (#${failed.id}) failed${reason}: it certainly did not take effect.`,

@@ -1,5 +1,5 @@
 /**
- * Collects what a checker finds: every finding is counted, and the first few of each kind are explained.
+ * Collects what a checker finds: every flaw is counted, and the first few of each kind are explained.
  *
  * A broken store may show the same defect ten thousand times. A person reads one explanation; a program needs the number.
  */
@@ -10,7 +10,7 @@ import { countOf, enumerate } from '../../base/text.ts';
 import type { Anomaly, CheckResult, Stats } from '../checker.ts';
 import type { Violation } from '../violations.ts';
 
-/** What is the same for all findings of a kind. */
+/** What is the same for all flaws of a kind. */
 export interface Kind {
   /** What people call it: `lost element`. */
   readonly noun: string;
@@ -18,7 +18,7 @@ export interface Kind {
 }
 
 /** An anomaly without the parts that follow from its kind. */
-export interface Finding {
+export interface Flaw {
   readonly key?: Key | null;
   readonly title?: string;
   readonly explanation: string;
@@ -29,25 +29,25 @@ export interface Finding {
   readonly violation?: Violation;
 }
 
-export interface Findings<K extends string> {
+export interface Flaws<K extends string> {
   /**
-   * Counts a finding. A function is only called for the first few of a kind, so a finding that may have its own `violation` is
+   * Counts a flaw. A function is only called for the first few of a kind, so a flaw that may have its own `violation` is
    * given as it is.
    */
-  add(kind: K, finding: Finding | (() => Finding)): void;
+  add(kind: K, flaw: Flaw | (() => Flaw)): void;
   /** Invalid if anything was found; else unknown if `missing` says which data the checker lacks; else valid. */
   result(otherwise: { readonly stats: Stats; readonly summary: string; readonly missing?: string | null }): CheckResult;
 }
 
 const explainedPerKind = 5;
 
-/** The name in the stats of the number of findings of one violation. Only kinds that show several violations have it. */
+/** The name in the stats of the number of flaws of one violation. Only kinds that show several violations have it. */
 export function shareName(kind: string, violation: Violation): string {
   return `${kind} (${violation})`;
 }
 
 /** `kinds`: the gravest first. */
-export function createFindings<K extends string>(checker: string, kinds: Readonly<Record<K, Kind>>): Findings<K> {
+export function createFlaws<K extends string>(checker: string, kinds: Readonly<Record<K, Kind>>): Flaws<K> {
   const names = Object.keys(kinds) as K[];
   const anomalies = new Map<K, Anomaly[]>(names.map(kind => [kind, []]));
   const shares = new Map(names.map(kind => [kind, new Map<Violation, number>()]));
@@ -57,10 +57,10 @@ export function createFindings<K extends string>(checker: string, kinds: Readonl
       const share = (shares.get(kind)?.get(violation) ?? 0) + 1;
       shares.get(kind)?.set(violation, share);
       if (share > explainedPerKind) return;
-      const { variant, ...finding } = typeof given === 'function' ? given() : given;
-      assert((finding.violation ?? violation) === violation, `a finding of ${kind} was counted as another violation`);
+      const { variant, ...flaw } = typeof given === 'function' ? given() : given;
+      assert((flaw.violation ?? violation) === violation, `a flaw of ${kind} was counted as another violation`);
       const signature = [checker, kind, ...(variant === undefined ? [] : [variant])].join(':');
-      anomalies.get(kind)?.push({ kind, key: null, signature, violation, ...finding });
+      anomalies.get(kind)?.push({ kind, key: null, signature, violation, ...flaw });
     },
     result({ stats, summary, missing = null }) {
       const [first, ...others] = names.flatMap(kind => anomalies.get(kind) ?? []);
