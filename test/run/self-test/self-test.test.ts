@@ -8,6 +8,13 @@ import { askedOperations } from '../../../src/run/carried-out.ts';
 import { testClient } from '../../../src/run/self-test/self-test.ts';
 import { FakeClock } from '../../fake-clock.ts';
 
+type Subject = Pick<Parameters<typeof testClient>[0], 'test' | 'nodes' | 'connect'>;
+
+function tested(clock: FakeClock, subject: Subject) {
+  const limits = { operationTimeoutMs: 1_000, convergenceDeadlineMs: 10_000 };
+  return clock.run(testClient({ ...subject, ...limits, recorder: null, clock, signal: new AbortController().signal }));
+}
+
 test('a client that is connected too late is closed', async () => {
   const clock = new FakeClock();
   const open = new Set<number>();
@@ -19,17 +26,7 @@ test('a client that is connected too late is closed', async () => {
       [Symbol.asyncDispose]: async () => void open.delete(process),
     };
   };
-  const testing = testClient({
-    test: echo.selfTest as SelfTest,
-    nodes: ['n1', 'n2'],
-    connect,
-    recorder: null,
-    clock,
-    operationTimeoutMs: 1_000,
-    convergenceDeadlineMs: 10_000,
-    signal: new AbortController().signal,
-  });
-  expect(await clock.run(testing)).toBe(2);
+  expect(await tested(clock, { test: echo.selfTest as SelfTest, nodes: ['n1', 'n2'], connect })).toBe(2);
   await clock.advance(10_000);
   expect(open).toEqual(new Set());
 });
@@ -49,12 +46,8 @@ test('a store in which each key has a leader of its own can create keys', async 
     },
     [Symbol.asyncDispose]: async () => undefined,
   });
-  const testing = testClient({
-    test: askedOperations(lock, { name: 'store', workloads: ['lin-kv'] }).selfTest as SelfTest,
-    ...{ nodes, connect, recorder: null, clock, operationTimeoutMs: 1_000, convergenceDeadlineMs: 10_000 },
-    signal: new AbortController().signal,
-  });
-  expect(await clock.run(testing)).toBe(3);
+  const { selfTest } = askedOperations(lock, { name: 'store', workloads: ['lin-kv'] });
+  expect(await tested(clock, { test: selfTest as SelfTest, nodes, connect })).toBe(3);
 });
 
 test('a lock is released as in a run: by the client that holds it, with its token', async () => {
@@ -68,18 +61,6 @@ test('a lock is released as in a run: by the client that holds it, with its toke
     },
     [Symbol.asyncDispose]: async () => undefined,
   });
-  const testing = testClient({
-    test: lock.selfTest as SelfTest,
-    ...{
-      nodes: ['n1', 'n2'],
-      connect,
-      recorder: null,
-      clock,
-      operationTimeoutMs: 1_000,
-      convergenceDeadlineMs: 10_000,
-    },
-    signal: new AbortController().signal,
-  });
-  await clock.run(testing);
+  await tested(clock, { test: lock.selfTest as SelfTest, nodes: ['n1', 'n2'], connect });
   expect(released).toEqual([['n2', 42]]);
 });
