@@ -4,7 +4,7 @@
 
 import type { Key } from '../../base/names.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Flaw } from './flaws.ts';
+import type { Flaw, Flaws } from './flaws.ts';
 import { atNode, showRequest } from './words.ts';
 
 /** `did`: what the node did, without a full stop: `answered a read with 3, which is not a list`. */
@@ -13,6 +13,9 @@ export function wrongAnswer(operation: Operation, did: string, key: Key | null =
 }
 
 interface Phantom {
+  readonly read: Operation;
+  /** As for `wrongAnswer`. */
+  readonly did: string;
   readonly key?: Key;
   /** What a write does to a value: `added`, `sent`. */
   readonly written: string;
@@ -21,9 +24,14 @@ interface Phantom {
   readonly failed: Operation | null | undefined;
 }
 
-/** `did`: as for `wrongAnswer`. */
-export function phantom(read: Operation, did: string, { key, written, write, failed }: Phantom): Flaw {
-  if (failed && failed.call < read.return) return { ...dirtyRead(read, did, failed), key: key ?? null };
+export function addPhantom<K extends string>(flaws: Flaws<K>, kind: K, phantom: Phantom): void {
+  const { read, did, key = null, failed } = phantom;
+  if (failed && failed.call < read.return)
+    flaws.add(kind, () => ({ ...dirtyRead(read, did, failed), key }), 'dirty-read');
+  else flaws.add(kind, () => unwritten(phantom));
+}
+
+function unwritten({ read, did, key, written, write }: Phantom): Flaw {
   if (!write) return wrongAnswer(read, `${did}, which was never ${written}${key === undefined ? '' : ' there'}`, key);
   const why = `it was not ${written} before ${showRequest(write)} (#${write.id}), which began later`;
   return { ...wrongAnswer(read, `${did}, but ${why}`, key), operations: [read.id, write.id], variant: 'early' };
@@ -36,6 +44,5 @@ export function dirtyRead(read: Operation, did: string, failed: Operation): Flaw
     explanation: `${atNode(read)} ${did}, but ${showRequest(failed)} (#${failed.id}) failed${reason}: it certainly did not take effect.`,
     operations: [read.id, failed.id],
     variant: 'failed',
-    violation: 'dirty-read',
   };
 }

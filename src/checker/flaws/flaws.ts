@@ -3,7 +3,6 @@
  *
  * A broken store may show the same defect ten thousand times. A person reads one explanation; a program needs the number.
  */
-import { assert } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf, enumerate } from '../../base/text.ts';
@@ -25,16 +24,11 @@ export interface Flaw {
   readonly operations: readonly number[];
   /** Added to the signature, for a kind that has several causes. */
   readonly variant?: string;
-  /** @default that of the kind */
-  readonly violation?: Violation;
 }
 
 export interface Flaws<K extends string> {
-  /**
-   * Counts a flaw. A function is only called for the first few of a kind, so a flaw that may have its own `violation` is
-   * given as it is.
-   */
-  add(kind: K, flaw: Flaw | (() => Flaw)): void;
+  /** Counts a flaw. `explain` is only called for the first few. `violation`: if it is not that of the kind. */
+  add(kind: K, explain: () => Flaw, violation?: Violation): void;
   /** Invalid if anything was found; else unknown if `missing` says which data the checker lacks; else valid. */
   result(otherwise: { readonly stats: Stats; readonly summary: string; readonly missing?: string | null }): CheckResult;
 }
@@ -52,13 +46,11 @@ export function createFlaws<K extends string>(checker: string, kinds: Readonly<R
   const anomalies = new Map<K, Anomaly[]>(names.map(kind => [kind, []]));
   const shares = new Map(names.map(kind => [kind, new Map<Violation, number>()]));
   return {
-    add(kind, given) {
-      const violation = (typeof given === 'function' ? undefined : given.violation) ?? kinds[kind].violation;
+    add(kind, explain, violation = kinds[kind].violation) {
       const share = (shares.get(kind)?.get(violation) ?? 0) + 1;
       shares.get(kind)?.set(violation, share);
       if (share > explainedPerKind) return;
-      const { variant, ...flaw } = typeof given === 'function' ? given() : given;
-      assert((flaw.violation ?? violation) === violation, `a flaw of ${kind} was counted as another violation`);
+      const { variant, ...flaw } = explain();
       const signature = [checker, kind, ...(variant === undefined ? [] : [variant])].join(':');
       anomalies.get(kind)?.push({ kind, key: null, signature, violation, ...flaw });
     },

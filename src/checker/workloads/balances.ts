@@ -10,7 +10,7 @@ import { addsExactly, sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';
-import type { Flaw } from '../flaws/flaws.ts';
+import type { Flaws } from '../flaws/flaws.ts';
 import { atNode, leftOut } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { subsetSums } from './counter/subset-sums.ts';
@@ -70,7 +70,11 @@ export interface End {
 }
 
 /** Of accounts that began with nothing. */
-export function impossibleBalance(bookings: Bookings, { finals, accounts, balances }: End): Flaw | null {
+export function judgeBalances(
+  bookings: Bookings,
+  { finals, accounts, balances }: End,
+  flaws: Flaws<'impossible-balance'>,
+): void {
   const asking = Math.min(...finals.map(({ call }) => call));
   for (const [place, account] of accounts.entries()) {
     const own = bookings.get(valueKey(account)) ?? [];
@@ -83,16 +87,17 @@ export function impossibleBalance(bookings: Bookings, { finals, accounts, balanc
       open.length === 0
         ? 'no other can have happened'
         : `what is of unknown outcome (${countOf(open.length, 'transfer')}) cannot make up the difference`;
-    return {
+    const flaw = {
       explanation:
         `In the end, ${enumerate(finals.map(atNode))} ${finals.length === 1 ? 'says' : 'say'} that account ${showValue(account)} holds ${balance}. That cannot be: ` +
         `what was acknowledged (${countOf(certain.length, 'transfer')}) leaves it at ${netOf(certain)}, and ${rest}.${leftOut(own.length - cited.length)}`,
       operations: [...new Set(cited), ...finals.map(({ id }) => id)],
-      // Any other balances may as well come from a transfer that was carried out twice.
-      ...(balances.every(one => one === 0) ? { variant: 'forgotten', violation: 'lost-write' } : {}),
     };
+    // Any other balances may as well come from a transfer that was carried out twice.
+    if (balances.some(one => one !== 0)) flaws.add('impossible-balance', () => flaw);
+    else flaws.add('impossible-balance', () => ({ ...flaw, variant: 'forgotten' }), 'lost-write');
+    return;
   }
-  return null;
 }
 
 function netOf(bookings: readonly Booking[]): number {

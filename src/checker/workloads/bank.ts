@@ -22,7 +22,7 @@ import { lastAnswers } from '../convergence/final-reads.ts';
 import { createFlaws, type Flaw } from '../flaws/flaws.ts';
 import { atNode } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
-import { bookingsOf, cancelOut, type End, impossibleBalance, omitsAccount } from './balances.ts';
+import { bookingsOf, cancelOut, type End, judgeBalances, omitsAccount } from './balances.ts';
 import { requireShape } from './shape.ts';
 
 const kinds = {
@@ -60,7 +60,7 @@ function check(history: History): CheckResult {
       statement === null
         ? withBalances(operation, ', which is no list of numbers.')
         : otherAccounts(statement, statements[0] ?? null);
-    if (flaw !== null) flaws.add('malformed-answer', flaw);
+    if (flaw !== null) flaws.add('malformed-answer', () => flaw);
     else if (statement !== null) statements.push(statement);
   }
   const [first = null, last = null] = [statements[0], statements.at(-1)];
@@ -71,11 +71,14 @@ function check(history: History): CheckResult {
   const finalIds = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ id }) => id));
   const finals = statements.filter(({ read }) => finalIds.has(read.id));
   const mended = last !== null && ![...finals, last].some(isWrong) ? last : null;
-  for (const statement of statements.filter(isWrong))
-    flaws.add('wrong-total', wrongTotal(statement, { right, mended }));
+  for (const wrong of statements.filter(isWrong)) {
+    // Before the first read with the right total, the total may really have been another one.
+    const isTorn = mended !== null && mended.read.call >= wrong.read.return && wrong.read.id >= (right?.read.id ?? 0);
+    if (isTorn) flaws.add('wrong-total', () => torn(wrongTotal(wrong, right), mended), 'read-skew');
+    else flaws.add('wrong-total', () => wrongTotal(wrong, right));
+  }
   const end = bookings && beginsEmpty && mended && endOf(history, finals);
-  const impossible = end && impossibleBalance(bookings, end);
-  if (impossible) flaws.add('impossible-balance', impossible);
+  if (end) judgeBalances(bookings, end, flaws);
   const [reads, changed] = [statements.length, transfers.filter(({ outcome }) => outcome === 'ok').length];
   const isAsAtFirst = ({ read: { output } }: Statement): boolean =>
     beginsEmpty ? Object.values(output ?? []).every(balance => balance === 0) : sameValue(output, first?.read.output);
@@ -141,23 +144,20 @@ function otherAccounts({ read, accounts }: Statement, first: Statement | null): 
   return withBalances(read, `, although ${atNode(first.read)} had found ${countOf(first.accounts, 'account')}.`, first);
 }
 
-/** `mended`: the last read, if the total is right in the end. */
-function wrongTotal(
-  { read, total }: Statement,
-  { right, mended }: Readonly<Record<'right' | 'mended', Statement | null>>,
-): Flaw {
+function wrongTotal({ read, total }: Statement, right: Statement | null): Flaw {
   const rule =
     right === null
       ? 'every transfer leaves the total at 0'
       : `${atNode(right.read)} found a total of ${right.total}, which no transfer changes`;
-  const wrong = withBalances(read, `. They add up to ${total}, although ${rule}.`, right);
-  // Before the first read with the right total, the total may really have been another one.
-  if (mended === null || mended.read.call < read.return || read.id < (right?.read.id ?? 0)) return wrong;
+  return withBalances(read, `. They add up to ${total}, although ${rule}.`, right);
+}
+
+/** `mended`: the last read, in which the total is right. */
+function torn(wrong: Flaw, mended: Statement): Flaw {
   return {
     explanation: `${wrong.explanation} In the end the total is right: see ${atNode(mended.read)}.`,
     operations: [...wrong.operations, mended.read.id],
     variant: 'torn',
-    violation: 'read-skew',
   };
 }
 

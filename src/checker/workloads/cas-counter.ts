@@ -56,7 +56,7 @@ function check(history: History): CheckResult {
   }
   const ends = lastAnswers(history, ({ f }) => f === 'read');
   const gone = new Set(areOfAll(ends, history) ? goneInTheEnd(increments, ends) : []);
-  for (const increment of gone) flaws.add('lost-increment', lost(increment, ends));
+  for (const increment of gone) flaws.add('lost-increment', () => lost(increment, ends), 'lost-write');
   const tooSmall = new Map(Array.from(notGreater(increments), ([before, increment]) => [increment, before]));
   // Only a read shows the number that an increment of unknown outcome has taken.
   const greatest = greatestGiven([...increments, ...reads]);
@@ -123,7 +123,7 @@ function lost(increment: Given, ends: readonly Operation[]): Flaw {
   const explanation =
     `${acknowledged(increment)} with the number ${increment.output}, ` +
     `but in the end the counter is at most ${most}: see the ${finalReads(ends)}.`;
-  return { explanation, operations: [increment.id, ...ends.map(({ id }) => id)], violation: 'lost-write' };
+  return { explanation, operations: [increment.id, ...ends.map(({ id }) => id)] };
 }
 
 function excess(operation: Given, most: number): Flaw {

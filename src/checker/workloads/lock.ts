@@ -150,7 +150,7 @@ function judgeTokens(holds: readonly Hold[], flaws: Found): void {
   const acquires = holds.map(({ acquire }) => acquire);
   for (const acquire of acquires.filter(one => !isGiven(one))) {
     const explanation = `${giver(acquire)} gave the lock with the token ${showValue(acquire.output)}, which is not a number.`;
-    flaws.add('malformed-answer', { key: acquire.key, explanation, operations: [acquire.id] });
+    flaws.add('malformed-answer', () => ({ key: acquire.key, explanation, operations: [acquire.id] }));
   }
   const granted = acquires.filter(isGiven);
   for (const [before, acquire] of notGreater(granted)) {

@@ -51,7 +51,7 @@ function check(history: History): CheckResult {
     const times = timesOf(read.output);
     if (times !== null) return [{ read, times }];
     const did = `answered a read with ${showValue(read.output)}, which is not a list of numbers`;
-    flaws.add('malformed-answer', wrongAnswer(read, did));
+    flaws.add('malformed-answer', () => wrongAnswer(read, did));
     return [];
   });
   const asked = [...history.operations].filter(({ f }) => f === 'start');
@@ -118,7 +118,7 @@ function judge({ id, starts, services, isComplete }: Saga, flaws: SagaFlaws): vo
   // What was refused may be listed as undone.
   const mustHaveBegun = starts.length > 0 ? done : [...done, ...undone];
   const first = mustHaveBegun.find(({ read }) => cause === undefined || cause.call > read.return);
-  if (first) flaws.add('phantom-saga', phantom(id, starts, first));
+  if (first) addPhantom(id, starts, first, flaws);
   const asked = cause ?? starts[0];
   if (first || asked === undefined) return;
   for (const service of services) {
@@ -136,10 +136,11 @@ function judge({ id, starts, services, isComplete }: Saga, flaws: SagaFlaws): vo
   if (start) flaws.add('lost-saga', () => lost(start, services));
 }
 
-function phantom(id: number, starts: readonly Operation[], { read }: Service): Flaw {
+function addPhantom(id: number, starts: readonly Operation[], { read }: Service, flaws: SagaFlaws): void {
   const failed = starts.find(({ outcome, call }) => outcome === 'fail' && call < read.return);
   const did = `lists a step of saga ${id}`;
-  return failed ? dirtyRead(read, did, failed) : wrongAnswer(read, `${did}, which nobody had started`);
+  if (failed) flaws.add('phantom-saga', () => dirtyRead(read, did, failed), 'dirty-read');
+  else flaws.add('phantom-saga', () => wrongAnswer(read, `${did}, which nobody had started`));
 }
 
 function repeated(step: number, start: Operation, { read, times }: Service): Flaw {

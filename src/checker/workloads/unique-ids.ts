@@ -35,7 +35,7 @@ function check(history: History): CheckResult {
   for (const operation of history.operations) {
     if (operation.f !== 'generate' || operation.outcome !== 'ok') continue;
     if (operation.output === undefined || operation.output === null) {
-      flaws.add('malformed-answer', wrongAnswer(operation, 'answered generate without an id'));
+      flaws.add('malformed-answer', () => wrongAnswer(operation, 'answered generate without an id'));
       continue;
     }
     generated++;

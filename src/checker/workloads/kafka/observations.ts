@@ -74,7 +74,7 @@ export function observeLogs(history: History, flaws: Flaws<'malformed-answer'>):
       polls++;
       problem = notePoll(operation, logOf, table);
     }
-    if (problem !== null) flaws.add('malformed-answer', wrongAnswer(operation, problem));
+    if (problem !== null) flaws.add('malformed-answer', () => wrongAnswer(operation, problem));
   }
   for (const log of logs.values()) collectKnown(log);
   return { logs, messages: table.values, polls };

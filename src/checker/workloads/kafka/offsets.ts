@@ -19,7 +19,7 @@ export function judgeOffsets(seen: LogObservations, flaws: Flaws<OffsetKind>): v
     const placed = placesOf(log);
     for (const [offset, polled] of disputedOffsets(log)) {
       const loss = replaced(log, offset, { polled, placed, seen });
-      flaws.add('inconsistent-offset', loss ?? (() => inconsistent(log, offset, seen)));
+      flaws.add('inconsistent-offset', () => loss ?? inconsistent(log, offset, seen), loss ? 'lost-write' : undefined);
     }
     for (const [message, places] of placed) {
       const sends = log.sends.get(message) ?? [];
@@ -61,7 +61,6 @@ function replaced(
     if (send.f !== 'send' || send.return > last.poll.call || mayBeKept) continue;
     return {
       key: log.key,
-      violation: 'lost-write',
       explanation:
         `${inconsistent(log, offset, seen).explanation} ${acknowledged(send)}, ` +
         `but the last poll of that offset, ${atNode(last.poll)}, has ${showValue(seen.messages[last.message])} in its place.`,

@@ -2,7 +2,7 @@
  * The answer to a poll has increasing offsets, not below the one that was asked for, and only messages that were sent.
  */
 import { showValue } from '../../../base/text.ts';
-import { phantom, wrongAnswer } from '../../flaws/answers.ts';
+import { addPhantom, wrongAnswer } from '../../flaws/answers.ts';
 import type { Flaws } from '../../flaws/flaws.ts';
 import { showKey } from '../../flaws/words.ts';
 import type { Log, LogObservations } from './observations.ts';
@@ -23,12 +23,12 @@ function judgeOrder(log: Log, flaws: Flaws<PollKind>): void {
     const at = offsets.findIndex((offset, index) => index > 0 && offset <= (offsets[index - 1] ?? 0));
     if (at > 0) {
       const did = `answered a poll of the log ${showKey(log.key)} with offset ${offsets[at - 1]} and then ${offsets[at]}`;
-      flaws.add('nonmonotonic-poll', wrongAnswer(operation, did, log.key));
+      flaws.add('nonmonotonic-poll', () => wrongAnswer(operation, did, log.key));
     }
     const below = offsets.find(offset => offset < start);
     if (below === undefined) continue;
     const did = `was asked for the log ${showKey(log.key)} from offset ${start} on and answered with offset ${below}`;
-    flaws.add('below-start', wrongAnswer(operation, did, log.key));
+    flaws.add('below-start', () => wrongAnswer(operation, did, log.key));
   }
 }
 
@@ -42,7 +42,7 @@ function judgePhantoms(log: Log, seen: LogObservations, flaws: Flaws<PollKind>):
       reported.add(message);
       const did = `answered a poll of the log ${showKey(log.key)} with ${showValue(seen.messages[message])}`;
       const writes = { key: log.key, written: 'sent', write: send, failed: log.failed.get(message) };
-      flaws.add('phantom-message', phantom(poll.operation, did, writes));
+      addPhantom(flaws, 'phantom-message', { read: poll.operation, did, ...writes });
     }
   }
 }

@@ -33,7 +33,7 @@ import type { History } from '../../../history/history.ts';
 import { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { phantom } from '../../flaws/answers.ts';
+import { addPhantom } from '../../flaws/answers.ts';
 import { createFlaws, type Flaw, type Flaws } from '../../flaws/flaws.ts';
 import { acknowledged, atNode, showKey, showRequest } from '../../flaws/words.ts';
 import { nothingWritten } from '../ending.ts';
@@ -104,7 +104,7 @@ function findPhantoms({ key, puts, failed, gets }: Register, flaws: OverwrittenF
     reported.add(value);
     const did = `answered get ${showKey(key)} with ${showValue(operation.output)}`;
     const writes = { key, written: 'put', write: put, failed: failed.get(value) };
-    flaws.add('phantom-value', phantom(operation, did, writes));
+    addPhantom(flaws, 'phantom-value', { read: operation, did, ...writes });
   }
 }
 

@@ -7,7 +7,7 @@ import { showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import { Interner } from '../../../history/json/intern.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { phantom } from '../../flaws/answers.ts';
+import { addPhantom } from '../../flaws/answers.ts';
 import type { Flaws } from '../../flaws/flaws.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
 import { requireShape } from '../shape.ts';
@@ -73,5 +73,5 @@ export function findPhantom(message: Message, flaws: Flaws<keyof typeof phantomK
   const early = deliveries.find(delivery => write === undefined || write.call > delivery.return);
   if (early === undefined) return;
   const did = `answered a ${early.f} with ${showValue(value)}`;
-  flaws.add('phantom-message', phantom(early, did, { written: 'enqueued', write, failed }));
+  addPhantom(flaws, 'phantom-message', { read: early, did, written: 'enqueued', write, failed });
 }

@@ -18,7 +18,7 @@ import { countOf, showCount, enumerate, showValue } from '../../../base/text.ts'
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
-import { phantom, wrongAnswer } from '../../flaws/answers.ts';
+import { addPhantom, wrongAnswer } from '../../flaws/answers.ts';
 import { createFlaws, type Flaw, type Flaws } from '../../flaws/flaws.ts';
 import { acknowledged, atNode, finalReads } from '../../flaws/words.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
@@ -109,7 +109,7 @@ function findPhantoms(seen: SetObservations, flaws: SetFlaws): void {
       reported.add(id);
       const { value, addition, failed } = element;
       const did = `answered a read with ${showValue(value)} among the elements`;
-      flaws.add('phantom-element', phantom(operation, did, { written: 'added', write: addition, failed }));
+      addPhantom(flaws, 'phantom-element', { read: operation, did, written: 'added', write: addition, failed });
     }
   }
 }
