@@ -3,12 +3,13 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Operation } from '../../history/operation.ts';
+import type { Explained } from '../counterexample/defect/defect.ts';
 import { readAccesses } from './accesses.ts';
 import type { Data } from './data.ts';
 import { judge } from './judge.ts';
 import { isRefuted } from './known.ts';
 import type { Rule } from './rules.ts';
-import { type Explained, explain } from './words.ts';
+import { explain } from './words.ts';
 
 export interface Counterexample extends Explained {
   readonly operations: readonly Operation[];

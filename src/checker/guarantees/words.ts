@@ -6,21 +6,14 @@ import type { Key } from '../../base/names.ts';
 import { showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { leftBy, neededBy } from '../../model/register.ts';
+import type { Explained } from '../counterexample/defect/defect.ts';
 import { onKey, showKey } from '../flaws/words.ts';
-import type { Violation } from '../violations.ts';
 import type { Accesses } from './accesses.ts';
 import type { Link } from './constraints.ts';
 import { noList } from './data.ts';
 import { pathOf } from './known.ts';
 import type { Origins } from './origins.ts';
 import type { Rule } from './rules.ts';
-
-export interface Explained {
-  /** Kebab-case, stable. */
-  readonly shape: string;
-  readonly violation: Violation;
-  readonly text: string;
-}
 
 export function explain(accesses: Accesses, rule: Rule, links: readonly Link[]): Explained {
   const { isWrite, operation, grows } = accesses;

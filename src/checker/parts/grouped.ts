@@ -7,8 +7,11 @@
 import type { Key } from '../../base/names.ts';
 import { absent, type OperationColumns, outcomeCodes } from '../../history/columns/columns.ts';
 
+/** The columns that a model needs. */
+export type JudgedColumn = 'process' | 'f' | 'input' | 'output' | 'outcome';
+
 /** Can be sent to another thread; large columns are in shared memory. */
-export interface GroupedColumns {
+export interface GroupedColumns extends Pick<OperationColumns, JudgedColumn> {
   /** The keys, in the order in which they first occur. Elsewhere a key is named by its index. */
   readonly keys: readonly (Key | null)[];
   /** By key: where its operations begin in the columns. They end where those of the next key begin. */
@@ -19,11 +22,6 @@ export interface GroupedColumns {
   readonly order: Int32Array;
   /** The id in the history. */
   readonly id: Int32Array;
-  readonly process: Int32Array;
-  readonly f: Int32Array;
-  readonly input: Int32Array;
-  readonly output: Int32Array;
-  readonly outcome: Uint8Array;
 }
 
 export function groupByKey(columns: OperationColumns): GroupedColumns {
@@ -45,7 +43,7 @@ export function groupByKey(columns: OperationColumns): GroupedColumns {
   return { keys, begin, orderBegin, order, ...grouped };
 }
 
-type Gathered = Pick<GroupedColumns, 'id' | 'process' | 'f' | 'input' | 'output' | 'outcome'> & {
+type Gathered = Pick<GroupedColumns, 'id' | JudgedColumn> & {
   /** By id: the index of the operation in the sorted columns. */
   readonly places: Int32Array;
 };

@@ -3,20 +3,13 @@
  * order.
  */
 import { present } from '../../base/assert.ts';
-import { absent, type ColumnOperations, outcomeCodes } from '../../history/columns/columns.ts';
+import { absent, type ColumnOperations, type OperationColumns, outcomeCodes } from '../../history/columns/columns.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { GroupedColumns } from './grouped.ts';
+import type { GroupedColumns, JudgedColumn } from './grouped.ts';
 
-export interface Source {
+export interface Source extends Pick<OperationColumns, JudgedColumn | 'functions' | 'values'> {
   readonly length: number;
-  readonly process: Int32Array;
-  readonly f: Int32Array;
-  readonly input: Int32Array;
-  readonly output: Int32Array;
-  readonly outcome: Uint8Array;
-  readonly functions: readonly string[];
-  readonly values: readonly unknown[];
   /** All calls and returns in the order in which they happened: twice the number, and 1 more for a return. */
   readonly order: Int32Array;
   /** By number: the id of the operation in the history. */

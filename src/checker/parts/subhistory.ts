@@ -9,6 +9,7 @@
  * Operations that the model cannot tell apart (same name, argument, result and outcome; and same process, if the model looks
  * at it) form a *class*. The model is asked once for each class, not for each operation.
  */
+import type { OperationColumns } from '../../history/columns/columns.ts';
 import type { Operation } from '../../history/operation.ts';
 
 /** The return of an `info` operation, above every rank. */
@@ -36,19 +37,12 @@ export interface Subhistory {
 }
 
 /** What the operations of a class have in common, in columns indexed by class. */
-export interface Classes {
+export interface Classes extends Pick<OperationColumns, 'f' | 'input' | 'output' | 'functions'> {
   readonly length: number;
   /** The position of one of its operations. */
   readonly example: Int32Array;
-  /** An index of `functions`. */
-  readonly f: Int32Array;
-  /** An index of `values`. */
-  readonly input: Int32Array;
-  /** An index of `values`, or `absent`; see the columns of a history. */
-  readonly output: Int32Array;
   /** See `outcomeCodes` of a history's columns. A `fail` is only here when the model observes something in it. */
   readonly outcome: Uint8Array;
-  readonly functions: readonly string[];
   /** The values of the whole history. Equal values have equal indexes, and only those. */
   readonly values: readonly unknown[];
 }

@@ -7,9 +7,9 @@ import type { Operation } from '../../history/operation.ts';
 import type { Model } from '../../model/model.ts';
 import { leftBy, neededBy } from '../../model/register.ts';
 import { sameValue } from '../../model/value.ts';
-import { type Defect, phrases } from '../counterexample/defect/defect.ts';
+import { type Defect, type Explained, phrases } from '../counterexample/defect/defect.ts';
 import { valueLeft } from './values.ts';
-import type { Conflict } from './version-graph.ts';
+import type { Conflict, Succession } from './version-graph.ts';
 
 /** `part`: all operations of the key, as they were recorded. */
 export function conflictDefect(model: Model, conflict: Conflict, part: readonly Operation[]): Defect {
@@ -50,11 +50,8 @@ function isWriterOf(operation: Operation, value: unknown): boolean {
   return operation.output !== 'refused' && sameValue(leftBy(operation), value);
 }
 
-/** Operations of one process, in its own order. */
-type Succession = readonly [Operation, Operation];
-
 /** One process saw, or wrote, a version and then an earlier one. */
-function wentBack(model: Model, steps: readonly Succession[]): Omit<Defect, 'operations'> {
+function wentBack(model: Model, steps: readonly Succession[]): Explained {
   const { told, named } = phrases(model);
   const [first, second] = present(steps.toSorted(([, one], [, other]) => one.id - other.id).at(-1));
   const [newer, older] = [valueAt(first), valueAt(second)];
@@ -69,7 +66,7 @@ function wentBack(model: Model, steps: readonly Succession[]): Omit<Defect, 'ope
 }
 
 /** Processes that do not agree on the order of the versions. */
-function disagreement(model: Model, steps: readonly Succession[]): Omit<Defect, 'operations'> {
+function disagreement(model: Model, steps: readonly Succession[]): Explained {
   const { named } = phrases(model);
   const orders = steps.map(([first, second]) => {
     const [earlier, later] = [showValue(valueAt(first)), showValue(valueAt(second))];

@@ -53,11 +53,11 @@ export type Conflict =
   | { readonly type: 'taken-twice'; readonly operations: readonly [Operation, Operation] }
   /** Each of these cas found what another one of them wrote. */
   | { readonly type: 'circle'; readonly operations: readonly Operation[] }
-  /**
-   * Pairs of operations, each pair of one process and in its order. The second operation of a pair saw or made a version of
-   * the block in which the next pair begins.
-   */
-  | { readonly type: 'cycle'; readonly steps: readonly (readonly [Operation, Operation])[] };
+  /** The second operation of each pair saw or made a version of the block in which the next pair begins. */
+  | { readonly type: 'cycle'; readonly steps: readonly Succession[] };
+
+/** Operations of one process, in its own order. */
+export type Succession = readonly [Operation, Operation];
 
 const initial: ValueKey = valueKey(null);
 

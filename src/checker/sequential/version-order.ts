@@ -11,7 +11,7 @@ import { present } from '../../base/assert.ts';
 import { countWhile } from '../../base/bisect.ts';
 import type { Operation } from '../../history/operation.ts';
 import { valueLeft, valueRefused } from './values.ts';
-import type { Conflict, VersionGraph } from './version-graph.ts';
+import type { Conflict, Succession, VersionGraph } from './version-graph.ts';
 
 /** The versions that refused cas are supposed to have seen. */
 type Assigned = ReadonlyMap<Operation, number>;
@@ -44,7 +44,7 @@ function candidates({ versions }: VersionGraph, refused: Operation): readonly nu
 
 interface BlockEdge {
   readonly from: number;
-  readonly operations: readonly [Operation, Operation];
+  readonly operations: Succession;
 }
 
 function blocksInOrder(graph: VersionGraph, assigned: Assigned): readonly number[] | Conflict {
@@ -116,7 +116,7 @@ function topological(
 /** Each remaining block waits for another one of them. So going back from block to block leads into a cycle. */
 function cycleAmong(before: readonly (readonly BlockEdge[])[], waitsFor: readonly number[]): Conflict {
   const seen = new Map<number, number>();
-  const steps: BlockEdge['operations'][] = [];
+  const steps: Succession[] = [];
   let block = waitsFor.findIndex(count => count > 0);
   while (!seen.has(block)) {
     seen.set(block, steps.length);

@@ -11,12 +11,15 @@ import type { Model } from '../../../model/model.ts';
 import { moment } from '../../flaws/words.ts';
 import type { Violation } from '../../violations.ts';
 
-export interface Defect {
+export interface Explained {
   /** Kebab-case, stable: `stale-read`. */
   readonly shape: string;
   readonly violation: Violation;
   /** Sentences. */
   readonly text: string;
+}
+
+export interface Defect extends Explained {
   readonly operations: readonly Operation[];
 }
 
