@@ -5,6 +5,7 @@ import { countOf, enumerate, showValue } from '../base/text.ts';
 import type { Anomaly } from '../checker/checker.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
 import { staleOrLost } from '../checker/violations.ts';
+import { silentNodes } from '../checker/workloads/ending.ts';
 import { nameFault } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
@@ -57,9 +58,9 @@ function mayBeLost(sentences: readonly string[]): Doubt | null {
 
 function mayBeKept(history: History, { kind }: Anomaly): Doubt | null {
   if (kind !== 'lost-element') return null;
-  const answered = new Set(lastAnswers(history, ({ f }) => f === 'read').map(({ node }) => node));
-  const silent = history.header.nodes.filter(name => !answered.has(name));
-  if (answered.size === 0 || answered.has(null) || silent.length === 0) return null;
+  const answers = lastAnswers(history, ({ f }) => f === 'read');
+  const silent = silentNodes(history, answers);
+  if (answers.length === 0 || silent.length === 0) return null;
   return {
     title: 'Acknowledged writes are missing on the replicas that answered',
     sentences: [`${enumerate(silent)} never answered a final read, and may still have it.`],

@@ -16,6 +16,7 @@ import { formatNanos } from '../../../base/time.ts';
 import type { History } from '../../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
 import { inMs, quantile } from '../../measure/answer-times.ts';
+import { silentNodes } from '../ending.ts';
 import { observeSet, type SetObservations } from './observations.ts';
 
 export const stableLatency: Checker = {
@@ -26,8 +27,8 @@ export const stableLatency: Checker = {
 
 function check(history: History): CheckResult {
   const seen = observeSet(history);
-  const answered = new Set(seen.reads.map(({ operation }) => operation.node));
-  const isAnySilent = !answered.has(null) && history.header.nodes.some(name => !answered.has(name));
+  const reads = seen.reads.map(({ operation }) => operation);
+  const isAnySilent = silentNodes(history, reads).length > 0;
   const times = stableLatencies(seen).toSorted();
   const at = (part: number): Nanos => quantile(times, part);
   const parts = { p50: at(0.5), p95: at(0.95), p99: at(0.99), max: at(1) };
