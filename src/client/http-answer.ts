@@ -174,12 +174,21 @@ function isInJson(source: HttpSource = 'body'): boolean {
 function valueIn(source: HttpSource, answer: HttpAnswer, parsed: () => unknown): unknown {
   if (source === 'body') return answer.body.trim();
   if (typeof source === 'string') return atJsonPath(parsed(), pathOf(source));
-  if ('header' in source) return answer.headers[source.header.toLowerCase()];
+  if ('header' in source) {
+    const header = answer.headers[source.header.toLowerCase()];
+    return Array.isArray(header) ? cookiesIn(header) : header;
+  }
   if ('base64' in source) {
     const encoded = valueIn(source.base64, answer, parsed);
     return undecodable(encoded).length > 0 ? undefined : mapElements(encoded, fromBase64);
   }
   return new RegExp(source.body).exec(answer.body)?.[1];
+}
+
+/** Only `Set-Cookie` comes as a list. The header `Cookie` wants it without attributes, and the last one of each name. */
+function cookiesIn(lines: readonly string[]): string {
+  const byName = new Map(lines.map(line => [line.split('=')[0], line.split(';')[0]]));
+  return [...byName.values()].join('; ');
 }
 
 function undecodable(encoded: unknown): readonly unknown[] {

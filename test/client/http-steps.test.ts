@@ -292,6 +292,19 @@ describe('an operation of several steps', () => {
     expect([type, error]).toEqual(['info', expect.stringContaining('could not connect: ')]);
   });
 
+  test.each([
+    [['id=7; Path=/; HttpOnly'], 'id=7'],
+    [['id=; Max-Age=0', 'id=YQ==; Expires=Wed, 21 Oct 2099 07:28:00 GMT', 'node=n1'], 'id=YQ==; node=n1'],
+  ])('sends the cookies %j back as a browser does', async (cookies, expected) => {
+    const port = await listening(({ headers }, response) => {
+      response.setHeader('set-cookie', cookies).end(headers.cookie);
+    });
+    const login = '{request: POST /login, ok: 200, keep: {session: {header: Set-Cookie}}}';
+    const ask = "{request: {method: GET, path: /, headers: {cookie: '{session}'}}, ok: {status: 200, value: body}}";
+    await using client = await clientFor(`\n  read: [${login}, ${ask}]`, port);
+    expect(await ending(client, read)).toEqual({ type: 'ok', value: expected });
+  });
+
   test('of which one finds nothing ends a read', async () => {
     const port = await listening((_, response) => response.writeHead(404).end());
     const twoSteps =
