@@ -4,7 +4,7 @@
  *
  * How it can mislead: after a line that is invalid, or does not answer the open operation, nothing from this process
  * can be trusted. So the open operation is `info`, and the process gets no more. The same happens when the process
- * exits.
+ * exits. But such a line may have shown a wrong value, so the run does not pass.
  */
 import { OrdealError } from '../base/errors.ts';
 import { parseJsonObject } from '../base/json-object.ts';
@@ -13,6 +13,7 @@ import { hide } from '../base/secrets/secrets.ts';
 import { showValue } from '../base/text.ts';
 import { type Clock, withDeadline } from '../base/time.ts';
 import type { Completion, Invocation } from '../history/event.ts';
+import { noAnswer } from '../history/malformed-answer.ts';
 import type { ClientPipe } from '../runtime/processes/client-processes.ts';
 import { type Client, DefiniteError, type Transcript, messageOf } from './client.ts';
 
@@ -128,7 +129,7 @@ class CommandClient implements Client {
     this.heard = line.trim();
     const answer = this.open === null ? 'nothing was asked' : answerTo(this.open.id, line);
     if (typeof answer === 'string') {
-      this.finish(`the client said ${showValue(hide(line).trim(), longestLine)}: ${answer}`);
+      this.finish(noAnswer(showValue(hide(line).trim(), longestLine), answer));
       return;
     }
     const { open } = this;

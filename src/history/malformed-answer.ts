@@ -34,6 +34,11 @@ export function noValueAt(place: string, said: string): string {
   return `no value at ${place}: ${said}`;
 }
 
+/** A line of a client program that is no answer to the open operation. */
+export function noAnswer(shownLine: string, why: string): string {
+  return `the client said ${shownLine}: ${why}`;
+}
+
 /** Whether the value is a list of whole numbers, as clients write it. */
 export function isWholeList(value: unknown): value is readonly number[] {
   return Array.isArray(value) && value.every(Number.isSafeInteger);
@@ -45,6 +50,6 @@ export function whyUnjudged(error: string): string | null {
     return `${error}. If the store may answer so, declare what that means, with not-found or fail`;
   }
   const isMalformed =
-    /^the store holds a damaged value: |^the value is not text in base64: |^the client program cannot be heard: .* UTF-8$|^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/;
+    /^the store holds a damaged value: |^the value is not text in base64: |^the client said "|^the client program cannot be heard: .* UTF-8$|^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/;
   return isMalformed.test(error) ? error : whyUnrecorded(error);
 }

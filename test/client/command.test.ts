@@ -5,6 +5,7 @@ import { systemClock } from '../../src/base/time.ts';
 import { type Client, DefiniteError } from '../../src/client/client.ts';
 import { commandClient } from '../../src/client/command.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
+import { whyUnjudged } from '../../src/history/malformed-answer.ts';
 import type { ClientPipe } from '../../src/runtime/processes/client-processes.ts';
 import { FakeClock, settled } from '../fake-clock.ts';
 import { answering, ScriptedPipe } from './scripted-pipe.ts';
@@ -75,6 +76,7 @@ describe('an operation', () => {
 
   test.each([
     ['no JSON', 'oops', 'the client said "oops": not a JSON object'],
+    ['NaN', '{"type":"ok","id":1,"value":NaN}', 'NaN}": not a JSON object'],
     ['a list', '[1]', 'the client said "[1]": not a JSON object'],
     ['an empty line', '', 'the client said "": not a JSON object'],
     ['another type', '{"type":"done","id":1}', 'its "type" is none of ok, fail, info'],
@@ -82,14 +84,18 @@ describe('an operation', () => {
     ['no id', '{"type":"fail"}', 'its "id" is not 1'],
     ['an error that is no text', '{"type":"fail","id":1,"error":5}', 'its "error" is not text'],
     ['a long line', 'x'.repeat(500), `"${'x'.repeat(198)}…: not a JSON object`],
-  ])('is info when it is answered with %s; then nothing more is asked', async (_, line, error) => {
-    const pipe = answering((_message, self) => self.say(line));
-    await using client = await connected(pipe);
-    const ended = await invoke(client, add);
-    expect(ended).toEqual({ type: 'info', error: expect.stringContaining(error) as string });
-    await expect(invoke(client, add)).rejects.toThrow(DefiniteError);
-    expect(pipe.written.length).toBe(2);
-  });
+  ])(
+    'is info when it is answered with %s; then nothing more is asked, and the run does not pass',
+    async (_, line, error) => {
+      const pipe = answering((_message, self) => self.say(line));
+      await using client = await connected(pipe);
+      const ended = await invoke(client, add);
+      expect(ended).toEqual({ type: 'info', error: expect.stringContaining(error) as string });
+      expect(whyUnjudged(ended.error ?? '')).toBe(ended.error);
+      await expect(invoke(client, add)).rejects.toThrow(DefiniteError);
+      expect(pipe.written.length).toBe(2);
+    },
+  );
 
   test('is info when the process exits before it answers', async () => {
     const pipe = answering((_message, self) => self.end());
