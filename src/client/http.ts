@@ -49,8 +49,8 @@ export interface HttpStep extends DeclaredRequest {
 export interface HttpClientOptions extends HttpOptions {
   /** Where another node of the cluster is reached to which a redirect leads; null when it leads elsewhere. */
   readonly redirected?: (to: URL) => Endpoint | null;
-  /** Tells what a read returns that finds nothing. @default one in which that is null */
-  readonly workload?: string;
+  /** What a read returns that finds nothing. @default null */
+  readonly empty?: unknown;
 }
 
 /** Rejects when it cannot connect. The signal cancels only the connecting. */
@@ -73,7 +73,7 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
       await using other = new HttpConnection({ ...secured, endpoint: next.endpoint });
       answer = answering.answer = await other.exchange({ ...request, path: next.path }, signal);
     }
-    const completion = completionOf(outcomes, f, answer, emptyIn(options.workload));
+    const completion = completionOf(outcomes, f, answer, options.empty);
     const goesOn = completion.type === 'ok' && completion.value === undefined;
     return { completion, kept: goesOn ? keptFrom(step.keep ?? {}, answer) : null };
   }
@@ -99,14 +99,6 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
     transcript: () => last && transcriptOf(last),
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
   };
-}
-
-/** A counter that is not found is 0, and a set has no elements. */
-function emptyIn(workload = ''): unknown {
-  if (['g-counter', 'pn-counter', 'cas-counter'].includes(workload)) return 0;
-  return ['g-set', 'sharded-set', 'locked-set', 'restored-set', 'append', 'broadcast', 'saga'].includes(workload)
-    ? []
-    : null;
 }
 
 /** Many stores have a separate request for writing a key that does not exist yet. */

@@ -70,6 +70,8 @@ export interface ClusterContext<S> {
   readonly nodeAt: (address: string) => NodeName | null;
   readonly settings: S;
   readonly workload: string;
+  /** What a read of that workload returns that finds nothing. @default null */
+  readonly empty?: unknown;
   /** The folder of the configuration, where the driver of the store is looked for first. @default the current one */
   readonly directory?: string;
   readonly clock: Clock;

@@ -34,6 +34,8 @@ export interface Workload extends Importable {
   readonly functions: readonly string[];
   /** What the reads return. It is written into the history, where checkers read it. */
   readonly answers: AnswerKind;
+  /** What a read over HTTP returns that finds nothing. That of the built-in workload counts which the system knows. @default null */
+  readonly empty?: unknown;
   /**
    * The built-in workload that has the same operations. A system that knows that one, or one of its `through`, can run this one too, and
    * must then keep what that one takes for granted: the accounts of `bank` begin empty. The `operationsOf` of that one is not

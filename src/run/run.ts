@@ -13,6 +13,7 @@ import { type Clock, wallTime, withDeadline } from '../base/time.ts';
 import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
 import type { SelfTest } from '../generator/trial.ts';
+import { workloads } from '../generator/workloads/catalogue.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import type { ReportedText } from '../history/own-tests/recorded-operations.ts';
 import { Recorder } from '../history/record/recorder.ts';
@@ -158,6 +159,7 @@ async function openSystem(options: RunOptions, random: Random): Promise<OpenSyst
     const open = await system.open({
       nodes: plan.nodes,
       workload: of,
+      empty: workloads.find(({ name }) => name === of)?.empty,
       random: random.fork('system'),
       clock,
       directory: options.directory.path,

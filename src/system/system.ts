@@ -49,6 +49,8 @@ export interface System extends Importable {
 export interface OpenOptions {
   readonly nodes: readonly NodeName[];
   readonly workload: string;
+  /** What a read of that workload returns that finds nothing. @default null */
+  readonly empty?: unknown;
   readonly random: Random;
   readonly clock: Clock;
   /**

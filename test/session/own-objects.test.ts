@@ -59,6 +59,25 @@ describe("objects of the user's own", () => {
     expect(judgement.results.find(({ checker }) => checker === 'bank')?.validity).toBe(validity);
   });
 
+  test.each([
+    ['g-counter', 'g-counter', 0],
+    ['append', 'append', []],
+    ['append', 'lin-kv', undefined],
+  ])('under %s, a system that knows %s is told that an empty read is %j', async (workload, knows, expected) => {
+    let told: unknown = 'nothing';
+    const open = ({ empty }: { readonly empty?: unknown }): never => {
+      told = empty;
+      throw new Error('enough');
+    };
+    const planned = await planRun({
+      system: externalSystem({ name: 'kv', workloads: [knows], open }),
+      workload,
+      nemesis: [],
+    });
+    await runAndJudge(planned, { out }).catch(() => undefined);
+    expect(told).toEqual(expected);
+  });
+
   test('the checker of the example does not pass a history in which it has nothing to compare', () => {
     const story = new Story('highest-number').run('n1', 'read', { output: 1 });
     expect(neverShrinks.check(story.history(), defaultBudget).validity).toBe('unknown');

@@ -11,6 +11,7 @@ export const broadcast: Workload = {
   summary: 'messages that are sent to one node must reach all nodes',
   functions: ['broadcast', 'read'],
   answers: 'messages',
+  empty: [],
   model: null,
   checkers: ['set', 'convergence', 'stable-latency'],
   main: ({ random }) => growing({ f: 'broadcast', random, readShare: 0.5, elementsPerOperation: 1000 }),

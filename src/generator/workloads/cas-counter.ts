@@ -18,6 +18,7 @@ export const casCounter: Workload = {
   summary: 'a counter that is increased by compare-and-set; no two clients may get the same number',
   functions: ['increment', 'read'],
   answers: 'other',
+  empty: 0,
   through: { 'lin-kv': byComparing },
   model: null,
   checkers: ['cas-counter', 'convergence'],

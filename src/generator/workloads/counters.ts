@@ -26,6 +26,7 @@ export const gCounter: Workload = {
   summary: 'a counter that only grows; every acknowledged delta must count exactly once',
   functions: ['add', 'read'],
   answers: 'other',
+  empty: 0,
   model: null,
   checkers: ['counter', 'convergence'],
   main: ({ random }) =>

@@ -50,6 +50,7 @@ export const readAll: Invocation = { f: 'read', key: null, value: null };
 export const addsToSet = {
   functions: ['add', 'read'],
   answers: 'set',
+  empty: [],
   model: null,
   main: ({ random }) => growing({ f: 'add', random }),
   finalReads: () => [readAll],

@@ -20,6 +20,7 @@ export const saga: Workload = {
   summary: 'work with a step in each of several services; each step is carried out once, or all are undone',
   functions: ['start', 'read'],
   answers: 'other',
+  empty: [],
   model: null,
   checkers: ['saga'],
   // Saga 0 could not be told from its undoing.

@@ -217,7 +217,7 @@ function ownClient(client: OwnClient, described: DescribedSystem): Talking {
         ? connectProgram(client, described, context)
         : httpClient(client.http, {
             ...portOf(context, client.http.port),
-            workload: context.workload,
+            empty: context.empty,
             redirected: to => redirected(to, described, context),
           }),
   };

@@ -47,13 +47,14 @@ const neverAborted = new AbortController().signal;
 const nowhere: Endpoint = { host: '127.0.0.1', port: 1, proxied: false };
 
 async function open(description: DockerDescription, settings: Settings, options: OpenOptions): Promise<OpenSystem> {
-  const { nodes, workload, random, clock, attach } = options;
+  const { nodes, workload, empty, random, clock, attach } = options;
   const contextOf = (of: DockerCluster, signal: AbortSignal): ClusterContext<Settings> => ({
     nodes,
     endpoint: (node, port) => of.endpoint(node, port),
     nodeAt: address => of.nodeAt(address),
     settings,
     workload,
+    empty,
     clock,
     signal,
   });

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { Random } from '../../../src/base/random.ts';
 import type { Client } from '../../../src/client/client.ts';
 import type { Protocol } from '../../../src/client/protocol.ts';
-import { workloads } from '../../../src/generator/workloads/catalogue.ts';
+import { workloadByName, workloads } from '../../../src/generator/workloads/catalogue.ts';
 import type { ClientPipe } from '../../../src/runtime/processes/client-processes.ts';
 import { type DescribedSystem, describedSystem } from '../../../src/system/described/described.ts';
 import { fillText, misspeltPlaceholder } from '../../../src/system/described/placeholders.ts';
@@ -245,7 +245,7 @@ test.each<readonly [string, unknown]>([
   const { port } = server.address() as AddressInfo;
   const read = [{ method: 'GET', path: '/', outcomes: [{ outcome: 'not-found', status: [404] }] }] as const;
   const description = describedWith({ client: { type: 'http', http: { port, headers: {}, functions: { read } } } });
-  await using client = await description.connect({ ...context(), workload });
+  await using client = await description.connect({ ...context(), empty: workloadByName(workload).empty });
   expect(await client.invoke({ f: 'read', key: null, value: null }, context())).toEqual({ type: 'ok', value });
 });
 
