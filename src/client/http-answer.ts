@@ -73,29 +73,36 @@ export const unlisted = 'no declared outcome matches: ';
 /** Before an answer that is `ok` by its status, and not by its body. */
 export const reportsAnError = 'the answer reports an error (declare with json or body which answers are ok): ';
 
+export interface Reading {
+  /** What a read returns that finds nothing. @default null */
+  readonly empty?: unknown;
+  /** What later steps need of the answer. */
+  readonly keep?: Readonly<Record<string, HttpSource>> | undefined;
+}
+
 /** How the operation `f` ends with this answer. After an `ok` without a value, its next step follows, if it has one. */
 export function completionOf(
   outcomes: readonly HttpOutcome[],
   f: string,
   answer: HttpAnswer,
-  empty: unknown = null,
+  { empty = null, keep = {} }: Reading = {},
 ): Completion {
   const json = jsonOf(answer);
   const matching = outcomes.filter(outcome => matches(outcome, answer, json));
   const matched = (answer.status < 300 ? matching.find(looksAtBody) : undefined) ?? matching[0];
   const said = inWords(answer);
-  const isTimeout = speaksOfTimeout(answer.body);
   if (!matched) {
     // A success that should be JSON with a value, and is no JSON, may be a damaged value.
     const wanted = outcomes.find(({ status, value }) => isInJson(value) && matches({ status }, answer, json))?.value;
-    const isDamaged = wanted && answer.status < 300 && !isTimeout && json() === undefined;
+    const isDamaged = wanted && answer.status < 300 && json() === undefined;
     return { type: 'info', error: isDamaged ? missing(wanted, answer) : `${unlisted}${said}` };
   }
+  const isTimeout = speaksOfTimeout(answer.body);
   if (matched.outcome !== 'ok' && isTimeout) {
     const error = `after a timeout nobody knows whether it took effect, whatever the configuration says: ${said}`;
     return { type: 'info', error };
   }
-  const reported = !looksAtBody(matched) && (isTimeout || reportsError(json()));
+  const reported = !looksAtBody(matched) && reportsError(json());
   if (matched.outcome === 'refused' && !(reported && answer.status < 300)) {
     return { type: 'fail', value: 'refused', error: `refused: ${said}` };
   }
@@ -104,24 +111,18 @@ export function completionOf(
     return { type: 'ok', value: empty, ...(answer.status === 404 ? {} : { error: said }) };
   }
   if (matched.outcome !== 'ok') return { type: 'fail', error: said };
-  if (reported) {
-    return { type: 'info', error: `${reportsAnError}${said}` };
-  }
-  if (matched.value === undefined) return { type: 'ok' };
-  const value = valueIn(matched.value, answer, jsonOf(answer, parseWithMarks));
-  if (value !== undefined) return { type: 'ok', value: asWritten(value) };
-  return { type: 'info', error: missing(matched.value, answer) };
+  const value = matched.value && valueIn(matched.value, answer, jsonOf(answer, parseWithMarks));
+  const notKept = (source: HttpSource): boolean => (valueIn(source, answer, json) ?? null) === null;
+  const lacking = value === undefined ? (matched.value ?? Object.values(keep).find(notKept)) : undefined;
+  // No word in the text excuses what is lacking: a damaged answer may contain any.
+  if (lacking) return { type: 'info', error: reported ? `${unlisted}${said}` : missing(lacking, answer) };
+  if (reported || (isTimeout && !looksAtBody(matched))) return { type: 'info', error: `${reportsAnError}${said}` };
+  return value === undefined ? { type: 'ok' } : { type: 'ok', value: asWritten(value) };
 }
 
-/** Throws when something that later steps need is not in the answer. */
 export function keptFrom(keep: Readonly<Record<string, HttpSource>>, answer: HttpAnswer): Parts {
   const json = jsonOf(answer);
-  const kept = Object.entries(keep).map(([name, source]) => {
-    const value = valueIn(source, answer, json) ?? null;
-    if (value === null) throw new Error(missing(source, answer));
-    return [name, value];
-  });
-  return Object.fromEntries(kept) as Parts;
+  return Object.fromEntries(Object.entries(keep).map(([name, source]) => [name, valueIn(source, answer, json)]));
 }
 
 function missing(source: HttpSource, answer: HttpAnswer): string {

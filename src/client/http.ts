@@ -73,7 +73,7 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
       await using other = new HttpConnection({ ...secured, endpoint: next.endpoint });
       answer = answering.answer = await other.exchange({ ...request, path: next.path }, signal);
     }
-    const completion = completionOf(outcomes, f, answer, options.empty);
+    const completion = completionOf(outcomes, f, answer, { empty: options.empty, keep: step.keep });
     const goesOn = completion.type === 'ok' && completion.value === undefined;
     return { completion, kept: goesOn ? keptFrom(step.keep ?? {}, answer) : null };
   }

@@ -273,6 +273,15 @@ describe('an operation of several steps', () => {
     }
   });
 
+  test('does not pass over a damaged answer that it keeps something from, whatever that speaks of', async () => {
+    const port = await listening((_, response) => response.end('{"timeout":30,"version":3#'));
+    await using client = await clientFor(steps(get, put), port);
+    expect(await ending(client, write)).toEqual({
+      type: 'fail',
+      error: 'no value at $.version: status 200, {"timeout":30,"version":3#',
+    });
+  });
+
   test('may read with other methods, if the description says so', async () => {
     const post = get.replace('GET', 'POST');
     expect((await written(steps(post, put), {})).type).toBe('info');

@@ -345,7 +345,7 @@ describe('outcomes', () => {
 
   test('that are ok without their value keep the run from passing', () => {
     const rules = declared({ outcome: 'ok', status: [200], value: '$.v' });
-    for (const body of ['{}', '{"v":1#?']) {
+    for (const body of ['{}', '{"v":1#?', '{"timeout":30,"v":1#?', '{"timeout":30,"w":1}']) {
       const { error = '' } = completionOf(rules, 'read', { status: 200, headers: {}, body });
       expect(whyUnjudged(error)).toBe(
         `no value at $.v: status 200, ${body}. If the store may answer so, declare what that means, with not-found or fail`,
@@ -360,9 +360,21 @@ describe('outcomes', () => {
       const why = (status: number, body: string) =>
         whyUnjudged(completionOf(rules, 'read', { status, headers: {}, body }).error ?? '');
       expect(why(200, '{"ok":true,"v":1\uFFFD}')).toContain('no value at $.v');
-      expect([why(200, '{"ok":false}'), why(200, 'timeout'), why(202, 'busy')]).toEqual([null, null, null]);
+      expect(why(200, '{"timeout":30,"v":1\uFFFD}')).toContain('no value at $.v');
+      expect([why(200, '{"ok":false}'), why(202, 'busy')]).toEqual([null, null]);
     },
   );
+
+  test('that report an error in place of their value, or are declared to fail, let the run pass', () => {
+    const rules = declared(
+      { outcome: 'ok', status: [200], value: '$.v' },
+      { outcome: 'fail', status: [], body: '^ERR' },
+    );
+    for (const body of ['{"error":"timeout"}', '{"ok":false}', 'ERR timeout']) {
+      const { type, error = '' } = completionOf(rules, 'read', { status: 200, headers: {}, body });
+      expect([type, whyUnjudged(error)], body).toEqual(['info', null]);
+    }
+  });
 
   test('are tried in order, and null also matches a missing value', () => {
     const rules = declared(
