@@ -17,7 +17,7 @@ import { hide, hideIn } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
 import { maximumDepth } from '../history/json/intern.ts';
 import { parseWithMarks, withoutMark } from '../runtime/stdio/message.ts';
-import { notBase64, noValueAt } from '../history/malformed-answer.ts';
+import { mayNotBeMissing, notBase64, noValueAt, reportsAnError } from '../history/malformed-answer.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';
@@ -70,9 +70,6 @@ export function isHttpRead(f: string): boolean {
 /** Before an answer that the description does not list. */
 export const unlisted = 'no declared outcome matches: ';
 
-/** Before an answer that is `ok` by its status, and not by its body. */
-export const reportsAnError = 'the answer reports an error (declare with json or body which answers are ok): ';
-
 export interface Reading {
   /** What a read returns that finds nothing. @default null */
   readonly empty?: unknown;
@@ -98,6 +95,11 @@ export function completionOf(
     return { type: 'info', error: isDamaged ? missing(wanted, answer) : `${unlisted}${said}` };
   }
   const isTimeout = speaksOfTimeout(answer.body);
+  if (matched.outcome === 'not-found' && isHttpRead(f)) {
+    if (isTimeout) return { type: 'info', error: `${mayNotBeMissing}${said}` };
+    // Where the status does not tell, a person must see what was taken for a missing key.
+    return { type: 'ok', value: empty, ...(answer.status === 404 ? {} : { error: said }) };
+  }
   if (matched.outcome !== 'ok' && isTimeout) {
     const error = `after a timeout nobody knows whether it took effect, whatever the configuration says: ${said}`;
     return { type: 'info', error };
@@ -105,10 +107,6 @@ export function completionOf(
   const reported = !looksAtBody(matched) && reportsError(json());
   if (matched.outcome === 'refused' && !(reported && answer.status < 300)) {
     return { type: 'fail', value: 'refused', error: `refused: ${said}` };
-  }
-  if (matched.outcome === 'not-found' && isHttpRead(f)) {
-    // Where the status does not tell, a person must see what was taken for a missing key.
-    return { type: 'ok', value: empty, ...(answer.status === 404 ? {} : { error: said }) };
   }
   if (matched.outcome !== 'ok') return { type: 'fail', error: said };
   const value = matched.value && valueIn(matched.value, answer, jsonOf(answer, parseWithMarks));

@@ -34,6 +34,16 @@ export function noValueAt(place: string, said: string): string {
   return `no value at ${place}: ${said}`;
 }
 
+/** Before an answer that is `ok` by its status, and not by its body. */
+export const reportsAnError = 'the answer reports an error (declare with json or body which answers are ok): ';
+/** Before the answer to a read that is declared as `not-found`. */
+export const mayNotBeMissing = 'an answer that speaks of a timeout does not prove that the key is missing: ';
+
+/** Whether the description of the client found a result, and we dropped it on a guess. A run may pass, but the node was not silent. */
+export function isDoubted(error: string): boolean {
+  return error.startsWith(reportsAnError) || error.startsWith(mayNotBeMissing);
+}
+
 /** A line of a client program that is no answer to the open operation. */
 export function noAnswer(shownLine: string, why: string): string {
   return `the client said ${shownLine}: ${why}`;

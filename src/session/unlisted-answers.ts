@@ -3,8 +3,9 @@
  * what the answer means: after a timeout, or an error of the server. Any other is a gap in the description, and a run finds less.
  */
 import { enumerate, showCount } from '../base/text.ts';
-import { reportsAnError, speaksOfTimeout, unlisted } from '../client/http-answer.ts';
+import { speaksOfTimeout, unlisted } from '../client/http-answer.ts';
 import { workloads } from '../generator/workloads/catalogue.ts';
+import { reportsAnError } from '../history/malformed-answer.ts';
 import type { Judgement } from '../judge/judging.ts';
 
 /** A sentence for each gap: the answer, and the line that would say what it means. */

@@ -16,7 +16,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { NodeName } from '../../base/names.ts';
 import { enumerate } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
-import { whyUnjudged } from '../../history/malformed-answer.ts';
+import { isDoubted, whyUnjudged } from '../../history/malformed-answer.ts';
 import type { Operation } from '../../history/operation.ts';
 import { frequentError } from '../measure/frequent-error.ts';
 import { type Standings, subjectName } from './standings.ts';
@@ -50,12 +50,12 @@ export function findSilence(history: History, asked: readonly Operation[], { sub
   const silent: Silence[] = [];
   const late: NodeName[] = [];
   const never: NodeName[] = [];
-  const unclear: NodeName[] = [];
+  const unjudged = unanswered.filter(
+    ({ error }) => error !== null && (isDoubted(error) || whyUnjudged(error) !== null),
+  );
+  const unclear = [...new Set(unjudged.map(({ node }) => node ?? ''))];
   for (const [node, missing] of groupBy(unanswered, read => read.node ?? '')) {
-    if (missing.some(({ error }) => error !== null && whyUnjudged(error) !== null)) {
-      unclear.push(node);
-      continue;
-    }
+    if (unclear.includes(node)) continue;
     const functions = new Set(missing.map(({ f }) => f));
     const before =
       asked.find(read => read.node === node && read.outcome === 'ok') ?? lastAnswer(history, node, functions);
@@ -68,6 +68,7 @@ export function findSilence(history: History, asked: readonly Operation[], { sub
     ...blame(silent, { asked, nodes: history.header.nodes }),
     untested: [
       ...(unclear.length === 0 ? [] : [`the answers of ${enumerate(unclear)} could not be judged`]),
+      ...frequentError(unjudged),
       ...(late.length === 0 ? [] : [`${enumerate(late)} came back late, too late to be asked for everything again`]),
       ...(never.length === 0 ? [] : [neverWorked(never, inVain)]),
       // If no node answered, the coverage says why.

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { convergence } from '../../../src/checker/convergence/convergence.ts';
 import { type Answer, type Copies, createStandings, haveAgreed } from '../../../src/checker/convergence/standings.ts';
+import { completionOf } from '../../../src/client/http-answer.ts';
 import { Story } from '../story.ts';
 import { explanations, shortVerdict, verdictOf } from '../verdicts.ts';
 import { healed, nodes, round } from './healed.ts';
@@ -144,6 +145,26 @@ describe('silent replicas', () => {
       validity: 'unknown',
       detail: expect.stringContaining('the answers of n3 could not be judged') as unknown,
     });
+  });
+
+  test.each([
+    [200, '{"v":5,"timeout":300}', 'unknown'],
+    [200, '{"v":5,"errors":["a slow disk"]}', 'unknown'],
+    [404, 'no such key, or its deadline has passed', 'unknown'],
+    [200, '{"error":"timeout"}', 'invalid'],
+    [503, 'timeout', 'invalid'],
+    [504, 'timeout', 'invalid'],
+  ])('one is silent over HTTP only if its client finds no result either: %d %s is %s', (status, body, validity) => {
+    const outcomes = [
+      { outcome: 'ok', status: [200], value: '$.v' },
+      { outcome: 'not-found', status: [404] },
+      { outcome: 'fail', status: [503] },
+    ] as const;
+    const { error = '' } = completionOf(outcomes, 'get', { status, headers: {}, body });
+    const story = round(worked(), 5, 5).run('n3', 'get', { key: 'x', outcome: 'fail', error });
+    const verdict = verdictOf(convergence, story.history());
+    expect(verdict.validity).toBe(validity);
+    expect(JSON.stringify(verdict)).toContain(`status ${status}`);
   });
 
   test('one that answers at last is not silent, but late', () => {
