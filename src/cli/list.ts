@@ -14,6 +14,7 @@ import { faultKinds } from '../fault/kinds/catalogue.ts';
 import { metricsOf } from '../gate/thresholds.ts';
 import { workloads } from '../generator/workloads/catalogue.ts';
 import { models } from '../model/catalogue.ts';
+import { runnableWith } from '../run/carried-out.ts';
 import { listSystems } from '../system/catalogue.ts';
 import { toyBugs } from '../system/toy/bugs.ts';
 import { reporters } from './run/reporters.ts';
@@ -34,7 +35,7 @@ const topics: Readonly<Record<string, () => readonly Entry[]>> = {
   clients: () =>
     protocols.map(protocol => {
       const { name, summary, settings } = protocol;
-      const runs = protocol.workloads(settings.parse({})).join(', ');
+      const runs = runnableWith(protocol.workloads(settings.parse({}))).join(', ');
       return { name, summary: [`${summary} (${runs})`, ...settingLines(settings)].join('\n') };
     }),
   workloads: () => workloads,

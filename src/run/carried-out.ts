@@ -21,20 +21,29 @@ export interface AskedOperations {
 
 /** Throws `WORKLOAD_NOT_SUPPORTED`. */
 export function askedOperations(workload: Workload, system: Pick<System, 'name' | 'workloads'>): AskedOperations {
-  const builtIn = (wanted?: string): Workload | undefined => workloads.find(({ name }) => name === wanted);
+  const asked = askedAmong(system.workloads, workload);
+  if (asked) return asked;
   const { name, operationsOf = name } = workload;
-  const like = builtIn(operationsOf);
-  const of = [name, operationsOf].find(each => system.workloads.includes(each));
-  if (of !== undefined) return { of, carryOut: null, selfTest: workload.selfTest ?? like?.selfTest ?? null };
-  const found = Object.entries(workload.through ?? like?.through ?? {}).find(([each]) =>
-    system.workloads.includes(each),
-  );
-  if (found) return { of: found[0], carryOut: found[1], selfTest: testThrough(builtIn(found[0])?.selfTest) };
   const likeness = operationsOf === name ? '' : `, which has the operations of ${operationsOf}`;
   throw new OrdealError(`${system.name} cannot run the workload ${name}${likeness}`, {
     code: 'WORKLOAD_NOT_SUPPORTED',
-    hint: `${name} needs ${enumerate(workload.functions)}; it can run: ${system.workloads.join(', ')}`,
+    hint: `${name} needs ${enumerate(workload.functions)}; it can run: ${runnableWith(system.workloads).join(', ')}`,
   });
+}
+
+/** The workloads that clients know, and then the built-in ones that can be done by these. */
+export function runnableWith(known: readonly string[]): readonly string[] {
+  return [...new Set([...known, ...workloads.filter(each => askedAmong(known, each)).map(({ name }) => name)])];
+}
+
+function askedAmong(known: readonly string[], workload: Workload): AskedOperations | null {
+  const builtIn = (wanted?: string): Workload | undefined => workloads.find(({ name }) => name === wanted);
+  const { name, operationsOf = name } = workload;
+  const like = builtIn(operationsOf);
+  const of = [name, operationsOf].find(each => known.includes(each));
+  if (of !== undefined) return { of, carryOut: null, selfTest: workload.selfTest ?? like?.selfTest ?? null };
+  const found = Object.entries(workload.through ?? like?.through ?? {}).find(([each]) => known.includes(each));
+  return found ? { of: found[0], carryOut: found[1], selfTest: testThrough(builtIn(found[0])?.selfTest) } : null;
 }
 
 function testThrough(test: SelfTest | undefined): SelfTest | null {

@@ -97,6 +97,15 @@ describe("objects of the user's own", () => {
     );
   });
 
+  test.each([
+    ['lin-kv', 'lin-kv, file-register, append, cas-counter, lock'],
+    ['rw-kv', 'rw-kv, append'],
+  ])('a system that knows only %s is said to run all that can be done by it', (known, all) => {
+    expect(() => askedOperations(bank, { name: 'kv', workloads: [known] })).toThrow(
+      expect.objectContaining({ hint: expect.stringMatching(`it can run: ${all}$`) }),
+    );
+  });
+
   test('a workload without checkers is refused, unless the run has one', async () => {
     const workload = { ...hotKey, checkers: [] };
     await expect(planRun({ workload })).rejects.toMatchObject({ code: 'NOTHING_TO_JUDGE' });
