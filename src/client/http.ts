@@ -131,9 +131,11 @@ const mostRedirects = 3;
  * write that took effect, so it is not followed.
  */
 function nextFor(
-  { status, headers: { location } }: HttpAnswer,
+  { status, headers }: HttpAnswer,
   { redirected }: Pick<HttpClientOptions, 'redirected'>,
 ): { readonly endpoint: Endpoint; readonly path: string } | null {
+  // `URL` would make a slash of a backslash, and a secret with one could not be found any more.
+  const location = headers.location?.replaceAll('\\', '%5C');
   if (![301, 302, 307, 308].includes(status) || location === undefined || !URL.canParse(location)) return null;
   const to = new URL(location);
   const endpoint = redirected?.(to) ?? null;

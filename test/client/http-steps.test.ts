@@ -5,6 +5,7 @@
 import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
+import { hideIn, keepSecret } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { type Client, completionOfError } from '../../src/client/client.ts';
 import { type HttpClientOptions, httpClient } from '../../src/client/http.ts';
@@ -349,6 +350,12 @@ describe('a redirect', () => {
     for (const location of ['/x', 'http://elsewhere/x'])
       expect(await redirectedWrite(307, { location })).toEqual(['info']);
     expect(await redirectedWrite(307, { outcomes: 'ok: 200, fail: 307' })).toEqual(['fail']);
+  });
+
+  test('keeps a backslash in its path, so that a secret with one is still found', async () => {
+    using _ = keepSecret('TOKEN', 'top\\secret');
+    const heard = await redirectedWrite(307, { location: 'http://leader/top\\secret/x' });
+    expect(hideIn(heard)).toEqual(['ok', 'PUT /${TOKEN}/x 7']);
   });
 
   test('is followed three times at most', async () => {
