@@ -17,6 +17,8 @@ export interface Search {
   readonly encoded: readonly Secret[];
   /** Every eight characters that follow each other in one of those. */
   readonly fragments: ReadonlySet<string>;
+  /** What stands in their places: `${NAME}`. */
+  readonly marks: readonly string[];
 }
 
 export function searchFor(secrets: readonly Secret[]): Search {
@@ -36,7 +38,7 @@ export function searchFor(secrets: readonly Secret[]): Search {
     )
     .filter(({ value }) => value.length > 8);
   const fragments = encoded.flatMap(({ value }) => Array.from(value, (_, at) => value.slice(at, at + 8)));
-  return { patterns, encoded, fragments: new Set(fragments) };
+  return { patterns, encoded, fragments: new Set(fragments), marks: secrets.map(({ name }) => `\${${name}}`) };
 }
 
 interface Found {
@@ -48,7 +50,10 @@ interface Found {
 /** Where secrets stand in the text, in order. They may overlap. */
 export function copiesIn(text: string, search: Search): readonly Found[] {
   if (text.length < shortestSecret) return [];
-  const all = [...spelledIn(text, search), ...wrappedIn(text, search)];
+  // A text may be searched again after its secrets were replaced, and a value may be a part of a name.
+  const isInMark = ({ begin, end }: Found): boolean =>
+    search.marks.some(mark => text.slice(Math.max(0, end - mark.length), begin + mark.length).includes(mark));
+  const all = [...spelledIn(text, search), ...wrappedIn(text, search)].filter(found => !isInMark(found));
   return all.toSorted((one, other) => one.begin - other.begin || other.end - one.end);
 }
 

@@ -6,6 +6,14 @@ import { hide, hideInOwnWords, hideIn, keepSecret } from '../../../src/base/secr
 const password = 'p@ss "w/rd"+ü\n7';
 
 describe('a secret', () => {
+  test('that is a part of a name is hidden once, however often the text is searched', () => {
+    using _ = keepSecret('DB_PASSWORD', 'PASSWORD');
+    using _other = keepSecret('ADMIN_PASSWORD', 'hunter22');
+    const hidden = hide('PASSWORD hunter22 ${MY_PASSWORD} DB_PASSWORD}');
+    expect(hidden).toBe('${DB_PASSWORD} ${ADMIN_PASSWORD} ${MY_${DB_PASSWORD}} DB_${DB_PASSWORD}}');
+    expect([hide(hidden), hideInOwnWords(hidden)]).toEqual([hidden, hidden]);
+  });
+
   test('with another one within it is hidden in base64, wherever the lines are broken', () => {
     const url = 'pg://app:Zq8vLm2Xw9Kd@database.internal/app';
     using _ = keepSecret('HOST', 'database.internal');
