@@ -18,6 +18,11 @@ export interface RecordedTransaction {
   readonly end: readonly [from: number, to: number];
   /** Equal for all transactions of one HTTP request; missing outside of requests. */
   readonly request?: string;
+  /**
+   * Stands for the server and the name of a two-phase commit, which has two lines, perhaps from two processes: one with the statements and
+   * the outcome `info` when it is prepared, and one without statements when it is decided.
+   */
+  readonly prepared?: string;
   readonly statements: readonly RecordedStatement[];
 }
 

@@ -17,6 +17,8 @@ type AnyFunction = (...args: unknown[]) => unknown;
 export interface PgClient {
   query: AnyFunction;
   readonly connection: PgConnection;
+  readonly host: string;
+  readonly port: number;
   /** The id of the server process. */
   readonly processID: number | null;
   /** Whether it sends statements before those before them are answered. */

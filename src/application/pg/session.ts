@@ -6,7 +6,7 @@
 import type { RecordedTransaction } from '../../history/recorded-transaction.ts';
 import { cut } from '../../base/text.ts';
 import { hostTimeMicros } from '../../base/time.ts';
-import { ConnectionLog } from '../connection-log.ts';
+import { type Answer, ConnectionLog } from '../connection-log.ts';
 import { type Catalog, catalogQuery, readCatalog } from '../sql/catalog.ts';
 import { loadParser, type Parse } from '../sql/parser.ts';
 import { type Plan, planOf } from '../sql/plan.ts';
@@ -29,7 +29,7 @@ export class Session {
   readonly client: PgClient;
   private readonly log: ConnectionLog;
   private readonly running: Statement[] = [];
-  private tag: string | null = null;
+  private tags: (string | null)[] = [];
   /** What the server said last: `I` outside of a transaction. */
   status = 'I';
   private parse: Parse | null = null;
@@ -43,15 +43,15 @@ export class Session {
 
   constructor(client: PgClient, write: (transaction: RecordedTransaction) => void) {
     this.client = client;
-    this.log = new ConnectionLog(write);
+    this.log = new ConnectionLog(client, write);
     const { connection } = client;
     // Before the client handles it, because that may send the next statement.
-    connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => (this.tag = text));
-    connection.prependListener('errorMessage', () => (this.tag = null));
+    connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => this.tags.push(text));
+    connection.prependListener('errorMessage', () => this.tags.push(null));
     connection.prependListener('readyForQuery', ({ status }: { readonly status: string }) =>
       safely(() => this.answered(status)),
     );
-    connection.once('end', () => safely(() => this.log.lose(this.running[0], this.number, hostTimeMicros())));
+    connection.once('end', () => safely(() => this.log.lose(this.running[0], hostTimeMicros())));
   }
 
   /**
@@ -119,22 +119,19 @@ export class Session {
 
   private answered(status: string): void {
     const statement = this.running.shift();
-    const { tag } = this;
+    const { tags } = this;
     this.status = status;
-    this.tag = null;
+    this.tags = [];
     if (!statement) return;
-    this.log.add(statement, this.number, { at: hostTimeMicros(), tag, isInTransaction: status !== 'I' });
-    this.rename(tag !== null && 'renames' in statement.plan ? statement.plan.renames : 'nobody');
+    this.log.add(statement, { at: hostTimeMicros(), tags, isInTransaction: status !== 'I' });
+    this.rename(statement.plan, tags);
   }
 
-  private rename(forWhom: 'nobody' | 'connection' | 'everybody'): void {
+  private rename(plan: Plan, tags: Answer['tags']): void {
+    const forWhom = tags[0] && 'renames' in plan ? plan.renames : 'nobody';
     if (forWhom === 'everybody') namings++;
-    const isOver = this.status === 'I';
+    const isOver = this.status === 'I' || plan.kind === 'end';
     if (forWhom === 'connection' || (isOver && this.mayRenameBack)) this.naming = -1;
     this.mayRenameBack = !isOver && (this.mayRenameBack || forWhom === 'connection');
-  }
-
-  private get number(): number {
-    return this.client.processID ?? 0;
   }
 }

@@ -18,9 +18,15 @@ import { valueSource } from './value.ts';
 export type Plan =
   /**
    * Reads and writes no rows; or nothing is known of what it reads and writes. `renames`: for whom a name may stand for another table
-   * afterwards.
+   * afterwards. `parts`: one for each statement, if the text has several.
    */
-  | { readonly kind: 'nothing' | 'unseen'; readonly renames: 'nobody' | 'connection' | 'everybody' }
+  | {
+      readonly kind: 'nothing' | 'unseen';
+      readonly renames: 'nobody' | 'connection' | 'everybody';
+      readonly parts?: readonly Plan[];
+    }
+  /** Ends a transaction, prepares it, or ends one that was prepared. `prepared` is the name for those two. */
+  | { readonly kind: 'end'; readonly prepared: string | undefined }
   | { readonly kind: 'savepoint' | 'rollback-to'; readonly savepoint: string }
   | RowPlan;
 
@@ -47,7 +53,10 @@ export function planOf(text: string, { stmts = [] }: Parsed, catalog: Catalog): 
   const [only, ...others] = stmts;
   if (!only) return nothing;
   if (others.length > 0) {
-    return { kind: stmts.every(({ stmt }) => isWithoutRows(stmt)) ? 'nothing' : 'unseen', renames: 'everybody' };
+    const parts = stmts.map(({ stmt }) =>
+      isWithoutRows(stmt) ? controlOf(inside(stmt, 'TransactionStmt') ?? {}) : unseen,
+    );
+    return { kind: parts.includes(unseen) ? 'unseen' : 'nothing', renames: 'everybody', parts };
   }
   const [[kind, node] = ['', {}]] = Object.entries(only.stmt) as [string, Node][];
   const end = only.stmt_len === undefined ? undefined : (only.stmt_location ?? 0) + only.stmt_len;
@@ -84,10 +93,11 @@ function setsPath(select: Node): boolean {
   });
 }
 
-function controlOf({ kind, savepoint_name: savepoint }: Node): Plan {
+function controlOf({ kind, savepoint_name: savepoint, gid = '' }: Node): Plan {
   if (kind === 'TRANS_STMT_SAVEPOINT') return { kind: 'savepoint', savepoint: savepoint as string };
   if (kind === 'TRANS_STMT_ROLLBACK_TO') return { kind: 'rollback-to', savepoint: savepoint as string };
-  return nothing;
+  if (kind === 'TRANS_STMT_COMMIT' || kind === 'TRANS_STMT_ROLLBACK') return { kind: 'end', prepared: undefined };
+  return String(kind).includes('PREPARE') ? { kind: 'end', prepared: gid as string } : nothing;
 }
 
 function selectPlan(text: string, select: Node, catalog: Catalog): Plan {

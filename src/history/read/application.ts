@@ -38,8 +38,21 @@ export function readApplication(file: string, blocks: Iterable<Block>): History 
     if (!(error instanceof Malformed)) throw error;
     throw malformedHistory(error, { file, ...lines.placeOf(error) });
   }
-  const application = transactions.toSorted((one, other) => beginOf(one) - beginOf(other));
+  const application = decided(transactions).toSorted((one, other) => beginOf(one) - beginOf(other));
   return { ...historyFromEvents(header, eventsOf(application)), truncated, application };
+}
+
+/** A transaction that was prepared ends when and as it was decided. After that, its name may be used again. */
+function decided(lines: readonly RecordedTransaction[]): readonly RecordedTransaction[] {
+  const transactions = lines.map(line => ({ ...line }));
+  const latest = new Map<string, RecordedTransaction>();
+  for (const transaction of transactions) {
+    const { prepared, outcome, end } = transaction;
+    if (prepared === undefined) continue;
+    if (outcome === 'info') latest.set(prepared, transaction);
+    else Object.assign(latest.get(prepared) ?? {}, { outcome, end });
+  }
+  return transactions.filter(({ prepared, statements }) => prepared === undefined || statements.length > 0);
 }
 
 function beginOf({ statements: [first], end }: RecordedTransaction): number {

@@ -174,7 +174,12 @@ test.each([
   ["select set_config('app.user', $1, true)", { kind: 'nothing', renames: 'nobody' }],
   ['select 1', { kind: 'nothing', renames: 'nobody' }],
   ['select now()', { kind: 'nothing', renames: 'nobody' }],
-  ['select 1; select * from rooms', { kind: 'unseen', renames: 'everybody' }],
+  ['commit and chain', { kind: 'end' }],
+  ["rollback prepared 'a'", { kind: 'end', prepared: 'a' }],
+  [
+    'select * from rooms; end',
+    { kind: 'unseen', renames: 'everybody', parts: [{ kind: 'unseen', renames: 'nobody' }, { kind: 'end' }] },
+  ],
   ['copy rooms from stdin', { kind: 'unseen', renames: 'nobody' }],
   ['select shop.book_room(1)', { kind: 'unseen', renames: 'nobody' }],
   ['with u as (update rooms set seats = 1 returning id) select * from u', { kind: 'unseen', renames: 'nobody' }],

@@ -1,5 +1,5 @@
 /**
- * A PostgreSQL for a test: the one that `PGHOST` names, or a node of the built-in store.
+ * A PostgreSQL for a test: the one that `PGHOST` names, which must allow prepared transactions, or a node of the built-in store.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +10,7 @@ import { postgresPort } from '../../../src/client/postgres/postgres.ts';
 import type { DockerCluster } from '../../../src/runtime/docker/cluster.ts';
 import { dockerSystem } from '../../../src/system/docker/docker.ts';
 import { postgres } from '../../../src/system/postgres/postgres.ts';
+import { server } from '../../../src/system/postgres/server.ts';
 
 export interface Server extends AsyncDisposable {
   /** The variables by which all clients of PostgreSQL find it. */
@@ -24,7 +25,8 @@ export async function startPostgres(): Promise<Server> {
     return { env: { PGHOST, PGPORT, PGUSER, PGDATABASE }, [Symbol.asyncDispose]: () => Promise.resolve() };
   }
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-postgres-'));
-  const open = await dockerSystem(postgres).open({
+  const pod = () => server({ parameters: { max_prepared_transactions: 10 } });
+  const open = await dockerSystem({ ...postgres, pod }).open({
     nodes,
     workload: 'list-append',
     random: Random.fromSeed('application'),
