@@ -106,7 +106,7 @@ export function keepAndTell(folder: string, outcome: CaseOutcome): string {
   }
 }
 
-/** Keeps the plan of a run for its gravest finding, unless that has one. Returns the new file, or null. */
+/** Keeps the plan of a run for its gravest finding, unless that has one which is not fixed. Returns the new file, or null. */
 export function keepFailure(folder: string, outcome: CaseOutcome): string | null {
   const [found] = failuresIn(outcome);
   if (!found || outcome.asExpected || outcome.plan.failure?.signature === found.signature) return null;
@@ -117,17 +117,26 @@ export function keepFailure(folder: string, outcome: CaseOutcome): string | null
 
 type FailingPlan = Plan & { readonly failure: KnownFailure };
 
-/** Replaces the plan for the same finding on the same system, but keeps the day on which it was found. Returns the file. */
+/** Replaces the plan for the same finding on the same system unless that is fixed, but keeps the day on which it was found. Returns the file. */
 export function keepPlan(folder: string, failing: FailingPlan): string {
   const { episode: _, ...plan } = failing;
   const file = fileOf(folder, plan);
-  const { foundOn } = (existsSync(file) ? loadPlan({ plan: file }).failure : undefined) ?? plan.failure;
+  const { foundOn } = failureIn(file) ?? plan.failure;
   makeFolder(folder);
   writeJson(file, portable({ ...plan, failure: { ...plan.failure, foundOn } }));
   return file;
 }
 
-function fileOf(folder: string, plan: FailingPlan): string {
-  const words = [describeSystem(plan).slice(-100), plan.failure.signature.slice(0, 100)].join(' ');
-  return join(folder, `${words.match(/[\w=.]+/g)?.join('-')}.json`.replace(/^\.+/, ''));
+/** A plan that is fixed keeps its file, since it guards against its own bug. The same finding may have another cause now. */
+function fileOf(folder: string, plan: FailingPlan, number = 1): string {
+  const words = [describeSystem(plan).slice(-100), plan.failure.signature.slice(0, 100), number > 1 ? number : ''].join(
+    ' ',
+  );
+  const file = join(folder, `${words.match(/[\w=.]+/g)?.join('-')}.json`.replace(/^\.+/, ''));
+  const kept = failureIn(file);
+  return kept && isFixed(kept) ? fileOf(folder, plan, number + 1) : file;
+}
+
+function failureIn(file: string): KnownFailure | undefined {
+  return existsSync(file) ? loadPlan({ plan: file }).failure : undefined;
 }

@@ -59,6 +59,20 @@ test('a failure is kept once, and its file counts what later calls have seen', a
   ]);
 });
 
+test('a plan that is fixed stays, and a later failure with its signature gets a plan beside it', async () => {
+  using workplace = new Workplace();
+  const store = Object.assign(new MemoryStore(), { bug: 'stale' });
+  await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
+  const outcome = present(await pool.run(await store.planned(), signal));
+  const fixed = { ...known, ...present(failuresIn(outcome)[0]), clean: 2 };
+  const first = keepPlan(workplace.out, { ...outcome.plan, failure: fixed });
+  const second = first.replace(/\.json$/, '-2.json');
+  expect([keepFailure(workplace.out, outcome), keepFailure(workplace.out, outcome)]).toEqual([second, null]);
+  // As `ordeal minimise` does.
+  expect(keepPlan(workplace.out, { ...outcome.plan, failure: { ...fixed, clean: 0 } })).toBe(second);
+  expect(loadPlan({ plan: first }).failure).toEqual(fixed);
+});
+
 test('a folder that cannot be written hides no failure', async () => {
   using workplace = new Workplace();
   const store = new MemoryStore();
