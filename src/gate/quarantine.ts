@@ -20,7 +20,10 @@ export function withQuarantine(
   { system, nemesis, today }: Judged,
 ): Diagnosis {
   const named = (names: readonly string[]): string => names.toSorted().join(' ');
-  const here = known.filter(entry => entry.system === system && named(entry.nemesis) === named(nemesis));
+  // Of two entries for one finding, the one that lasts longer holds.
+  const here = known
+    .filter(entry => entry.system === system && named(entry.nemesis) === named(nemesis))
+    .toSorted((one, other) => other.expires.localeCompare(one.expires));
   const findings = diagnosis.findings.map((finding): Finding => {
     const entry = here.find(({ signature }) => signature === finding.signature);
     if (!entry) {

@@ -86,8 +86,8 @@ export interface PlannedRun {
   readonly checkers: readonly (string | Checker)[];
   /** What other runs of the same call have shown, for tests that the system brings along. */
   readonly otherRuns?: OtherRuns;
-  /** A file that lists findings which do not fail the run. */
-  readonly quarantine?: string | undefined;
+  /** Files that list findings which do not fail the run. */
+  readonly quarantines?: readonly string[];
   /** What the user should know before the run begins, in sentences. */
   readonly notices?: readonly string[];
 }

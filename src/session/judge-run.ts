@@ -50,7 +50,7 @@ export async function judgeRun({ directory, facts: found, ...planned }: EndedRun
   // The history of another case has them already.
   const notes = [...new Set([...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)])];
   const facts = notes.length === 0 ? found : { ...found, notes };
-  const known = planned.quarantine === undefined ? [] : loadQuarantine(planned.quarantine);
+  const known = planned.quarantines?.flatMap(loadQuarantine) ?? [];
   const today = wallTime().slice(0, 10);
   const judgement = {
     ...judged,

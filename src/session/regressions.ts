@@ -31,9 +31,9 @@ export interface Regression {
  * In the order in which they run: those that are not fixed, then the quick ones, then the old ones. None if there is no such folder.
  * Errors: `CANNOT_READ_CONFIGURATION`, `MALFORMED_PLAN`, and those of a plan.
  */
-export async function loadRegressions(folder: string, quarantine?: string): Promise<readonly Regression[]> {
+export async function loadRegressions(folder: string): Promise<readonly Regression[]> {
   const files = filesIn(folder).filter(name => name.endsWith('.json'));
-  const all = await Promise.all(files.toSorted().map(name => load(join(folder, name), quarantine)));
+  const all = await Promise.all(files.toSorted().map(name => load(join(folder, name))));
   return all.toSorted(
     (left, right) =>
       Number(isFixed(left.failure)) - Number(isFixed(right.failure)) ||
@@ -54,8 +54,8 @@ function filesIn(folder: string): readonly string[] {
   }
 }
 
-async function load(file: string, quarantine: string | undefined): Promise<Regression> {
-  const planned = await planRun({ plan: file, ...(quarantine === undefined ? {} : { quarantine }) });
+async function load(file: string): Promise<Regression> {
+  const planned = await planRun({ plan: file });
   const { failure } = planned.plan;
   if (failure) return { file, name: `regression ${parse(file).name}`, planned, failure };
   throw new OrdealError('this plan does not say what it has found', {

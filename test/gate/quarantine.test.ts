@@ -133,3 +133,10 @@ test('a mistake in the file is told with its place', () => {
     unknown key "because" (line 4; one of signature, system, nemesis, reason, issue, owner, expires)"
   `);
 });
+
+test('of two entries for one finding, the one that lasts longer holds', () => {
+  const known = loaded(entry.replace('2026-12-31', '2020-01-01') + entry);
+  const diagnosis = { findings: [{ signature: 'stale-read:lin-kv' } as Finding], unexplained: 0, errors: [] };
+  const here = { system: 'store reads=local', nemesis: ['kill-one', 'partition-one'], today: '2026-12-24' };
+  expect(withQuarantine(diagnosis, known, here).findings[0]?.quarantine?.isOver).toBe(false);
+});

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
 import { repeatUntil, systemClock } from '../../src/base/time.ts';
+import { violations } from '../../src/checker/violations.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { keepPlan } from '../../src/session/regressions.ts';
 import type { Plan } from '../../src/run/plan.ts';
@@ -91,6 +92,28 @@ test.concurrent('a night that has no time for a regression plan, or for any epis
     3,
     expect.stringContaining('the time of --for was up before its turn'),
   ]);
+});
+
+test.concurrent('the quarantine of a case holds for regression plans, also when another case is chosen', async () => {
+  using workplace = new Workplace();
+  const write = (name: string, content: unknown) => writeFileSync(join(workplace.out, name), JSON.stringify(content));
+  const node = join(workplace.out, 'node.sh');
+  const program = fileURLToPath(new URL('../../examples/node.py', import.meta.url));
+  writeFileSync(node, `python3 ${program} | sed -u 's/"value": *[0-9]*/"value": -1/'`);
+  const common = { nodes: 1, nemesis: 'none', 'time-limit': '1s' };
+  const bad = { name: 'bad', bin: 'sh node.sh' };
+  write('gate.yaml', { ...common, cases: [bad] });
+  const night = await workplace.ordeal('run', 'gate.yaml', '--regressions', 'kept');
+  expect(night.exit, night.stdout + night.stderr).toBe(1);
+
+  const entry = { system: bad.bin, nemesis: 'none', reason: 'known', issue: '#1', owner: 'me', expires: '2999-01-01' };
+  write(
+    'known.yaml',
+    violations.map(({ name }) => ({ ...entry, signature: `${name}:lin-kv` })),
+  );
+  write('gate.yaml', { ...common, cases: [{ ...bad, quarantine: 'known.yaml' }, { name: 'good' }] });
+  const { exit, stdout } = await workplace.ordeal('run', 'gate.yaml', '--case', 'good', '--regressions', 'kept');
+  expect([exit, stdout]).toEqual([0, expect.stringContaining('still there')]);
 });
 
 test.concurrent('a call that has run all its episodes passes, though the time is up and a case had none', async () => {

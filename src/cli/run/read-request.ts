@@ -19,17 +19,28 @@ export interface Overrides {
   readonly names: readonly string[];
 }
 
+export interface Asked extends RunFile {
+  /** The quarantine files of the configuration and of all its cases, also of those that are not chosen. */
+  readonly quarantines: readonly string[];
+}
+
 /** What the configuration says, if there is one, overridden by the flags. */
-export async function readRequest(target: string | undefined, { over, profile, names }: Overrides): Promise<RunFile> {
+export async function readRequest(target: string | undefined, { over, profile, names }: Overrides): Promise<Asked> {
   const file = target === undefined ? null : await configurationAt(target, { environment: process.env, profile });
   if (file === null) {
     const flag = profile !== undefined ? 'profile' : names.length > 0 ? 'case' : null;
     if (flag !== null) throw nothingToChoose(flag, `--${flag} chooses from a configuration, and none was given`);
-    return { request: { ...over, ...(target === undefined ? {} : { system: target }) }, cases: null };
+    const request = { ...over, ...(target === undefined ? {} : { system: target }) };
+    return { request, cases: null, quarantines: quarantinesOf([request]) };
   }
   const { request, cases } = file;
   if (cases === null && names.length > 0) throw nothingToChoose('case', `${target} has no cases`);
-  return { request: override(request, over), cases: cases && overridden(chosen(cases, names), over) };
+  const quarantines = quarantinesOf([{ request }, ...(cases ?? [])].map(each => override(each.request, over)));
+  return { request: override(request, over), cases: cases && overridden(chosen(cases, names), over), quarantines };
+}
+
+function quarantinesOf(requests: readonly RunRequest[]): readonly string[] {
+  return [...new Set(requests.flatMap(({ quarantine }) => quarantine ?? []))];
 }
 
 /** Tells when the flags make cases alike, because their names still say that they differ. */

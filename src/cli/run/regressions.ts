@@ -6,6 +6,7 @@ import { present } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
+import { loadQuarantine } from '../../config/quarantine.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { describeSystem, type KnownFailure } from '../../run/plan.ts';
 import { callRun, excusingVacuous, withoutTurn } from '../../session/call-result.ts';
@@ -17,8 +18,15 @@ import { shownPool } from '../shown-pool.ts';
 import { caseText } from './run-text.ts';
 import type { Work, WorkContext } from './work.ts';
 
-export async function regressionsOf(folder: string, { index, count }: Shard, quarantine?: string): Promise<Work> {
-  const all = await loadRegressions(folder, quarantine);
+/** A plan does not know its case, so all `quarantines` hold for it. Each entry says which system and nemeses it is for. */
+export async function regressionsOf(
+  folder: string,
+  { index, count }: Shard,
+  quarantines: readonly string[],
+): Promise<Work> {
+  // A mistake in one must show before the runs, not after.
+  quarantines.forEach(loadQuarantine);
+  const all = (await loadRegressions(folder)).map(each => ({ ...each, planned: { ...each.planned, quarantines } }));
   if (!existsSync(folder))
     process.stderr.write(`there is no folder ${folder} yet; it is made for the first regression plan\n`);
   // By its name alone, because another shard may have added a plan.

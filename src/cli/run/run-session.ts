@@ -131,8 +131,9 @@ async function planWork(target: string | undefined, flags: WorkFlags): Promise<P
   }
   const file = await readRequest(target, { over: requestIn(choices), profile, names });
   const main = hasEpisodes ? await episodesOf(file, flags) : await roundsOf(file, runs);
-  const { quarantine, seed } = file.request;
-  const first = regressions === undefined ? [] : [await regressionsOf(regressions, shard ?? onlyShard, quarantine)];
+  const { seed } = file.request;
+  const first =
+    regressions === undefined ? [] : [await regressionsOf(regressions, shard ?? onlyShard, file.quarantines)];
   return { works: [...first, main], isSingle: !hasEpisodes && file.cases === null && runs === 1, seed };
 }
 

@@ -56,7 +56,7 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
     system: find<System>('open', plan.system.name) ?? atPlace(request, 'system', () => systemFor(choice)),
     faults: own.filter((object): object is FaultKind => 'prepare' in object),
     checkers: (plan.checkers ?? []).map(name => ownCheckers.find(checker => checker.name === name) ?? name),
-    quarantine,
+    quarantines: quarantine === undefined ? [] : [quarantine],
     notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan)],
   };
 }
