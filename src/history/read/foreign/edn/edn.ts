@@ -5,8 +5,8 @@
  * An operation that is incomplete at the end of a block is read again with the next one. One that is incomplete at the end
  * of the file was cut, unless others follow it: then a quote or a bracket that is not closed has swallowed them.
  *
- * How it can mislead: only a new line shows that another operation follows. So such a quote or bracket looks like a cut if it
- * is in the last operation, or if all that follow are on its line.
+ * How it can mislead: such a quote or bracket looks like a cut if it is in the last operation, or if the first two operations that share a
+ * line are it and the next. And where operations share lines, a cut after a nested map looks like such a quote, and is refused.
  */
 import { constants } from 'node:buffer';
 import { Malformed } from '../../../malformed.ts';
@@ -32,6 +32,9 @@ export class EdnOperations implements OperationSource {
   private begin = 0;
   /** The bracket that closes the list of operations; null outside of a list. */
   private close: number | null = null;
+  /** The line on which the last operation ended, and whether any has begun on the line of the one before. */
+  private endLine = 0;
+  private sharesLines = false;
   private isCut = false;
   private isFinal = false;
 
@@ -70,9 +73,9 @@ export class EdnOperations implements OperationSource {
       // A token at the end of the bytes may be incomplete, so an error in it means nothing.
       const isCut = error instanceof EndOfBytes || (error instanceof Malformed && scanner.endsInToken());
       if (!isCut) throw error;
-      if (this.isFinal && hasSeveralOperations(this.bytes.subarray(at), this.place(at).column - 1)) {
+      if (this.isFinal && this.hasOthersAfter(at)) {
         const hint = 'is a quote or a bracket in it not closed?';
-        throw new Malformed('this operation never ends, but others follow it', { offset: at, hint });
+        throw new Malformed('this operation never ends, but others seem to follow it', { offset: at, hint });
       }
       scanner.at = at;
       scanner.newlines = newlines;
@@ -80,6 +83,14 @@ export class EdnOperations implements OperationSource {
       this.isCut = true;
       return null;
     }
+  }
+
+  /** Whether a map or a tag begins a later line, indented no deeper. Where operations share lines, any later map may be one. */
+  private hasOthersAfter(offset: number): boolean {
+    const rest = this.bytes.subarray(offset);
+    if (this.sharesLines && rest.indexOf(openMap) !== rest.lastIndexOf(openMap)) return true;
+    const beginning = new RegExp(`[\\n\\r][ \\t,]{0,${this.place(offset).column - 1}}[{#]`);
+    return beginning.test(rest.toString('latin1', 0, constants.MAX_STRING_LENGTH));
   }
 
   placeOf({ details: { key, offset } }: Malformed): { readonly line: number; readonly column: number } {
@@ -112,6 +123,7 @@ export class EdnOperations implements OperationSource {
   private operation(): RawOperation {
     const { scanner, names } = this;
     const line = scanner.newlines + 1;
+    this.sharesLines ||= line === this.endLine;
     this.begin = scanner.at;
     if (scanner.untag() !== openMap) throw this.noOperation();
     const members: unknown[] = [];
@@ -136,6 +148,7 @@ export class EdnOperations implements OperationSource {
       isKeyword = firstOfValue === colon;
       isPair = scanner.isPair;
     }
+    this.endLine = scanner.newlines + 1;
     const raw = rawOperation(line, members);
     raw.isKeyword = isKeyword;
     raw.isPair = isPair;
@@ -165,9 +178,4 @@ export class EdnOperations implements OperationSource {
     }
     return begin;
   }
-}
-
-/** Whether a map or a tag begins a later line, indented no deeper than the first operation. */
-function hasSeveralOperations(bytes: Buffer, indent: number): boolean {
-  return new RegExp(`[\\n\\r][ \\t,]{0,${indent}}[{#]`).test(bytes.toString('latin1', 0, constants.MAX_STRING_LENGTH));
 }

@@ -158,15 +158,24 @@ describe('a damaged file in EDN', () => {
 
   test.each([':text "x}', ':value [1 2', ':value #{'])('with %s before other operations is refused', open => {
     const read = (process: number, more = '}'): string => `{:process ${process}, :type :invoke, :f :read ${more}`;
-    const message = 'this operation never ends, but others follow it (is a quote or a bracket in it not closed?)';
+    const message =
+      'this operation never ends, but others seem to follow it (is a quote or a bracket in it not closed?)';
     const many = Array.from({ length: 10_000 }, (_, at) => read(at + 2));
     for (const rest of [[read(2)], [`#jepsen.history.Op${read(2)}`], [read(2, ':node "n1"}')], many]) {
       const operations = [read(0), read(1, open), ...rest];
       expect(refusal(`${operations.join('\n')}\n`, optional)).toBe(`history:2:1: ${message}`);
     }
     expect(refusal(`[${read(0)}\n {:f :kill ${open}\n ${read(2)}`, optional)).toBe(`history:2:2: ${message}`);
-    for (const between of ['\n,', '\r'])
+    for (const between of ['\n,', '\r', ' ', '', ', #jepsen.history.Op'])
       expect(refusal(`[${[read(0), read(1, open), read(2)].join(between)}`, optional)).toContain(message);
+    for (const last of [read(1, open), `\n${read(1, open)}`])
+      expect(refusal(`${many.join(' ')} ${last} ${read(0, ':node "n1"}')}`, optional)).toContain(message);
+  });
+
+  test('whose operations share a line may be cut, if nothing in the rest can begin another one', () => {
+    const history = readText(`[${inLines.replaceAll('\n', ' ')} {:process 2, :value ["x`, optional);
+    expect(linesOf(history)).toEqual(ours);
+    expect(history.truncated).toBe('the last operation was cut in the middle and left out');
   });
 
   test('whose compressed form is cut is refused', () => {
