@@ -1,5 +1,5 @@
 /**
- * What the forms of EDN mean as JSON, once the scanner has found them: escapes, characters, numbers, sets and pairs.
+ * What the forms of EDN mean as JSON, once the scanner has found them: escapes, characters, numbers, namespaces, sets and pairs.
  */
 import { canonicalJson } from '../../../../base/canonical-json.ts';
 import { losesDigits } from '../../../json/scan.ts';
@@ -44,12 +44,24 @@ export function numberIn(token: string): number | string | null {
   return Object.is(number, -0) ? 0 : number;
 }
 
+/** Returns the name of a key in a namespaced map. Keywords and symbols without a namespace get that of the map; `_` stands for none. */
+export function inNamespace(
+  namespace: string,
+  { name, written }: Readonly<Record<'name' | 'written', string>>,
+): string {
+  if (/^(?:["\\#]|[+-]?[0-9])/.test(written)) return name;
+  return /.\//.test(name) ? name.replace(/^_\//, '') : `${namespace}/${name}`;
+}
+
 /** Sorts a set, so that equal sets are equal lists. */
 export function inOneOrder(set: readonly unknown[]): readonly unknown[] {
   if (set.every(item => typeof item === 'number')) return set.toSorted((left, right) => left - right);
   const named = set.map(item => ({ item, name: typeof item === 'string' ? `"${item}` : canonicalJson(item) }));
   return named.toSorted((left, right) => (left.name < right.name ? -1 : 1)).map(({ item }) => item);
 }
+
+/** The tags of pairs of a key and a value. */
+export const pairTag = /(?:^|[./])(?:Tuple|tuple|MapEntry|map-entry)$/;
 
 /** Accepts `[k v]` and records with a key and a value. */
 export function asPair(value: unknown): readonly unknown[] | null {

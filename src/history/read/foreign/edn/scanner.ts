@@ -7,6 +7,7 @@
  * | `:read` `a/b` `\x` | strings: `"read"` `"a/b"` `"x"` |
  * | `[1 2]` `(1 2)` `#{1 2}` | lists; a set is sorted, so that equal sets are equal lists |
  * | `{:a 1}` | an object; a name that is not a string becomes its JSON |
+ * | `#:n{:a 1}` | the same as `{:n/a 1}` |
  * | `1/2` `##Inf`, numbers that a double cannot hold | strings, exactly as they are written |
  * | `#inst "..."` and every other tag | the value without the tag |
  *
@@ -19,7 +20,7 @@ import { canonicalJson } from '../../../../base/canonical-json.ts';
 import { maximumDepth } from '../../../json/intern.ts';
 import { Malformed } from '../../../malformed.ts';
 import { EndOfBytes, notEdn, tooDeep } from './errors.ts';
-import { asPair, characterNamed, inOneOrder, numberIn, unescaped } from './meanings.ts';
+import { asPair, characterNamed, inNamespace, inOneOrder, numberIn, pairTag, unescaped } from './meanings.ts';
 import { mostWords, shortString, unlisted, WordTable } from './words.ts';
 
 const [newline, quote, backslash, colon, semicolon, numberSign] = [10, 34, 92, 58, 59, 35];
@@ -29,9 +30,6 @@ const [openList, closeList, openVector, closeVector, openMap, closeMap] = [40, 4
 const kinds = new Uint8Array(256);
 for (const character of ' \t\n\r\f\v,') kinds[character.charCodeAt(0)] = 1;
 for (const character of '"();[]{}') kinds[character.charCodeAt(0)] = 2;
-
-/** The tags of pairs of a key and a value. */
-const pairTag = /(?:^|[./])(?:Tuple|tuple|MapEntry|map-entry)$/;
 
 export class EdnScanner {
   bytes: Buffer = Buffer.alloc(0);
@@ -133,15 +131,16 @@ export class EdnScanner {
     return items;
   }
 
-  private map(depth: number): Record<string, unknown> {
+  private map(depth: number, namespace?: string): Record<string, unknown> {
     this.open(depth);
     const object: Record<string, unknown> = {};
     while (this.within(closeMap, depth) >= 0) {
       const begin = this.at;
       const key = this.value(depth + 1);
-      const name = typeof key === 'string' ? key : canonicalJson(key);
+      let name = typeof key === 'string' ? key : canonicalJson(key);
       // Maps as keys of maps as keys double in length at each level.
       if (name.length > 8 * (this.at - begin)) throw new Malformed('the key of a map is too large', { offset: begin });
+      if (namespace && name === key) name = inNamespace(namespace, { name, written: this.text(begin, this.at) });
       if (Object.hasOwn(object, name))
         throw new Malformed(`the name ${JSON.stringify(name)} is a duplicate`, { offset: begin });
       if (this.within(closeMap, depth) < 0) throw notEdn(begin, `${name} has no value in its map`);
@@ -213,9 +212,8 @@ export class EdnScanner {
   }
 
   private symbol(): unknown {
-    const begin = this.at;
+    const { bytes, at: begin } = this;
     const end = this.token();
-    const { bytes } = this;
     if (end - begin === 3 && bytes[begin] === 110 && bytes[begin + 1] === 105 && bytes[begin + 2] === 108) return null;
     const text = this.text(begin, end);
     if (text === 'true') return true;
@@ -224,7 +222,7 @@ export class EdnScanner {
     throw notEdn(begin, `a form was expected, not ${JSON.stringify(text)}`);
   }
 
-  /** Reads a form that begins with a number sign: a set, a symbolic number, or a tagged form. */
+  /** Reads a form that begins with a number sign: a set, a symbolic number, a namespaced map, or a tagged form. */
   private dispatched(depth: number): unknown {
     const begin = this.at;
     const next = this.bytes[begin + 1];
@@ -233,6 +231,10 @@ export class EdnScanner {
     if (next === openMap) return inOneOrder(this.list(closeMap, depth));
     if (next === numberSign) return this.text(begin, this.token());
     const tag = this.tag(begin, depth);
+    if (tag.startsWith(':')) {
+      if (this.bytes[this.at] !== openMap) throw notEdn(begin, `no map follows #${tag}`);
+      return this.map(depth, tag.slice(1));
+    }
     const value = this.value(depth + 1);
     if (!pairTag.test(tag)) return value;
     const pair = asPair(value);
@@ -244,7 +246,7 @@ export class EdnScanner {
   /** Reads the name after the number sign at `begin`, and moves to the tagged form. */
   private tag(begin: number, depth: number): string {
     const tag = this.text(this.at, this.token());
-    if (!/^[A-Za-z]/.test(tag)) throw notEdn(begin, `there is no tag #${tag}`);
+    if (!/^(?:[A-Za-z]|:[^:/]+$)/.test(tag)) throw notEdn(begin, `there is no tag #${tag}`);
     if (depth > maximumDepth) throw tooDeep(begin, 'tags');
     this.formAfter(`the tag #${tag}`, begin, depth);
     return tag;

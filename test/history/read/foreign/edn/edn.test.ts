@@ -145,6 +145,7 @@ describe('a damaged file in EDN', () => {
       {:c #{1}}], :process 2, :type :invoke, :f :write, :text "one
       {two}
       "}`,
+    '{:process 2, :type :invoke, :f :write, :value #:a.b {:c 1}}',
     '{:process 2, :type :invoke, :f :write, :cause {:op {:process 1, :type :ok}}}',
     '{:process :nemesis, :type :info, :f :kill, :value [{:node "n1"} {:node "n2", :process "etcd"}]}',
   ])('may be cut within a text of several lines, and within an operation that quotes another one (%#)', last => {

@@ -65,6 +65,19 @@ describe('a value in EDN', () => {
     );
   });
 
+  test('that is a namespaced map equals the map that it abbreviates', () => {
+    expect(read('#:n.s{:a {:b :c}, d 1, - 2, :_/e 3, :x/f 4, "g" 5, \\h 6, 7 7, -1/2 8, nil 9, #t "i" 10}')).toEqual(
+      read('{:n.s/a {:b :c}, n.s/d 1, n.s/- 2, :e 3, :x/f 4, "g" 5, \\h 6, 7 7, -1/2 8, nil 9, #t "i" 10}'),
+    );
+    expect(['#:n{:a 1 :n/a 2}', '#:n [1]', '#:{:a 1}', '#::n{:a 1}', '#:n/s{:a 1}'].map(refused)).toEqual([
+      '10: the name "n/a" is a duplicate',
+      '1: not EDN: no map follows #:n',
+      '1: not EDN: there is no tag #:',
+      '1: not EDN: there is no tag #::n',
+      '1: not EDN: there is no tag #:n/s',
+    ]);
+  });
+
   test('may have a member called __proto__, and no character called constructor', () => {
     for (const name of ['constructor', '\n']) expect(() => read(`\\${name}`)).toThrow('not EDN');
     expect(Object.entries(read('{"__proto__" 1}') as object)).toEqual([['__proto__', 1]]);
