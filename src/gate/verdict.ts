@@ -35,7 +35,7 @@ export function conclude(judgement: Judgement, facts: RunFacts | null, threshold
     ],
     error: [...(facts?.errors ?? []), ...unknowns(judgement, reason => reason === 'crash')],
     unknown: [...(facts?.notReady ?? []), ...unknowns(judgement, reason => reason !== 'crash' && reason !== 'no-data')],
-    vacuous: unknowns(judgement, reason => reason === 'no-data'),
+    vacuous: [...unknowns(judgement, reason => reason === 'no-data'), ...unjudged(judgement, thresholds)],
     limit: crossedThresholds(judgement.results, thresholds),
     pass: [...summaries(judgement, 'valid'), ...quarantineInWords(findings)],
   };
@@ -54,6 +54,13 @@ function mayBeForLackOfTime(verdict: RunVerdict, { diagnosis }: Judgement, { cra
   const news = diagnosis.findings.filter(isNew);
   const isExplained = crashed === null && diagnosis.unexplained === 0 && news.length > 0;
   return isExplained && news.every(({ violation }) => dependsOnTime(violation));
+}
+
+/** `coverage` judges the test, and not the system. */
+function unjudged({ results }: Judgement, thresholds: readonly Threshold[]): readonly string[] {
+  const judges = ({ checker, isMeasure }: CheckResult): boolean =>
+    checker !== 'coverage' && (!isMeasure || thresholds.some(threshold => threshold.checker === checker));
+  return results.some(judges) ? [] : ['no checker judged the answers, and no threshold what was measured'];
 }
 
 function summaries({ results }: Judgement, wanted: CheckResult['validity']): readonly string[] {

@@ -97,6 +97,21 @@ describe('the verdict of a run', () => {
     expect(judged([valid], 'converged < 1s')).toBe('pass 0\na: all is well');
   });
 
+  test('is vacuous when the checkers only measure, unless a threshold judges what they measured', () => {
+    const measured: CheckResult = { ...valid, checker: 'availability', isMeasure: true, stats: { p99Ms: 5 } };
+    const results = [measured, { ...valid, checker: 'coverage' }];
+    const judgement = { ...undiagnosed, results } as unknown as Judgement;
+    const under = (text: string): string => conclude(judgement, calm, [parseThreshold(text)]).verdict;
+    expect(verdictOf(results)).toBe('vacuous 3: no checker judged the answers, and no threshold what was measured');
+    expect(verdictOf([...results, valid])).toMatch(/^pass/);
+    expect(['latency_p99 < 1s', 'latency_p99 < 1ms', 'converged < 1s', 'faults_effective'].map(under)).toEqual([
+      'pass',
+      'limit',
+      'vacuous',
+      'vacuous',
+    ]);
+  });
+
   test('is error when a checker crashed, so that nobody takes it for a small budget', () => {
     expect(verdictOf([valid, crashed])).toBe('error 70: e: a bug');
   });
