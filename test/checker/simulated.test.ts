@@ -96,7 +96,10 @@ describe.each(rows)('a right store under the workload $workload', row => {
       fc.property(fc.integer(), seed => {
         const history = simulate({ ...row, seed });
         const verdicts = [row.checker, convergence].map(checker => checker.check(history, defaultBudget));
-        for (const verdict of verdicts) expect(verdict).toMatchObject({ validity: 'valid' });
+        const isWritten = [...history.operations].some(
+          ({ f, outcome }) => outcome === 'ok' && ['add', 'broadcast', 'put', 'remove', 'send'].includes(f),
+        );
+        expect(verdicts).toMatchObject([{ validity: isWritten ? 'valid' : 'unknown' }, { validity: 'valid' }]);
         judged += history.operations.length;
       }),
       { numRuns: fuzzRuns(250) },

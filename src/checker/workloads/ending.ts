@@ -41,11 +41,10 @@ export function silentNodes({ header }: History, answers: readonly Operation[]):
   return header.nodes.filter(name => answers.every(({ node }) => node !== null && node !== name));
 }
 
-/** Why final reads prove nothing without an acknowledged change; otherwise null. Of our own runs, `coverage` says so; one of many simulated episodes may be empty. */
+/** Why final reads prove nothing without an acknowledged change; otherwise null. One of many simulated episodes may be empty. */
 export function nothingWritten({ header, phases }: History, acknowledged: number): string | null {
-  return acknowledged === 0 && isForeign(header) && phases.length === 0
-    ? 'nothing was written with success, so nothing could be lost'
-    : null;
+  const isSimulated = isForeign(header) && phases.length > 0;
+  return acknowledged > 0 || isSimulated ? null : 'nothing was written with success, so nothing could be lost';
 }
 
 /** Adds to a sentence about missing final reads what the history of another tool needs to have one. */

@@ -63,7 +63,7 @@ describe('a correct log', () => {
 
   test('may hold or not hold a message of unknown outcome', () => {
     for (const entries of [[], [[3, 'x']]] as const) {
-      expect(shortVerdict(kafka, new Logs().send('x', null).poll('n1', 0, entries).history())).toBe('valid');
+      expect(shortVerdict(kafka, new Logs().send('x', null).poll('n1', 0, entries).history())).toBe('unknown no-data');
     }
   });
 

@@ -60,7 +60,9 @@ describe('saga', () => {
       'start 1 (#0) was acknowledged by n1 at 0.100 s, but in the end no service has carried it out or undone it: not n1 (#1) and n2 (#2).',
     ]);
     const unknown = new Story('saga', ['n1']).run('n1', 'start', { input: 1, outcome: 'info' });
-    expect(shortVerdict(saga, unknown.phase('final-reads').run('n1', 'read', { output: [] }).history())).toBe('valid');
+    expect(shortVerdict(saga, unknown.phase('final-reads').run('n1', 'read', { output: [] }).history())).toBe(
+      'unknown no-data',
+    );
   });
 
   test('a service may list as undone what it has refused', () => {

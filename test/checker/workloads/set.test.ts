@@ -41,6 +41,16 @@ describe('acknowledged elements', () => {
     },
   );
 
+  test('a run without any shows nothing; one of many simulated episodes may be so', () => {
+    const story = new Story('g-set').run('n1', 'add', { input: 1, outcome: 'fail' });
+    story.phase('final-reads').run('n1', 'read', { output: [] });
+    expect(verdictOf(set, story.history())).toMatchObject({
+      validity: 'unknown',
+      detail: 'nothing was written with success, so nothing could be lost',
+    });
+    expect(verdictOf(set, story.foreign()).validity).toBe('valid');
+  });
+
   test('a set that keeps every element is valid', () => {
     const result = verdictOf(set, ending([1, 2], [2, 1], [1, 2]).history());
     expect(result).toEqual({
@@ -102,8 +112,8 @@ describe('acknowledged elements', () => {
         .phase('final-reads')
         .run('n1', 'read', { output: final })
         .history();
-    expect(shortVerdict(set, story([]))).toBe('valid');
-    expect(shortVerdict(set, story([1, 2]))).toBe('valid');
+    expect(shortVerdict(set, story([]))).toBe('unknown no-data');
+    expect(shortVerdict(set, story([1, 2]))).toBe('unknown no-data');
     expect(explanations(set, story([3]))).toEqual([
       'n1 (#3) answered a read with 3 among the elements, but add 3 (#2) failed (no leader): it certainly did not take effect.',
     ]);
@@ -218,9 +228,9 @@ describe('elements that vanish', () => {
 
   test.each([
     ['pause', 'vanished-element'],
-    ['kill', 'valid'],
-    ['wipe', 'valid'],
-    ['a name of an older history', 'valid'],
+    ['kill', 'unknown no-data'],
+    ['wipe', 'unknown no-data'],
+    ['a name of an older history', 'unknown no-data'],
   ])('is excused only by faults that may make a node forget: %s', (kind, verdict) => {
     const story = unacknowledged().run('n2', 'read', { output: [1] });
     story
@@ -235,7 +245,7 @@ describe('elements that vanish', () => {
     const kill = told.beginFault('kill', ['n3']);
     told.run('n2', 'read', { output: [1] }).endFault(kill);
     const during = told.phase('final-reads').run('n1', 'read', { output: [] }).history();
-    expect(shortVerdict(set, during)).toBe('valid');
+    expect(shortVerdict(set, during)).toBe('unknown no-data');
     const after = new Story('g-set').run('n1', 'add', { input: 1, outcome: 'info' });
     after.endFault(after.beginFault('kill', ['n3'])).run('n2', 'read', { output: [1] });
     expect(shortVerdict(set, after.phase('final-reads').run('n1', 'read', { output: [] }).history())).toBe(
@@ -248,7 +258,7 @@ describe('elements that vanish', () => {
       .run('n2', 'read', { output: [1] })
       .phase('final-reads');
     story.run('n1', 'read', { output: [] }).run('n2', 'read', { output: [1] });
-    expect(shortVerdict(set, story.history())).toBe('valid');
+    expect(shortVerdict(set, story.history())).toBe('unknown no-data');
   });
 
   const broadcast = () =>
@@ -270,18 +280,18 @@ describe('elements that vanish', () => {
     const story = unacknowledged()
       .run('n2', 'read', { output: [1] })
       .run('n2', 'read', { output: [] });
-    expect(shortVerdict(set, andEnd(story))).toBe('valid');
+    expect(shortVerdict(set, andEnd(story))).toBe('unknown no-data');
   });
 
   test('another node, a read that overlaps, or a restart of the node in between are no violation', () => {
-    expect(shortVerdict(set, andEnd(broadcast().run('n3', 'read', { output: [] })))).toBe('valid');
+    expect(shortVerdict(set, andEnd(broadcast().run('n3', 'read', { output: [] })))).toBe('unknown no-data');
     const overlapping = new Story('broadcast').run('n1', 'broadcast', { input: 1 });
     const read = overlapping.begin('n2', 'read');
     overlapping.run('n2', 'read', { output: [1] }).end(read, { output: [] });
     expect(shortVerdict(set, andEnd(overlapping))).toBe('valid');
     const restarted = broadcast();
     restarted.endFault(restarted.beginFault('kill', ['n2'])).run('n2', 'read', { output: [] });
-    expect(shortVerdict(set, andEnd(restarted))).toBe('valid');
+    expect(shortVerdict(set, andEnd(restarted))).toBe('unknown no-data');
     const other = broadcast();
     other.endFault(other.beginFault('kill', ['n1'])).run('n2', 'read', { output: [] });
     expect(shortVerdict(set, andEnd(other))).toBe('vanished-element');
