@@ -20,6 +20,7 @@ import { UnsupportedOperation } from '../unsupported.ts';
 import { silentNodes } from './ending.ts';
 import { type Given, greatestGiven, isGiven, notGreater, numberOf } from './given-numbers.ts';
 import { requireShape } from './shape.ts';
+import { standstillOf } from './standstill.ts';
 
 const kinds = {
   'lost-increment': { noun: 'lost increment', violation: 'lost-update' },
@@ -75,10 +76,12 @@ function check(history: History): CheckResult {
     if (before === null || numberOf(before) <= numberOf(read)) continue;
     flaws.add('old-number', () => older(before, read));
   }
+  const asked = [...history.operations].filter(({ f }) => f === 'increment');
+  const { stuck, note } = standstillOf(history, asked, 'increment');
   return flaws.result({
     stats: { increments: increments.length, reads: reads.length },
-    summary: `${countOf(increments.length, 'increment')}, each with a greater number than all before`,
-    missing: increments.length === 0 ? 'no increment succeeded' : null,
+    summary: `${countOf(increments.length, 'increment')}, each with a greater number than all before${note}`,
+    missing: increments.length === 0 ? 'no increment succeeded' : stuck,
   });
 }
 

@@ -23,6 +23,7 @@ import { atNode, moment } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { greatestBefore, isGiven, notGreater, numberOf } from './given-numbers.ts';
 import { requireShape } from './shape.ts';
+import { standstillOf } from './standstill.ts';
 
 const kinds = {
   'two-holders': { noun: 'second holder', violation: 'two-holders' },
@@ -57,11 +58,19 @@ function check(history: History): CheckResult {
   }
   const acquired = holds.flat().length;
   const released = holds.flat().filter(({ end }) => end?.f === 'release').length;
+  const { stuck, note } = standstillOf(history, tellingAcquires(history), 'acquire');
   return flaws.result({
     stats: { locks: holds.length, acquired, released },
-    summary: `${countOf(holds.length, 'lock')}, held ${times(acquired)} by one client at a time, with tokens that grow`,
-    missing: released === 0 ? 'no client acquired a lock and released it' : null,
+    summary: `${countOf(holds.length, 'lock')}, held ${times(acquired)} by one client at a time, with tokens that grow${note}`,
+    missing: released === 0 ? 'no client acquired a lock and released it' : stuck,
   });
+}
+
+/** A lock that anybody may have got may stay held for ever, so its refusals say nothing. */
+function tellingAcquires({ operations }: History): readonly Operation[] {
+  const acquires = [...operations].filter(({ f }) => f === 'acquire');
+  const taken = new Set(acquires.filter(({ outcome }) => outcome !== 'fail').map(({ key }) => key));
+  return acquires.filter(({ key, output }) => output !== 'refused' || !taken.has(key));
 }
 
 function holdsIn(operations: readonly Operation[]): readonly Hold[] {

@@ -14,7 +14,7 @@
  * not judged here, but by `convergence`.
  */
 import { present } from '../../../base/assert.ts';
-import { countOf, showCount, enumerate, showValue } from '../../../base/text.ts';
+import { countOf, enumerate, showValue } from '../../../base/text.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker.ts';
@@ -23,6 +23,7 @@ import { createFlaws, type Flaw, type Flaws } from '../../flaws/flaws.ts';
 import { acknowledged, atNode, finalReads } from '../../flaws/words.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../ending.ts';
 import { forgettingSpans } from '../forgetting.ts';
+import { standstillOf } from '../standstill.ts';
 import { observeSet, requireSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
 import { findVanished } from './vanishing.ts';
 
@@ -55,27 +56,15 @@ function check(history: History): CheckResult {
   const finals = finalSetReads(history, seen);
   const promised = seen.elements.filter(element => element.acknowledged !== null).length;
   if (finals.length > 0) findLost(history, seen, finals, flaws);
+  // In `append`, a store or a client that cannot compare lists turns down every addition from some length on.
+  const isAppend = (history.header.operationsOf ?? history.header.workload) === 'append';
+  const additions = isAppend ? [...history.operations].filter(({ f }) => f === 'add') : [];
+  const { stuck, note } = standstillOf(history, additions, 'addition', 2);
   return flaws.result({
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
-    summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}`,
-    missing:
-      finals.length > 0 ? (nothingWritten(history, promised) ?? stuck(history)) : withAdvice(history, noFinalRead),
+    summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}${note}`,
+    missing: finals.length > 0 ? (nothingWritten(history, promised) ?? stuck) : withAdvice(history, noFinalRead),
   });
-}
-
-/**
- * In `append`, a store or a client that cannot compare lists turns down every addition from some length on, and so never loses one.
- * Faults make additions fail as well, so beyond the first two elements only refusals count.
- */
-function stuck({ header, operations }: History): string | null {
-  if ((header.operationsOf ?? header.workload) !== 'append') return null;
-  const additions = [...operations].filter(({ f }) => f === 'add');
-  const added = additions.filter(({ outcome }) => outcome === 'ok');
-  const end = added.reduce((last, addition) => Math.max(last, addition.return), -1);
-  const later = additions.filter(({ call }) => call > end);
-  const telling = added.length <= 2 ? later : later.filter(({ output }) => output === 'refused');
-  if (added.length === 0 || telling.length <= Math.max(10, added.length)) return null;
-  return `after ${countOf(added.length, 'addition')}, none of the next ${showCount(later.length)} was acknowledged; see how they ended, and whether lists can be compared`;
 }
 
 export const noFinalRead = 'no final read was answered, so lost elements cannot be found';
