@@ -14,15 +14,15 @@ import { isConsistency } from '../checker/consistency/levels.ts';
 import { type Availability, availabilityOf } from '../checker/measure/availability.ts';
 import { type Coverage, coverageOf, type Expectation } from '../checker/measure/coverage.ts';
 import { UnsupportedOperation } from '../checker/unsupported.ts';
-import { violations } from '../checker/violations.ts';
 import { citedInDiagnosis, type Diagnosis, diagnose } from '../diagnosis/diagnosis.ts';
 import { allWorkloads } from '../generator/workloads/catalogue.ts';
+import { columnsOf } from '../history/columns/columns.ts';
 import { isForeign } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
-import { someKeysNote } from '../history/read/foreign/operations.ts';
 import { fileName, type ReadOptions, readHistory } from '../history/read/read.ts';
+import { wellFormed } from './well-formed.ts';
 
 /** What is to be judged, and how. Can be sent to a worker. */
 export interface JudgeTask {
@@ -91,7 +91,7 @@ export function* judgingHistory(
   const checkers = names.map(name => checkerByName(name, task));
   const hasModel = names.some(isConsistency);
   if (task.initial !== undefined && !hasModel) throw initialForNobody(task);
-  const notes = history.notes.filter(note => hasModel || note !== someKeysNote);
+  const notes = [...history.notes, ...(hasModel ? notesOnKeys(history) : [])];
   yield { kind: 'loaded', facts: { ...factsOf(history, task.expectation), notes }, checkers: names };
   const results = [...task.earlier];
   for (const checker of checkers.slice(results.length)) {
@@ -113,6 +113,14 @@ function measuresOf({ application, header }: History): readonly string[] {
   if (application) return [];
   // How fast a test command ends says nothing about the system.
   return header.workload === ownTestsWorkload ? ['coverage'] : ['availability', 'coverage'];
+}
+
+/** Another tool may have left out a key by mistake. */
+function notesOnKeys({ header, operations }: History): readonly string[] {
+  const { keys } = columnsOf(operations);
+  return isForeign(header) && keys.length > 1 && keys.includes(null)
+    ? ['some operations have a key and others have none; a model such as register judges those without by themselves']
+    : [];
 }
 
 /** All steps of a judgement put together. */
@@ -190,33 +198,6 @@ function resultOf(checker: Checker, history: History, { file, budget }: JudgeTas
     if (error instanceof OrdealError) throw error;
     return withoutVerdict(checker.name, failureOf(error));
   }
-}
-
-/** A checker of the user may return anything, and what is no result would count as a pass. */
-function wellFormed(result: CheckResult | undefined, history: History): CheckResult {
-  if (result instanceof Promise) {
-    result.catch(() => undefined);
-    throw new TypeError('check() must not be async');
-  }
-  if (!result || !['valid', 'invalid', 'unknown'].includes(result.validity))
-    throw new TypeError('check() must return a result whose validity is valid, invalid or unknown');
-  if (result.validity === 'invalid' && !result.anomalies?.length)
-    throw new TypeError('an invalid result must have anomalies');
-  const isId = (id: number): boolean => Number.isInteger(id) && id >= 0 && id < history.operations.length;
-  for (const { kind, key, signature, explanation, operations, title = '', violation = 'wrong-answer' } of anomaliesIn(
-    result,
-  )) {
-    const hasTexts = [kind, signature, explanation, title].every(text => typeof text === 'string');
-    if (!hasTexts || key === undefined || !operations?.every(isId))
-      throw new TypeError(
-        'an anomaly must have a key, ids of operations, and texts as kind, signature, explanation and any title',
-      );
-    if (!violations.some(({ name }) => name === violation))
-      throw new TypeError(`an anomaly must have a violation that ordeal knows, or none, and not ${violation}`);
-  }
-  if (result.validity === 'unknown' && typeof result.detail !== 'string')
-    throw new TypeError('an unknown result must have a detail');
-  return result;
 }
 
 /** Why a checker came to no verdict. */

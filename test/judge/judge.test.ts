@@ -204,22 +204,27 @@ describe('a checker that breaks', () => {
     [() => Promise.reject(new Error('later')), 'check() must not be async'],
     [() => undefined, 'check() must return a result whose validity is valid, invalid or unknown'],
     [() => ({ validity: 'fail' }), 'check() must return a result whose validity is valid, invalid or unknown'],
-    [() => ({ validity: 'unknown' }), 'an unknown result must have a detail'],
-    [() => ({ validity: 'invalid' }), 'an invalid result must have anomalies'],
-    [() => ({ validity: 'invalid', anomalies: [] }), 'an invalid result must have anomalies'],
-    ...[
-      { operations: undefined },
-      { operations: [{ id: 0 }] },
-      { operations: [1e6] },
-      { key: undefined },
-      { title: null },
-      { violation: 'too-big' },
-    ].map((wrong): [() => unknown, string] => [
+    [() => ({ validity: 'unknown' }), 'in the result of check(), detail must be a text'],
+    [() => ({ validity: 'invalid' }), 'anomalies must be a list of at least one anomaly'],
+    [() => ({ validity: 'invalid', anomalies: [] }), 'anomalies must be a list of at least one anomaly'],
+    [() => ({ validity: 'invalid', anomalies: [null] }), 'anomalies[0] must be an object'],
+    [() => ({ validity: 'valid', levels: [{ anomaly: {} }] }), 'levels[0].anomaly.kind must be a text'],
+    ...(
+      [
+        [{ operations: undefined }, 'operations must be a list of ids'],
+        [{ operations: [{ id: 0 }] }, 'operations[0] must be the id of an operation'],
+        [{ operations: [1e6] }, 'cites operation #1000000, which is not in the history'],
+        [{ operations: [-1] }, 'operations[0] must be the id of an operation'],
+        [{ key: undefined }, 'key must be a key or null'],
+        [{ title: null }, 'in the result of check(), anomalies[0].title must be a text'],
+        [{ violation: 'too-big' }, 'violation must be one that ordeal knows, or be left out'],
+      ] as const
+    ).map(([wrong, sentence]): [() => unknown, string] => [
       () => ({
         validity: 'invalid',
         anomalies: [{ kind: 'k', key: null, signature: 's', explanation: 'e', operations: [], ...wrong }],
       }),
-      'an anomaly must have',
+      sentence,
     ]),
   ])('by returning what is no result, has crashed (%#)', async (check, sentence) => {
     const checkers = [{ name: 'mine', summary: 'mine', check } as unknown as Checker];
@@ -382,4 +387,8 @@ test('that only some operations have a key is noted only where a model judges', 
   writeFileSync(file, `${lines.join('\n')}\n`);
   expect((await judge({ file, model: 'register' })).notes).toEqual([expect.stringContaining('others have none')]);
   expect((await judge({ file, checkers: ['convergence'] })).notes).toEqual([]);
+  for (const line of lines) {
+    writeFileSync(file, `${line}\n`);
+    expect((await judge({ file, model: 'register' })).notes).toEqual([]);
+  }
 });

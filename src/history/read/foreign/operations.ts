@@ -21,9 +21,6 @@ import { NamedProcesses } from './named-processes.ts';
 import { NemesisWindows } from './nemesis-windows.ts';
 import type { RawOperation } from './raw-operation.ts';
 
-export const someKeysNote =
-  'some operations have a key and others have none; a model such as register judges those without by themselves';
-
 export class ForeignOperations {
   private readonly assembly = new HistoryAssembly({ ownsValues: true });
   private readonly nemesis = new NemesisWindows();
@@ -134,10 +131,8 @@ export class ForeignOperations {
   private notes(): readonly string[] {
     const { nemesisLines, stepsBack, nemesis } = this;
     const faults = countOf(nemesis.windows.length, 'fault');
-    const keys = this.columns.keys.values;
     const unit = { 1e3: 'microseconds', 1e6: 'milliseconds', 1e9: 'seconds' }[this.clock?.nanos ?? 1];
     return [
-      ...(keys.length > 1 && keys.includes(null) && this.header === null ? [someKeysNote] : []),
       ...(nemesisLines === 0
         ? []
         : [`passed over: ${countOf(nemesisLines, 'line')} of the nemesis, which show ${faults}`]),

@@ -71,16 +71,6 @@ describe('the history of another tool', () => {
     expect(() => readText(timed('"2026-01-31T10:00Z"', '"2026-06-30T10:00Z"'), optional)).toThrow('more than 104 days');
   });
 
-  test('may have a key on some lines only; then the reader says what a model makes of that', () => {
-    const write = '"process":0,"type":"invoke","f":"write","value":1';
-    const read = '"process":1,"type":"invoke","f":"read"';
-    expect(readText(json([`${write},"key":"x"`, '"process":0,"type":"ok"', read]), optional).notes).toEqual([
-      'some operations have a key and others have none; a model such as register judges those without by themselves',
-    ]);
-    expect(readText(json([`${write},"key":"x"`, '"process":0,"type":"ok"']), optional).notes).toEqual([]);
-    expect(readText(json([write, read]), optional).notes).toEqual([]);
-  });
-
   test('may be a log: lines without an operation are counted', () => {
     const log = 'INFO starting\n\nINFO - 0\t:invoke\t:read\tnil\nWARN no leader\n';
     expect(readText(log, { ...optional, format: 'jepsen-log' }).notes).toEqual([
