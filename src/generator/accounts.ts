@@ -2,11 +2,12 @@
  * What a final read must show. Replicas may agree on an old state, when the system acknowledges work before it does it. Then the run goes on
  * asking, until everything shows or the time to converge is over. This only decides how long to wait: the checkers judge.
  */
+import { canonicalJson } from '../base/canonical-json.ts';
 import type { Invocation, Outcome } from '../history/event.ts';
 
 export interface Accounts {
-  /** Called for each operation before the final reads, when it has ended. */
-  take(invocation: Invocation, outcome: Outcome): void;
+  /** Called for each operation when it has ended; for a final read, only if it was answered. */
+  take(invocation: Invocation, outcome: Outcome, answer?: unknown): void;
   areShownBy(answer: unknown): boolean;
 }
 
@@ -35,5 +36,17 @@ export function sumAccounts({ mayBeMore = false } = {}): Accounts {
       if (outcome === 'ok' || delta > 0) most += delta;
     },
     areShownBy: answer => Number(answer) >= least && Number(answer) <= most,
+  };
+}
+
+/** Each message has come out of the queue as often as it was acknowledged. No single answer shows that. */
+export function messageAccounts(): Accounts {
+  const owed = new Map<string, number>();
+  return {
+    take({ f, value }, outcome, answer) {
+      const message = canonicalJson((f === 'enqueue' ? value : answer) ?? null);
+      if (outcome === 'ok') owed.set(message, (owed.get(message) ?? 0) + (f === 'enqueue' ? 1 : -1));
+    },
+    areShownBy: () => [...owed.values()].every(count => count <= 0),
   };
 }

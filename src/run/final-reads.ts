@@ -127,7 +127,9 @@ async function askEveryNode(
       const { node = null, f = '', key = null, value: input } = asked.get(event.process) ?? {};
       if (event.type !== 'ok' || node === null) return;
       standings.take({ time: event.time, node, f, key, input, value: event.value ?? null, operation: null });
-      if (readOn({ f, key, value: input }, event.value) === null) unfinished.delete(node);
+      const read = { f, key, value: input };
+      options.accounts?.take(read, 'ok', event.value);
+      if (readOn(read, event.value) === null) unfinished.delete(node);
       else unfinished.add(node);
     },
   });

@@ -63,7 +63,7 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
       if (event.type === 'ok') onAnswer();
       if (accounts === null) return;
       if (event.type === 'invoke') asked.set(event.process, event);
-      else accounts.take(present(asked.get(event.process)), event.type);
+      else accounts.take(present(asked.get(event.process)), event.type, event.value);
       // Its process retires.
       if (event.type === 'info') asked.delete(event.process);
     },

@@ -34,7 +34,7 @@ export class Clients {
     for (const node of cluster.nodes) this.idle.set(node, []);
   }
 
-  ask(node: NodeName, { f, key = null, value = null }: ClientRequest): void {
+  ask(node: NodeName, { f, key = null, value = null }: ClientRequest, onAnswer?: (answer: unknown) => void): void {
     const idle = this.idle.get(node) ?? [];
     const process = idle.shift() ?? this.processes++;
     const { timeline } = this.cluster;
@@ -48,6 +48,7 @@ export class Clients {
       if (completion.type === 'ok') this.succeeded++;
       if (completion.type !== 'info') idle.push(process);
       this.record({ ...completion, process });
+      if (completion.type === 'ok') onAnswer?.(completion.value);
     };
     this.waiting++;
     this.record({ type: 'invoke', process, node, f, key, value });
@@ -59,7 +60,7 @@ export class Clients {
   /** Goes on until no operation waits for its answer any more. */
   async answered(): Promise<void> {
     const { cluster } = this;
-    await cluster.advance(cluster.timeline.nowMs + patienceMs, () => this.waiting === 0);
+    while (this.waiting > 0) await cluster.advance(cluster.timeline.nowMs + patienceMs, () => this.waiting === 0);
   }
 
   phase(name: PhaseName): void {

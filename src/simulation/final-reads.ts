@@ -1,13 +1,18 @@
 /**
  * The end of an episode: nothing is wrong any more, and every node is asked for everything until all give the same answers. The
  * checkers judge the last ones.
+ *
+ * An episode names no workload. So the built-in one that has its operations says, as in a run, whether an answer is only a part
+ * (`readOn`: a queue is drained, a log is polled to its end), and what the answers must show (`accounts`).
  */
 import { OrdealError } from '../base/errors.ts';
-import type { Key, NodeName } from '../base/names.ts';
+import type { NodeName } from '../base/names.ts';
 import { finalStatements } from '../checker/convergence/final-reads.ts';
 import { createStandings, haveAgreed } from '../checker/convergence/standings.ts';
-import { elementAccounts, sumAccounts } from '../generator/accounts.ts';
-import { answersOf } from '../generator/workloads/catalogue.ts';
+import type { Workload } from '../generator/workload.ts';
+import { answersOf, workloadWith } from '../generator/workloads/catalogue.ts';
+import { pnCounter } from '../generator/workloads/counters.ts';
+import type { Invocation } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Clients } from './clients.ts';
 import type { Cluster } from './cluster.ts';
@@ -22,15 +27,26 @@ export async function readFinally(cluster: Cluster, clients: Clients, reads: rea
   const { timeline, nodes } = cluster;
   const endMs = timeline.nowMs + deadlineMs;
   const before = clients.succeeded;
+  const { operations } = clients.history();
+  const workload = workloadWith([...operations.functions, ...reads.map(({ f }) => f)]);
+  const unfinished = new Set<NodeName>();
+  // A node may never come to an end, and may take no time. One that is healthy has no more parts than there were operations.
+  const askToTheEnd = (node: NodeName, read: Invocation, partsLeft = operations.length): void =>
+    clients.ask(node, read, answer => {
+      const further = workload?.readOn?.(read, answer);
+      if (further) unfinished.add(node);
+      else unfinished.delete(node);
+      if (further && partsLeft > 0) askToTheEnd(node, further, partsLeft - 1);
+    });
   clients.phase('heal');
   clients.phase('final-reads');
   while (timeline.nowMs < endMs) {
     await cluster.advance(timeline.nowMs + pauseMs);
-    for (const read of reads) {
-      for (const node of nodes) clients.ask(node, read);
+    for (const { f, key = null, value = null } of reads) {
+      for (const node of nodes) askToTheEnd(node, { f, key, value });
       await clients.answered();
     }
-    if (haveAnsweredAlike(clients.history(), nodes, reads)) return;
+    if (unfinished.size === 0 && haveAnsweredAlike(clients.history(), reads, workload)) return;
   }
   if (clients.succeeded > before) return;
   throw new OrdealError(`no read has succeeded since everything was healed ${deadlineMs / 1000} s ago`, {
@@ -39,20 +55,19 @@ export async function readFinally(cluster: Cluster, clients: Clients, reads: rea
   });
 }
 
-function haveAnsweredAlike(history: History, nodes: readonly NodeName[], reads: readonly ClientRequest[]): boolean {
+function haveAnsweredAlike(history: History, reads: readonly ClientRequest[], workload?: Workload): boolean {
   const standings = createStandings(answersOf(history));
   for (const statement of finalStatements(history)) standings.take(statement);
-  if (!haveAgreed(standings, { nodes, reads: reads.map(({ f, key = null }) => ({ f, key })) })) return false;
-  return [...standings.subjects.values()].every(({ key, said }) =>
-    showsAdditions(history, key, [...said.values()][0]?.value),
-  );
-}
-
-/** Nodes that add in the background may agree on an old set, or on an old sum. */
-function showsAdditions({ operations }: History, key: Key | null, answer: unknown): boolean {
-  const additions = [...operations].filter(one => one.f === 'add' && one.key === key);
-  if (additions.length === 0) return true;
-  const accounts = Array.isArray(answer) ? elementAccounts('add') : sumAccounts();
-  for (const { f, input, outcome } of additions) accounts.take({ f, key, value: input }, outcome);
-  return accounts.areShownBy(answer);
+  const wanted = { nodes: history.header.nodes, reads: reads.map(({ f, key = null }) => ({ f, key })) };
+  if (!haveAgreed(standings, wanted)) return false;
+  // Nodes that work in the background may agree on an old state.
+  return [...standings.subjects.values()].every(({ key, said }) => {
+    const answer = [...said.values()][0]?.value;
+    // A counter has the same operations as a set.
+    const accounts = (workload?.answers === 'set' && !Array.isArray(answer) ? pnCounter : workload)?.accounts?.();
+    for (const one of history.operations) {
+      if (one.key === key) accounts?.take({ f: one.f, key, value: one.input }, one.outcome, one.output);
+    }
+    return accounts?.areShownBy(answer) ?? true;
+  });
 }

@@ -150,6 +150,24 @@ describe('the run gives up', () => {
   });
 });
 
+test('a queue on one node is drained, and a message that comes late is waited for', async () => {
+  const clock = new FakeClock();
+  const path = join(folder, 'queue.jsonl');
+  await using recorder = Recorder.create({ path, clock, header: testHeader({ workload: 'queue', nodes: ['n1'] }) });
+  const workload = workloadByName('queue');
+  const messages = Array.from({ length: 120 }, (_, value) => value);
+  const [accounts, late] = [workload.accounts!(), 120];
+  for (const value of [...messages, late]) accounts.take({ f: 'enqueue', key: null, value }, 'ok');
+  void sleep(clock, 3_000).then(() => messages.push(late));
+  const invoke = async (): Promise<Completion> => ({ type: 'ok', value: messages.shift() ?? null });
+  const reading = finalReads({
+    plan: { nodes: ['n1'], operationTimeoutMs: 1_000, convergenceDeadlineMs: 10_000 } as unknown as Plan,
+    open: { connect: async () => ({ invoke, [Symbol.asyncDispose]: async () => undefined }) } as unknown as OpenSystem,
+    ...{ workload, accounts, recorder, clock, signal: new AbortController().signal, keys: [], firstProcess: 0 },
+  });
+  expect([await clock.run(reading), messages]).toEqual([true, []]);
+});
+
 describe('logs whose answers hold two messages at most', () => {
   /** The messages 0 to 4 were sent to two of the three logs. `held`: how many of them a node has at this time. */
   async function pollFinally(held: (node: string, ms: number) => number): Promise<History> {

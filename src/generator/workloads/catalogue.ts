@@ -64,10 +64,13 @@ export const allWorkloads: readonly Workload[] = [...workloads, ownTests];
  */
 export function answersOf({ header, operations }: History): AnswerKind {
   if (header.answers) return header.answers;
-  const workload =
-    workloads.find(({ name }) => name === header.workload) ??
-    workloads.find(({ functions }) => operations.functions.every(name => functions.includes(name)));
+  const workload = workloads.find(({ name }) => name === header.workload) ?? workloadWith(operations.functions);
   return workload?.answers ?? 'other';
+}
+
+/** The first that has all these operations. */
+export function workloadWith(names: readonly string[]): Workload | undefined {
+  return workloads.find(({ functions }) => names.every(name => functions.includes(name)));
 }
 
 /** Throws `UNKNOWN_WORKLOAD`, which names the nearest one. */

@@ -30,7 +30,7 @@ export const kafka: Workload = {
   selfTest: { isRecorded: true, trials },
   finalReads: () => [{ f: 'poll', key: null, value: from(() => 0) }],
   readOn(poll, answer) {
-    const positions = advanced(poll.value as Positions, answer);
+    const positions = advanced(poll.value as Positions, answer, Object.keys(poll.value ?? {}));
     return positions === poll.value ? null : { ...poll, value: positions };
   },
 };
@@ -81,10 +81,10 @@ function from(offset: (key: string) => number): Positions {
 }
 
 /** The positions after a poll. The answer may be malformed; anything that is not a list of messages is ignored. */
-function advanced(positions: Positions, polled: unknown): Positions {
+function advanced(positions: Positions, polled: unknown, logs = keys): Positions {
   if (typeof polled !== 'object' || polled === null) return positions;
   let result = positions;
-  for (const key of keys) {
+  for (const key of logs) {
     const messages: unknown = Object.hasOwn(polled, key) ? (polled as Record<string, unknown>)[key] : [];
     if (!Array.isArray(messages)) continue;
     let next = result[key] ?? 0;

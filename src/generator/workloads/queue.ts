@@ -5,12 +5,13 @@
  * for messages until it has none left. What never came out by then was lost.
  */
 import type { Invocation } from '../../history/event.ts';
+import { messageAccounts } from '../accounts.ts';
 import { accepted, type Trial, unusedNumber } from '../trial.ts';
 import { generate } from '../values.ts';
 import type { Workload } from '../workload.ts';
 
 const enqueueShare = 0.6;
-/** How often a node is asked before the answers are compared. They agree when the last of every node is that there is nothing. */
+/** How often a node must say that there is nothing before the answers are compared. */
 const drainedAtOnce = 50;
 
 const dequeue: Invocation = { f: 'dequeue', key: null, value: null };
@@ -26,6 +27,8 @@ export const queue: Workload = {
     generate(index => (random.fork(index).chance(enqueueShare) ? { f: 'enqueue', key: null, value: index } : dequeue)),
   selfTest: { isRecorded: true, trials },
   finalReads: () => Array.from({ length: drainedAtOnce }, () => dequeue),
+  readOn: (read, message) => ((message ?? null) === null ? null : read),
+  accounts: messageAccounts,
 };
 
 function trials(round: number): readonly Trial[] {

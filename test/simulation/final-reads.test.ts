@@ -1,0 +1,48 @@
+/**
+ * The final reads of a simulation show all data, as those of a run do: a healthy store passes, and a loss is found.
+ */
+import { describe, expect, test } from 'vitest';
+import { type ClientRequest, type Episode, simulate } from '../../src/fast-check.ts';
+import '../../src/vitest.ts';
+import { counter, list, log, queue, store } from './stores.ts';
+
+const read = { f: 'read' };
+const dequeue = { f: 'dequeue' };
+
+function episode(nodes: number, change: ClientRequest, finalRead: ClientRequest): Episode {
+  const operations = Array.from({ length: 70 }, (_, at) => ({ atMs: at, node: 'n1', value: at + 1, ...change }));
+  return { seed: 1, nodes, operations, faults: [], finalReads: [finalRead] };
+}
+
+describe.each([1, 3])('on %d nodes', nodes => {
+  test.each([
+    ['queue', queue, { f: 'enqueue' }, dequeue, 'at-least-once'],
+    ['queue of equal messages', queue, { f: 'enqueue', value: 0 }, dequeue, 'at-least-once'],
+    ['set', list, { f: 'add' }, read, 'set'],
+    ['broadcast', list, { f: 'broadcast' }, read, 'set'],
+    ['saga', list, { f: 'start' }, read, 'saga'],
+    ['counter', counter, { f: 'add' }, read, 'counter'],
+    ['counter that goes down', counter, { f: 'add', value: -2 }, read, 'counter'],
+  ])('a %s passes, also when it is late, unless it loses something', async (_, data, change, finalRead, checker) => {
+    const asked = episode(nodes, change, finalRead);
+    expect(await simulate(asked, store(data))).toPassCheckers(checker);
+    expect(await simulate(asked, store(data, 'late'))).toPassCheckers(checker);
+    expect(await simulate(asked, store(data, 'lossy'))).not.toPassCheckers(checker);
+  });
+
+  test('a log is polled to its end', async () => {
+    const asked = episode(nodes, { f: 'send', key: 'a' }, { f: 'poll', value: { a: 0 } });
+    const history = await simulate(asked, store(log));
+    expect(history).toPassCheckers('kafka');
+    expect([...history.operations].at(-1)).toMatchObject({ input: { a: 70 }, output: { a: [] } });
+    expect(await simulate(asked, store(log, 'lossy'))).not.toPassCheckers('kafka');
+  });
+
+  test('a queue that never gets empty is not asked for ever, and does not pass', async () => {
+    const history = await simulate(
+      episode(nodes, { f: 'enqueue' }, dequeue),
+      store(() => () => 1),
+    );
+    expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('still had messages');
+  });
+});
