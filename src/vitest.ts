@@ -10,6 +10,7 @@
  */
 import { expect } from 'vitest';
 import { OrdealError, withHintInMessage } from './base/errors.ts';
+import { sum } from './base/sum.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
 import { conclude } from './gate/verdict.ts';
 import type { History } from './history/history.ts';
@@ -57,14 +58,24 @@ expect.extend({
   },
 });
 
-/** A history that shows nothing, or that nobody could judge, fulfils neither the expectation nor its opposite. */
+/**
+ * A history that shows nothing, or that nobody could judge, fulfils neither the expectation nor its opposite. In a property of
+ * fast-check, one that shows nothing is left out instead, as by `fc.pre`: it does not count, and another case is drawn.
+ */
 function result(judgement: Judgement, isNot: boolean) {
   const verdict = conclude(judgement, null);
   const explained = explanation(judgement, verdict, width);
-  return {
-    pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass',
-    message: () => [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n'),
-  };
+  const message = [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n');
+  if (verdict.verdict === 'vacuous') throw testedNothing(message);
+  const { functions, finalReads } = judgement.coverage;
+  if (verdict.verdict === 'pass' && sum(Object.values(functions).map(({ ok }) => ok)) === finalReads.answered)
+    throw testedNothing('Nothing was tested: no operation succeeded before the final reads');
+  return { pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass', message: () => message };
+}
+
+/** fast-check knows a failed precondition by this mark. It is not imported, because it need not be installed. */
+function testedNothing(message: string): Error {
+  return Object.assign(new Error(message), { footprint: Symbol.for('fast-check/PreconditionFailure') });
 }
 
 function judgementOfRecorded(recorded: Recorded, checkers: readonly string[], model?: string | Model): Judgement {
@@ -73,12 +84,7 @@ function judgementOfRecorded(recorded: Recorded, checkers: readonly string[], mo
     return judgeInMemory(wholeHistory(recorded), asUserMeans({ file: 'the history', checkers, model }));
   } catch (error) {
     const lacksModel = error instanceof OrdealError && error.code === 'NO_MODEL';
-    throw withHintInMessage(
-      lacksModel
-        ? error.with({
-            hint: "name one: toBeLinearizable('register'), or toPassCheckers('causal', { model: 'register' })",
-          })
-        : error,
-    );
+    const hint = "name one: toBeLinearizable('register'), or toPassCheckers('causal', { model: 'register' })";
+    throw withHintInMessage(lacksModel ? error.with({ hint }) : error);
   }
 }

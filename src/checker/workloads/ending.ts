@@ -41,10 +41,9 @@ export function silentNodes({ header }: History, answers: readonly Operation[]):
   return header.nodes.filter(name => answers.every(({ node }) => node !== null && node !== name));
 }
 
-/** Why final reads prove nothing without an acknowledged change; otherwise null. One of many simulated episodes may be empty. */
-export function nothingWritten({ header, phases }: History, acknowledged: number): string | null {
-  const isSimulated = isForeign(header) && phases.length > 0;
-  return acknowledged > 0 || isSimulated ? null : 'nothing was written with success, so nothing could be lost';
+/** Why final reads prove nothing without an acknowledged change; otherwise null. */
+export function nothingWritten(acknowledged: number): string | null {
+  return acknowledged === 0 ? 'nothing was written with success, so nothing could be lost' : null;
 }
 
 /** Adds to a sentence about missing final reads what the history of another tool needs to have one. */

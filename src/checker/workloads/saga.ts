@@ -67,7 +67,7 @@ function check(history: History): CheckResult {
     stats: { sagas: sagas.size },
     summary: `${countOf(sagas.size, 'saga')}, each of them done by all services or by none`,
     missing: isComplete
-      ? nothingWritten(history, asked.filter(({ outcome }) => outcome === 'ok').length)
+      ? nothingWritten(asked.filter(({ outcome }) => outcome === 'ok').length)
       : withAdvice(
           history,
           `${unanswered} a final read, so it is not known how the sagas ended`,

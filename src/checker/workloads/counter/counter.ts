@@ -76,7 +76,7 @@ function check(history: History, budget: Budget): CheckResult {
   const acknowledged = additions.filter(({ operation }) => operation.outcome === 'ok').length;
   const unproven =
     finals.length > 0
-      ? nothingWritten(history, acknowledged)
+      ? nothingWritten(acknowledged)
       : withAdvice(history, 'no final read was answered, so lost additions cannot be found');
   return flaws.result({
     stats: {

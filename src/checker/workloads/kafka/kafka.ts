@@ -75,6 +75,6 @@ function check(history: History): CheckResult {
     missing:
       seen.polls === 0
         ? 'no poll was answered, so the contents of the logs are unknown'
-        : (open ?? nothingWritten(history, sends)),
+        : (open ?? nothingWritten(sends)),
   });
 }

@@ -81,7 +81,7 @@ function check(history: History): CheckResult {
   return flaws.result({
     stats: { gets: answers, overwrites, keys: history.operations.byKey().size },
     summary: `${countOf(overwrites, 'overwritten value')}, none of which came back`,
-    missing: answers === 0 ? 'no get was answered' : nothingWritten(history, changes),
+    missing: answers === 0 ? 'no get was answered' : nothingWritten(changes),
   });
 }
 

@@ -63,7 +63,7 @@ function check(history: History): CheckResult {
   return flaws.result({
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}${note}`,
-    missing: finals.length > 0 ? (nothingWritten(history, promised) ?? stuck) : withAdvice(history, noFinalRead),
+    missing: finals.length > 0 ? (nothingWritten(promised) ?? stuck) : withAdvice(history, noFinalRead),
   });
 }
 

@@ -1,0 +1,64 @@
+/**
+ * An episode that tests nothing does not count in a property, neither for it nor against it.
+ */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { type ClientRequest, episodes, type Machine, type SimulatedNode, simulate } from '../../src/fast-check.ts';
+import '../../src/vitest.ts';
+import { queue, store } from './stores.ts';
+
+const dequeue = { f: 'dequeue' };
+const enqueue = fc.record({ f: fc.constant('enqueue'), value: fc.nat() });
+
+interface Property {
+  readonly start: (machine: Machine) => SimulatedNode;
+  readonly finalReads?: readonly ClientRequest[];
+  readonly model?: string;
+}
+
+async function check({ start, finalReads = [dequeue], model }: Property) {
+  const drawn = episodes({ operation: enqueue, finalReads, nodes: 2, faults: ['partition'] });
+  const property = fc.asyncProperty(drawn, async episode => {
+    const history = await simulate(episode, start);
+    if (model === undefined) expect(history).toPassCheckers('at-least-once');
+    else expect(history).toBeLinearizable(model);
+  });
+  const empty = { seed: 1, nodes: 2, operations: [], faults: [], finalReads };
+  return await fc.check(property, { seed: 1, numRuns: 10, maxSkipsPerRun: 2, examples: [[empty]] });
+}
+
+test('a healthy store passes, although an episode is empty', async () => {
+  expect(await check({ start: store(queue) })).toMatchObject({ failed: false, numRuns: 10 });
+  expect(await check({ start: store(queue), finalReads: [], model: 'queue' })).toMatchObject({
+    failed: false,
+    numRuns: 10,
+  });
+});
+
+test('a failure is not shrunk to an episode that tests nothing', async () => {
+  const { counterexample, errorInstance } = await check({ start: store(queue, 'lossy') });
+  expect(counterexample?.[0].operations).toHaveLength(2);
+  expect((errorInstance as Error).message).toContain('Acknowledged writes were lost');
+});
+
+const refusing = (): SimulatedNode => ({
+  request: ({ f }) => (f === 'dequeue' ? { type: 'ok', value: null } : { type: 'fail' }),
+  receive: () => undefined,
+});
+
+test.each<[string, Property]>([
+  ['there are no final reads', { start: store(queue), finalReads: [] }],
+  ['every change is refused', { start: refusing }],
+  ['only final reads succeed', { start: refusing, model: 'queue' }],
+])('a property does not pass if %s', async (_, property) => {
+  expect(await check(property)).toMatchObject({ failed: true, counterexample: null, numRuns: 0 });
+});
+
+test('reads that succeed beside changes that are refused do not show that nothing is lost', async () => {
+  const operations = [
+    { atMs: 0, node: 'n1', f: 'enqueue', value: 1 },
+    { atMs: 1, node: 'n1', ...dequeue },
+  ];
+  const history = await simulate({ seed: 1, nodes: 1, operations, faults: [], finalReads: [dequeue] }, refusing);
+  expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('nothing was written with success');
+});
