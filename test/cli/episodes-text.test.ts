@@ -5,17 +5,30 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { closingText } from '../../src/cli/run/episodes-text.ts';
+import { closingText, statusLines } from '../../src/cli/run/episodes-text.ts';
 import type { CallRun } from '../../src/report/call/call.ts';
 import { onlyShard } from '../../src/session/episodes/draw.ts';
 
 test('the report of the shortest failure is named only if it could be written', () => {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-test-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const failed = { verdict: 'fail', title: 'Stale read', system: 'toy', directory } as CallRun;
+  const failed = { verdict: 'fail', title: 'Stale read', system: 'toy', directory, findings: [] as unknown } as CallRun;
   const drawing = { cases: [], seed: '1', count: 1, shard: onlyShard };
   const text = () => closingText([failed], { drawing, out: directory, elapsedMs: 1000, repeated: 0 });
   expect(text()).toMatch(/the shortest: .*ordeal-test-\w+\/ \(its report could not be written\)\n/);
   writeFileSync(join(directory, 'report.html'), '');
   expect(text()).toMatch(/the shortest: .*ordeal-test-\w+\/report\.html\n/);
+});
+
+test('a finding in quarantine is named with its episodes, whether they have passed or failed of something else', () => {
+  const known = { title: 'Stale reads', quarantinedUntil: '2027-03-31' };
+  const runs = [
+    { verdict: 'pass', findings: [known, known] },
+    { verdict: 'pass', findings: [] },
+    { verdict: 'fail', title: 'Lost writes', findings: [{ title: 'Lost writes' }, known] },
+  ].map(run => ({ ...run, system: 'toy', directory: 'nowhere' }) as CallRun);
+  const drawing = { cases: [], seed: '1', count: 3, shard: onlyShard };
+  const line = 'quarantined until 2027-03-31: Stale reads on toy, in 2 episodes';
+  expect(statusLines(runs, drawing, undefined).slice(1)).toEqual(['found: Lost writes on toy, in 1 episode', line]);
+  expect(closingText(runs, { drawing, out: '.', elapsedMs: 1000, repeated: 0 })).toContain(`\n\n${line}\n\n`);
 });

@@ -31,13 +31,22 @@ export function statusLines(runs: readonly CallRun[], drawing: Drawing, leftMs: 
     ...(leftMs === undefined ? [] : [showHours(Math.max(0, leftMs))]),
   ];
   const found = [...failuresOf(runs)].map(([words, { length }]) => `found: ${words}, in ${countOf(length, 'episode')}`);
-  return [`${verdictsInWords(runs)}; ${left.join(' or ')} left`, ...found];
+  return [`${verdictsInWords(runs)}; ${left.join(' or ')} left`, ...found, ...quarantinedLines(runs)];
 }
 
 /** By the title of the verdict and the system. */
 function failuresOf(runs: readonly CallRun[]): ReadonlyMap<string, readonly CallRun[]> {
   const failed = runs.filter(({ verdict }) => verdict === 'fail');
   return groupBy(failed, ({ title, system }) => `${title} on ${system}`);
+}
+
+/** `quarantined until 2027-03-31: Stale reads on etcd, in 3 episodes` */
+function quarantinedLines(runs: readonly CallRun[]): readonly string[] {
+  const seen = runs.flatMap(({ findings, system }) => {
+    const known = findings.filter(({ quarantinedUntil }) => quarantinedUntil !== undefined);
+    return [...new Set(known.map(one => `quarantined until ${one.quarantinedUntil}: ${one.title} on ${system}`))];
+  });
+  return Array.from(groupBy(seen, String), ([words, { length }]) => `${words}, in ${countOf(length, 'episode')}`);
 }
 
 /** `190 passed, 7 failed, 3 vacuous` */
@@ -88,6 +97,7 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     '',
     inColumns(rows),
     ...found,
+    ...quarantinedLines(runs).flatMap(line => ['', line]),
     '',
     `${countOf(runs.length, 'episode')} in ${showHours(elapsedMs)} (${perHour} an hour), seed ${drawing.seed}${starved}`,
     `all runs on one page: npx ordeal report ${shellWord(shownPath(out))}`,
