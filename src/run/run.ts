@@ -150,6 +150,15 @@ async function record(options: RunOptions): Promise<{ facts: RunFacts; recorded:
   };
 }
 
+/** For a dry run: throws what the start of the run would throw on any machine. */
+export function requirePossible({ plan, system, workload, faults }: PlannedRun): void {
+  const { of } = askedOperations(workload, system);
+  requireStates(plan.schedule, state => system.states?.includes(state) ?? true);
+  // Only Docker knows what containers that run already are made of.
+  const available = plan.attach === undefined ? system.atBest?.({ ...plan, workload: of }) : undefined;
+  if (available) requireCapabilities(plan.schedule, available, faults);
+}
+
 async function openSystem(options: RunOptions, random: Random): Promise<OpenSystem> {
   const { plan, system, clock, signal } = options;
   const { of } = askedOperations(options.workload, system);

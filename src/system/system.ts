@@ -43,8 +43,15 @@ export interface System extends Importable {
   readonly runsSideBySide?: boolean;
   /** How long opening may take. @default 30_000 */
   readonly openDeadlineMs?: number;
+  /**
+   * For a dry run: what faults could do on the best of machines. Starts nothing, and throws what `open` would have against these options.
+   * Left out: it is known when the system was opened.
+   */
+  atBest?(options: DryOptions): Pick<Cluster, 'capabilities' | 'missing'>;
   open(options: OpenOptions): Promise<OpenSystem>;
 }
+
+export type DryOptions = Pick<OpenOptions, 'nodes' | 'workload' | 'network'>;
 
 export interface OpenOptions {
   readonly nodes: readonly NodeName[];

@@ -36,3 +36,21 @@ test('a workload that the system cannot run is refused as by a run', async () =>
   const { exit, stderr } = await workplace.ordeal('run', 'etcd', '--workload', 'kafka', '--dry-run');
   expect([exit, stderr]).toEqual([64, expect.stringContaining('etcd cannot run the workload kafka')]);
 });
+
+test.each([
+  ['toy --nemesis power-loss', 69, 'this cluster lacks power (only nodes in Docker have it)'],
+  ['toy --nemesis power-loss --episodes 2', 69, 'this cluster lacks power'],
+  ['toy --nemesis kill-lone-primary', 69, 'cannot tell the state primary-alone'],
+  ['toy --bug lost-write --workload g-set', 64, 'the bug lost-write is in the raft store'],
+  ['redis --nemesis rolling-upgrade', 69, 'lacks upgrade (no other version is known'],
+  ['etcd --nemesis move-shards', 69, 'lacks move-shards (the store has no shards'],
+  ['etcd --nemesis corrupt', 69, 'available with --network overlay'],
+  ['etcd --nemesis corrupt --network overlay', 0, ''],
+  // Only a run can tell whether this machine can do these.
+  ['etcd --nemesis power-loss', 0, ''],
+  ['etcd --nemesis slow-links', 0, ''],
+])('what a system lacks on any machine is refused as by a run: %s', async (line, code, message) => {
+  using workplace = new Workplace();
+  const { exit, stderr } = await workplace.ordeal('run', ...line.split(' '), '--dry-run');
+  expect([exit, stderr]).toEqual([code, expect.stringContaining(message)]);
+});

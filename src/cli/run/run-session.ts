@@ -11,7 +11,7 @@ import type { RunRequest } from '../../config/request.ts';
 import { parseSettings } from '../../config/settings.ts';
 import { gravest } from '../../gate/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
-import { askedOperations } from '../../run/carried-out.ts';
+import { requirePossible } from '../../run/run.ts';
 import { callResult, refusedCall } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
 import { onlyShard } from '../../session/episodes/draw.ts';
@@ -72,12 +72,11 @@ export async function runSession(
   for (const notice of new Set(plans.flatMap(({ planned }) => planned.notices ?? [])))
     process.stderr.write(`${notice}\n`);
   const stream = asked.some(ownsOutput) ? process.stderr : process.stdout;
-  for (const plan of plans) stream.write(planText(plan, { explain, dryRun: flags.dryRun === true }));
-  if (flags.dryRun) {
-    // Throws what a run would throw for a workload that the system cannot run.
-    for (const { planned } of plans) askedOperations(planned.workload, planned.system);
-    return exitCode.pass;
+  for (const plan of plans) {
+    stream.write(planText(plan, { explain, dryRun: flags.dryRun === true }));
+    if (flags.dryRun) requirePossible(plan.planned);
   }
+  if (flags.dryRun) return exitCode.pass;
 
   let show: (sentence: string) => void = () => undefined;
   using interrupt = onInterrupt(() => show('interrupted: any faults are undone, and what was recorded is judged'));

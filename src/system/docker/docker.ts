@@ -8,7 +8,9 @@ import type { NodeName, ProcessId } from '../../base/names.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
 import type { Client } from '../../client/client.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
+import { type CapabilityOptions, clusterCapabilities } from '../../runtime/docker/capabilities.ts';
 import { DockerCluster, type DockerClusterOptions } from '../../runtime/docker/cluster.ts';
+import { bestKernel } from '../../runtime/docker/network/direct/kernel-capabilities.ts';
 import type { Endpoint } from '../../runtime/docker/spec.ts';
 import { firstFreeKey, withOwnKeys } from '../own-keys.ts';
 import { giveLibrary } from '../own-tests/library.ts';
@@ -18,6 +20,7 @@ import { clientRoles } from './client-roles.ts';
 import type { DockerDescription, PodContext } from './description.ts';
 import { memberControl } from './membership.ts';
 import { setUp } from './setup.ts';
+import { podsFor } from './usual-pod.ts';
 
 /** Throws the schema's error when a setting is not possible. */
 export function dockerSystem(description: DockerDescription, chosen: Readonly<Record<string, string>> = {}): System {
@@ -35,11 +38,26 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
     runsSideBySide: description.networkWishes?.fixedAddresses === undefined,
     // Images may have to be built or pulled first.
     openDeadlineMs: 15 * 60_000 + (description.readyDeadlineMs ?? 0),
+    atBest: options =>
+      clusterCapabilities({
+        specs: podsFor(description, settings, options).map(pod => ({ ...pod, ports: description.ports })),
+        kernel: bestKernel,
+        overlay: options.network === 'overlay',
+        realDisks: true,
+        members: description.membership !== undefined,
+        hasShards: description.shards !== undefined,
+        without: notOffered(description, settings),
+      }),
     open: options => open(description, settings, options),
   };
 }
 
 type Settings = Readonly<Record<string, unknown>>;
+
+function notOffered({ without, membership }: DockerDescription, settings: Settings): CapabilityOptions['without'] {
+  const noMembers = membership?.impossible?.(settings);
+  return { ...without, ...(noMembers && { members: noMembers }) };
+}
 
 const neverAborted = new AbortController().signal;
 
@@ -58,15 +76,14 @@ async function open(description: DockerDescription, settings: Settings, options:
     clock,
     signal,
   });
-  const { without = {}, readyDeadlineMs, role, leadsAlone, replica, shards } = description;
-  const noMembers = description.membership?.impossible?.(settings);
+  const { readyDeadlineMs, role, leadsAlone, replica, shards } = description;
   let libraryNotes: readonly string[] = [];
   const notes: string[] = [];
   const cluster = await DockerCluster.start({
     ...options,
     onNote: sentence => notes.push(sentence),
     support: description.support?.(settings, random.fork('support')) ?? {},
-    without: { ...without, ...(noMembers && { members: noMembers }) },
+    without: notOffered(description, settings),
     readyDeadlineMs,
     ...description.networkWishes,
     ...membersOf(description, { settings, options, contextOf }),

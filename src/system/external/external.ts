@@ -21,6 +21,8 @@ export function externalSystem(system: ExternalSystem): System {
   return {
     summary: 'a store that ordeal does not control',
     ...system,
+    states: [],
+    atBest: ({ nodes }) => uncontrolled(nodes),
     async open(options) {
       const connect = await system.open(options);
       return {

@@ -51,6 +51,8 @@ export function maelstromSystem(options: MaelstromSystemOptions): System {
     // The protocol is fixed, so an answer that breaks it is the node's doing.
     clientIsKnown: true,
     runsSideBySide: true,
+    states: options.probes ? ['new-primary', 'primary-ahead'] : [],
+    atBest: () => stdioCapabilities,
     open: open => openCluster(options, open),
   };
 }

@@ -8,6 +8,7 @@
 import { byName } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { compiledFile } from '../../base/package-files.ts';
+import { stdioCapabilities } from '../../runtime/stdio/cluster.ts';
 import { maelstromSystem, type NodeContext } from '../maelstrom/maelstrom.ts';
 import type { System } from '../system.ts';
 import { type StoreName, storeOf, type ToyBug, toyBugs, toyDefault } from './bugs.ts';
@@ -38,6 +39,10 @@ export function toySystem({ bugs: names }: ToyOptions): System {
   return {
     ...system,
     hasNoBacklog: true,
+    atBest({ workload }) {
+      requireStore(bugs, workload);
+      return stdioCapabilities;
+    },
     async open(options) {
       requireStore(bugs, options.workload);
       return await system.open(options);

@@ -19,6 +19,9 @@ const trials: readonly (readonly [readonly Capability[], string])[] = [
   [['delay'], tryQueue('netem delay 1ms')],
 ];
 
+/** Of a kernel that passes every trial. */
+export const bestKernel: KernelCapabilities = { available: trials.flatMap(([those]) => those), missing: new Map() };
+
 export async function kernelCapabilities(shell: HolderShell): Promise<KernelCapabilities> {
   const available: Capability[] = [];
   const missing = new Map<Capability, string>();
