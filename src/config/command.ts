@@ -4,20 +4,25 @@
  */
 import { OrdealError } from '../base/errors.ts';
 
-export function splitCommand(text: string): readonly [string, ...string[]] {
+/** `inCompose`: as in Docker Compose, `\n` and `\t` are a new line and a tab, and an operator of a shell ends it: `&& b`, `2>log`. */
+export function splitCommand(text: string, { inCompose = false } = {}): readonly [string, ...string[]] {
+  const escapes: Readonly<Record<string, string>> = inCompose ? { n: '\n', t: '\t' } : {};
   const words: string[] = [];
   let word: string | null = null;
   let quote: string | null = null;
   for (let index = 0; index < text.length; index++) {
     const character = text[index] as string;
-    if (character === '\\' && quote !== "'" && index + 1 < text.length) word = (word ?? '') + text[++index];
-    else if (quote !== null) {
+    if (character === '\\' && quote !== "'" && index + 1 < text.length) {
+      const next = text[++index] as string;
+      word = (word ?? '') + (escapes[next] ?? next);
+    } else if (quote !== null) {
       if (character === quote) quote = null;
       else word += character;
     } else if (character === '"' || character === "'") {
       quote = character;
       word ??= '';
-    } else if (/\s/.test(character)) {
+    } else if (inCompose && /^([;&|<>]|\s\d+>)/.test(text.slice(index))) break;
+    else if (/\s/.test(character)) {
       if (word !== null) words.push(word);
       word = null;
     } else word = (word ?? '') + character;

@@ -7,6 +7,7 @@
  */
 
 import { basename, dirname, join, resolve } from 'node:path';
+import type { ScalarTag } from 'yaml';
 import { suggestion } from '../../base/by-name.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { OrdealError, type Place } from '../../base/errors.ts';
@@ -64,6 +65,17 @@ export interface ComposeFile {
 const code = 'INVALID_COMPOSE';
 const topKeys = ['services', 'volumes', 'networks', 'configs', 'secrets', 'name', 'version', 'include', 'models'];
 
+/** As Docker Compose reads it: `1_000`, and `022` for 18. One that would lose digits, such as the id of a cluster, stays text. */
+const wholeNumber: ScalarTag = {
+  tag: 'tag:yaml.org,2002:int',
+  default: true,
+  test: /^-?\d[\d_]*$/,
+  resolve(text) {
+    const value = Number(text.replaceAll('_', '').replace(/^0(?=[0-7]+$)/, '0o'));
+    return Number.isSafeInteger(value) ? value : text;
+  },
+};
+
 /** Throws `CANNOT_READ_COMPOSE`, `INVALID_YAML`, `INVALID_COMPOSE`. */
 export function loadCompose(source: ComposeFile): Compose {
   const { file, environment, namedAt = { file } } = source;
@@ -72,16 +84,18 @@ export function loadCompose(source: ComposeFile): Compose {
   const directory = dirname(resolve(file));
   const defaults = join(directory, '.env');
   const lookup = lookupWith(defaults, environment);
-  const top = fieldOf(parseYaml(text, file, { merge: true }), code);
-  const members = new Map(
-    Array.from(entriesOf(top), ([key, member]) => [key, key.startsWith('x-') ? member : interpolated(member, lookup)]),
-  );
-  for (const [key, member] of members) {
-    if (!topKeys.includes(key) && !key.startsWith('x-')) throw unknownKey(member, key, topKeys);
-    if (key === 'include') throw invalidKey(member, 'include: other files are not read', oneFileHint);
-  }
-  const given = optional(members, 'name', someTextOf);
+  const top = fieldOf(parseYaml(text, file, { merge: true, customTags: usual => [wholeNumber, ...usual] }), code);
+  const given = optional(entriesOf(top), 'name', field => someTextOf(interpolated(field, lookup)));
   const name = given === undefined || hide(given) !== given ? basename(directory) : given;
+  const project = name.toLowerCase().replaceAll(/^[^a-z0-9]+|[^\w-]/g, '');
+  const withProject: Lookup = key => lookup(key) ?? (key === 'COMPOSE_PROJECT_NAME' ? project : undefined);
+  const members = new Map<string, Field>();
+  for (const [key, member] of entriesOf(top)) {
+    if (key.startsWith('x-')) continue;
+    if (!topKeys.includes(key)) throw unknownKey(member, key, topKeys);
+    if (key === 'include') throw invalidKey(member, 'include: other files are not read', oneFileHint);
+    members.set(key, interpolated(member, withProject));
+  }
   const volumes = entriesIfAny(members.get('volumes'));
   const networks = declaredNetworks(members.get('networks'));
   const context = {

@@ -43,7 +43,7 @@ function withValue(services: Field, value: unknown): Field {
 }
 
 /** Lists that are one value, and not many. */
-const whole = ['command', 'entrypoint', 'test'];
+const whole = ['command', 'entrypoint', 'healthcheck.test'];
 /** Maps that may be written as lists of `NAME=value`, and in which a name without a value means something. */
 const variables = ['environment', 'args', 'labels'];
 /** Lists that may be written as their only element. */
@@ -51,7 +51,7 @@ const oneOrMore = ['tmpfs', 'env_file'];
 
 function merged(base: unknown, own: unknown, path: readonly string[]): unknown {
   const key = path.at(-1) ?? '';
-  const isWhole = whole.includes(key);
+  const isWhole = whole.includes(path.join('.'));
   if (base === undefined) return own;
   if (own === undefined || (own === null && !isWhole && !variables.includes(path.at(-2) ?? ''))) return base;
   if (base && path.length === 1 && oneOrMore.includes(key)) {

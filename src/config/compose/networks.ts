@@ -40,7 +40,7 @@ export function declaredNetworks(field: Field | undefined): DeclaredNetworks {
     names: new Set(['default', ...networks.map(([name]) => name)]),
     host: new Set(['host', ...networks.filter(isHost).map(([name]) => name)]),
     subnets: new Map(networks.flatMap(([name, network]) => subnetsOf(network).map(subnet => [name, subnet] as const))),
-    ipv6: options.some(([key, value]) => key === 'enable_ipv6' && value === true),
+    ipv6: options.some(([key, value]) => key === 'enable_ipv6' && String(value) === 'true'),
     withoutEffect: options
       .filter(([key, value]) => !harmless.includes(key) && value !== 'bridge')
       .map(([key]) => ({ key: `networks: ${key}`, why: 'all services share the network of the run' })),

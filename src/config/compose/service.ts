@@ -135,7 +135,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
     wishes,
     refusal: refusalOf(present, all, context.networks),
     imageError: container.image.build ? null : invalidImage(present.get('image')),
-    onDemand: present.has('profiles') || replicasOf(field) === 0,
+    onDemand: Boolean(optional(present, 'profiles', oneOrMore)?.length) || replicasOf(field) === 0,
     labels: optional(present, 'labels', labels => pairsOf(labels, () => '')) ?? {},
     withoutEffect: withoutEffectIn(present),
   };
@@ -177,7 +177,7 @@ function postStartOf(field: Field, { lookup }: ServiceContext): PostStart {
   );
   const [user, directory, environment] = ['user', 'working_dir', 'environment'].map(key => members.get(key));
   return {
-    command: wordsOf(required(members, field, 'command')),
+    command: wordsOf(required(members, field, 'command'), { inCompose: true }),
     ...(user ? { user: someTextOf(user) } : {}),
     ...(directory ? { workingDirectory: someTextOf(directory) } : {}),
     ...(environment ? { environment: pairsOf(environment, lookup) } : {}),
@@ -207,11 +207,12 @@ export function containerOf(
     ...(shared ? { '/dev/shm': `size=${textOf(shared).replace(/(?<=[kmg])b$/i, '')}` } : {}),
   };
   const environment = environmentOf(members, context);
+  const words = (field: Field) => wordsOf(field, { inCompose: context.service !== undefined });
   const container: ContainerSpec = {
     image: imageOf(members, owner, context),
     ...withoutUndefined({
-      entrypoint: optional(members, 'entrypoint', wordsOf),
-      command: optional(members, 'command', wordsOf),
+      entrypoint: optional(members, 'entrypoint', words),
+      command: optional(members, 'command', words),
       environment: Object.keys(environment).length > 0 ? environment : undefined,
       user: optional(members, 'user', someTextOf),
       workingDirectory: optional(members, 'working_dir', someTextOf),
@@ -253,12 +254,12 @@ function contextOf(field: Field, directory: string): string {
 }
 
 /** Splits text into words like a shell, but without variables and patterns. */
-export function wordsOf(field: Field): readonly string[] {
+export function wordsOf(field: Field, { inCompose = false } = {}): readonly string[] {
   if (Array.isArray(field.value)) return elementsOf(field).map(textOf);
   const text = textOf(field);
   if (text.trim() === '') return [];
   try {
-    const words = splitCommand(text);
+    const words = splitCommand(text, { inCompose });
     const name = splitSecret(text, words);
     if (name === undefined) return words;
     throw new OrdealError(`the value of ${name} is split into words here, so it could not be kept secret`, {

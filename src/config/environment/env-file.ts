@@ -1,5 +1,5 @@
 /**
- * Files with `NAME=value` lines: the `.env` beside a compose file, and the `env_file` of a service.
+ * Files with lines of `NAME=value` or `NAME: value`: the `.env` beside a compose file, and the `env_file` of a service.
  *
  * A comment begins with `#` at the start of a line or after a blank. `export` is ignored. Text in quotes may have several lines. In
  * single quotes it is taken literally, except for `\'`; double quotes allow `\n`, `\"`, `\\`, `\$` and variables.
@@ -16,7 +16,7 @@ export interface Part {
 }
 
 /** A line, and the following ones as long as the quotes of its value are open. */
-const entries = /(?:[^\n=#]*=[ \t]*(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"))?[^\n]*\n?/gs;
+const entries = /(?:[^\n=:#]*[=:][ \t]*(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"))?[^\n]*\n?/gs;
 
 /**
  * The values by name; null for a name without a value. Throws an `Error` with the number of the line, and without its text,
@@ -34,7 +34,7 @@ export function parseEnvironmentFile(
     next += entry.split('\n').length - 1;
     const trimmed = entry.trim();
     if (trimmed === '' || trimmed.startsWith('#')) continue;
-    const match = /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*(?:=\s*(.*))?$/s.exec(trimmed);
+    const match = /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*(?:[=:]\s*(.*))?$/s.exec(trimmed);
     if (!match) throw new Error(`line ${line} is not NAME=value`);
     const [, name = '', raw] = match;
     if (raw === undefined && values.has(name) && lookup(name) === undefined) continue;

@@ -13,6 +13,7 @@ import {
   type Node,
   type Pair,
   parseDocument,
+  type SchemaOptions,
   visit,
   type YAMLMap,
 } from 'yaml';
@@ -42,9 +43,9 @@ export function readText(file: string, what: string, failure: OrdealErrorOptions
 }
 
 /** Throws `INVALID_YAML`. `file` is the name for the places of errors. `merge` allows merge keys: `<<: *defaults`. */
-export function parseYaml(text: string, file: string, { merge = false } = {}): YamlDocument {
+export function parseYaml(text: string, file: string, dialect: SchemaOptions = {}): YamlDocument {
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: 'error', merge });
+  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: 'error', ...dialect });
   const nodeAt = (path: DocumentPath) => findNode(document, path);
   const at = (offset: number, path: DocumentPath): Place => {
     const { line, col } = lines.linePos(offset);
@@ -63,9 +64,16 @@ export function parseYaml(text: string, file: string, { merge = false } = {}): Y
       throw invalidYaml(why, at(alias.range?.[0] ?? 0, []));
     },
   });
+  let value: unknown;
+  try {
+    value = document.toJS();
+  } catch (error) {
+    // Aliases may expand without limit.
+    throw invalidYaml((error as Error).message, at(0, []));
+  }
   return {
     file,
-    value: toPlain(document, at(0, [])),
+    value,
     placeOfValue(path) {
       for (let length = path.length; length >= 0; length--) {
         const node = nodeAt(path.slice(0, length));
@@ -117,15 +125,6 @@ function pairOf(document: Document, map: YAMLMap, key: string | number | undefin
 
 function resolved(document: Document, node: Node | null): Node | null {
   return isAlias(node) ? (node.resolve(document) ?? null) : node;
-}
-
-/** Throws for a file whose aliases expand without limit. */
-function toPlain(document: { toJS(): unknown }, place: Place): unknown {
-  try {
-    return document.toJS();
-  } catch (error) {
-    throw invalidYaml((error as Error).message, place);
-  }
 }
 
 function invalidYaml(problem: string, place: Place): OrdealError {

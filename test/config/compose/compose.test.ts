@@ -472,6 +472,57 @@ services:
   });
 });
 
+describe('as in Docker Compose', () => {
+  const serviceWith = (keys: string, top = '') => load(`${top}\nservices: {s: {image: a, ${keys}}}`).services.get('s');
+
+  test('a network that is called test is inherited like any other', () => {
+    const base = 'b: {image: a, networks: {test: {aliases: [q]}}}';
+    const { services } = load(`services: {${base}, s: {extends: b, networks: [test]}}\nnetworks: {test: }`);
+    expect(services.get('s')?.container.aliases).toEqual(['q']);
+  });
+
+  test.each([
+    ['9007199254740993', '9007199254740993'],
+    ['-9007199254740993', '-9007199254740993'],
+    ['022', '18'],
+    ['"022"', '022'],
+    ['089', '89'],
+    ['1_000', '1000'],
+  ])('the number %s is %s', (written, A) => {
+    expect(serviceWith(`environment: {A: ${written}}`)?.container.environment).toEqual({ A });
+  });
+
+  test.each([
+    ['a && b', ['a']],
+    ['a 1 2>&1', ['a', '1']],
+    ['a "b; c" \\| d;e', ['a', 'b; c', '|', 'd']],
+    ['a "b\\nc" \'\\t\'', ['a', 'b\nc', '\\t']],
+  ])('the command %s is %j', (text, words) => {
+    expect(serviceWith(`command: ${JSON.stringify(text)}`)?.container.command).toEqual(words);
+  });
+
+  test('the name of the project is a variable, unless that is set', () => {
+    const services = 'services: {s: {image: a, user: "${COMPOSE_PROJECT_NAME}"}}';
+    const userIn = (text: string, variables = {}) => load(text, variables).services.get('s')?.container.user;
+    expect(userIn(services)).toBe(basename(directory).toLowerCase());
+    expect(userIn(`name: My.Shop\n${services}`)).toBe('myshop');
+    expect(userIn(`name: shop\n${services}`, { COMPOSE_PROJECT_NAME: 'x' })).toBe('x');
+  });
+
+  test('a service with an empty list of profiles is started', () => {
+    expect(serviceWith('profiles: []')?.onDemand).toBe(false);
+  });
+
+  test('a variable may ask for IPv6', () => {
+    expect(load('services: {}\nnetworks: {default: {enable_ipv6: "${V6:-true}"}}').ipv6).toBe(true);
+  });
+
+  test('an env_file may have colons', () => {
+    writeFileSync(join(directory, 'forms.env'), 'A: 1\nB: "x\ny=z"\nC=a:b\n');
+    expect(serviceWith('env_file: forms.env')?.container.environment).toEqual({ A: '1', B: 'x\ny=z', C: 'a:b' });
+  });
+});
+
 describe('a service that cannot be run', () => {
   const hostNetwork =
     "network_mode: on the host's network a node has no address of its own, so cutting it off would cut off the machine";
