@@ -9,8 +9,9 @@ import type { Workload } from '../generator/workload.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
 import type { Described } from './described/described.ts';
-import type { Settings } from './settings.ts';
 import { withPlace } from './yaml/field.ts';
+
+export type Settings = Readonly<Record<string, string>>;
 
 /** The words of the flags of `ordeal run`. Durations are text: `15s`, `500ms`. */
 export interface RunRequest {

@@ -64,18 +64,12 @@ export interface CaseExpectation {
 
 export function casesOf(field: Field, common: RunRequest, context: FileContext): readonly RunCase[] {
   const cases: RunCase[] = [];
-  for (const element of elementsOf(field)) cases.push(caseOf(element, { common, context, earlier: cases }));
+  for (const element of elementsOf(field)) cases.push(caseOf(element, common, context, cases));
   if (cases.length === 0) throw invalidValue(field, 'has no case', '- {name: bad, expect: fail}');
   return cases;
 }
 
-interface CaseContext {
-  readonly common: RunRequest;
-  readonly context: FileContext;
-  readonly earlier: readonly RunCase[];
-}
-
-function caseOf(field: Field, { common, context, earlier }: CaseContext): RunCase {
+function caseOf(field: Field, common: RunRequest, context: FileContext, earlier: readonly RunCase[]): RunCase {
   const members = membersOf(field, Object.keys(properties));
   const nameField = required(members, field, 'name');
   const name = someTextOf(nameField);
@@ -100,8 +94,8 @@ const mustPass: CaseExpectation = { verdict: 'pass', anomaly: [] };
 function recordedCase(field: Field, earlier: readonly RunCase[]): RunCase {
   const name = someTextOf(field);
   const found = earlier.find(other => other.name === name);
+  if (found?.sameHistoryAs === null) return found;
   const recording = earlier.filter(other => other.sameHistoryAs === null).map(other => other.name);
-  if (found && found.sameHistoryAs === null) return found;
   if (found) throw invalidValue(field, `${name} does not record a history either`, suggestion(name, recording));
   const hint = recording.length === 0 ? 'the case must come before this one' : suggestion(name, recording);
   throw invalidValue(field, `there is no earlier case "${name}"`, hint);

@@ -4,10 +4,9 @@
  */
 import type { z } from 'zod';
 import { suggestion } from '../base/by-name.ts';
-import { OrdealError, type Place } from '../base/errors.ts';
+import { OrdealError } from '../base/errors.ts';
 import type { DockerDescription } from '../system/docker/description.ts';
-
-export type Settings = Readonly<Record<string, string>>;
+import type { RunRequest, Settings } from './request.ts';
 
 /** Throws `BAD_SETTING` for a text that is not `key=value`. */
 export function parseSettings(texts: readonly string[]): Settings {
@@ -23,16 +22,10 @@ export function parseSettings(texts: readonly string[]): Settings {
   );
 }
 
-export interface GivenSettings {
-  readonly settings?: Settings;
-  /** Where they were written, by `settings.<key>`; flags have no place. */
-  readonly places?: Readonly<Record<string, Place>>;
-}
-
 /** Returns all settings, as text and as parsed by the schema. Throws `UNKNOWN_SETTING`, `BAD_SETTING`. */
 export function completeSettings(
   { name, settings: schema }: DockerDescription,
-  { settings = {}, places = {} }: GivenSettings,
+  { settings = {}, places = {} }: Pick<RunRequest, 'settings' | 'places'>,
 ): { readonly texts: Settings; readonly chosen: readonly string[]; readonly parsed: z.output<z.ZodObject> } {
   const known = Object.keys(schema.shape);
   for (const key of Object.keys(settings)) {

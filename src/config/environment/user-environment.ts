@@ -95,7 +95,11 @@ export class UserEnvironment {
   take(variable: string, value: string | undefined, source?: Omit<Source, 'variable'>): string | undefined {
     if (value === undefined || !this.isSecret(variable, value) || this.taken.some(other => other.value === value))
       return value;
-    if (Buffer.byteLength(value + this.taken.map(other => other.value).join('')) > mostBytes) throw tooLong(variable);
+    if (Buffer.byteLength(value + this.taken.map(other => other.value).join('')) > mostBytes) {
+      const message = `with ${variable}, the secrets have more than ${showCount(mostBytes)} bytes, and cannot be hidden`;
+      const hint = `mount it as a file, or write public: [${variable}] if anybody may see it`;
+      throw new OrdealError(message, { code: 'SECRET_TOO_LONG', hint });
+    }
     const name = source === undefined ? variable : this.nameFor(variable.replaceAll(/\W/g, '_'), value);
     this.taken.push({ name, value, ...(source && { from: { ...source, variable } }) });
     keepSecret(name, value);
@@ -130,16 +134,6 @@ export class UserEnvironment {
       secrets: used.map(({ name, from }) => ({ name, ...(from ? { from } : {}) })),
     };
   }
-}
-
-function tooLong(variable: string): OrdealError {
-  return new OrdealError(
-    `with ${variable}, the secrets have more than ${showCount(mostBytes)} bytes, and cannot be hidden`,
-    {
-      code: 'SECRET_TOO_LONG',
-      hint: `mount it as a file, or write public: [${variable}] if anybody may see it`,
-    },
-  );
 }
 
 /** Puts the values in place of their names. Throws `MISSING_VARIABLE`. */

@@ -39,7 +39,7 @@ export async function attachedRequest(request: RunRequest): Promise<RunRequest> 
   await requireUnused(docker, containers, project);
   const isKnown = choice.described.pods.form === 'each' && Object.keys(choice.described.pods.pods).length > 0;
   const named = choice.described.pods.form === 'each' ? (described?.nodes ?? []) : [];
-  const nodes = chooseNodes(containers, { project, ports: description.ports, named });
+  const nodes = chooseNodes(containers, { project, port: description.ports[0], named });
   const running = nodes.map(({ name, inspection, ports }): [string, PodSpec] => [
     name,
     { image: { name: inspection.Config.Image }, ports: [...new Set([...ports, ...description.ports])] },
@@ -90,17 +90,14 @@ function chooseWorkload({ workload }: RunRequest, description: DockerDescription
   throw refusal(`${name} needs an empty store, and a cluster that already runs may hold data`);
 }
 
-interface Wanted {
-  readonly project: string;
-  /** Those that clients use, the most important first. */
-  readonly ports: readonly number[];
-  /** Empty: every container with the first port. */
-  readonly named: readonly string[];
-}
-
+/** The containers that are named, or else all with the most important port that clients use. */
 function chooseNodes(
   containers: readonly ProjectContainer[],
-  { project, ports: [port], named }: Wanted,
+  {
+    project,
+    port,
+    named,
+  }: { readonly project: string; readonly port: number | undefined; readonly named: readonly string[] },
 ): readonly ProjectContainer[] {
   const found = containers.filter(({ name, ports }) =>
     named.length > 0 ? named.includes(name) : port === undefined ? ports.length > 0 : ports.includes(port),

@@ -15,11 +15,9 @@ export interface ChosenSystem {
   readonly system: Plan['system'];
   readonly defaults: SystemDefaults;
   readonly inDocker: boolean;
-  /** What the clients of this workload may rely on, as isolation levels; empty when nothing is known. */
-  readonly promises: (workload: string) => readonly string[];
+  /** What the clients of this workload may rely on, as isolation levels; empty or left out when nothing is known. */
+  readonly promises?: (workload: string) => readonly string[];
 }
-
-const unknownPromises = (): readonly string[] => [];
 
 /** `stores` replaces the built-in stores in tests. */
 export function chooseSystem(request: RunRequest, stores?: readonly DockerDescription[]): ChosenSystem {
@@ -37,7 +35,7 @@ export function chooseSystem(request: RunRequest, stores?: readonly DockerDescri
       place: request.places?.[`settings.${setting}`],
     });
   }
-  return { system, defaults: systemDefaults(system, request.nodes), inDocker: false, promises: unknownPromises };
+  return { system, defaults: systemDefaults(system, request.nodes), inDocker: false };
 }
 
 function inDocker(description: DockerDescription, system: Plan['system'], request: RunRequest): ChosenSystem {
@@ -75,7 +73,7 @@ function ownSystem({ name, workloads: [workload = 'lin-kv'] }: System, { bug, se
     );
   }
   const defaults = { workload, nemesis: ['none'] };
-  return { system: { name, bugs: [] }, defaults, inDocker: false, promises: unknownPromises };
+  return { system: { name, bugs: [] }, defaults, inDocker: false };
 }
 
 function namedSystem(request: RunRequest, name: string | undefined): Plan['system'] {

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { conflict, OrdealError } from '../../base/errors.ts';
-import { type Import, type Importable, importOf } from '../../base/imports.ts';
+import { type Importable, importOf } from '../../base/imports.ts';
 import type { NodeName } from '../../base/names.ts';
 import { Random } from '../../base/random.ts';
 import { checkers as builtInCheckers, checkerByName } from '../../checker/catalogue.ts';
@@ -41,7 +41,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
   const named = request.workload ?? defaults.workload;
   const workload = atPlace(request, 'workload', () => (typeof named === 'object' ? named : workloadByName(named)));
   const nemesis = request.nemesis ?? defaults.nemesis;
-  const ownKinds = (request.faults ?? []).filter(isObject);
+  const ownKinds = (request.faults ?? []).filter(fault => typeof fault === 'object');
   const { slower = defaults.slower ?? 1, overlap } = request;
   const timeLimitMs = duration(request, 'timeLimit', 15_000 * slower);
   const seed = request.seed ?? freshSeed();
@@ -89,19 +89,13 @@ export function freshSeed(): string {
 /** What does not come with ordeal. A choice that is still text is the name of something that does. */
 function importsOf({ system, workload, checkers = [], faults = [] }: RunRequest): Pick<Plan, 'imports'> {
   const known: readonly Importable[] = [...workloads, ...builtInCheckers, ...faultKinds];
-  const own = (type: Import['type'], choices: readonly (string | Importable | undefined)[]): readonly Import[] =>
-    choices.filter(isObject).flatMap(object => (known.includes(object) ? [] : [importOf(type, object)]));
-  const imports = [
-    ...own('system', [system]),
-    ...own('workload', [workload]),
-    ...own('checker', checkers),
-    ...own('fault', faults),
-  ];
+  const choices = { system: [system], workload: [workload], checker: checkers, fault: faults };
+  const imports = (['system', 'workload', 'checker', 'fault'] as const).flatMap(type =>
+    choices[type].flatMap(choice =>
+      typeof choice === 'object' && !known.includes(choice) ? importOf(type, choice) : [],
+    ),
+  );
   return imports.length === 0 ? {} : { imports };
-}
-
-function isObject<T extends object>(choice: string | T | undefined): choice is T {
-  return typeof choice === 'object';
 }
 
 function chooseNodes({ described, nodes }: RunRequest, usual: SystemDefaults): readonly NodeName[] {
@@ -149,7 +143,7 @@ function consistency(
   const isTransactional = model !== null && holdingOf(model) !== null;
   if (request.consistency !== undefined) return { consistency: levelsFor(model, request.consistency) };
   const promised =
-    promises(operationsOf ?? name).join(',') || (isTransactional ? 'strict-serializable' : 'linearizable');
+    promises?.(operationsOf ?? name).join(',') || (isTransactional ? 'strict-serializable' : 'linearizable');
   return promised === 'linearizable' ? {} : { consistency: promised };
 }
 
