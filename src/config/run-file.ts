@@ -114,7 +114,7 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   const { file } = document;
   const top = fieldOf(document, code);
   if (top.value === null) throw invalidValue(top, 'the configuration is empty', 'system: NAME');
-  if (isJsonObject(top.value) && isJsonObject(top.value['services'])) {
+  if (isJsonObject(memberOf(top, 'services').value)) {
     const hint = `npx ordeal init writes one; or begin with system: {compose: ${basename(file)}, nodes: [...], client: ...}`;
     throw invalidKey(memberOf(top, 'services'), 'this is a compose file, and no configuration of ordeal', hint);
   }
@@ -150,9 +150,8 @@ function namesSystem({ request: { system, described, bin } }: RunCase): boolean 
 
 /** All profiles are read, so that a mistake in the nightly one shows at the gate. */
 function profileOf(top: Field, wanted: string | undefined, context: FileContext): RunRequest {
-  const field = memberOf(top, 'profiles');
   const read = (each: Field): RunRequest => choicesOf(membersOf(each, Object.keys(runKeySchemas)), context);
-  const profiles = new Map(Array.from(entriesIfAny(field), ([name, each]) => [name, read(each)]));
+  const profiles = new Map(Array.from(entriesIfAny(memberOf(top, 'profiles')), ([name, each]) => [name, read(each)]));
   if (wanted === undefined) return {};
   const found = profiles.get(wanted);
   if (found) return found;

@@ -10,7 +10,7 @@ import { join, parse } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
 import { inNumericOrder } from '../base/text.ts';
 import { listSystems } from '../system/catalogue.ts';
-import { composeFileIn } from './compose/compose-file.ts';
+import { composeFileIn } from './compose/compose.ts';
 import type { RunCase } from './run-cases.ts';
 import { loadRunFile, type RunFile, type RunFileOptions } from './run-file.ts';
 

@@ -6,8 +6,10 @@
  * `x-` are supported.
  */
 
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { ScalarTag } from 'yaml';
+import { present } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { OrdealError, type Place } from '../../base/errors.ts';
@@ -54,12 +56,20 @@ export interface Compose {
   readonly withoutEffect: readonly WithoutEffect[];
 }
 
-export interface ComposeFile {
+interface ComposeFile {
   readonly file: string;
   /** Its variables override those in the `.env` beside the file. */
   readonly environment: UserEnvironment;
   /** Where the file is named. An error about a file that cannot be read points there. */
   readonly namedAt?: Place;
+}
+
+/** In the order in which Docker Compose looks for them. */
+const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
+
+/** The name of the compose file in a folder; null when there is none. */
+export function composeFileIn(folder: string): string | null {
+  return fileNames.find(name => existsSync(join(folder, name))) ?? null;
 }
 
 const code = 'INVALID_COMPOSE';
@@ -77,8 +87,7 @@ const wholeNumber: ScalarTag = {
 };
 
 /** Throws `CANNOT_READ_COMPOSE`, `INVALID_YAML`, `INVALID_COMPOSE`. */
-export function loadCompose(source: ComposeFile): Compose {
-  const { file, environment, namedAt = { file } } = source;
+export function loadCompose({ file, environment, namedAt = { file } }: ComposeFile): Compose {
   const text = readText(file, `the compose file ${basename(file)}`, { code: 'CANNOT_READ_COMPOSE', place: namedAt });
   environment.show(text);
   const directory = dirname(resolve(file));
@@ -111,9 +120,8 @@ export function loadCompose(source: ComposeFile): Compose {
     imageName: imageName(name),
   };
   const fields = entriesOf(withInherited(required(members, top, 'services')));
-  const read = [...fields].map(([service, field]) => [service, replicasWith(service, field, context)] as const);
-  const replicas = new Map(read.map(([service, all]) => [service, [...all.keys()]]));
-  const services = connected(read, fields, replicas);
+  const replicas = new Map(Array.from(fields, ([service, field]) => [service, replicaNames(service, field)]));
+  const services = servicesOf(fields, replicas, context);
   const fixedAddresses = fixedAddressesIn(fields, networks);
   const ofNetworks = networks.withoutEffect.filter(({ key }) => !(fixedAddresses && key === 'networks: ipam'));
   return {
@@ -127,22 +135,9 @@ export function loadCompose(source: ComposeFile): Compose {
   };
 }
 
-/** A service by its name, or its replicas, which can all be found by that name. */
-function replicasWith(
-  name: string,
-  field: Field,
-  context: Omit<ServiceContext, 'service'>,
-): ReadonlyMap<string, Service> {
-  const count = replicasOf(field);
-  if (count < 2) return new Map([[name, serviceOf(field, { ...context, service: name })]]);
-  return new Map(
-    Array.from({ length: count }, (_, index) => {
-      const replica = `${name}-${index + 1}`;
-      const service = serviceOf(field, { ...context, service: replica });
-      const aliases = [name, ...(service.container.aliases ?? [])];
-      return [replica, { ...service, container: { ...service.container, aliases } }];
-    }),
-  );
+function replicaNames(name: string, field: Field): readonly string[] {
+  const length = replicasOf(field);
+  return length < 2 ? [name] : Array.from({ length }, (_, index) => `${name}-${index + 1}`);
 }
 
 function lookupWith(defaults: string, environment: UserEnvironment): Lookup {
@@ -183,41 +178,41 @@ export function imageName(text: string): string {
 }
 
 /**
- * All services with their relations: by the names of the replicas, and with the names that `links` of others give them. Throws for
- * an unknown service, and for one that must be healthy but has no health check.
+ * All services by the names of their replicas. Each is also found by its name in the file, and by those that `links` of others
+ * give it. Throws for an unknown service, and for one that must be healthy but has no health check.
  */
-function connected(
-  read: readonly (readonly [string, ReadonlyMap<string, Service>])[],
+function servicesOf(
   fields: Members,
   replicas: Compose['replicas'],
-): ReadonlyMap<string, Service> {
+  context: Omit<ServiceContext, 'service'>,
+): Compose['services'] {
+  const read = [...replicas].flatMap(([name, names]) => {
+    const field = present(fields.get(name));
+    return names.map(replica => ({ name, replica, field, own: serviceOf(field, { ...context, service: replica }) }));
+  });
   const links = [...fields.values()].flatMap(field => linksOf(memberOf(field, 'links')));
-  const services = new Map(read.flatMap(([, all]) => [...all]));
   const withReplicas = (all: Dependencies, field: Field): Dependencies =>
     Object.fromEntries(
       Object.entries(all).flatMap(([other, condition]) => {
-        const place = { ...field, path: [...field.path, 'depends_on', other] };
+        const place = memberOf(field, 'depends_on', other);
         const names = replicas.get(other);
         if (!names) throw invalidValue(place, 'there is no such service', suggestion(other, [...replicas.keys()]));
-        if (condition === 'healthy' && names.some(name => services.get(name)?.healthy === null)) {
+        if (condition === 'healthy' && read.some(({ name, own }) => name === other && own.healthy === null)) {
           const hint = `give ${other} a healthcheck, or wait for service_started`;
           throw invalidValue(place, 'has no healthcheck in this file, so it never becomes healthy', hint);
         }
         return names.map(name => [name, condition]);
       }),
     );
-  const related = (name: string, { container, ...service }: Service): Service => {
-    const field = fields.get(name) as Field;
+  const services = new Map<string, Service>();
+  for (const { name, replica, field, own } of read) {
     const linked = links.filter(link => link.service === name && link.alias !== name).map(({ alias }) => alias);
-    const aliases = [...new Set([...(container.aliases ?? []), ...linked])];
-    const dependsOn = container.dependsOn && withReplicas(container.dependsOn, field);
-    return {
-      ...service,
-      wishes: withReplicas(service.wishes, field),
-      container: { ...container, ...(aliases.length > 0 && { aliases }), ...(dependsOn && { dependsOn }) },
-    };
-  };
-  return new Map(read.flatMap(([name, all]) => [...all].map(([replica, one]) => [replica, related(name, one)])));
+    const aliases = [...new Set([...(replica === name ? [] : [name]), ...(own.container.aliases ?? []), ...linked])];
+    const dependsOn = own.container.dependsOn && withReplicas(own.container.dependsOn, field);
+    const container = { ...own.container, ...(aliases.length > 0 && { aliases }), ...(dependsOn && { dependsOn }) };
+    services.set(replica, { ...own, wishes: withReplicas(own.wishes, field), container });
+  }
+  return services;
 }
 
 /** Sorts the services so that each comes after its dependencies. Throws for a cycle. */
@@ -229,7 +224,7 @@ function startOrder(services: ReadonlyMap<string, Service>, place: Field): Reado
     const cycle = [...waiting, name];
     for (const other of Object.keys({ ...service.wishes, ...service.container.dependsOn })) {
       if (cycle.includes(other)) {
-        const field = { ...place, path: [...place.path, name, 'depends_on', other] };
+        const field = memberOf(place, name, 'depends_on', other);
         throw invalidValue(field, `these services wait for each other: ${[...cycle, other].join(' -> ')}`);
       }
       add(other, cycle);

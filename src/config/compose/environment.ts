@@ -16,6 +16,7 @@ import {
   type Members,
   membersOf,
   oneOrMore,
+  optional,
   someTextOf,
   textOf,
 } from '../yaml/field.ts';
@@ -32,12 +33,12 @@ export interface EnvironmentContext extends FileContext {
 
 /** The variables of `env_file`, overridden by those of `environment`. */
 export function environmentOf(members: Members, context: EnvironmentContext): Record<string, string> {
-  const files = members.get('env_file');
-  const own = members.get('environment');
-  const fromFiles = files ? oneOrMore(files).flatMap(field => [...environmentFile(field, context)]) : [];
+  const fromFiles = (optional(members, 'env_file', oneOrMore) ?? []).flatMap(file => [
+    ...environmentFile(file, context),
+  ]);
   // In a file, a name without any value unsets nothing.
   const set = fromFiles.filter(([name, text]) => (text ?? context.lookup(name)) !== undefined);
-  return withUser([...set, ...(own ? written(own) : [])], context.lookup);
+  return withUser([...set, ...(optional(members, 'environment', written) ?? [])], context.lookup);
 }
 
 function environmentFile(

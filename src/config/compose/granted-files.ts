@@ -4,7 +4,7 @@
 import { resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
 import {
-  elementsOf,
+  elementsIfAny,
   entriesIfAny,
   type Field,
   invalidValue,
@@ -21,12 +21,6 @@ type Content = { readonly source: string } | { readonly text: string };
 /** By name. `source` is a path of the host. Null stands for a file that is not described. */
 export type DeclaredFiles = ReadonlyMap<string, Content | null>;
 
-export interface GrantedFiles {
-  readonly mounts: readonly Mount[];
-  /** By absolute path. */
-  readonly texts: Readonly<Record<string, string>>;
-}
-
 /** Those at the top level. */
 export function declaredFiles(field: Field | undefined, { directory, lookup }: EnvironmentContext): DeclaredFiles {
   return new Map(
@@ -39,21 +33,19 @@ export function declaredFiles(field: Field | undefined, { directory, lookup }: E
   );
 }
 
-/** Those of a service. Of several at one path the last counts. */
+const folders = { configs: '/', secrets: '/run/secrets/' };
+
+/** Those of a service. Of several at one path the last counts. `texts` are by absolute path. */
 export function grantedFiles(
   members: Members,
   declared: { readonly configs: DeclaredFiles; readonly secrets: DeclaredFiles },
-): GrantedFiles {
+): { readonly mounts: readonly Mount[]; readonly texts: Readonly<Record<string, string>> } {
   const [mounts, texts] = [new Map<string, Mount>(), new Map<string, string>()];
-  for (const [kind, folder] of [
-    ['configs', '/'],
-    ['secrets', '/run/secrets/'],
-  ] as const) {
-    const field = members.get(kind);
-    for (const element of field ? elementsOf(field) : []) {
+  for (const kind of ['configs', 'secrets'] as const) {
+    for (const element of elementsIfAny(members.get(kind))) {
       const source = isJsonObject(element.value) ? memberOf(element, 'source') : element;
-      const target = isJsonObject(element.value) ? memberOf(element, 'target') : element;
-      const path = resolve(folder, someTextOf(target.value === undefined ? source : target));
+      const target = memberOf(element, 'target');
+      const path = resolve(folders[kind], someTextOf(target.value === undefined ? source : target));
       const content = declared[kind].get(someTextOf(source));
       if (!content) {
         const hint = `describe it at the top: ${kind}: {${someTextOf(source)}: {file: ./FILE}}`;

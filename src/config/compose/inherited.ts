@@ -14,10 +14,10 @@ export function withInherited(services: Field): Field {
   if (!isJsonObject(services.value)) return services;
   const complete = (name: string, waiting: readonly string[]): unknown => {
     const service = memberOf(services, name);
-    const from = isJsonObject(service.value) ? memberOf(service, 'extends') : null;
-    if (!from?.value) return service.value;
+    const from = memberOf(service, 'extends');
+    if (!from.value) return service.value;
     const base = isJsonObject(from.value) ? memberOf(from, 'service') : from;
-    if (isJsonObject(from.value) && memberOf(from, 'file').value !== undefined) {
+    if (memberOf(from, 'file').value !== undefined) {
       throw invalidKey(from, 'extends cannot take a service from another file', oneFileHint);
     }
     const other = someTextOf(base);
@@ -34,7 +34,7 @@ function withValue(services: Field, value: unknown): Field {
   const { document } = services;
   const place = (usual: 'placeOfKey' | 'placeOfValue') => (path: DocumentPath) => {
     const end = path.findIndex(part => typeof part === 'number');
-    const listIn = (all: Field) => path.slice(services.path.length, end).reduce(memberOf, all).value;
+    const listIn = (all: Field) => memberOf(all, ...path.slice(services.path.length, end)).value;
     const isJoined = end >= 0 && listIn({ ...services, value }) !== listIn(services);
     return isJoined ? document.placeOfKey(path.slice(0, end)) : document[usual](path);
   };

@@ -6,6 +6,7 @@ import { isJsonObject } from '../../base/json-object.ts';
 import { parseRange } from '../../runtime/docker/network/subnet.ts';
 import type { FixedAddresses } from '../../runtime/docker/spec.ts';
 import {
+  elementsIfAny,
   elementsOf,
   entriesIfAny,
   entriesOf,
@@ -49,9 +50,7 @@ export function declaredNetworks(field: Field | undefined): DeclaredNetworks {
 
 /** Those of IPv4, as `ipam` lists them. */
 function subnetsOf(network: Field): readonly string[] {
-  if (!isJsonObject(network.value)) return [];
-  const config = memberOf(memberOf(network, 'ipam'), 'config');
-  return (config.value ? elementsOf(config) : [])
+  return elementsIfAny(memberOf(network, 'ipam', 'config'))
     .map(pool => memberOf(pool, 'subnet').value)
     .filter(subnet => typeof subnet === 'string' && parseRange(subnet) !== null) as string[];
 }
@@ -61,10 +60,9 @@ export function fixedAddressesIn(services: Members, { subnets }: DeclaredNetwork
   const of: Record<string, string> = {};
   let used: string | null = null;
   for (const [service, field] of services) {
-    const own = memberOf(field, 'networks');
-    for (const [name, network] of networksOf(own.value ? own : undefined)) {
-      const address = isJsonObject(network.value) ? memberOf(network, 'ipv4_address') : null;
-      if (!address?.value) continue;
+    for (const [name, network] of networksOf(memberOf(field, 'networks'))) {
+      const address = memberOf(network, 'ipv4_address');
+      if (!address.value) continue;
       const subnet = subnets.get(name);
       if (subnet === undefined) {
         const hint = `networks: {${name}: {ipam: {config: [{subnet: 10.0.0.0/24}]}}}`;
@@ -83,17 +81,14 @@ export function fixedAddressesIn(services: Members, { subnets }: DeclaredNetwork
 
 /** The networks of a service: its options in each, by name. */
 export function networksOf(field: Field | undefined): readonly (readonly [string, Field])[] {
-  if (!field) return [];
+  if (!field || (field.value ?? '') === '') return [];
   if (Array.isArray(field.value)) return elementsOf(field).map(element => [someTextOf(element), element] as const);
   return [...entriesOf(field)];
 }
 
 /** The aliases of a service in all of its networks. */
 export function namesOf(field: Field | undefined): readonly string[] {
-  return networksOf(field).flatMap(([, network]) => {
-    const aliases = isJsonObject(network.value) ? memberOf(network, 'aliases') : null;
-    return aliases?.value ? elementsOf(aliases).map(someTextOf) : [];
-  });
+  return networksOf(field).flatMap(([, network]) => elementsIfAny(memberOf(network, 'aliases')).map(someTextOf));
 }
 
 /** Throws for a network that is not declared. */

@@ -4,7 +4,7 @@
  */
 import { isJsonObject } from '../../base/json-object.ts';
 import {
-  elementsOf,
+  elementsIfAny,
   type Field,
   invalidValue,
   type Members,
@@ -20,8 +20,7 @@ const maxPorts = 100;
 
 /** The TCP ports of the container, without duplicates. */
 export function portsOf(members: Members): readonly number[] {
-  const lists = [members.get('ports'), members.get('expose')].filter(field => field !== undefined);
-  return [...new Set(lists.flatMap(elementsOf).flatMap(tcpPortsIn))];
+  return [...new Set(['ports', 'expose'].flatMap(key => elementsIfAny(members.get(key))).flatMap(tcpPortsIn))];
 }
 
 function tcpPortsIn(field: Field): readonly number[] {

@@ -4,7 +4,7 @@
  */
 import type { OrdealError } from '../../base/errors.ts';
 import { dangerOf } from '../../runtime/docker/container/copies.ts';
-import { elementsOf, type Field, invalidAt, invalidKey, invalidValue, type Members, textOf } from '../yaml/field.ts';
+import { elementsIfAny, type Field, invalidAt, invalidKey, invalidValue, type Members, textOf } from '../yaml/field.ts';
 import { type DeclaredNetworks, networksOf } from './networks.ts';
 import { type Mount, mountText } from './volumes.ts';
 
@@ -19,8 +19,7 @@ export function refusalOf(members: Members, mounts: readonly Mount[], { host }: 
     if (mode.value === 'host') return invalidKey(mode, `network_mode: ${whyNotHostNetwork}`, useNames);
     return invalidKey(mode, 'network_mode: every container has its own place in the network of the run', useNames);
   }
-  const networks = members.get('networks');
-  for (const [name, network] of networksOf(networks)) {
+  for (const [name, network] of networksOf(members.get('networks'))) {
     if (host.has(name)) return invalidValue(network, whyNotHostNetwork, useNames);
   }
   const all = allCapabilities(members.get('cap_add'));
@@ -34,7 +33,7 @@ export function refusalOf(members: Members, mounts: readonly Mount[], { host }: 
 
 /** The error about `cap_add: [ALL]`. */
 export function allCapabilities(field: Field | undefined): OrdealError | null {
-  const all = field && elementsOf(field).find(({ value }) => /^(cap_)?all$/i.test(String(value)));
+  const all = elementsIfAny(field).find(({ value }) => /^(cap_)?all$/i.test(String(value)));
   if (!all) return null;
   const why = 'with all capabilities, a container could change the host and the network rules of faults';
   return invalidValue(all, why, 'list those that it needs');

@@ -4,6 +4,7 @@
 import type { DependencyCondition } from '../../runtime/docker/spec.ts';
 import {
   booleanOf,
+  elementsIfAny,
   elementsOf,
   entriesOf,
   type Field,
@@ -43,15 +44,9 @@ export function dependenciesOf(members: Members): {
   return { needs, wishes };
 }
 
-export interface Link {
-  readonly service: string;
-  /** The name by which the other service is found. */
-  readonly alias: string;
-}
-
-/** `links: [SERVICE, SERVICE:ALIAS]` */
-export function linksOf(field: Field | undefined): readonly Link[] {
-  return (field && (field.value ?? null) !== null ? elementsOf(field) : []).map(element => {
+/** `links: [SERVICE, SERVICE:ALIAS]`. The alias is the name by which the other service is found. */
+export function linksOf(field: Field | undefined): readonly { readonly service: string; readonly alias: string }[] {
+  return elementsIfAny(field).map(element => {
     const [service = '', alias = service] = someTextOf(element).split(':');
     return { service, alias };
   });

@@ -36,7 +36,7 @@ import { type Dependencies, dependenciesOf } from './relations.ts';
 import { type Mount, mountsOf, tmpfsOf, type VolumeContext } from './volumes.ts';
 import { buildKeysWithoutEffect, serviceKeysWithoutEffect, type WithoutEffect } from './without-effect.ts';
 
-export interface ImageContext extends VolumeContext, EnvironmentContext {
+interface ImageContext extends VolumeContext, EnvironmentContext {
   /** The name for an image that is built. */
   readonly imageName: string;
 }
@@ -69,8 +69,8 @@ export interface Service {
   readonly withoutEffect: readonly WithoutEffect[];
 }
 
-/** The keys that a service may have. */
-const serviceKeys: readonly string[] = [
+/** The keys that a service has in common with a system without a compose file. */
+export const containerKeys = [
   'image',
   'build',
   'command',
@@ -78,15 +78,19 @@ const serviceKeys: readonly string[] = [
   'environment',
   'env_file',
   'ports',
-  'expose',
   'volumes',
   'tmpfs',
-  'hostname',
   'ulimits',
   'user',
   'init',
   'cap_add',
   'working_dir',
+] as const;
+
+const serviceKeys: readonly string[] = [
+  ...containerKeys,
+  'expose',
+  'hostname',
   'configs',
   'container_name',
   'depends_on',
@@ -143,8 +147,8 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
 
 /** How many containers it has: `scale`, or `replicas` in `deploy`. */
 export function replicasOf(field: Field): number {
-  const deploy = memberOf(field, 'deploy');
-  const count = [memberOf(field, 'scale'), memberOf(deploy, 'replicas')].find(({ value }) => (value ?? null) !== null);
+  const counts = [memberOf(field, 'scale'), memberOf(field, 'deploy', 'replicas')];
+  const count = counts.find(({ value }) => (value ?? null) !== null);
   return count ? wholeNumberOf(count, { low: 0, high: 99 }) : 1;
 }
 
@@ -197,13 +201,11 @@ export function containerOf(
   context: ImageContext,
 ): Pick<Service, 'container' | 'mounts' | 'ports'> {
   const members = withoutEmpty(given);
-  const volumes = members.get('volumes');
-  const { mounts, tmpfs } = volumes ? mountsOf(volumes, context) : { mounts: [], tmpfs: {} };
-  const own = members.get('tmpfs');
+  const { mounts, tmpfs } = mountsOf(members.get('volumes'), context);
   const shared = members.get('shm_size');
   const allTmpfs = {
     ...tmpfs,
-    ...(own ? tmpfsOf(oneOrMore(own)) : {}),
+    ...tmpfsOf(optional(members, 'tmpfs', oneOrMore) ?? []),
     ...(shared ? { '/dev/shm': `size=${textOf(shared).replace(/(?<=[kmg])b$/i, '')}` } : {}),
   };
   const environment = environmentOf(members, context);

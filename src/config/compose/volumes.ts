@@ -8,7 +8,7 @@ import { isAbsolute, posix, resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
 import {
   booleanOf,
-  elementsOf,
+  elementsIfAny,
   type Field,
   invalidValue,
   membersOf,
@@ -42,8 +42,8 @@ export interface VolumeContext {
 }
 
 /** Of several at one path the last counts, so a service can replace what it inherits. */
-export function mountsOf(field: Field, context: VolumeContext): Mounts {
-  const all = elementsOf(field).map(entry => (isJsonObject(entry.value) ? longMount : shortMount)(entry, context));
+export function mountsOf(field: Field | undefined, context: VolumeContext): Mounts {
+  const all = elementsIfAny(field).map(entry => (isJsonObject(entry.value) ? longMount : shortMount)(entry, context));
   const last = [...new Map(all.map(mount => [mount.target, mount])).values()];
   return {
     mounts: last.filter(mount => 'source' in mount),
@@ -60,7 +60,8 @@ function longMount(field: Field, context: VolumeContext): Mount | { readonly tar
   const target = absolute(path, textOf(path));
   if (type === 'tmpfs') return { target };
   const from = members.get('source');
-  const source = from ? sourceOf(from, type, context) : unnamedVolume(field, target, context);
+  const given = from && (type === 'bind' ? hostPath(textOf(from), context) : namedVolume(from, textOf(from), context));
+  const source = given ?? unnamedVolume(field, target, context);
   return { source, target, readOnly: optional(members, 'read_only', booleanOf) ?? false };
 }
 
@@ -90,14 +91,10 @@ function shortMount(field: Field, context: VolumeContext): Mount {
   }
   const isPath = /^[./~]/.test(source);
   return {
-    source: isPath ? resolvedPath(source, context) : namedVolume(field, source, context),
+    source: isPath ? hostPath(source, context) : namedVolume(field, source, context),
     target: absolute(field, target),
     readOnly: chosen.includes('ro'),
   };
-}
-
-function sourceOf(field: Field, type: 'bind' | 'volume', context: VolumeContext): string {
-  return type === 'bind' ? resolvedPath(textOf(field), context) : namedVolume(field, textOf(field), context);
 }
 
 /** The second volume of the service `db` is `db-unnamed-2`. */
@@ -119,7 +116,7 @@ export function mountText({ source, target, readOnly }: Mount): string {
   return `${source}:${target}${readOnly ? ':ro' : ''}`;
 }
 
-function resolvedPath(path: string, { directory }: VolumeContext): string {
+function hostPath(path: string, { directory }: VolumeContext): string {
   if (path === '~' || path.startsWith('~/')) return resolve(homedir(), path.slice(2));
   return isAbsolute(path) ? path : resolve(directory, path);
 }

@@ -8,10 +8,10 @@ import type { DescribedClient, DescribedReady } from '../../system/described/des
 import { wordsOf } from '../compose/service.ts';
 import {
   elementsOf,
-  entriesOf,
   type Field,
   invalidKey,
   invalidValue,
+  memberOf,
   membersOf,
   oneOrMore,
   optional,
@@ -82,8 +82,8 @@ export function readyOf(field: Field, client: DescribedClient, ports: readonly n
 
 /** Reads how long a node may take to get ready: `ready: {within: 2m}`. Undefined when nothing is said. */
 export function readyDeadlineOf(field: Field): number | undefined {
-  const within = isJsonObject(field.value) ? entriesOf(field).get('within') : undefined;
-  if (!within) return undefined;
+  const within = memberOf(field, 'within');
+  if (within.value === undefined) return undefined;
   const durationMs = parseDurationMs(someTextOf(within));
   if (durationMs !== null && durationMs > 0) return durationMs;
   throw invalidValue(within, `${JSON.stringify(within.value)} ${whyNoDuration(someTextOf(within))}`, 'write 45s or 2m');
@@ -109,9 +109,5 @@ export function workloadsOf(field: Field | undefined, client: DescribedClient, o
   if (spoken === null) return ['lin-kv', ...workloads.map(({ name }) => name).filter(name => name !== 'lin-kv')];
   if (spoken.length > 0) return spoken;
   const needs = workloads.map(({ name, functions }) => `${name}: ${functions.join(', ')}`).join('; ');
-  throw invalidValue(
-    { ...owner, path: [...owner.path, 'client', 'functions'] },
-    'are not the operations of any workload',
-    needs,
-  );
+  throw invalidValue(memberOf(owner, 'client', 'functions'), 'are not the operations of any workload', needs);
 }

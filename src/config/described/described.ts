@@ -8,19 +8,20 @@ import type { HttpClientSpec } from '../../client/http.ts';
 import type { PodSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedChoice, DescribedSystem } from '../../system/described/described.ts';
 import { inHeaders } from '../../system/described/texts.ts';
+import { containerKeys } from '../compose/service.ts';
 import { interpolate, VariableError } from '../environment/variables.ts';
-import type { UserEnvironment } from '../environment/user-environment.ts';
 import type { FileContext } from '../forms.ts';
 import {
   entriesOf,
   type Field,
   invalidKey,
   invalidValue,
+  memberOf,
+  membersOf,
   oneOrMore,
   optional,
   required,
   someTextOf,
-  unknownKey,
 } from '../yaml/field.ts';
 import { clientHint, clientOf, readyDeadlineOf, readyOf, workloadsOf } from './client.ts';
 import { composeNodes, imageNodes, runningNodes } from './nodes.ts';
@@ -49,23 +50,7 @@ const commonKeys = [
   'setup',
   'workloads',
 ] as const;
-const imageKeys = [
-  'image',
-  'build',
-  'command',
-  'entrypoint',
-  'environment',
-  'env_file',
-  'files',
-  'ports',
-  'volumes',
-  'tmpfs',
-  'ulimits',
-  'user',
-  'init',
-  'cap_add',
-  'working_dir',
-] as const;
+const imageKeys = [...containerKeys, 'files'] as const;
 
 export const describedKeys = ['compose', ...commonKeys, ...imageKeys] as const;
 
@@ -80,29 +65,25 @@ export function describedOf(field: Field, context: FileContext): Described {
   if (isRunning && !members.has('client')) {
     throw invalidValue(field, 'needs image, build or compose', 'image: NAME, build: FOLDER, compose: FILE');
   }
-  const known: readonly string[] = [...commonKeys, ...(byCompose ? ['compose'] : isRunning ? [] : imageKeys)];
-  for (const [key, member] of members) {
-    if (known.includes(key)) continue;
-    if (byCompose && describedKeys.some(other => other === key))
-      throw invalidKey(member, `${key} cannot be combined with compose: write it in the compose file`);
-    throw unknownKey(member, key, known);
+  const misplaced = byCompose && imageKeys.find(key => members.has(key));
+  if (misplaced) {
+    const message = `${misplaced} cannot be combined with compose: write it in the compose file`;
+    throw invalidKey(memberOf(field, misplaced), message);
   }
-  const present = new Map([...members].filter(([, { value }]) => value !== null));
+  const present = membersOf(field, [...commonKeys, ...(byCompose ? ['compose'] : isRunning ? [] : imageKeys)]);
   const read = isRunning ? runningNodes : byCompose ? composeNodes : imageNodes;
   const nodes = read(present, field, context);
   const clientField = required(present, field, 'client', clientHint);
   const written = clientOf(clientField, nodes.ports, context);
   const client =
-    written.type === 'http'
-      ? { ...written, http: withVariables(written.http, clientField, context.environment) }
-      : written;
+    written.type === 'http' ? { ...written, http: withVariables(written.http, clientField, context) } : written;
   const setup = optional(present, 'setup', oneOrMore)?.map(someTextOf);
   const ready = optional(present, 'ready', each => readyOf(each, client, nodes.ports));
   const readyDeadlineMs = optional(present, 'ready', readyDeadlineOf);
-  const primaryField = present.get('primary');
-  const asked = primaryField && primaryOf(primaryField, written, nodes.ports);
-  const primary =
-    primaryField && typeof asked === 'object' ? withVariables(asked, primaryField, context.environment) : asked;
+  const primary = optional(present, 'primary', each => {
+    const asked = primaryOf(each, written, nodes.ports);
+    return asked === 'client' ? asked : withVariables(asked, each, context);
+  });
   if (!isRunning && client.type === 'command' && nodes.ports.length === 0 && !ready) {
     const hint = byCompose ? 'add expose: [7000] to each of its services' : 'add ports: [7000] beside client';
     throw invalidValue(clientField, 'the program cannot reach the store, of which no port is known', hint);
@@ -124,9 +105,9 @@ export function describedOf(field: Field, context: FileContext): Described {
 }
 
 /** Headers may take variables from the environment, as texts of a compose file do. A variable that is not set is an error. */
-function withVariables(http: HttpClientSpec, field: Field, { lookup }: UserEnvironment): HttpClientSpec {
+function withVariables(http: HttpClientSpec, field: Field, { environment }: FileContext): HttpClientSpec {
   try {
-    return inHeaders(http, text => interpolate(text, lookup, { required: true }));
+    return inHeaders(http, text => interpolate(text, environment.lookup, { required: true }));
   } catch (error) {
     if (error instanceof VariableError) throw invalidValue(field, error.message, error.hint);
     throw error;

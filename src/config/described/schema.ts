@@ -22,14 +22,19 @@ const image = z.strictObject({
     .exactOptional(),
 });
 
+/** What a container has in common with a command that is run in it. */
+const execution = {
+  user: z.string().exactOptional(),
+  workingDirectory: z.string().exactOptional(),
+  environment: texts.exactOptional(),
+};
+
 const container = {
   image,
   entrypoint: words.exactOptional(),
   command: words.exactOptional(),
-  environment: texts.exactOptional(),
+  ...execution,
   files: texts.exactOptional(),
-  user: z.string().exactOptional(),
-  workingDirectory: z.string().exactOptional(),
   init: z.boolean().exactOptional(),
   capAdd: words.exactOptional(),
   tmpfs: texts.exactOptional(),
@@ -39,16 +44,7 @@ const container = {
   aliases: words.exactOptional(),
   extraHosts: words.exactOptional(),
   dependsOn: z.record(z.string(), z.enum(['started', 'healthy', 'completed'])).exactOptional(),
-  postStart: z
-    .array(
-      z.strictObject({
-        command: words,
-        user: z.string().exactOptional(),
-        workingDirectory: z.string().exactOptional(),
-        environment: texts.exactOptional(),
-      }),
-    )
-    .exactOptional(),
+  postStart: z.array(z.strictObject({ command: words, ...execution })).exactOptional(),
   healthy: z
     .strictObject({
       test: words,

@@ -7,7 +7,7 @@
 
 import { suggestion } from '../../base/by-name.ts';
 import { OrdealError, type Place } from '../../base/errors.ts';
-import { isJsonObject } from '../../base/json-object.ts';
+import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
 import type { DocumentPath, YamlDocument } from './document.ts';
 
 export interface Field {
@@ -46,10 +46,10 @@ export function placeOf(field: Field): Place {
   return field.document.placeOfValue(field.path);
 }
 
-/** The member of a map or list; its value is undefined when it does not exist. */
-export function memberOf(field: Field, key: string | number): Field {
-  const value = (field.value as Readonly<Record<string | number, unknown>> | null | undefined)?.[key];
-  return { ...field, path: [...field.path, key], value };
+/** The member of a map or list, or a member of that; its value is undefined when it does not exist. */
+export function memberOf(field: Field, ...keys: DocumentPath): Field {
+  const value = keys.reduce((owner, key) => (owner as JsonObject | null | undefined)?.[key], field.value);
+  return { ...field, path: [...field.path, ...keys], value };
 }
 
 export function entriesOf(field: Field): Members {
@@ -93,6 +93,11 @@ export function optional<T>(members: Members, key: string, read: (field: Field) 
 export function elementsOf(field: Field): readonly Field[] {
   if (!Array.isArray(field.value)) throw invalidValue(field, 'must be a list');
   return field.value.map((_, index) => memberOf(field, index));
+}
+
+/** As `elementsOf`, for a list that may be missing or empty text. */
+export function elementsIfAny(field: Field | undefined): readonly Field[] {
+  return field && (field.value ?? '') !== '' ? elementsOf(field) : [];
 }
 
 /** The elements of a list; a value that is not a list counts as a list with one element. */
