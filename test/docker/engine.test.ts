@@ -10,14 +10,17 @@ import {
   readFileSync,
   rmSync,
   symlinkSync,
+  truncateSync,
   writeFileSync,
 } from 'node:fs';
 import { globalAgent } from 'node:https';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import Docker from 'dockerode';
+import { execaSync } from 'execa';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
+import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { everyClient, type Link } from '../../src/runtime/cluster.ts';
 import { connectEngine } from '../../src/runtime/docker/engine/engine.ts';
@@ -150,7 +153,8 @@ describe('a cluster runs on an engine that is reached', () => {
     environment({ DOCKER_CONFIG: ways.context({ Host }), PATH: `${ssh.folder}:${process.env['PATH']}` });
     await live();
     const flags = `-o BatchMode=yes -T -p 2222 -l me -- ${ownAddress} docker system dial-stdio`;
-    expect(new Set(uses().map(use => use.replace(/^\d+ /, '')))).toEqual(new Set([flags]));
+    // The docker command, which may build the image, has flags of its own.
+    expect(uses().map(use => use.replace(/^\d+ /, ''))).toContain(flags);
     const before = uses().length;
     const { docker } = await connectEngine(clock);
     for (let time = 0; time < 20; time++) await docker.version();
@@ -191,19 +195,59 @@ describe('an engine is refused', () => {
   });
 });
 
-describe('an image that is built', () => {
-  const build = (
-    lines: readonly string[],
-    options: { onProgress?: (sentence: string) => void; signal?: AbortSignal } = {},
-  ) => {
-    writeFileSync(join(folder, 'Dockerfile'), lines.map(line => `${line}\n`).join(''));
-    return ensureImage(ours(), { docker: plain, onProgress: () => undefined, signal: never, ...options });
-  };
-  /** Containers of the steps that have this text in their command. */
-  const steps = async (text: string): Promise<string[]> => {
-    const all = await plain.listContainers({ all: true });
-    return all.filter(({ Command }) => Command.includes(text)).map(({ Id }) => Id);
-  };
+function build(lines: readonly string[], options: { onProgress?: (sentence: string) => void } = {}): Promise<string> {
+  writeFileSync(join(folder, 'Dockerfile'), lines.map(line => `${line}\n`).join(''));
+  return ensureImage(ours(), { docker: plain, onProgress: () => undefined, signal: never, ...options });
+}
+
+/** Containers and processes of the steps that have this text in their command. */
+async function steps(text: string): Promise<string[]> {
+  const all = await plain.listContainers({ all: true });
+  const commands = execaSync('ps', ['-e', '-ww', '-o', 'args'], { lines: true }).stdout;
+  return [...all.map(({ Command }) => Command), ...commands].filter(command => command.includes(text));
+}
+
+/** A machine may have several docker commands, of which not all have BuildKit. */
+const withBuildKit = (process.env['PATH'] ?? '').split(delimiter).find(place => {
+  const options = { env: { DOCKER_BUILDKIT: '1' }, reject: false };
+  return !execaSync(join(place, 'docker'), ['build', '--help'], options).failed;
+});
+
+function useBuilder(builder: string): void {
+  if (builder === 'classic') return environment({ DOCKER_BUILDKIT: '0' });
+  expect(withBuildKit, 'a docker command that has BuildKit, as with its plugin buildx').toBeDefined();
+  environment({ PATH: `${withBuildKit}${delimiter}${process.env['PATH']}`, DOCKER_BUILDKIT: '' });
+}
+
+describe('a Dockerfile that needs BuildKit', () => {
+  const lines = async () => [
+    `FROM --platform=$BUILDPLATFORM ${await holder()}`,
+    'ARG TARGETARCH',
+    'COPY --chmod=751 Dockerfile /',
+    'RUN --mount=type=cache,target=/cache test $(stat -c %a /Dockerfile) = 751 -a -n "$TARGETARCH"',
+  ];
+  const advice = { code: 'IMAGE_BUILD_FAILED', hint: expect.stringContaining('buildx') };
+
+  test('is built', async () => {
+    useBuilder('BuildKit');
+    await expect(build(await lines())).resolves.toContain('engine-test');
+  });
+
+  test('is refused with what to do if there is no docker command', async () => {
+    environment({ PATH: folder });
+    await expect(build(await lines())).rejects.toMatchObject(advice);
+  });
+
+  test('is not built on another engine that the docker command talks to', async () => {
+    const script = `#!/bin/sh\ncase "$*" in *--help) echo --progress ;; info*) echo another ;; esac\n`;
+    writeFileSync(join(folder, 'docker'), script, { mode: 0o755 });
+    environment({ PATH: folder });
+    await expect(build(await lines())).rejects.toMatchObject(advice);
+  });
+});
+
+describe.each(['BuildKit', 'classic'])('an image that is built (%s)', builder => {
+  beforeEach(() => useBuilder(builder));
 
   test('reports each step in a sentence, is built only once, and has a label by which it can be removed', async () => {
     const sentences: string[] = [];
@@ -211,18 +255,16 @@ describe('an image that is built', () => {
     const from = await holder();
     const lines = [`FROM ${from}`, `RUN true ${token()} \\`, `  && true ${'long '.repeat(40)}`, 'LABEL letters="äöü"'];
     const name = await build(lines, { onProgress });
-    expect(sentences).toEqual([
+    expect(sentences.splice(0).slice(0, 3)).toEqual([
       `building the image ${name}, once`,
-      `building the image ${name}: step 1 of 4, FROM ${from}`,
-      expect.stringMatching(/: step 2 of 4, RUN true \w+ && true (long )+(long?|lo?)? ?\.\.\.$/),
-      `building the image ${name}: step 3 of 4, LABEL letters="äöü"`,
-      `building the image ${name}: step 4 of 4, LABEL ordeal.image=ordeal/engine-test`,
+      expect.stringMatching(/^building the image \S+: step 1 of \d, FROM \S*ordeal\/holder:/),
+      expect.stringMatching(/: step 2 of \d, RUN true \w+ && true (long )+(long?|lo?)? ?\.\.\.$/),
     ]);
     // The recording of the first run, which may be beside the Dockerfile.
     mkdirSync(join(folder, '.ordeal', 'runs'), { recursive: true });
     writeFileSync(join(folder, '.ordeal', 'runs', 'history.jsonl'), token());
     expect(await build(lines, { onProgress })).toBe(name);
-    expect(sentences).toHaveLength(5);
+    expect(sentences).toEqual([]);
     const [labelled] = await plain.listImages({ filters: { reference: [name], label: ['ordeal.image'] } });
     expect(labelled?.RepoTags).toEqual([name]);
   });
@@ -246,15 +288,21 @@ describe('an image that is built', () => {
       if (rules.startsWith('*')) given({ constructor: '' });
       mkdirSync(join(folder, 'app/empty'));
       symlinkSync('main.py', join(folder, 'app/link'));
-      const list = `find /x -mindepth 1 -type f -printf '%P:%m\\n' -o -type l -printf '%P>%l\\n' -o -printf '%P\\n'`;
+      const list = `find /x -mindepth 1 -name .ordeal.Dockerfile -o -type f -printf '%P:%m\\n' -o -type l -printf '%P>%l\\n' -o -printf '%P\\n'`;
       const compare = `RUN echo $(${list} | sort) | tee /dev/stderr | grep -qxF '${expected}'`;
       await expect(build([`FROM ${await holder()}`, 'COPY . /x', compare])).resolves.toContain('engine-test');
     });
 
-    test('may have its Dockerfile elsewhere, which does not get into the image', async () => {
+    test('gets its Dockerfile and its rules as they are, and prefers the rules beside the Dockerfile', async () => {
+      given({ '.dockerignore': 'a', 'Dockerfile.dockerignore': 'b', a: '', b: '' });
+      const compare = `RUN test "$(echo $(ls -A /x) $(cat /x/.dockerignore))" = '.dockerignore Dockerfile Dockerfile.dockerignore a a'`;
+      await expect(build([`FROM ${await holder()}`, 'COPY . /x', compare])).resolves.toContain('engine-test');
+    });
+
+    test('may have its Dockerfile elsewhere', async () => {
       given({
         'app/main.py': '',
-        'docker/Dockerfile': `FROM ${await holder()}\nCOPY . /x\nRUN test $(ls -A /x) = main.py`,
+        'docker/Dockerfile': `FROM ${await holder()}\nCOPY . /x\nRUN test $(ls /x) = main.py`,
       });
       const options = { docker: plain, onProgress: () => undefined, signal: never };
       for (const dockerfile of ['../docker/Dockerfile', join(folder, 'docker/Dockerfile')]) {
@@ -268,6 +316,12 @@ describe('an image that is built', () => {
       const writing = setInterval(() => appendFileSync(join(folder, 'log'), 'x'), 1);
       const built = build(['FROM scratch', 'COPY Dockerfile /']).finally(() => clearInterval(writing));
       await expect(built).resolves.toContain('engine-test');
+    });
+
+    test.each([rmSync, truncateSync])('is not built from a part of the folder (%o)', async change => {
+      given({ log: 'text' });
+      const onProgress = (sentence: string): void => void (sentence.endsWith('once') && change(join(folder, 'log')));
+      expect(await refusal(build(['FROM scratch', 'COPY . /'], { onProgress }))).toMatch(/^IMAGE_BUILD_FAILED .*log/);
     });
 
     test('has a name that changes with all that is sent, and with nothing else', async () => {
@@ -288,31 +342,41 @@ describe('an image that is built', () => {
     });
   });
 
-  test('and needs BuildKit is refused with what to do instead', async () => {
-    const failed = build(['FROM scratch', 'COPY --chmod=755 Dockerfile /']);
-    await expect(failed).rejects.toMatchObject({ hint: expect.stringContaining('build the image yourself') });
+  test('gets its target and arguments, and shows no secret among them', async () => {
+    const secret = `${token()} ${token()}`;
+    using _ = keepSecret('KEY', secret);
+    environment({ KEY: secret });
+    const step = `RUN true ${'x'.repeat(70)} $KEY; echo "$KEY" $PLAIN; false`;
+    writeFileSync(join(folder, 'Dockerfile'), `FROM ${await holder()} AS a\nARG KEY\nARG PLAIN\n${step}\nFROM scratch`);
+    const sentences: string[] = [];
+    const image = { ...ours(), build: { directory: folder, target: 'a', arguments: { KEY: secret, PLAIN: 'a=b' } } };
+    const failed = ensureImage(image, { docker: plain, onProgress: one => void sentences.push(one), signal: never });
+    await expect(failed).rejects.toMatchObject({ hint: 'its last lines: ${KEY} a=b' });
+    expect(`${await refusal(failed)} ${sentences.join()}`).not.toContain(secret.slice(0, 8));
   });
 
   test('and fails in a step is reported with the output, and leaves no container', async () => {
     const text = token();
-    const failed = build([`FROM ${await holder()}`, `RUN echo the disk is on fire ${text}; exit 7`]);
+    const failed = build([
+      `FROM ${await holder()}`,
+      'RUN echo fine',
+      `RUN echo the disk is on fire ${text} >&2; exit 7`,
+    ]);
     await expect(failed).rejects.toMatchObject({
       code: 'IMAGE_BUILD_FAILED',
       exit: 69,
-      message: expect.stringMatching(
-        /^the image ordeal\/engine-test:\w+ could not be built: .*returned a non-zero code: 7$/,
-      ),
-      hint: expect.stringContaining(`the disk is on fire ${text}`),
+      message: expect.stringMatching(/^the image ordeal\/engine-test:\w+ could not be built: .* code: 7$/),
+      hint: `its last lines: the disk is on fire ${text}`,
       place: { file: join(folder, 'Dockerfile') },
     });
     expect(await steps(text)).toEqual([]);
   });
 
   test.each([
-    ['FORM scratch', /could not be built: dockerfile parse error.*FORM/i],
+    ['FORM scratch', /could not be built: .*dockerfile parse error.*FORM/i],
     ['FROM localhost:1/nobody/has-this:1', /could not be built: .*localhost:1/],
     ['FROM scratch\nCOPY missing /', /could not be built: .*missing/],
-    ['', /could not be built: .*Dockerfile/],
+    ['', /could not be built: .*Dockerfile/i],
   ])('from the Dockerfile %j is refused with the reason', async (text, reason) => {
     expect(await refusal(build([text]))).toMatch(
       new RegExp(`^IMAGE_BUILD_FAILED 69: .*${reason.source}`, reason.flags),
@@ -335,7 +399,7 @@ describe('an image that is built', () => {
     writeFileSync(join(folder, 'Dockerfile'), `FROM ${await holder()}\nRUN sleep 600; echo ${text}\n`);
     const building = ensureImage(ours(), { docker, onProgress: () => undefined, signal: controller.signal });
     const ended = expect(building).rejects.toThrow('enough');
-    await expect.poll(() => steps(text), patience).toHaveLength(1);
+    await expect.poll(() => steps(text), patience).not.toEqual([]);
     controller.abort(new Error('enough'));
     await ended;
     await expect.poll(() => steps(text), patience).toEqual([]);

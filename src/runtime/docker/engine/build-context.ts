@@ -1,36 +1,48 @@
 /**
- * What the engine gets of a folder to build an image from: what `docker build` would send. dockerode can pack a folder too, but applies
- * `.dockerignore` only to its top level.
+ * What a builder gets of a folder: what `docker build` would send, but for the recordings of runs. It is packed here, so that
+ * the name of an image covers exactly what was sent, and so that no `docker` command is needed.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
+import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import dockerignore from '@balena/dockerignore';
 import { type Headers, pack } from 'tar-stream';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import type { ImageSpec } from '../spec.ts';
+import { ignoredBy } from './docker-ignore.ts';
 
 export type Build = NonNullable<ImageSpec['build']>;
 
-type Entry = Headers & { readonly content?: string };
+export interface BuildContext extends Build {
+  readonly entries: readonly Entry[];
+  /** The name of the Dockerfile among the entries. */
+  readonly sentDockerfile: string;
+  /** Covers the names, modes and contents of the entries, and the options of the build. */
+  readonly digest: string;
+}
 
-/** The name under which the engine gets the Dockerfile, which may be ignored, or outside of the folder. */
-export const sentDockerfile = '.ordeal.Dockerfile';
+type Entry = Headers & { readonly content?: string };
 
 export function dockerfileOf({ directory, dockerfile = 'Dockerfile' }: Build): string {
   return resolve(directory, dockerfile);
 }
 
-/** Covers the names, modes and contents of all that the engine gets, and the options of the build. */
-export function digestOf(build: Build): string {
+export function contextOf(build: Build): BuildContext {
   const { directory, ...rest } = build;
   const hash = createHash('sha256').update(JSON.stringify(rest));
   try {
-    for (const { mtime: _, ...entry } of entriesOf(build)) {
+    const dockerfile = dockerfileOf(build);
+    const entries = [...entriesOf(build)];
+    const own = entries.find(({ name, type }) => type === 'file' && resolve(directory, name) === dockerfile);
+    // It may be ignored, or outside of the folder.
+    const sentDockerfile = own?.name ?? '.ordeal.Dockerfile';
+    if (!own) entries.push({ name: sentDockerfile, content: readFileSync(dockerfile, 'utf8') });
+    for (const { mtime: _, ...entry } of entries) {
       hash.update(JSON.stringify(entry));
       if (entry.size) hash.update(readFileSync(join(directory, entry.name)));
     }
+    return { ...build, entries, sentDockerfile, digest: hash.digest('hex').slice(0, 12) };
   } catch (error) {
     throw new OrdealError(`no image can be built from this folder: ${(error as Error).message}`, {
       code: 'IMAGE_BUILD_FAILED',
@@ -39,46 +51,43 @@ export function digestOf(build: Build): string {
       cause: error,
     });
   }
-  return hash.digest('hex').slice(0, 12);
 }
 
-/** Reads the files as fast as the engine takes them. */
-export function archiveOf(build: Build): NodeJS.ReadableStream {
+/** Reads the files as fast as the builder takes them. */
+export function archiveOf({ directory, entries }: BuildContext): Readable {
   const tar = pack();
+  // The stream of the library loses errors, and execa refuses it.
+  const archive = tar.pipe(new PassThrough());
   async function fill(): Promise<void> {
-    for (const { content, ...entry } of entriesOf(build)) {
-      // A file may grow meanwhile.
-      if (entry.size)
-        await pipeline(createReadStream(join(build.directory, entry.name), { end: entry.size - 1 }), tar.entry(entry));
-      else tar.entry(entry, content ?? '');
+    for (const { content, ...entry } of entries) {
+      if (entry.size) {
+        // A file may grow meanwhile.
+        const file = createReadStream(join(directory, entry.name), { end: entry.size - 1 });
+        await pipeline(file, tar.entry(entry));
+        if (file.bytesRead < entry.size) throw new Error(`${entry.name} has shrunk while it was sent`);
+      } else tar.entry(entry, content ?? '');
     }
     tar.finalize();
   }
-  fill().catch((error: Error) => tar.destroy(error));
-  return tar;
+  fill().catch((error: Error) => archive.destroy(error));
+  return archive;
 }
 
 /** Earlier runs keep their files here. With them in the image, each run would have to build it again. */
 const recordings = '.ordeal';
 
-function* entriesOf(build: Build): Iterable<Entry> {
+function entriesOf(build: Build): Iterable<Entry> {
   const { directory } = build;
-  const file = join(directory, '.dockerignore');
-  const rules = existsSync(file) ? readFileSync(file, 'utf8') : '.dockerignore';
-  // The library would take these signs for those of a regular expression, and `**.key` for `**/.key`.
-  const patterns = rules
-    .replaceAll(/(?<!\\)[+()|{}]/g, '\\$&')
-    .replaceAll(/^(\s*!?)(?:\.?\/)*\*\*(?=[^/*\s])/gm, '$1**/*');
-  const ignored = dockerignore.default({ ignorecase: false }).add(patterns);
-  // Its own cache would find a file named `constructor` in the prototype.
-  Object.assign(ignored, { _cache: Object.create(null) });
+  const file = [`${dockerfileOf(build)}.dockerignore`, join(directory, '.dockerignore')].find(existsSync);
+  const rules = file ? readFileSync(file, 'utf8') : '';
+  const isIgnored = ignoredBy(rules);
   // An ignored folder may be huge or unreadable, so it is entered only if an exception can lie inside of a folder.
   const hasInnerException = /^\s*!.*(\/|\*\*)/m.test(rules);
   function* inside(folder: string): Iterable<Entry> {
     for (const child of readdirSync(join(directory, folder)).toSorted()) {
       const name = posix.join(folder, child);
-      const isSent = !ignored.ignores(name);
-      if (child === recordings || name === '.dockerignore' || !(isSent || hasInnerException)) continue;
+      const isSent = !isIgnored(name);
+      if (child === recordings || !(isSent || hasInnerException)) continue;
       const path = join(directory, name);
       const stats = lstatSync(path);
       const entry = { name, mode: stats.mode & 0o7777, mtime: stats.mtime };
@@ -88,8 +97,5 @@ function* entriesOf(build: Build): Iterable<Entry> {
       if (stats.isDirectory()) yield* inside(name);
     }
   }
-  // The engine removes these two itself if they are ignored.
-  yield { name: sentDockerfile, content: readFileSync(dockerfileOf(build), 'utf8') };
-  yield { name: '.dockerignore', content: `${rules}\n${sentDockerfile}\n` };
-  yield* inside('');
+  return inside('');
 }

@@ -2,17 +2,21 @@
  * Images: used as they are when the engine has them, otherwise built from a folder or pulled.
  *
  * A built image is tagged with a digest of its folder. So a changed Dockerfile gives a new image, and an unchanged one
- * is built only once.
+ * is built only once. BuildKit builds it if the `docker` command offers that, and otherwise the engine's classic builder.
  */
+import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
+import { stripVTControlCharacters } from 'node:util';
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
+import { hide } from '../../../base/secrets/secrets.ts';
 import { label } from '../labels.ts';
 import type { GoProgram, ImageSpec } from '../spec.ts';
-import { archiveOf, type Build, digestOf, dockerfileOf, sentDockerfile } from './build-context.ts';
+import { archiveOf, type BuildContext, contextOf, dockerfileOf } from './build-context.ts';
+import { type Builder, buildKitOf } from './buildkit.ts';
 import { messageOfEngine, statusOf } from './engine.ts';
 import { compileGo } from './go-program.ts';
 
@@ -30,11 +34,12 @@ export interface ImageOptions {
 export async function ensureImage(spec: ImageSpec, options: ImageOptions): Promise<string> {
   options.signal.throwIfAborted();
   const { go } = spec;
-  const tag = go?.version ?? (spec.build && digestOf(spec.build));
+  const context = spec.build && contextOf(spec.build);
+  const tag = go?.version ?? context?.digest;
   const name = tag === undefined ? spec.name : `ordeal/${spec.name}:${tag}`;
   if (await exists(options.docker, name)) return name;
   if (go) await compile(name, go, options);
-  else if (spec.build) await build(name, spec.build, options);
+  else if (context) await build(name, context, options);
   else await pull(name, options);
   return name;
 }
@@ -46,7 +51,7 @@ async function compile(name: string, program: GoProgram, options: ImageOptions):
   try {
     const { Arch: architecture } = await docker.version();
     await compileGo(program, { folder, architecture, signal });
-    await build(name, { directory: folder }, options);
+    await build(name, contextOf({ directory: folder }), options);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
@@ -67,51 +72,72 @@ async function exists(docker: Docker, name: string): Promise<boolean> {
 
 const noReason = 'the engine gives no reason';
 
-async function build(name: string, spec: Build, options: ImageOptions): Promise<void> {
+const longestStep = 100;
+/** Only decides on a hint. */
+const signsOfBuildKit =
+  /^\s*(RUN\s+--|(COPY|ADD)\s.*--(?!from|chown)|(RUN|COPY)\s.*<<)|\b(BUILD|TARGET)(PLATFORM|OS|ARCH)\b/im;
+
+async function build(name: string, context: BuildContext, options: ImageOptions): Promise<void> {
   const { docker, onProgress, signal } = options;
   const title = `building the image ${name}`;
   onProgress(`${title}, once`);
-  const lines: string[] = [];
-  const failure = await follow(options, {
-    begin: () =>
-      docker.buildImage(archiveOf(spec), {
-        t: name,
-        // With it, the user finds the images of earlier versions and removes them.
-        labels: { [label.image]: name.replace(/:.*/, '') },
-        dockerfile: sentDockerfile,
-        // The build reaches package mirrors as the host does.
-        networkmode: 'host',
-        // Removes the container of a failed step as well.
-        forcerm: true,
-        abortSignal: signal,
-        ...(spec.target === undefined ? {} : { target: spec.target }),
-        ...(spec.arguments === undefined ? {} : { buildargs: spec.arguments }),
-      }),
-    onEvent: ({ stream: text }) => {
-      if (!text?.trim()) return;
-      lines.push(text.trimEnd());
-      const step = stepIn(text);
-      if (step !== null) onProgress(`${title}: ${step}`);
+  const buildKit = await buildKitOf(docker, signal);
+  const failure = await (buildKit ?? classicBuilder(options))({
+    name,
+    context,
+    // With it, the user finds the images of earlier versions and removes them.
+    labels: { [label.image]: name.replace(/:.*/, '') },
+    onStep: ([, at, of, command = '']) => {
+      const plain = hide(command).replaceAll(/\s+/g, ' ').trim();
+      onProgress(
+        `${title}: step ${at} of ${of}, ${plain.length > longestStep ? `${plain.slice(0, longestStep)} ...` : plain}`,
+      );
     },
   });
   if (failure === null && (await exists(docker, name))) return;
-  const last = lines.length === 0 ? '' : `its last lines: ${lines.slice(-3).join(' / ')}; `;
-  throw new OrdealError(`the image ${name} could not be built: ${failure ?? noReason}`, {
+  const file = dockerfileOf(context);
+  const lines = hide(stripVTControlCharacters(failure?.output ?? '')).match(/\S.*/g);
+  const hints = lines ? [`its last lines: ${lines.slice(-3).join(' / ')}`] : [];
+  if (!buildKit && signsOfBuildKit.test(readFileSync(file, 'utf8'))) {
+    hints.push(
+      'the Dockerfile seems to need BuildKit: install the docker command with its plugin buildx, and do not set DOCKER_BUILDKIT=0',
+    );
+  }
+  throw new OrdealError(`the image ${name} could not be built: ${hide(failure?.reason ?? noReason)}`, {
     code: 'IMAGE_BUILD_FAILED',
-    place: { file: dockerfileOf(spec) },
-    hint: `${last}if a Dockerfile of yours needs BuildKit, build the image yourself and name it in place of the build`,
+    place: { file },
+    ...(hints.length > 0 && { hint: hints.join('; ') }),
     exit: exitCode.unavailable,
   });
 }
 
-const longestStep = 100;
-
-/** Turns `Step 2/5 : RUN apt-get update` into `step 2 of 5, RUN apt-get update`. */
-function stepIn(text: string): string | null {
-  const [, at, of, command = ''] = /^Step (\d+)\/(\d+) : (.*)/.exec(text) ?? [];
-  if (at === undefined) return null;
-  const plain = command.replaceAll(/\s+/g, ' ').trim();
-  return `step ${at} of ${of}, ${plain.length > longestStep ? `${plain.slice(0, longestStep)} ...` : plain}`;
+function classicBuilder(options: ImageOptions): Builder {
+  return async ({ name, context, labels, onStep }) => {
+    const { sentDockerfile: dockerfile, target, arguments: buildargs } = context;
+    let output = '';
+    const reason = await follow(options, {
+      begin: () =>
+        options.docker.buildImage(archiveOf(context), {
+          t: name,
+          labels,
+          dockerfile,
+          // The build reaches package mirrors as the host does.
+          networkmode: 'host',
+          // Removes the container of a failed step as well.
+          forcerm: true,
+          abortSignal: options.signal,
+          ...(target && { target }),
+          ...(buildargs && { buildargs }),
+        }),
+      onEvent: ({ stream: text = '' }) => {
+        const step = /^Step (\d+)\/(\d+) : (.*)/.exec(text);
+        if (step) onStep(step);
+        if (step) output = '';
+        else if (!/^( ---> |Removing intermediate container )/.test(text)) output += text;
+      },
+    });
+    return reason === null ? null : { reason, output };
+  };
 }
 
 async function pull(name: string, options: ImageOptions): Promise<void> {
