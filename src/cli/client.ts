@@ -34,26 +34,24 @@ interface ClientFlags {
   readonly workload: 'lin-kv' | 'rw-kv';
 }
 
-export function clientCommand(): Command {
-  return new Command('client')
-    .description('Proves that a client program, in any language, keeps the rules for its answers.')
-    .argument('<command...>', 'the program and its arguments, after --')
-    .addOption(
-      new Option(
-        '--endpoint <port=host:port>',
-        'your own store, by the port that the program asks for; repeatable',
-      ).argParser(addEndpoint),
-    )
-    .addOption(
-      new Option('-w, --workload <name>', 'what it is asked; rw-kv has no cas')
-        .choices(['lin-kv', 'rw-kv'])
-        .default('lin-kv'),
-    )
-    .addHelpText('after', examples)
-    .action(async (command: readonly string[], flags: ClientFlags) => {
-      process.exitCode = await prove(command, flags);
-    });
-}
+export const subcommand = new Command('client')
+  .description('Proves that a client program, in any language, keeps the rules for its answers.')
+  .argument('<command...>', 'the program and its arguments, after --')
+  .addOption(
+    new Option(
+      '--endpoint <port=host:port>',
+      'your own store, by the port that the program asks for; repeatable',
+    ).argParser(addEndpoint),
+  )
+  .addOption(
+    new Option('-w, --workload <name>', 'what it is asked; rw-kv has no cas')
+      .choices(['lin-kv', 'rw-kv'])
+      .default('lin-kv'),
+  )
+  .addHelpText('after', examples)
+  .action(async (command: readonly string[], flags: ClientFlags) => {
+    process.exitCode = await prove(command, flags);
+  });
 
 function addEndpoint(text: string, earlier: Readonly<Record<string, Address>> = {}): Readonly<Record<string, Address>> {
   const { name, host, port } = /^(?<name>\d+)=(?<host>[^:]+):(?<port>\d+)$/.exec(text)?.groups ?? {};

@@ -11,7 +11,7 @@ import { readHistory } from '../history/read/read.ts';
 import { ednLines } from '../history/write/edn.ts';
 import { jsonLines } from '../history/write/jsonl.ts';
 import { endedOutput } from './output.ts';
-import { type ReadingFlags, readingOf, refuseOverwriting, withReadingFlags } from './reading.ts';
+import { formatOption, independentOption, type ReadingFlags, readingOf, refuseOverwriting } from './reading.ts';
 
 const examples = `
 Examples:
@@ -28,14 +28,15 @@ export interface ConvertFlags extends ReadingFlags {
   readonly out?: string;
 }
 
-export function convertCommand(): Command {
-  const command = new Command('convert')
-    .description('Reads a history in any format that check reads, and writes it as EDN or as JSON Lines.')
-    .argument('<history>', 'a history file, plain or gzipped; - reads standard input')
-    .addOption(new Option('-t, --to <format>', 'the format to write').choices(['edn', 'jsonl']).makeOptionMandatory())
-    .option('-o, --out <file>', 'the file to write (default: standard output)');
-  return withReadingFlags(command.addHelpText('after', examples)).action(convert);
-}
+export const subcommand = new Command('convert')
+  .description('Reads a history in any format that check reads, and writes it as EDN or as JSON Lines.')
+  .argument('<history>', 'a history file, plain or gzipped; - reads standard input')
+  .addOption(new Option('-t, --to <format>', 'the format to write').choices(['edn', 'jsonl']).makeOptionMandatory())
+  .option('-o, --out <file>', 'the file to write (default: standard output)')
+  .addOption(formatOption())
+  .addOption(independentOption())
+  .addHelpText('after', examples)
+  .action(convert);
 
 /** Errors: those of reading a history, `OUTPUT_IS_INPUT` and `CANNOT_WRITE_HISTORY`. */
 export async function convert(file: string, flags: ConvertFlags): Promise<void> {

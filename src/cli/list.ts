@@ -64,15 +64,13 @@ const topics: Readonly<Record<string, () => readonly Entry[]>> = {
     })),
 };
 
-export function listCommand(): Command {
-  return new Command('list')
-    .description('Shows what there is to choose from.')
-    .addArgument(new Argument('[topic]', 'what to list').choices(Object.keys(topics)))
-    .action((topic: string | undefined, _options: object, command: Command) => {
-      if (topic === undefined) return command.outputHelp();
-      process.stdout.write(listing(topics[topic]?.() ?? []));
-    });
-}
+export const subcommand = new Command('list')
+  .description('Shows what there is to choose from.')
+  .addArgument(new Argument('[topic]', 'what to list').choices(Object.keys(topics)))
+  .action((topic: string | undefined, _options: object, command: Command) => {
+    if (topic === undefined) return command.outputHelp();
+    process.stdout.write(listing(topics[topic]?.() ?? []));
+  });
 
 function listing(entries: readonly Entry[]): string {
   const width = Math.max(...entries.map(({ name }) => name.length));

@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import nodeModule from 'node:module';
 import type { Command } from 'commander';
-import { byName } from '../base/by-name.ts';
+import { unknownName } from '../base/by-name.ts';
 import { exitCode } from '../base/errors.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { ifStillRunning } from '../base/time.ts';
@@ -14,79 +14,44 @@ import { printError, printStray } from './failure.ts';
 import { exitWhenWritten, makeSafe, outliveOutput } from './output.ts';
 
 interface CommandEntry {
-  readonly name: string;
   readonly summary: string;
-  readonly load: () => Promise<Command>;
-  /** Translates flags that are written as another tool has them. */
-  readonly translate?: (flags: readonly string[]) => Promise<readonly string[]>;
+  readonly load: () => Promise<{ readonly subcommand: Command }>;
 }
 
-const commands: readonly CommandEntry[] = [
-  {
-    name: 'init',
-    summary: 'write a configuration for what is in this folder',
-    load: async () => (await import('./init/init.ts')).initCommand(),
-  },
-  {
-    name: 'run',
-    summary: 'drive a system through faults and judge what happened',
-    load: async () => (await import('./run/run.ts')).runCommand(),
-    translate: async flags => (await import('./run/maelstrom-flags.ts')).fromMaelstrom(flags),
-  },
-  {
-    name: 'check',
-    summary: 'judge recorded histories',
-    load: async () => (await import('./check/check.ts')).checkCommand(),
-  },
-  {
-    name: 'record',
+const commands: Readonly<Record<string, CommandEntry>> = {
+  init: { summary: 'write a configuration for what is in this folder', load: () => import('./init/init.ts') },
+  run: { summary: 'drive a system through faults and judge what happened', load: () => import('./run/run.ts') },
+  check: { summary: 'judge recorded histories', load: () => import('./check/check.ts') },
+  record: {
     summary: "run your application's tests and find races in its transactions",
-    load: async () => (await import('./record.ts')).recordCommand(),
+    load: () => import('./record.ts'),
   },
-  {
-    name: 'report',
-    summary: 'show one run, or many, on a page',
-    load: async () => (await import('./report.ts')).reportCommand(),
-  },
-  {
-    name: 'minimise',
+  report: { summary: 'show one run, or many, on a page', load: () => import('./report.ts') },
+  minimise: {
     summary: 'make a failure smaller: a plan that fails again, and the smallest history',
-    load: async () => (await import('./minimise/minimise.ts')).minimiseCommand(),
+    load: () => import('./minimise/minimise.ts'),
   },
-  {
-    name: 'replay',
-    summary: 'feed one node its recorded messages, under a debugger',
-    load: async () => (await import('./replay.ts')).replayCommand(),
-  },
-  {
-    name: 'convert',
-    summary: 'write a recorded history in another format',
-    load: async () => (await import('./convert.ts')).convertCommand(),
-  },
-  {
-    name: 'client',
-    summary: 'prove that a client program keeps the rules for its answers',
-    load: async () => (await import('./client.ts')).clientCommand(),
-  },
-  {
-    name: 'list',
+  replay: { summary: 'feed one node its recorded messages, under a debugger', load: () => import('./replay.ts') },
+  convert: { summary: 'write a recorded history in another format', load: () => import('./convert.ts') },
+  client: { summary: 'prove that a client program keeps the rules for its answers', load: () => import('./client.ts') },
+  list: {
     summary: 'show systems, workloads, nemeses, faults, checkers, models, bugs, findings',
-    load: async () => (await import('./list.ts')).listCommand(),
+    load: () => import('./list.ts'),
   },
-  {
-    name: 'doctor',
+  doctor: {
     summary: 'show what this host can do, and what killed runs left behind',
-    load: async () => (await import('./doctor/doctor.ts')).doctorCommand(),
+    load: () => import('./doctor/doctor.ts'),
   },
-];
+};
 
+const summaries = Object.entries(commands).map(([name, { summary }]) => `  ${name.padEnd(8)}  ${summary}`);
 const overview = `Usage: ordeal COMMAND [options]
 
 Puts a distributed store through its ordeal: breaks the network and the nodes, records every operation, and judges what
 happened.
 
 Commands (ordeal COMMAND --help explains every flag):
-${commands.map(({ name, summary }) => `  ${name.padEnd(8)}  ${summary}`).join('\n')}
+${summaries.join('\n')}
 
 Start here:
   $ ordeal init                         writes ordeal.yaml for the compose file or the program in this folder
@@ -122,13 +87,15 @@ async function main([name, ...flags]: readonly string[]): Promise<void> {
   } else if (['--version', '-V'].includes(name)) {
     process.stdout.write(`${ordealVersion()}\n`);
   } else {
-    const { load, translate } = byName(commands, { kind: 'command', name });
-    const command = await load();
-    await command
+    const entry = Object.hasOwn(commands, name) ? commands[name] : undefined;
+    if (!entry) throw unknownName({ kind: 'command', name }, Object.keys(commands));
+    const { subcommand } = await entry.load();
+    const words = name === 'run' ? (await import('./run/maelstrom-flags.ts')).fromMaelstrom(flags) : flags;
+    await subcommand
       .name(`ordeal ${name}`)
       .showHelpAfterError(`(ordeal ${name} --help explains every flag)`)
       .exitOverride(({ exitCode: status }) => process.exit(status === 0 ? exitCode.pass : exitCode.usage))
-      .parseAsync(translate ? await translate(flags) : flags, { from: 'user' });
+      .parseAsync(words, { from: 'user' });
   }
 }
 

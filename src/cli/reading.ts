@@ -2,7 +2,7 @@
  * The flags of all commands that read a history: its format, and how keys are written in it.
  */
 import { existsSync, statSync } from 'node:fs';
-import { type Command, Option } from 'commander';
+import { Option } from 'commander';
 import { OrdealError } from '../base/errors.ts';
 import { type Independence, independences } from '../history/read/foreign/independent.ts';
 import { formatByName, formats } from '../history/read/format.ts';
@@ -13,12 +13,14 @@ export interface ReadingFlags {
   readonly independent: Independence;
 }
 
-export function withReadingFlags(command: Command): Command {
+export function formatOption(): Option {
   const names = formats.map(({ name }) => name).join(', ');
-  const pairs = new Option('--independent <answer>', 'whether the values in a Jepsen history are pairs [key value]');
-  return command
-    .option('-f, --format <name>', `the format of the file: ${names}, or guess`, 'guess')
-    .addOption(pairs.choices(independences).default('guess'));
+  return new Option('-f, --format <name>', `the format of the file: ${names}, or guess`).default('guess');
+}
+
+export function independentOption(): Option {
+  const description = 'whether the values in a Jepsen history are pairs [key value]';
+  return new Option('--independent <answer>', description).choices(independences).default('guess');
 }
 
 /** Errors: `UNKNOWN_FORMAT`. */

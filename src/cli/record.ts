@@ -27,16 +27,14 @@ Examples:
 It sees what the command and its child processes send through the npm package pg, also below an ORM. Nothing has to be changed for it.
 `;
 
-export function recordCommand(): Command {
-  return new Command('record')
-    .description('Runs a command, records the transactions that it sends to PostgreSQL, and looks for races in them.')
-    .argument('<command...>', 'what to run: the tests of your application, or the application itself')
-    .option('--out <file>', 'where the recording is kept', '.ordeal/recording.jsonl')
-    .addHelpText('after', help)
-    .action(async (command: readonly string[], { out }: { readonly out: string }) => {
-      process.exitCode = await record(command, out);
-    });
-}
+export const subcommand = new Command('record')
+  .description('Runs a command, records the transactions that it sends to PostgreSQL, and looks for races in them.')
+  .argument('<command...>', 'what to run: the tests of your application, or the application itself')
+  .option('--out <file>', 'where the recording is kept', '.ordeal/recording.jsonl')
+  .addHelpText('after', help)
+  .action(async (command: readonly string[], { out }: { readonly out: string }) => {
+    process.exitCode = await record(command, out);
+  });
 
 async function record(command: readonly string[], out: string): Promise<number> {
   makeFolder(dirname(out));

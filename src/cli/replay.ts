@@ -22,17 +22,15 @@ sends goes to standard output. Nobody reacts to that: the answers of other nodes
 input ends, and ordeal waits until it exits. Where the node was killed and started again, the program is started again.
 `;
 
-export function replayCommand(): Command {
-  return new Command('replay')
-    .description('Feeds a program the messages that a node has received in a run, so that it can run under a debugger.')
-    .argument('<run>', 'a run directory')
-    .argument('<command...>', 'the program and its arguments, after --')
-    .requiredOption('--node <name>', 'whose messages it gets')
-    .addHelpText('after', examples)
-    .action(async (run: string, command: [string, ...string[]], { node }: { readonly node: string }) => {
-      process.exitCode = await replay(run, command, node);
-    });
-}
+export const subcommand = new Command('replay')
+  .description('Feeds a program the messages that a node has received in a run, so that it can run under a debugger.')
+  .argument('<run>', 'a run directory')
+  .argument('<command...>', 'the program and its arguments, after --')
+  .requiredOption('--node <name>', 'whose messages it gets')
+  .addHelpText('after', examples)
+  .action(async (run: string, command: [string, ...string[]], { node }: { readonly node: string }) => {
+    process.exitCode = await replay(run, command, node);
+  });
 
 async function replay(run: string, command: readonly [string, ...string[]], node: string): Promise<ExitCode> {
   const directory = runDirectory(run);

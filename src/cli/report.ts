@@ -49,36 +49,32 @@ interface ReportFlags {
   readonly exitCode?: boolean;
 }
 
-export function reportCommand(): Command {
-  return new Command('report')
-    .description(
-      'Writes the report of a run (timeline, counterexample, operations, logs), or a page of many runs: nights, trends, what is new.',
-    )
-    .argument('[run...]', 'run directories, or directories that contain runs (default: .ordeal/latest)')
-    .addOption(
-      new Option('-f, --format <name>', 'html writes a file; markdown and text go to standard output')
-        .choices(['html', 'markdown', 'text'])
-        .default('html'),
-    )
-    .option(
-      '-o, --out <file>',
-      'the file to write (default: report.html in the run directory, or index.html in the first directory)',
-    )
-    .option(
-      '--exit-code',
-      'end with the exit code of the gravest run; what a case expected counts, and so does a missing shard',
-    )
-    .addHelpText('after', examples)
-    .action(async (paths: readonly string[], flags: ReportFlags) => {
-      const [first = '.ordeal/latest', ...others] = paths;
-      // Another run may become the latest while this one is read.
-      const isOne = others.length === 0 && isRun(runDirectory(first));
-      const exits = isOne
-        ? [exitAndWhy(await reportRun(runDirectory(realpathSync(first)), flags), flags)]
-        : await reportMany([first, ...others], flags);
-      if (flags.exitCode) process.exitCode = gravest(exits);
-    });
-}
+export const subcommand = new Command('report')
+  .description(
+    'Writes the report of a run (timeline, counterexample, operations, logs), or a page of many runs: nights, trends, what is new.',
+  )
+  .argument('[run...]', 'run directories, or directories that contain runs (default: .ordeal/latest)')
+  .addOption(
+    new Option('-f, --format <name>', 'html writes a file; markdown and text go to standard output')
+      .choices(['html', 'markdown', 'text'])
+      .default('html'),
+  )
+  .option(
+    '-o, --out <file>',
+    'the file to write (default: report.html in the run directory, or index.html in the first directory)',
+  )
+  .option(
+    '--exit-code',
+    'end with the exit code of the gravest run; what a case expected counts, and so does a missing shard',
+  )
+  .addHelpText('after', examples)
+  .action(async (paths: readonly string[], flags: ReportFlags) => {
+    const [first = '.ordeal/latest', ...others] = paths;
+    // Another run may become the latest while this one is read.
+    const isOne = others.length === 0 && isRun(runDirectory(first));
+    const exits = isOne ? [await reportRun(realpathSync(first), flags)] : await reportMany([first, ...others], flags);
+    if (flags.exitCode) process.exitCode = gravest(exits);
+  });
 
 /** Names the cases that did not come out as expected, because the verdict of their run may be a pass. */
 function exitAndWhy(directory: RunDirectory, flags: ReportFlags): ExitCode {
@@ -93,20 +89,17 @@ function isRun({ plan, history }: RunDirectory): boolean {
   return existsSync(plan) && existsSync(history);
 }
 
-async function reportRun(directory: RunDirectory, { format, out }: ReportFlags): Promise<RunDirectory> {
+async function reportRun(path: string, flags: ReportFlags): Promise<ExitCode> {
+  const { format, out } = flags;
+  const directory = runDirectory(path);
   const run = await readOrJudge(directory);
-  if (format === 'text') {
-    process.stdout.write(runText(run));
-    return directory;
-  }
-  const report = runReport(run, shownPath(directory.plan));
-  if (format === 'markdown') process.stdout.write(report.data.markdown);
-  else {
-    if (out === undefined) writeReportFiles(directory, report);
-    else writePage(out, report);
+  const report = () => runReport(run, shownPath(directory.plan));
+  if (format === 'html') {
+    if (out === undefined) writeReportFiles(directory, report());
+    else writePage(out, report());
     process.stdout.write(`${shownPath(out ?? directory.report)}\n`);
-  }
-  return directory;
+  } else process.stdout.write(format === 'text' ? runText(run) : report().data.markdown);
+  return exitAndWhy(directory, flags);
 }
 
 function runText(run: RecordedRun): string {

@@ -7,10 +7,10 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { runCommand } from '../../src/cli/run/run.ts';
+import { subcommand } from '../../src/cli/run/run.ts';
 import { runFileSchema } from '../../src/config/run-file.ts';
 
-const help = new Map(runCommand().options.map(({ long, description }) => [long?.slice(2), description]));
+const help = new Map(subcommand.options.map(({ long, description }) => [long?.slice(2), description]));
 const definitions = Object.fromEntries(
   Object.entries(runFileSchema.definitions).map(([key, schema]) => {
     const description = help.get(key) ?? help.get(key.replace(/s$/, ''));

@@ -76,8 +76,8 @@ export function storeContract(store: DockerDescription): void {
 
     test('a node that was killed, and one that was cut off, come back', { timeout: startMs }, async () => {
       const faults = count > 1 ? ['kill', 'partition'] : ['kill'];
-      const { healthy, lines } = await tryFaults({ open, clock, signal, only: ({ name }) => faults.includes(name) });
-      expect([healthy, lines.length], lines.join('\n')).toEqual([true, faults.length]);
+      const lines = await tryFaults({ open, clock, signal, only: ({ name }) => faults.includes(name) });
+      expect(lines).toEqual(faults.map(() => expect.stringMatching(/^[✓-]/)));
       const missing = async () => (await open.settled?.(signal)) ?? null;
       expect(await repeatUntil(agreement, missing, sentence => sentence === null)).toBeNull();
     });

@@ -51,6 +51,7 @@ export async function checkSession(
       hint: 'write a number and a unit: 500ms, 15s, 2m',
     });
   }
+  const budget = { ...defaultBudget, timeMs };
   const reading = readingOf(flags);
   const initial = flags.initial === undefined ? undefined : initialOf(flags.initial);
   // Loaded only for a page: it needs much that a verdict does not.
@@ -58,16 +59,9 @@ export async function checkSession(
   using interrupt = onInterrupt(() => process.stderr.write('interrupted\n'));
   const checkFile = async (name: string): Promise<ExitCode> => {
     const file = page?.file ?? recording?.keptIn ?? name;
-    const request = {
-      file,
-      reading,
-      budget: { ...defaultBudget, timeMs },
-      bail: flags.bail ?? false,
-      initial,
-      model: flags.model,
-      consistency: flags.consistency,
-      ...(flags.checker.length === 0 ? {} : { checkers: flags.checker }),
-    };
+    const { bail = false, model, consistency, checker } = flags;
+    const checkers = checker.length === 0 ? {} : { checkers: checker };
+    const request = { file, reading, budget, bail, initial, model, consistency, ...checkers };
     const judgement = await judgeFile(request, { signal: interrupt.signal }).catch((error: unknown) => {
       throw file === name ? error : renamed(error, { file, name: fileName(name) });
     });

@@ -9,11 +9,8 @@ import { type CompleteFaultKind, faultKind, faultKinds } from '../../fault/kinds
 import { LinkTable } from '../../fault/link-table.ts';
 import type { OpenSystem } from '../../system/system.ts';
 
-/** How a part of the examination came out, with the lines that are printed for it. */
-export interface Checkup {
-  readonly healthy: boolean;
-  readonly lines: readonly string[];
-}
+/** The lines that are printed for a part of the examination. One that begins with ✗ says what is wrong. */
+export type Checkup = readonly string[];
 
 export interface TrialOptions {
   readonly open: OpenSystem;
@@ -24,11 +21,11 @@ export interface TrialOptions {
 }
 
 export async function tryFaults({ open, clock, signal, only = () => true }: TrialOptions): Promise<Checkup> {
-  const checkups: Checkup[] = [];
+  const lines: string[] = [];
   for (const kind of faultKinds.filter(only)) {
-    if (!signal.aborted) checkups.push(await tryFault(faultKind(kind.name), { open, clock }));
+    if (!signal.aborted) lines.push(await tryFault(faultKind(kind.name), { open, clock }));
   }
-  return { healthy: checkups.every(({ healthy }) => healthy), lines: checkups.flatMap(({ lines }) => lines) };
+  return lines;
 }
 
 /** Long enough for a Raft cluster to send heartbeats over every link. */
@@ -39,14 +36,14 @@ const proof = { withinMs: 5_000, everyMs: 250 };
 async function tryFault(
   kind: CompleteFaultKind,
   { open, clock }: Pick<TrialOptions, 'open' | 'clock'>,
-): Promise<Checkup> {
+): Promise<string> {
   const { parameters: chosen = {}, forMs = defaultTrialMs } = kind.trial ?? {};
   const parameters = kind.schema.parse(chosen) as Parameters;
   const { cluster } = open;
   const missing = kind.needs(parameters).filter(need => !cluster.capabilities.has(need));
   if (missing.length > 0) {
     const why = [...new Set(missing.flatMap(need => cluster.missing?.get(need) ?? []))].join('; ');
-    return { healthy: true, lines: [`- ${kind.name}: not available here${why === '' ? '' : `: ${why}`}`] };
+    return `- ${kind.name}: not available here${why === '' ? '' : `: ${why}`}`;
   }
   const fault = kind.prepare(
     {
@@ -59,7 +56,7 @@ async function tryFault(
     },
     parameters,
   );
-  if (fault === null) return { healthy: false, lines: [`✗ ${kind.name}: ${kind.whyNothing}`] };
+  if (fault === null) return `✗ ${kind.name}: ${kind.whyNothing}`;
   try {
     await fault.begin();
     await sleep(clock, forMs);
@@ -69,9 +66,9 @@ async function tryFault(
       effect => effect.tookEffect,
     );
     await fault.end();
-    return { healthy: tookEffect, lines: [`${tookEffect ? '✓' : '✗'} ${kind.name}: ${evidence}`] };
+    return `${tookEffect ? '✓' : '✗'} ${kind.name}: ${evidence}`;
   } catch (error) {
     await fault.end().catch(() => undefined);
-    return { healthy: false, lines: [`✗ ${kind.name}: ${(error as Error).message}`] };
+    return `✗ ${kind.name}: ${(error as Error).message}`;
   }
 }

@@ -22,16 +22,14 @@ import { onInterrupt } from '../interrupt.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { type Checkup, type TrialOptions, tryFaults } from './doctor-trial.ts';
 
-export function doctorCommand(): Command {
-  return new Command('doctor')
-    .description(
-      'Tries every fault on a small cluster (of processes, and of containers if there is Docker), and looks for what killed runs have left behind.',
-    )
-    .option('--clean', 'remove what killed runs have left behind, and do nothing else')
-    .action(async ({ clean = false }: { readonly clean?: boolean }) => {
-      process.exitCode = await examine(clean);
-    });
-}
+export const subcommand = new Command('doctor')
+  .description(
+    'Tries every fault on a small cluster (of processes, and of containers if there is Docker), and looks for what killed runs have left behind.',
+  )
+  .option('--clean', 'remove what killed runs have left behind, and do nothing else')
+  .action(async ({ clean = false }: { readonly clean?: boolean }) => {
+    process.exitCode = await examine(clean);
+  });
 
 async function examine(clean: boolean): Promise<ExitCode> {
   const clock = systemClock();
@@ -39,8 +37,8 @@ async function examine(clean: boolean): Promise<ExitCode> {
   const { signal } = interrupt;
   let healthy = true;
   const report = (title: string, checkup: Checkup): void => {
-    healthy &&= checkup.healthy;
-    process.stdout.write(`${title}\n${checkup.lines.map(line => `  ${line}\n`).join('')}`);
+    healthy &&= !checkup.some(line => line.startsWith('✗'));
+    process.stdout.write(`${title}\n${checkup.map(line => `  ${line}\n`).join('')}`);
   };
   const engine = await connectEngine(clock).catch((error: unknown) => {
     if (error instanceof OrdealError) return error;
@@ -78,17 +76,15 @@ async function leftovers(engine: Engine | OrdealError, clean: boolean): Promise<
   const living = runs
     .filter(({ isLeft }) => !isLeft)
     .map(run => `- ${describeRun(run)}: in use, as far as can be seen from here`);
-  if (found.length === 0) {
-    return { healthy: true, lines: [processes ? '✓ nothing' : '- processes: only Linux shows them', ...living] };
-  }
+  if (found.length === 0) return [processes ? '✓ nothing' : '- processes: only Linux shows them', ...living];
   if (!clean) {
     const hint = 'remove it with: ordeal doctor --clean (the next run in Docker also removes what is in Docker)';
-    return { healthy: false, lines: [...found.map(what => `✗ ${what}`), hint, ...living] };
+    return [...found.map(what => `✗ ${what}`), hint, ...living];
   }
   if (processes) endLeftovers(processes);
   for (const run of withGroups) removeOwnGroups(run);
   if (!(engine instanceof OrdealError)) await removeDockerLeftovers(engine.docker);
-  return { healthy: true, lines: [...found.map(what => `✓ removed ${what}`), ...living] };
+  return [...found.map(what => `✓ removed ${what}`), ...living];
 }
 
 function describeRun({ run, containers, networks, volumes, ageMs }: DockerRun): string {
@@ -116,24 +112,21 @@ async function trial(
       onProgress: sentence => process.stderr.write(`${sentence}\n`),
     });
     const stop = new AbortController();
-    const requests = open.cluster instanceof DockerCluster ? sendRequests(open, { clock, signal: stop.signal }) : null;
+    const requests = open.cluster instanceof DockerCluster ? sendRequests(open, clock, stop.signal) : null;
     const checkup = await tryFaults({ ...options, open });
     stop.abort();
     await requests;
     return checkup;
   } catch (error) {
     if (!(error instanceof OrdealError)) throw error;
-    return { healthy: false, lines: [`✗ ${error.message}`] };
+    return [`✗ ${error.message}`];
   }
 }
 
 const requestEveryMs = 50;
 
 /** Sends requests to n1, so that faults between clients and nodes have messages to affect. */
-async function sendRequests(
-  open: OpenSystem,
-  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
-): Promise<void> {
+async function sendRequests(open: OpenSystem, clock: Clock, signal: AbortSignal): Promise<void> {
   await using client = await open.connect('n1', 0);
   while (!signal.aborted) {
     await client.invoke({ f: 'echo', key: null, value: null }, { signal });

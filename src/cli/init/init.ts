@@ -17,33 +17,24 @@ import { stdioProgram } from './stdio-program.ts';
 
 const file = 'ordeal.yaml';
 
-export function initCommand(): Command {
-  return new Command('init')
-    .description(
-      `Writes a configuration, ${file}, for what is in this folder: a compose file, a program that speaks the Maelstrom protocol, a Dockerfile, or else the toy store. What was prepared for Antithesis needs none.`,
-    )
-    .option('--force', `replace ${file} if there is one, and write it also where tests for Antithesis were found`)
-    .action(({ force = false }: { readonly force?: boolean }) => {
-      const tests = force ? null : foundTests('.');
-      if (tests !== null) {
-        process.stdout.write(
-          `found: ${tests}\nnext:  npx ordeal run .\nor:    npx ordeal init --force, if these are no such tests\n`,
-        );
-        return;
-      }
-      const { text, found, todo } = initialFile('.');
-      write(text, force);
+export const subcommand = new Command('init')
+  .description(
+    `Writes a configuration, ${file}, for what is in this folder: a compose file, a program that speaks the Maelstrom protocol, a Dockerfile, or else the toy store. What was prepared for Antithesis needs none.`,
+  )
+  .option('--force', `replace ${file} if there is one, and write it also where tests for Antithesis were found`)
+  .action(({ force = false }: { readonly force?: boolean }) => {
+    const tests = force ? null : foundTests('.');
+    if (tests !== null) {
       process.stdout.write(
-        [
-          `found: ${found}`,
-          `wrote: ${file}`,
-          ...(todo === undefined ? [] : [`to do: ${todo}`]),
-          `next:  npx ordeal run ${file} --profile gate`,
-          '',
-        ].join('\n'),
+        `found: ${tests}\nnext:  npx ordeal run .\nor:    npx ordeal init --force, if these are no such tests\n`,
       );
-    });
-}
+      return;
+    }
+    const { text, found, todo } = initialFile('.');
+    write(text, force);
+    const toDo = todo === undefined ? '' : `to do: ${todo}\n`;
+    process.stdout.write(`found: ${found}\nwrote: ${file}\n${toDo}next:  npx ordeal run ${file} --profile gate\n`);
+  });
 
 /** A configuration that can be planned. What the system usually runs stands in it, to be changed. */
 export function initialFile(folder: string): FoundSystem & { readonly text: string } {

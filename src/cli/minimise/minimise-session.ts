@@ -18,7 +18,7 @@ import { makeFolder } from '../../run/make-folder.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
 import { asUserMeans } from '../../session/judge-file.ts';
 import { plannedCheckers } from '../../session/judge-run.ts';
-import { type MinimalPlan, type MinimiseOptions, minimisePlan } from '../../session/minimise/minimise-plan.ts';
+import { type MinimiseOptions, minimisePlan } from '../../session/minimise/minimise-plan.ts';
 import { type Counts, failuresOf } from '../../session/pool/repeat.ts';
 import { keepPlan } from '../../session/regressions.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -145,18 +145,13 @@ const historyBudgetMs = 60_000;
 type StepsOptions = Omit<MinimiseOptions, 'pool' | 'onTry' | 'onStep'> &
   Pick<MinimiseFlags, 'jobs'> & { readonly out: string };
 
-async function shownSteps(
-  planned: PlannedRun,
-  options: StepsOptions,
-): Promise<MinimalPlan & { readonly elapsedMs: number }> {
+async function shownSteps(planned: PlannedRun, options: StepsOptions) {
   let trying = '';
   await using shown = shownPool({ ...options, quiet: false, status: () => [`trying ${trying}`] });
   const minimal = await minimisePlan(planned, {
     ...options,
     pool: shown.pool,
-    onTry(words) {
-      trying = words;
-    },
+    onTry: words => (trying = words),
     onStep(words, counts, isTaken) {
       if (counts.runs > 0) shown.write(`  ${isTaken ? '✓' : '·'} ${words}: fails in ${inWords(counts)}\n`);
     },

@@ -3,7 +3,7 @@
  */
 import { existsSync } from 'node:fs';
 import { formatDurationMs } from '../../base/duration.ts';
-import { groupBy } from '../../base/group-by.ts';
+import { countEach, groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf, shellWord, showCount } from '../../base/text.ts';
 import type { CallRun } from '../../report/call/call.ts';
@@ -46,20 +46,14 @@ function quarantinedLines(runs: readonly CallRun[]): readonly string[] {
     const known = findings.filter(({ quarantinedUntil }) => quarantinedUntil !== undefined);
     return [...new Set(known.map(one => `quarantined until ${one.quarantinedUntil}: ${one.title} on ${system}`))];
   });
-  return Array.from(groupBy(seen, String), ([words, { length }]) => `${words}, in ${countOf(length, 'episode')}`);
+  return Array.from(countEach(seen), ([words, count]) => `${words}, in ${countOf(count, 'episode')}`);
 }
 
 /** `190 passed, 7 failed, 3 vacuous` */
 function verdictsInWords(runs: readonly CallRun[]): string {
-  const others = groupBy(
-    runs.filter(({ verdict }) => verdict !== 'pass'),
-    ({ verdict }) => (verdict === 'fail' ? 'failed' : verdict),
-  );
-  const passed = runs.filter(({ verdict }) => verdict === 'pass').length;
-  return [
-    `${showCount(passed)} passed`,
-    ...Array.from(others, ([word, { length }]) => `${showCount(length)} ${word}`),
-  ].join(', ');
+  const words = runs.map(({ verdict }) => (verdict === 'pass' ? 'passed' : verdict === 'fail' ? 'failed' : verdict));
+  const counts = new Map([['passed', 0], ...countEach(words)]);
+  return Array.from(counts, ([word, count]) => `${showCount(count)} ${word}`).join(', ');
 }
 
 interface Closing {

@@ -27,20 +27,16 @@ export interface Asked extends RunFile {
 /** What the configuration says, if there is one, overridden by the flags. */
 export async function readRequest(target: string | undefined, { over, profile, names }: Overrides): Promise<Asked> {
   const file = target === undefined ? null : await configurationAt(target, { environment: process.env, profile });
+  const all = [file, ...(file?.cases ?? [])];
+  const quarantines = [...new Set(all.flatMap(each => over.quarantine ?? each?.request.quarantine ?? []))];
   if (file === null) {
     const flag = profile !== undefined ? 'profile' : names.length > 0 ? 'case' : null;
     if (flag !== null) throw nothingToChoose(flag, `--${flag} chooses from a configuration, and none was given`);
-    const request = { ...over, ...(target === undefined ? {} : { system: target }) };
-    return { request, cases: null, quarantines: quarantinesOf([request]) };
+    return { request: { ...over, ...(target === undefined ? {} : { system: target }) }, cases: null, quarantines };
   }
   const { request, cases } = file;
   if (cases === null && names.length > 0) throw nothingToChoose('case', `${target} has no cases`);
-  const quarantines = quarantinesOf([{ request }, ...(cases ?? [])].map(each => override(each.request, over)));
   return { request: override(request, over), cases: cases && overridden(chosen(cases, names), over), quarantines };
-}
-
-function quarantinesOf(requests: readonly RunRequest[]): readonly string[] {
-  return [...new Set(requests.flatMap(({ quarantine }) => quarantine ?? []))];
 }
 
 /** Tells when the flags make cases alike, because their names still say that they differ. */
@@ -84,13 +80,10 @@ function nothingToChoose(flag: 'case' | 'profile', message: string): OrdealError
  */
 function chosen(cases: readonly RunCase[], names: readonly string[]): readonly RunCase[] {
   if (names.length === 0) return cases;
-  const isMeant = ({ name }: RunCase, asked: string): boolean => name === asked || name.startsWith(`${asked}/`);
-  const unknown = names.find(asked => !cases.some(each => isMeant(each, asked)));
-  if (unknown !== undefined)
-    throw unknownName(
-      { kind: 'case', name: unknown },
-      cases.map(({ name }) => name),
-    );
-  const wanted = cases.filter(each => names.some(asked => isMeant(each, asked)));
+  const all = cases.map(({ name }) => name);
+  const isMeant = (name: string, asked: string): boolean => name === asked || name.startsWith(`${asked}/`);
+  const unknown = names.find(asked => !all.some(name => isMeant(name, asked)));
+  if (unknown !== undefined) throw unknownName({ kind: 'case', name: unknown }, all);
+  const wanted = cases.filter(({ name }) => names.some(asked => isMeant(name, asked)));
   return cases.filter(each => wanted.includes(each) || wanted.some(({ sameHistoryAs }) => sameHistoryAs === each.name));
 }

@@ -48,10 +48,10 @@ export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
 async function planRounds(file: RunFile, runs: number): Promise<Rounds> {
   const shared = freshSeed();
   const planRound = (round: number): Promise<PlannedCase>[] =>
-    casesOrOnlyRun(file).map(async ({ request, ...each }) => {
+    casesOrOnlyRun(file).map(({ request, ...each }) => {
       const { seed = shared, plan } = request;
       const seeded = plan === undefined ? { ...request, seed: runs === 1 ? seed : `${seed}-${round + 1}` } : request;
-      return { ...each, ...(await planCase({ name: each.name, request: seeded })) };
+      return planCase({ ...each, request: seeded });
     });
   return await Promise.all(Array.from({ length: runs }, (_, round) => Promise.all(planRound(round))));
 }

@@ -5,6 +5,7 @@
 import { present } from '../../base/assert.ts';
 import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { explained } from '../../base/host-error.ts';
+import { withoutUndefined } from '../../base/json-object.ts';
 import { nanosPerMs, signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { originsOf } from '../../config/plan/origins.ts';
 import type { RunRequest } from '../../config/request.ts';
@@ -59,7 +60,7 @@ export async function runSession(
   flags: RunFlags,
   onOutcome?: (outcome: CaseOutcome) => void,
 ): Promise<ExitCode> {
-  const { explain = false, bail = false, out, quiet = false, json, reporter = [], retryErrors = 0, ...others } = flags;
+  const { explain: _, bail = false, out, quiet = false, json, reporter = [], retryErrors = 0, ...others } = flags;
   const asked = chosenReporters(json ? ['json', ...reporter] : reporter);
   const startedAt = wallTime();
   const { works, isSingle, seed } = await planWork(target, others).catch((thrown: unknown) => {
@@ -73,7 +74,7 @@ export async function runSession(
     process.stderr.write(`${notice}\n`);
   const stream = asked.some(ownsOutput) ? process.stderr : process.stdout;
   for (const plan of plans) {
-    stream.write(planText(plan, { explain, dryRun: flags.dryRun === true }));
+    stream.write(planText(plan, flags));
     if (flags.dryRun) requirePossible(plan.planned);
   }
   if (flags.dryRun) return exitCode.pass;
@@ -137,18 +138,11 @@ async function planWork(target: string | undefined, flags: WorkFlags): Promise<P
 }
 
 function requestIn({ set, checker, threshold, ...choices }: ChoiceFlags): RunRequest {
-  return {
-    ...choices,
-    ...(set ? { settings: parseSettings(set) } : {}),
-    ...(checker ? { checkers: checker } : {}),
-    ...(threshold ? { thresholds: threshold } : {}),
-  };
+  const lists = { settings: set && parseSettings(set), checkers: checker, thresholds: threshold };
+  return { ...choices, ...withoutUndefined(lists) };
 }
 
-function planText(
-  { name, planned, sameHistoryAs, request }: ShownPlan,
-  { explain, dryRun }: { readonly explain: boolean; readonly dryRun: boolean },
-): string {
+function planText({ name, planned, sameHistoryAs, request }: ShownPlan, { explain, dryRun }: RunFlags): string {
   const parts = [
     ...(explain && request ? [originsTable(originsOf(request, planned))] : []),
     ...(dryRun ? [planLine(planned.plan), sameHistoryAs === null ? scheduleTable(planned.plan) : ''] : []),

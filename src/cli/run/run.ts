@@ -56,152 +56,136 @@ history.jsonl, verdict.json and the logs of the nodes are beside it.
 A seed repeats the choices (operations, faults, targets), not the timing of the machine.
 `;
 
-export function runCommand(): Command {
-  const command = new Command('run')
-    .description(
-      'Starts a system, lets clients use it while the network and the nodes fail, heals it, and judges the recorded history.',
-    )
-    .argument(
-      '[system]',
-      'a built-in system (ordeal list systems), a configuration (.yaml, or a module that exports one by default), a folder of them, or a module that exports a system (default: ordeal.yaml or ordeal.config.js in this folder, or else toy)',
-    )
-    .optionsGroup('What to run:')
-    .option('--bin <command>', 'your own node: a command that speaks the Maelstrom protocol on stdin and stdout')
-    .option(
-      '--attach <project>',
-      'a compose project that already runs, instead of starting one; faults hit only containers with the label ordeal.faults=true',
-    )
-    .option('--nodes <count>', 'number of nodes (default: depends on the system, mostly 5)', wholeNumber(1, 99))
-    .option('--set <key=value>', 'a setting of the system (ordeal list systems); repeatable', collect)
-    .option('--bug <name>', 'plant a bug in the toy store (ordeal list bugs); repeatable', collect)
-    .option('--profile <name>', 'take the choices of this profile of the configuration')
-    .option('--case <name>', 'run only this case of the configuration; repeatable', collect)
-    .option('--watch', 'run again when the configuration or your program changes; what failed comes first')
-    .option('--runs <count>', 'repeat everything this often, each time with another seed', wholeNumber(1, 10_000))
-    .option(
-      '--retry-errors <count>',
-      'try a run again that said nothing about the system (exit codes 69 and 70); one that failed never is',
-      wholeNumber(1, 10),
-    )
-    .option('-s, --seed <text>', 'repeat the choices of an earlier run (default: a new seed, which is printed)')
-    .option('--plan <file>', 'repeat an earlier run: its plan.json holds every choice')
-    .optionsGroup('What the clients do:')
-    .option('-w, --workload <name>', 'a workload (ordeal list workloads), or a module that exports one')
-    .option('--time-limit <duration>', 'how long the clients work (default: 15s)')
-    .option('--concurrency <number>', 'number of clients, or a multiple of the nodes (default: 2n)')
-    .option(
-      '--rate <number>',
-      'operations per second over all clients; 0 means as fast as they are answered (default: 100)',
-      wholeNumber(0, 1e6),
-    )
-    .option('--timeout <duration>', 'how long a client waits for an answer (default: depends on the system, mostly 1s)')
-    .addOption(
-      oneOf('--topology <name>', 'the neighbours that broadcasting nodes are told (default: grid)', topologyNames),
-    )
-    .optionsGroup('What goes wrong:')
-    .option('-n, --nemesis <name>', 'the faults (ordeal list nemeses), or a YAML file of yours; repeatable', collect)
-    .option(
-      '--slower <factor>',
-      'stretch the faults and the time between them, for a system whose elections take seconds (default: as the system needs; default time limit: 15s times the factor)',
-      wholeNumber(1, 1_000),
-    )
-    .option(
-      '--latency <distribution>',
-      'of messages between nodes: exponential:2ms, uniform:5ms or constant:0ms (default: exponential:2ms)',
-    )
-    .addOption(
-      oneOf(
-        '--network <kind>',
-        'how nodes in Docker reach each other; the overlay can delay, duplicate and reorder packets on any kernel (default: direct)',
-        networkKinds,
-      ),
-    );
-  return showing(manyRuns(judging(command)))
-    .addHelpText('after', examples)
-    .action(async (named: string | undefined, { watch, ...flags }: RunFlags & { readonly watch?: boolean }) => {
-      const target = named ?? configurationHere(flags);
-      process.exitCode = await (watch ? watchSession : runSession)(target, flags);
-    });
-}
+export const subcommand = new Command('run')
+  .description(
+    'Starts a system, lets clients use it while the network and the nodes fail, heals it, and judges the recorded history.',
+  )
+  .argument(
+    '[system]',
+    'a built-in system (ordeal list systems), a configuration (.yaml, or a module that exports one by default), a folder of them, or a module that exports a system (default: ordeal.yaml or ordeal.config.js in this folder, or else toy)',
+  )
+  .optionsGroup('What to run:')
+  .option('--bin <command>', 'your own node: a command that speaks the Maelstrom protocol on stdin and stdout')
+  .option(
+    '--attach <project>',
+    'a compose project that already runs, instead of starting one; faults hit only containers with the label ordeal.faults=true',
+  )
+  .option('--nodes <count>', 'number of nodes (default: depends on the system, mostly 5)', wholeNumber(1, 99))
+  .option('--set <key=value>', 'a setting of the system (ordeal list systems); repeatable', collect)
+  .option('--bug <name>', 'plant a bug in the toy store (ordeal list bugs); repeatable', collect)
+  .option('--profile <name>', 'take the choices of this profile of the configuration')
+  .option('--case <name>', 'run only this case of the configuration; repeatable', collect)
+  .option('--watch', 'run again when the configuration or your program changes; what failed comes first')
+  .option('--runs <count>', 'repeat everything this often, each time with another seed', wholeNumber(1, 10_000))
+  .option(
+    '--retry-errors <count>',
+    'try a run again that said nothing about the system (exit codes 69 and 70); one that failed never is',
+    wholeNumber(1, 10),
+  )
+  .option('-s, --seed <text>', 'repeat the choices of an earlier run (default: a new seed, which is printed)')
+  .option('--plan <file>', 'repeat an earlier run: its plan.json holds every choice')
+  .optionsGroup('What the clients do:')
+  .option('-w, --workload <name>', 'a workload (ordeal list workloads), or a module that exports one')
+  .option('--time-limit <duration>', 'how long the clients work (default: 15s)')
+  .option('--concurrency <number>', 'number of clients, or a multiple of the nodes (default: 2n)')
+  .option(
+    '--rate <number>',
+    'operations per second over all clients; 0 means as fast as they are answered (default: 100)',
+    wholeNumber(0, 1e6),
+  )
+  .option('--timeout <duration>', 'how long a client waits for an answer (default: depends on the system, mostly 1s)')
+  .addOption(
+    oneOf('--topology <name>', 'the neighbours that broadcasting nodes are told (default: grid)', topologyNames),
+  )
+  .optionsGroup('What goes wrong:')
+  .option('-n, --nemesis <name>', 'the faults (ordeal list nemeses), or a YAML file of yours; repeatable', collect)
+  .option(
+    '--slower <factor>',
+    'stretch the faults and the time between them, for a system whose elections take seconds (default: as the system needs; default time limit: 15s times the factor)',
+    wholeNumber(1, 1_000),
+  )
+  .option(
+    '--latency <distribution>',
+    'of messages between nodes: exponential:2ms, uniform:5ms or constant:0ms (default: exponential:2ms)',
+  )
+  .addOption(
+    oneOf(
+      '--network <kind>',
+      'how nodes in Docker reach each other; the overlay can delay, duplicate and reorder packets on any kernel (default: direct)',
+      networkKinds,
+    ),
+  )
+  .optionsGroup('How it is judged:')
+  .option(
+    '-c, --checker <name>',
+    'one more checker (ordeal list checkers), or a module that exports one; repeatable',
+    collect,
+  )
+  .option(
+    '--consistency <names>',
+    'levels of which the history must keep to one, such as sequential or snapshot-isolation (ordeal list consistencies; default: what the system promises)',
+  )
+  .option(
+    '--converge-within <duration>',
+    'how long the replicas may take to agree after healing, once all of them answer; never: they need not (default: 10s)',
+  )
+  .option(
+    '-t, --threshold <text>',
+    'what must hold even if no answer is wrong, such as "recovery < 10s" (ordeal list thresholds); repeatable',
+    collect,
+  )
+  .option('--quarantine <file>', 'a YAML file with known findings, which do not fail the run (docs/gate.md)')
+  .option('--bail', 'end the run at the first answer that no order explains (lin-kv only)')
+  .optionsGroup('Many short runs, side by side (docs/nightly.md):')
+  .addOption(
+    forEpisodes('--episodes <count>', 'so many runs of a few seconds, each with one to three faults').argParser(
+      wholeNumber(1, 1e6),
+    ),
+  )
+  .addOption(forEpisodes('--for <duration>', 'begin episodes until this time has passed').argParser(durationMs))
+  .addOption(
+    new Option(
+      '--learn',
+      'vary and combine the faults of episodes that showed something new; finds rare bugs sooner',
+    ).conflicts('dryRun'),
+  )
+  .option('--shard <i/n>', 'only every n-th episode, from the i-th on; all shards need the same --seed', shardIn)
+  .addOption(jobsOption())
+  .addOption(
+    new Option('--regressions <folder>', 'keep the plan of each new finding there, and first run those that are there')
+      .conflicts('watch')
+      .argParser(somePath),
+  )
+  .optionsGroup('What is shown and kept:')
+  .addOption(
+    new Option('--dry-run', 'show the plan of each case with the times of its faults, and run nothing').conflicts([
+      'json',
+      'reporter',
+    ]),
+  )
+  .option('--explain', 'show each choice, and where it comes from')
+  .option('--out <directory>', 'where the runs are kept', '.ordeal')
+  .option('-q, --quiet', 'print only how the run ended')
+  .option('--json', 'print the result as JSON, and everything else on standard error')
+  .option(
+    '--reporter <name[=file]>',
+    `the result for others: ${Object.keys(reporters).join(', ')} (ordeal list reporters); repeatable`,
+    collect,
+  )
+  .addHelpText('after', examples)
+  .action(async (named: string | undefined, { watch, ...flags }: RunFlags & { readonly watch?: boolean }) => {
+    const target = named ?? configurationHere(flags);
+    process.exitCode = await (watch ? watchSession : runSession)(target, flags);
+  });
 
-function judging(command: Command): Command {
-  return command
-    .optionsGroup('How it is judged:')
-    .option(
-      '-c, --checker <name>',
-      'one more checker (ordeal list checkers), or a module that exports one; repeatable',
-      collect,
-    )
-    .option(
-      '--consistency <names>',
-      'levels of which the history must keep to one, such as sequential or snapshot-isolation (ordeal list consistencies; default: what the system promises)',
-    )
-    .option(
-      '--converge-within <duration>',
-      'how long the replicas may take to agree after healing, once all of them answer; never: they need not (default: 10s)',
-    )
-    .option(
-      '-t, --threshold <text>',
-      'what must hold even if no answer is wrong, such as "recovery < 10s" (ordeal list thresholds); repeatable',
-      collect,
-    )
-    .option('--quarantine <file>', 'a YAML file with known findings, which do not fail the run (docs/gate.md)')
-    .option('--bail', 'end the run at the first answer that no order explains (lin-kv only)');
-}
-
-function manyRuns(command: Command): Command {
-  const episodes = (flags: string, description: string) =>
-    new Option(flags, description).conflicts(['runs', 'plan', 'watch']);
-  return command
-    .optionsGroup('Many short runs, side by side (docs/nightly.md):')
-    .addOption(
-      episodes('--episodes <count>', 'so many runs of a few seconds, each with one to three faults').argParser(
-        wholeNumber(1, 1e6),
-      ),
-    )
-    .addOption(episodes('--for <duration>', 'begin episodes until this time has passed').argParser(durationMs))
-    .addOption(
-      new Option(
-        '--learn',
-        'vary and combine the faults of episodes that showed something new; finds rare bugs sooner',
-      ).conflicts('dryRun'),
-    )
-    .option('--shard <i/n>', 'only every n-th episode, from the i-th on; all shards need the same --seed', shardIn)
-    .addOption(jobsOption())
-    .addOption(
-      new Option(
-        '--regressions <folder>',
-        'keep the plan of each new finding there, and first run those that are there',
-      )
-        .conflicts('watch')
-        .argParser(somePath),
-    );
+function forEpisodes(flags: string, description: string): Option {
+  return new Option(flags, description).conflicts(['runs', 'plan', 'watch']);
 }
 
 function shardIn(text: string): Shard {
   const [index = 0, count = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(text)?.slice(1).map(Number) ?? [];
   if (index >= 1 && index <= count) return { index, count };
   throw new InvalidArgumentError('It must be like 2/8: the second of eight shards, which are counted from 1.');
-}
-
-function showing(command: Command): Command {
-  return command
-    .optionsGroup('What is shown and kept:')
-    .addOption(
-      new Option('--dry-run', 'show the plan of each case with the times of its faults, and run nothing').conflicts([
-        'json',
-        'reporter',
-      ]),
-    )
-    .option('--explain', 'show each choice, and where it comes from')
-    .option('--out <directory>', 'where the runs are kept', '.ordeal')
-    .option('-q, --quiet', 'print only how the run ended')
-    .option('--json', 'print the result as JSON, and everything else on standard error')
-    .option(
-      '--reporter <name[=file]>',
-      `the result for others: ${Object.keys(reporters).join(', ')} (ordeal list reporters); repeatable`,
-      collect,
-    );
 }
 
 function oneOf(flags: string, description: string, words: readonly string[]): Option {

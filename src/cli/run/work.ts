@@ -41,13 +41,10 @@ export function casesOrOnlyRun({ request, cases }: RunFile): readonly RunCase[] 
 }
 
 /** An error says in which case it is. A case without a name is called by its system and its workload. */
-export async function planCase({
-  name,
-  request,
-}: Pick<RunCase, 'name' | 'request'>): Promise<Pick<PlannedCase, 'name' | 'planned'>> {
+export async function planCase({ name, request, ...others }: RunCase): Promise<PlannedCase> {
   try {
     const planned = await planRun(request);
-    return { name: name || `${planned.plan.system.name} ${planned.plan.workload}`, planned };
+    return { ...others, name: name || `${planned.plan.system.name} ${planned.plan.workload}`, planned };
   } catch (error) {
     if (name === '' || !(error instanceof OrdealError)) throw error;
     throw error.with({ message: `in the case ${name}: ${error.message}` });
