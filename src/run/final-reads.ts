@@ -13,7 +13,7 @@
  * systems that can show the copy of each replica are asked for it too (`replica` events).
  */
 import type { Key, NodeName, ProcessId } from '../base/names.ts';
-import { type Clock, type Deadline, nanosPerMs, sleep, withDeadline } from '../base/time.ts';
+import { type Deadline, nanosPerMs, sleep, withDeadline } from '../base/time.ts';
 import {
   type Copies,
   createStandings,
@@ -28,20 +28,12 @@ import { done } from '../generator/step.ts';
 import { eachThread } from '../generator/threads.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { Invocation, InvokeEvent } from '../history/event.ts';
-import type { Recorder } from '../history/record/recorder.ts';
 import type { OpenSystem } from '../system/system.ts';
 import { isFailure } from './interpreter/backoff.ts';
 import { deadlines } from './nemesis/heal.ts';
-import { interpret } from './interpreter/interpreter.ts';
-import type { Plan } from './plan.ts';
+import { askClients, type Stage } from './stage.ts';
 
-export interface FinalReadsOptions {
-  readonly plan: Plan;
-  readonly workload: Workload;
-  readonly open: OpenSystem;
-  readonly recorder: Recorder;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
+export interface FinalReadsOptions extends Stage {
   /** The keys that were used while faults were active. */
   readonly keys: readonly Key[];
   /** What the answers must show. @default it is enough that they agree */
@@ -104,22 +96,15 @@ interface Round {
 }
 
 /** Returns the first process of the next round. */
-async function askEveryNode(
-  options: FinalReadsOptions,
-  { reads, standings, unfinished, isLate }: Round,
-): Promise<number> {
-  const { plan, workload, open, recorder, clock, signal, firstProcess } = options;
+async function askEveryNode(options: FinalReadsOptions, round: Round): Promise<number> {
+  const { plan, workload, signal, firstProcess } = options;
+  const { reads, standings, unfinished, isLate } = round;
   const asked = new Map<ProcessId, InvokeEvent>();
   const readOn: ReadOn = (read, answer) => workload.readOn?.(read, answer) ?? null;
   const inTime: ReadOn = (read, answer) => (isLate() ? null : readOn(read, answer));
-  const { nextProcess } = await interpret({
+  return await askClients(options, {
     generator: eachThread(() => untilSilent(toTheEnd(reads, inTime))),
     threads: plan.nodes.length,
-    nodes: plan.nodes,
-    connect: (node, process) => open.connect(node, process),
-    recorder,
-    clock,
-    operationTimeoutMs: plan.operationTimeoutMs,
     signal,
     firstProcess,
     onEvent(event) {
@@ -133,7 +118,6 @@ async function askEveryNode(
       else unfinished.add(node);
     },
   });
-  return nextProcess;
 }
 
 type ReadOn = NonNullable<Workload['readOn']>;

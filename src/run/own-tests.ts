@@ -7,31 +7,22 @@
  */
 import type { ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
-import { type Clock, nanosPerMs, signalAfter } from '../base/time.ts';
+import { nanosPerMs, signalAfter } from '../base/time.ts';
 import type { OtherRuns } from '../checker/properties/properties.ts';
 import { drawCommand, type DrawnCommand } from '../generator/test-commands/draw-command.ts';
 import { eachThread } from '../generator/threads.ts';
 import { timeLimit } from '../generator/timing.ts';
 import { once } from '../generator/values.ts';
-import type { Workload } from '../generator/workload.ts';
 import { assertionsFunction } from '../history/own-tests/assertions.ts';
 import { exitedWith, ofKind } from '../history/own-tests/test-command.ts';
-import type { Recorder } from '../history/record/recorder.ts';
-import type { OpenSystem, OwnTests } from '../system/system.ts';
-import { interpret, type InterpreterOptions } from './interpreter/interpreter.ts';
-import type { Plan } from './plan.ts';
+import type { OwnTests } from '../system/system.ts';
+import { type Asking, askClients, type Stage } from './stage.ts';
 
-export interface OwnTestsOptions {
-  readonly plan: Pick<Plan, 'concurrency' | 'timeLimitMs' | 'operationTimeoutMs' | 'seed'>;
+/** When the signal is aborted, every command is killed. */
+export interface OwnTestsOptions extends Stage {
   readonly otherRuns?: OtherRuns;
-  readonly workload: Workload;
-  readonly open: Pick<OpenSystem, 'connect'>;
   readonly tests: OwnTests;
-  readonly recorder: Recorder;
-  readonly clock: Clock;
   readonly random: Random;
-  /** When aborted, every command is killed. */
-  readonly signal: AbortSignal;
 }
 
 const collectMs = 30_000;
@@ -105,7 +96,7 @@ export class OwnTestsRun {
       generator: eachThread(() => once({ f: assertionsFunction, key: null, value: null })),
       threads: containers.length,
       nodes: containers,
-      timeoutMs: collectMs,
+      operationTimeoutMs: collectMs,
     });
   }
 
@@ -122,23 +113,13 @@ export class OwnTestsRun {
     await this.ask({ generator: once(invocation), threads: 1, nodes: [container], signal });
   }
 
-  private async ask({ timeoutMs, ...asking }: Asking): Promise<void> {
-    const { plan, open, recorder, clock } = this.options;
-    const { nextProcess } = await interpret({
+  private async ask(asking: Asking): Promise<void> {
+    this.nextProcess = await askClients(this.options, {
       ...asking,
-      connect: (container, process) => open.connect(container, process),
-      recorder,
-      clock,
-      operationTimeoutMs: timeoutMs ?? plan.operationTimeoutMs,
       firstProcess: this.nextProcess,
       onEvent: event => {
         this.wasKilled ||= event.type === 'info' || (event.type === 'fail' && event.error?.startsWith(killed) === true);
       },
     });
-    this.nextProcess = nextProcess;
   }
-}
-
-interface Asking extends Pick<InterpreterOptions, 'generator' | 'threads' | 'nodes' | 'signal'> {
-  readonly timeoutMs?: number;
 }

@@ -94,11 +94,8 @@ const replicaMs = 400;
 export async function run(options: RunOptions): Promise<RunFacts> {
   const { facts, recorded } = await record(options);
   const { model, error } = addRecorded(options.directory.history, recorded);
-  return {
-    ...facts,
-    ...(model === undefined ? {} : { model }),
-    ...(error === undefined ? {} : { errors: [...facts.errors, error] }),
-  };
+  const errors = error === undefined ? facts.errors : [...facts.errors, error];
+  return { ...facts, errors, ...(model === undefined ? {} : { model }) };
 }
 
 async function record(options: RunOptions): Promise<{ facts: RunFacts; recorded: readonly ReportedText[] }> {

@@ -4,22 +4,17 @@
 import { present } from '../base/assert.ts';
 import type { Key, ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
-import { type Clock, nanosPerMs, nanosPerSecond } from '../base/time.ts';
+import { nanosPerMs, nanosPerSecond } from '../base/time.ts';
 import type { Accounts } from '../generator/accounts.ts';
 import { stagger, timeLimit } from '../generator/timing.ts';
 import { keysOf } from '../generator/workload.ts';
 import type { Invocation } from '../history/event.ts';
-import type { OpenSystem } from '../system/system.ts';
-import { interpret, type OperationRecorder } from './interpreter/interpreter.ts';
 import type { PlannedRun } from './plan.ts';
+import { askClients, type Stage } from './stage.ts';
 
-export interface SafetyOptions extends Pick<PlannedRun, 'plan' | 'workload' | 'system'> {
-  readonly open: OpenSystem;
-  readonly recorder: OperationRecorder;
-  readonly clock: Clock;
+export interface SafetyOptions extends Stage, Pick<PlannedRun, 'system'> {
   /** That of the run. */
   readonly random: Random;
-  readonly signal: AbortSignal;
   readonly firstProcess: ProcessId;
   readonly onAnswer: () => void;
 }
@@ -37,7 +32,7 @@ export interface SafetyOutcome {
 
 /** Lets the clients work until the time limit or the abort. */
 export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> {
-  const { plan, workload, open, recorder, clock, signal, firstProcess, onAnswer } = options;
+  const { plan, workload, signal, firstProcess, onAnswer } = options;
   const random = options.random.fork('workload');
   const keys = new Set<Key>();
   const asked = new Map<ProcessId, Invocation>();
@@ -45,17 +40,10 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
   const { nodes, concurrency, activeKeys } = plan;
   const main = workload.main({ random, nodes, concurrency, activeKeys });
   const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
-  const { nextProcess } = await interpret({
-    generator: timeLimit(
-      plan.timeLimitMs * nanosPerMs,
-      stagger({ meanIntervalNanos, random: random.fork('stagger') }, main),
-    ),
+  const paced = stagger({ meanIntervalNanos, random: random.fork('stagger') }, main);
+  const nextProcess = await askClients(options, {
+    generator: timeLimit(plan.timeLimitMs * nanosPerMs, paced),
     threads: concurrency,
-    nodes,
-    connect: (node, process) => open.connect(node, process),
-    recorder,
-    clock,
-    operationTimeoutMs: plan.operationTimeoutMs,
     signal,
     firstProcess,
     onEvent(event) {

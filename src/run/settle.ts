@@ -3,24 +3,16 @@
  *
  * Final reads that agree do not replace that: where a node passes reads on to its leader, they agree although its own copy is out of order.
  */
-import { type Clock, repeatUntil, sleep, withDeadline } from '../base/time.ts';
-import type { OpenSystem } from '../system/system.ts';
+import { repeatUntil, sleep, withDeadline } from '../base/time.ts';
 import { deadlines } from './nemesis/heal.ts';
-import type { Plan } from './plan.ts';
-
-interface Healed {
-  readonly plan: Plan;
-  readonly open: OpenSystem;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-}
+import type { Stage } from './stage.ts';
 
 const settleMs = 300;
 /** As long as for a node that does not answer, in units of the time to converge. */
 const secondChance = 3;
 
 /** Returns what is still missing when the time is up; null when nothing is, and after the abort. */
-export async function settle({ open, clock, signal }: Healed, withinMs: number): Promise<string | null> {
+export async function settle({ open, clock, signal }: Stage, withinMs: number): Promise<string | null> {
   const limit = { clock, signal, deadlineMs: deadlines.askMs, what: 'the system' };
   const missing = (): Promise<string | null> =>
     withDeadline(limit, async stop => (await open.settled?.(stop)) ?? null).catch((error: Error) => error.message);
@@ -30,7 +22,7 @@ export async function settle({ open, clock, signal }: Healed, withinMs: number):
 }
 
 /** For a system that had not settled before its final reads: a sentence if it does not after them either. */
-export async function neverSettled(healed: Healed): Promise<readonly string[]> {
+export async function neverSettled(healed: Stage): Promise<readonly string[]> {
   const missing = await settle(healed, secondChance * healed.plan.convergenceDeadlineMs);
   if (missing === null) return [];
   return [

@@ -9,6 +9,8 @@ import { type Completion, unknownHeader } from '../../src/history/event.ts';
 import { exitedWith } from '../../src/history/own-tests/test-command.ts';
 import { Recorder } from '../../src/history/record/recorder.ts';
 import { OwnTestsRun } from '../../src/run/own-tests.ts';
+import type { Plan } from '../../src/run/plan.ts';
+import type { OpenSystem } from '../../src/system/system.ts';
 import { FakeClock } from '../fake-clock.ts';
 
 /** The names of the commands that have run when each driver ends like this after a second. */
@@ -22,7 +24,7 @@ async function commandsRun(end: Completion, seed = 'a-2'): Promise<readonly stri
     containers: ['c'],
   }));
   const run = new OwnTestsRun({
-    plan: { concurrency: 1, timeLimitMs: 3_500, operationTimeoutMs: 60_000, seed },
+    plan: { concurrency: 1, timeLimitMs: 3_500, operationTimeoutMs: 60_000, seed } as Plan,
     workload: ownTests,
     open: {
       connect: async () => ({
@@ -34,7 +36,7 @@ async function commandsRun(end: Completion, seed = 'a-2'): Promise<readonly stri
         },
         [Symbol.asyncDispose]: async () => undefined,
       }),
-    },
+    } satisfies Partial<OpenSystem> as unknown as OpenSystem,
     tests: {
       commands,
       containers: ['c'],

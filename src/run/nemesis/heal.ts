@@ -35,21 +35,19 @@ export function endDeadlineMs({ readyDeadlineMs = 0 }: Pick<Cluster, 'readyDeadl
   return 60_000 + starts * readyDeadlineMs;
 }
 
-export interface Healing {
+export interface Healing extends Failures {
   /** Whether every link is open. */
   readonly network: boolean;
   /** Whether no client is paused. */
   readonly clients: boolean;
   /** Nodes that faults have changed and that do not run, or still lack something. */
   readonly broken: readonly NodeName[];
-  /** One sentence for each thing that could not be repaired. */
-  readonly errors: readonly string[];
-  /** One sentence for each node that was started again and did not get ready. */
-  readonly notReady: readonly string[];
 }
 
 interface Failures {
+  /** One sentence for each thing that could not be repaired. */
   readonly errors: string[];
+  /** One sentence for each node that was started again and did not get ready. */
   readonly notReady: string[];
 }
 
@@ -145,14 +143,11 @@ async function healNodes(options: HealOptions, failures: Failures): Promise<Node
 async function giveBack(node: NodeName, options: HealOptions): Promise<readonly string[]> {
   const { resources, disks, power, clocks } = options.cluster;
   const holds = options.touched.get(node);
-  const restore = async (what: string, task: () => Promise<void>): Promise<string | null> => {
-    try {
-      await within(options, deadlines.beginMs, `${what} of ${node}`)(task);
-      return null;
-    } catch (error) {
-      return `${what} of ${node} could not be restored: ${(error as Error).message}`;
-    }
-  };
+  const restore = (what: string, task: () => Promise<void>): Promise<string | null> =>
+    withDeadline({ clock: options.clock, deadlineMs: deadlines.beginMs, what: `${what} of ${node}` }, task).then(
+      () => null,
+      (error: Error) => `${what} of ${node} could not be restored: ${error.message}`,
+    );
   const restored = await Promise.all([
     resources && holds?.has('limits') ? restore('the limits', () => resources.limit(node, {})) : null,
     disks && holds?.has('disk') ? restore('the disk', () => disks.release(node)) : null,

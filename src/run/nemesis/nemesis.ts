@@ -62,7 +62,8 @@ export class RunningNemesis implements AsyncDisposable {
   /** For each node what faults have changed, or tried to change. */
   private readonly touched = new Map<NodeName, ReadonlySet<FaultKind['holds']>>();
   private readonly open = new Map<number, OpenFault>();
-  private readonly active = new Set<Promise<void>>();
+  /** For each fault that has begun: resolves when it is over. */
+  private readonly ends: Promise<void>[] = [];
   /** Aborted, and replaced, to end the active faults. */
   private calm = new AbortController();
   private readonly finished = new AbortController();
@@ -100,7 +101,7 @@ export class RunningNemesis implements AsyncDisposable {
   async quiet(durationMs: number): Promise<void> {
     this.calm.abort();
     this.calm = new AbortController();
-    await this.admission.quiet(Promise.all(this.active), durationMs);
+    await this.admission.quiet(Promise.all(this.ends), durationMs);
   }
 
   private async execute(): Promise<void> {
@@ -118,8 +119,7 @@ export class RunningNemesis implements AsyncDisposable {
     this.finished.abort();
     await this.done;
     const { cluster, clock } = this.options;
-    const { links, touched } = this;
-    const healing = await healCluster({ cluster, links, touched, clock });
+    const healing = await healCluster({ cluster, clock, links: this.links, touched: this.touched });
     this.errors.push(...healing.errors);
     // A fault whose end failed has said more about it.
     if (this.notReady.length === 0) this.notReady.push(...healing.notReady);
@@ -135,19 +135,16 @@ export class RunningNemesis implements AsyncDisposable {
       return error.message;
     });
     if (typeof admitted === 'string') return this.skip(planned, admitted);
-    const carried = this.carryOut(admitted);
-    const over = carried.then(
-      () => void this.active.delete(over),
-      () => void this.active.delete(over),
+    // A fault of which something is left holds back others for good.
+    const end = this.carryOut(admitted).then(
+      isUndone => (isUndone ? this.admission.leave(planned.id) : undefined),
+      (error: Error) => {
+        this.skip(planned, error.message);
+        this.admission.leave(planned.id);
+      },
     );
-    this.active.add(over);
-    try {
-      // Otherwise it holds back others for good.
-      if (await carried) this.admission.leave(planned.id);
-    } catch (error) {
-      this.skip(planned, (error as Error).message);
-      this.admission.leave(planned.id);
-    }
+    this.ends.push(end);
+    await end;
   }
 
   /** Returns whether nothing is left of the fault. */

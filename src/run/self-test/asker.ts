@@ -59,25 +59,15 @@ export class Asker implements AsyncDisposable {
     const transcript = asking.client?.transcript?.() ?? null;
     const hasEnded = asking.client === null || asking.client.ended === true;
     if (completion.type === 'info' || hasEnded) await this.leave(node);
-    return {
-      node,
-      invocation,
-      completion,
-      transcript,
-      isLate,
-      isNonsense: hasEnded && transcript?.program !== undefined && transcript.answer !== null,
-    };
+    const isNonsense = hasEnded && transcript?.program !== undefined && transcript.answer !== null;
+    return { node, invocation, completion, transcript, isLate, isNonsense };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.asking.keys()].map(node => this.leave(node)));
   }
 
-  private async carryOut(
-    asking: Asking,
-    node: NodeName,
-    invocation: Invocation,
-  ): Promise<{ readonly completion: Completion; readonly isLate: boolean }> {
+  private async carryOut(asking: Asking, node: NodeName, invocation: Invocation) {
     const { clock, signal, operationTimeoutMs } = this.options;
     try {
       asking.client ??= await this.connect(node, asking.process);

@@ -52,13 +52,8 @@ function inWords({ type, value, error }: Completion): string {
   return value === undefined ? type : `${type} with the value ${showValue(value)}`;
 }
 
-function hintFor({
-  invocation: { f, value: input },
-  completion: { type, value },
-  transcript,
-  isLate,
-  isNonsense,
-}: Attempt): string {
+function hintFor({ invocation, completion: { type, value }, transcript, isLate, isNonsense }: Attempt): string {
+  const { f, value: input } = invocation;
   if (transcript === null)
     return 'correct the client; if the store only needs longer, say with ready: when it can be used';
   if (f === 'cas' && Array.isArray(input) && input[0] === null && !isLate && !isNonsense) {

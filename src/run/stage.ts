@@ -1,0 +1,24 @@
+/** What the parts of a run work with while the system is open, and how they let its clients work. */
+import type { ProcessId } from '../base/names.ts';
+import type { Clock } from '../base/time.ts';
+import type { Recorder } from '../history/record/recorder.ts';
+import type { OpenSystem } from '../system/system.ts';
+import { type InterpreterOptions, interpret } from './interpreter/interpreter.ts';
+import type { PlannedRun } from './plan.ts';
+
+export interface Stage extends Pick<PlannedRun, 'plan' | 'workload'> {
+  readonly open: OpenSystem;
+  readonly recorder: Recorder;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** The nodes and the timeout are those of the plan, unless others are given. */
+export type Asking = Pick<InterpreterOptions, 'generator' | 'threads'> & Partial<InterpreterOptions>;
+
+/** Returns the number of the next process. */
+export async function askClients({ plan, open, recorder, clock }: Stage, asking: Asking): Promise<ProcessId> {
+  const { nodes, operationTimeoutMs } = plan;
+  const connect: OpenSystem['connect'] = (node, process) => open.connect(node, process);
+  return (await interpret({ nodes, operationTimeoutMs, connect, recorder, clock, ...asking })).nextProcess;
+}
