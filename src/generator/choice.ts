@@ -19,11 +19,8 @@ export interface Weighted<T> {
 export function mix<T>(random: Random, choices: readonly Weighted<T>[]): Generator<T> {
   const weights = choices.map(choice => choice.weight);
   const order = (index: number): NextChild => weightedOrder(random.fork(index), weights);
-  return chosen(
-    order,
-    choices.map(choice => choice.generator),
-    nothingGiven,
-  );
+  const children = choices.map(choice => choice.generator);
+  return chosen(order, children, nothingGiven);
 }
 
 /** Takes each operation from the first generator that has one. Ends for a thread when all of them have ended. */

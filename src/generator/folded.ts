@@ -20,8 +20,8 @@ export interface Fold<S, T> {
   readonly initial: S;
   /** Makes the value with this index, counted from 0 over all threads. Must be pure. */
   next(state: S, index: number, context: GeneratorContext): { readonly value: T; readonly state: S };
-  /** Must be pure, and return the same state when nothing changes. */
-  after(state: S, ended: Ended<T>): S;
+  /** Must be pure, and return the same state when nothing changes. @default nothing does */
+  after?(state: S, ended: Ended<T>): S;
 }
 
 /** Never ends. */
@@ -44,7 +44,7 @@ function remembering<S, T>(fold: Fold<S, T>, memory: Memory<S, T>): Generator<T>
       return { kind: 'invoke', value, next: remembering(fold, { state, index: memory.index + 1, asked }) };
     },
     after(event: OperationEvent, thread) {
-      if (event.type === 'invoke') return self;
+      if (event.type === 'invoke' || !fold.after) return self;
       const value = memory.asked[thread];
       if (value === null || value === undefined) return self;
       const state = fold.after(memory.state, { value, completion: event, thread });

@@ -15,11 +15,8 @@ export interface Reserved<T> {
 export function reserve<T>(parts: readonly Reserved<T>[], rest: Generator<T>): Generator<T> {
   let first = 0;
   const bounds = [0, ...parts.map(part => (first += part.threads))];
-  const all = [...parts.map(part => part.generator), rest];
-  return shared(
-    bounds,
-    all.map(generator => ({ generator, busy: 0 })),
-  );
+  const all = [...parts, { generator: rest }].map(({ generator }) => ({ generator, busy: 0 }));
+  return shared(bounds, all);
 }
 
 interface Part<T> {
@@ -30,9 +27,7 @@ interface Part<T> {
 
 /** `bounds` has the first thread of each part. */
 function shared<T>(bounds: readonly number[], parts: readonly Part<T>[]): Generator<T> {
-  function withPart(index: number, part: Part<T>): Generator<T> {
-    return shared(bounds, replaced(parts, index, part));
-  }
+  const withPart = (index: number, part: Part<T>): Generator<T> => shared(bounds, replaced(parts, index, part));
   const self: Generator<T> = {
     next(context) {
       const index = partOf(bounds, context.thread);

@@ -48,11 +48,8 @@ export function stagger<T>(
 ): Generator<T> {
   const { meanIntervalNanos, random } = options;
   if (meanIntervalNanos <= 0) return inner;
-  return paced(
-    index => Math.round(random.fork(index).fraction() * 2 * meanIntervalNanos),
-    { index: 0, due: null },
-    inner,
-  );
+  const gap = (index: number): Nanos => Math.round(random.fork(index).fraction() * 2 * meanIntervalNanos);
+  return paced(gap, { index: 0, due: null }, inner);
 }
 
 /** Spaces operations at this fixed interval over all threads. */

@@ -8,10 +8,8 @@ import { limit } from './limits.ts';
 
 /** Gives each value once, in order, over all threads. */
 export function sequence<T>(values: readonly T[]): Generator<T> {
-  return limit(
-    values.length,
-    generate(index => values[index] as T),
-  );
+  const all = generate(index => values[index] as T);
+  return limit(values.length, all);
 }
 
 /** Gives one value to the first thread that asks. */

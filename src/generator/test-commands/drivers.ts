@@ -34,12 +34,8 @@ export function drivers({ random, commands, atOnce }: DriversOptions): Generator
         const isOver = isOnce && state.drivers > 0;
         if (isOver && running.length === 0) return done;
         const begin = ({ invocation: value }: DrawnCommand, counted: Partial<State>): Step<Invocation> => {
-          const next = drawn({
-            ...state,
-            ...counted,
-            running: noted(state.running, thread, commandKind(value.f), null),
-          });
-          return { kind: 'invoke', value, next };
+          const begun = noted(state.running, thread, commandKind(value.f), null);
+          return { kind: 'invoke', value, next: drawn({ ...state, ...counted, running: begun }) };
         };
         const driver = isOver ? null : drawCommand(random.fork('driver', state.drivers), cast);
         if (driver?.container === node && mayBegin(driver, running, atOnce)) {

@@ -32,7 +32,6 @@ export function growing(options: GrowingOptions): Generator<Invocation> {
         ? { value: readAll, state: count }
         : { value: { f, key: null, value: count }, state: count + 1 };
     },
-    after: count => count,
   });
 }
 

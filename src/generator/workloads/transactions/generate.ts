@@ -12,22 +12,12 @@ import type { Invocation } from '../../../history/event.ts';
 import { folded } from '../../folded.ts';
 import type { Generator } from '../../generator.ts';
 import { replaced } from '../../step.ts';
-import type { Writing } from './transactional.ts';
 
 export type Planned = readonly [what: 'read' | 'write', place: number];
 export type Shape = (draw: Random) => readonly Planned[];
 
-export const readAndWrite = (place: number): readonly Planned[] => [
-  ['read', place],
-  ['write', place],
-];
-
-export interface TransactionsOptions {
-  readonly random: Random;
-  readonly writing: Writing;
-  readonly places: number;
-  readonly shape: Shape;
-}
+/** How transactions change a key. */
+export type Writing = Exclude<Access[0], 'r'>;
 
 /** The most writes to one key. Half of the keys have at most the square root of it. */
 const mostWrites = 100;
@@ -44,7 +34,7 @@ interface Keys {
 }
 
 /** Never ends. */
-export function transactions({ random, writing, places, shape }: TransactionsOptions): Generator<Invocation> {
+export function transactions(random: Random, writing: Writing, places: number, shape: Shape): Generator<Invocation> {
   const initial = { places: Array.from({ length: places }, (_, key) => ({ key, writes: 0 })), fresh: places };
   const writesTo = (key: number): number => Math.floor(mostWrites ** random.fork('key', key).fraction());
   return folded<Keys, Invocation>({
@@ -61,6 +51,5 @@ export function transactions({ random, writing, places, shape }: TransactionsOpt
       });
       return { value: { f: 'txn', key: null, value }, state };
     },
-    after: keys => keys,
   });
 }

@@ -6,16 +6,15 @@ import type { Completion } from '../../../history/event.ts';
 import { isNothing, listAppend, rwRegister } from '../../../model/transactional.ts';
 import { type Trial, unusedNumber } from '../../trial.ts';
 import type { Workload } from '../../workload.ts';
+import { type Shape, transactions, type Writing } from './generate.ts';
 
-/** How transactions change a key. */
-export type Writing = Exclude<Access[0], 'r'>;
-
-export function transactional(writing: Writing) {
+export function transactional(writing: Writing, places: number, shape: Shape) {
   return {
     functions: ['txn'],
     answers: 'other',
     model: writing === 'append' ? listAppend : rwRegister,
     checkers: ['linearizable', 'convergence'],
+    main: ({ random }) => transactions(random, writing, places, shape),
     keysOf: invocation => accessesOf(invocation).map(([, key]) => key),
     selfTest: { isRecorded: false, trials: round => trials(writing, round) },
     // Each has its key, so that the answers of the nodes are compared key by key.
@@ -64,6 +63,5 @@ function withoutEmpty(answer: Completion['value']): unknown {
 }
 
 function firstRead(answer: Completion['value']): unknown {
-  const [access] = Array.isArray(answer) ? (answer as readonly unknown[]) : [];
-  return Array.isArray(access) ? (access as readonly unknown[])[2] : null;
+  return Array.isArray(answer) && Array.isArray(answer[0]) ? answer[0][2] : null;
 }
