@@ -1,14 +1,11 @@
 /**
  * What goes wrong in a recording must not disturb the application: it goes on, at most with a warning.
  */
+import { orElse } from '../base/or-else.ts';
 
 /** Null when the action throws. */
 export function safely<T>(action: () => T): T | null {
-  try {
-    return action();
-  } catch {
-    return null;
-  }
+  return orElse(action, null);
 }
 
 const told = new Set<string>();

@@ -8,9 +8,9 @@
  * That is what `ordeal record -- npm test` does. Otherwise call `record` before the first client or pool is made.
  */
 import { resolve } from 'node:path';
+import { recordPools } from './pg/caller.ts';
 import { recordClients } from './pg/clients.ts';
 import { findDrivers } from './pg/find.ts';
-import { recordPools } from './pg/pools.ts';
 import { recordingFile } from './recording-file.ts';
 import { followRequests } from './request.ts';
 

@@ -47,12 +47,9 @@ export class Statement {
   /** `mark`: the version and the key; null when an outer join found no row. */
   addRow(table: Table, mark: string | null): void {
     if (mark === null) return;
-    if (this.rows.length >= mostRows) {
-      this.hasAllRows = false;
-      return;
-    }
     const space = mark.indexOf(' ');
-    this.rows.push([`${table.name} ${mark.slice(space + 1)}`, mark.slice(0, space)]);
+    if (this.rows.length >= mostRows) this.hasAllRows = false;
+    else this.rows.push([`${table.name} ${mark.slice(space + 1)}`, mark.slice(0, space)]);
   }
 
   /** Null when it has nothing to do with rows. */
@@ -92,14 +89,7 @@ export class Statement {
 }
 
 const anything: RecordedCondition = { table: '*', equals: {}, tests: [null] };
-const anyChange: RecordedChange = {
-  kind: 'update',
-  inserted: null,
-  sets: [],
-  given: [],
-  checks: [],
-  where: anything,
-};
+const anyChange: RecordedChange = { kind: 'update', inserted: null, sets: [], given: [], checks: [], where: anything };
 
 function recordedCondition({ table, equals, tests }: Condition, parameters: readonly unknown[]): RecordedCondition {
   const texts = textsOf(equals, parameters);
@@ -134,7 +124,7 @@ const ordered = new Set<string>();
 function noteOrdered({ table, tests }: Pick<Condition, 'table' | 'tests'>): void {
   for (const test of tests) {
     if (test && 'any' in test) for (const all of test.any) noteOrdered({ table, tests: all });
-    else if (test && /[<>]=?$/.test(test.operator) && test.operator !== '<>') ordered.add(`${table} ${test.column}`);
+    else if (test && /^[<>]=?$/.test(test.operator)) ordered.add(`${table} ${test.column}`);
   }
 }
 

@@ -107,7 +107,6 @@ function selectPlan(text: string, select: Node, catalog: Catalog): Plan {
     return { kind: isWriting ? 'unseen' : 'nothing', renames: setsPath(select) ? 'connection' : 'nobody' };
   }
   const { sources } = sourcesOf(select['fromClause']);
-  const others = tables.filter(table => !sources.includes(table));
   const own = sources.filter(table => tables.includes(table));
   const form = formOf(select, catalog);
   const known = form === 'other' ? [] : withKeys(own, catalog);
@@ -124,12 +123,7 @@ function selectPlan(text: string, select: Node, catalog: Catalog): Plan {
     conditions: conditionsIn({ SelectStmt: select }, tables, catalog),
     columns: columnsIn(select),
     change: null,
-    isSeen:
-      rewritten !== null &&
-      others.length === 0 &&
-      marked.length === own.length &&
-      !isWriting &&
-      !select['havingClause'],
+    isSeen: rewritten !== null && marked.length === tables.length && !isWriting && !select['havingClause'],
     unknownTables: unknownIn(tables, catalog),
   };
 }

@@ -40,7 +40,8 @@ export function insertInto(text: string, insertion: Insertion): Rewritten {
     const listed = marked.length > 1 ? `DISTINCT ${mark}` : mark;
     return `${isGrouped ? `pg_catalog.json_agg(${listed})` : `(${mark})`} AS "ordeal"`;
   });
-  const place = placesIn(text);
+  // The parser counts bytes, and a text counts UTF-16 units. Undefined is the end of the text.
+  const place = (byte: number | undefined): number => Buffer.from(text).toString('utf8', 0, byte).length;
   // After a line of its own, because the statement may end in a comment.
   const edits: readonly Edit[] =
     'before' in insertion
@@ -51,13 +52,7 @@ export function insertInto(text: string, insertion: Insertion): Rewritten {
             return { at: place(ordinal), removed: digits.length, text: String(Number(digits) + marked.length) };
           }),
         ]
-      : [
-          {
-            at: insertion.after === undefined ? text.length : place(insertion.after),
-            removed: 0,
-            text: `\nRETURNING ${columns.join(', ')}`,
-          },
-        ];
+      : [{ at: place(insertion.after), removed: 0, text: `\nRETURNING ${columns.join(', ')}` }];
   return {
     text: edits.reduceRight(
       (changed, { at, removed, text: own }) => changed.slice(0, at) + own + changed.slice(at + removed),
@@ -78,10 +73,4 @@ export function insertInto(text: string, insertion: Insertion): Rewritten {
 
 function quoted(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
-}
-
-/** The parser counts bytes, and a text counts UTF-16 units. */
-function placesIn(text: string): (byte: number) => number {
-  const bytes = Buffer.from(text);
-  return bytes.length === text.length ? byte => byte : byte => bytes.toString('utf8', 0, byte).length;
 }

@@ -36,13 +36,9 @@ export function sourcesOf(from: unknown): Sources {
   if (table) return { ...none, sources: table.alias?.colnames ? [] : [table] };
   const { larg, rarg, jointype, quals = null, alias } = inside(from, 'JoinExpr') ?? { alias: true };
   if (alias) return none;
-  const [left, right] = [sourcesOf(larg), sourcesOf(rarg)];
   const { sources, optional, joins } = sourcesOf([larg, rarg]);
   if (jointype === 'JOIN_INNER') return { sources, optional, joins: [...joins, quals] };
-  const missing = [
-    ...(jointype === 'JOIN_LEFT' ? [] : left.sources),
-    ...(jointype === 'JOIN_RIGHT' ? [] : right.sources),
-  ];
+  const missing = sourcesOf(jointype === 'JOIN_LEFT' ? rarg : jointype === 'JOIN_RIGHT' ? larg : [larg, rarg]).sources;
   return { sources, optional: [...optional, ...missing], joins };
 }
 
