@@ -19,20 +19,16 @@ export interface Threshold {
 }
 
 interface Unit {
-  readonly comparisons: readonly string[];
+  /** The side of the bound on which a value must be, with or without `=`. */
+  readonly side: '>' | '<';
   readonly example: string;
   readonly parse: (text: string) => number | null;
   readonly show: (value: number) => string;
 }
 
 const units: Readonly<Record<Metric['unit'], Unit>> = {
-  share: { comparisons: ['>', '>='], example: '> 0.9', parse: parseShare, show: showPercent },
-  duration: {
-    comparisons: ['<', '<='],
-    example: '< 10s',
-    parse: (text: string) => parseDurationMs(text, Infinity),
-    show: formatDurationMs,
-  },
+  share: { side: '>', example: '> 0.9', parse: parseShare, show: showPercent },
+  duration: { side: '<', example: '< 10s', parse: text => parseDurationMs(text, Infinity), show: formatDurationMs },
 };
 
 const comparisons: Readonly<Record<string, (value: number, bound: number) => boolean>> = {
@@ -64,10 +60,10 @@ export function parseThreshold(text: string, own: readonly (string | Checker)[] 
   if (name === '') throw refuse('is not a name, a comparison and a value', 'latency_p99 < 2s, ok_rate > 0.9');
   if (!found) throw refuse(`nothing is measured as "${name}"`, suggestion(name, [...metrics.keys()]));
   const { unit } = found.metric;
-  const { comparisons: allowed, example, parse } = units[unit];
+  const { side, example, parse } = units[unit];
   if (comparison === '' && unit === 'share') return { text, ...found, holds: value => value >= 1 };
   const hint = `${name} ${example}`;
-  if (!allowed.includes(comparison)) throw refuse(`${name} needs ${allowed.join(' or ')} and a value`, hint);
+  if (!comparison.startsWith(side)) throw refuse(`${name} needs ${side} or ${side}= and a value`, hint);
   const limit = parse(bound);
   if (limit === null) throw refuse(`"${bound}" is not a ${unit}`, hint);
   const holds = comparisons[comparison]!;

@@ -70,12 +70,8 @@ const notStarted = 'The run could not start';
 export function refusedCall(error: OrdealError, target: string, startedAt: string): CallResult {
   const { exit } = error;
   const choices = { system: target, workload: '', nemesis: [], seed: '' };
-  const run = {
-    name: 'configuration',
-    ...choices,
-    ...notRun({ title: notStarted, reasons: [...reasonsOf(error)], exit }),
-  };
-  return callResult([run], { startedAt, seconds: 0, exit });
+  const run = notRun({ title: notStarted, reasons: reasonsOf(error), exit });
+  return callResult([{ name: 'configuration', ...choices, ...run }], { startedAt, seconds: 0, exit });
 }
 
 type Choices = Pick<CallRun, 'system' | 'workload' | 'nemesis' | 'seed'>;
@@ -88,12 +84,8 @@ function notRun(why: Pick<CallRun, 'title' | 'reasons' | 'exit'>): Omit<CallRun,
   return { verdict: 'not run', ...why, expected: null, asExpected: false, seconds: 0, findings: [], directory: null };
 }
 
-function reasonsOf(error: OrdealError | null): readonly string[] {
+function reasonsOf(error: OrdealError | null): string[] {
   if (error === null) return [];
   const { message, place, hint } = error;
-  return [
-    message,
-    ...(place === null ? [] : [`at: ${formatPlace(place)}`]),
-    ...(hint === null ? [] : [`hint: ${hint}`]),
-  ];
+  return [message, place && `at: ${formatPlace(place)}`, hint && `hint: ${hint}`].filter(line => line !== null);
 }

@@ -188,15 +188,9 @@ function compare({ name, expect }: PlannedCase, run: FinishedRun): CaseOutcome {
 }
 
 /** Everything that `expect` can name: the findings, and what the checkers call their anomalies. */
-function namesOf(
-  { diagnosis, results }: Judgement,
-  { crashed }: RunFacts,
-): readonly { readonly name: string; readonly names: string }[] {
+function namesOf({ diagnosis, results }: Judgement, { crashed }: RunFacts) {
   return [
-    ...diagnosis.findings.map(({ violation, signature, title }) => ({
-      name: violation,
-      names: `${signature} ${title}`,
-    })),
+    ...diagnosis.findings.map(found => ({ name: found.violation, names: `${found.signature} ${found.title}` })),
     ...(crashed === null ? [] : [{ name: nodeDied.name, names: `${nodeDied.name} ${nodeDied.title}` }]),
     ...results.flatMap(decisiveIn).map(({ kind, signature }) => ({ name: kind, names: `${kind} ${signature}` })),
   ];

@@ -129,9 +129,7 @@ export function keepPlan(folder: string, failing: FailingPlan): string {
 
 /** A plan that is fixed keeps its file, since it guards against its own bug. The same finding may have another cause now. */
 function fileOf(folder: string, plan: FailingPlan, number = 1): string {
-  const words = [describeSystem(plan).slice(-100), plan.failure.signature.slice(0, 100), number > 1 ? number : ''].join(
-    ' ',
-  );
+  const words = `${describeSystem(plan).slice(-100)} ${plan.failure.signature.slice(0, 100)} ${number > 1 ? number : ''}`;
   const file = join(folder, `${words.match(/[\w=.]+/g)?.join('-')}.json`.replace(/^\.+/, ''));
   const kept = failureIn(file);
   return kept && isFixed(kept) ? fileOf(folder, plan, number + 1) : file;

@@ -10,7 +10,7 @@ import { refuseRunDuringImport } from '../base/imports.ts';
 import { type Clock, nanosPerSecond, noticeSignals, systemClock } from '../base/time.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import type { PlannedRun } from '../run/plan.ts';
-import { type RunFacts, run } from '../run/run.ts';
+import { type RunFacts, type RunOptions, run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { judgeEndedRun, judgeRun } from './judge-run.ts';
 import { watchAnswers } from './watch-answers.ts';
@@ -62,7 +62,7 @@ export async function runAndJudge(planned: PlannedRun, options: SessionOptions =
     options.onEvent?.(event);
   };
   try {
-    const recorded = await runWatched(planned, { ...options, onEvent, clock, signal, directory });
+    const recorded = await runWatched({ ...planned, ...options, onEvent, clock, signal, directory });
     const starved = options.starvation?.();
     options.onRecorded?.(directory);
     const facts = starved ? { ...recorded, starved } : recorded;
@@ -95,23 +95,9 @@ function interruption(cause: unknown): unknown {
   });
 }
 
-interface RunningOptions extends SessionOptions {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  readonly directory: RunDirectory;
-}
-
 /** With `bail`, the answers are judged while the run goes on, and the first impossible one ends it. */
-async function runWatched(planned: PlannedRun, options: RunningOptions): Promise<RunFacts> {
-  const { bail = false, clock, onNotice = () => undefined, ...others } = options;
+async function runWatched(options: PlannedRun & SessionOptions & RunOptions): Promise<RunFacts> {
   const enough = new AbortController();
-  await using watch = bail ? watchAnswers({ ...planned, clock, enough, onNotice }) : null;
-  return await run({
-    ...planned,
-    ...others,
-    clock,
-    onNotice,
-    enough: enough.signal,
-    onLines: watch ? lines => watch.add(lines) : undefined,
-  });
+  await using watch = options.bail ? watchAnswers({ ...options, enough }) : null;
+  return await run({ ...options, enough: enough.signal, onLines: watch ? lines => watch.add(lines) : undefined });
 }

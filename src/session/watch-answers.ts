@@ -15,11 +15,11 @@ export interface WatchOptions extends PlannedRun {
   readonly clock: Clock;
   /** Aborted by the alarm; the reason says which answer was impossible. */
   readonly enough: AbortController;
-  readonly onNotice: (sentence: string) => void;
+  readonly onNotice?: (sentence: string) => void;
 }
 
 /** Returns null, and says why, when the answers of this workload can only be judged at the end. */
-export function watchAnswers({ clock, enough, onNotice, ...planned }: WatchOptions): LiveCheck | null {
+export function watchAnswers({ clock, enough, onNotice = () => {}, ...planned }: WatchOptions): LiveCheck | null {
   const { name, model } = planned.workload;
   if (model === null || !models.includes(model) || !plannedCheckers(planned).includes('linearizable')) {
     onNotice(`--bail has no effect: the answers of ${name} can only be judged at the end`);

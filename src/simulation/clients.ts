@@ -71,18 +71,10 @@ export class Clients {
     const others = this.cluster.nodes.filter(node => !nodes.includes(node));
     const isPartition = kind === 'partition' && others.length > 0;
     const sides = isPartition ? [nodes, others] : [nodes];
-    this.record({
-      type: 'fault',
-      phase,
-      fault: {
-        id,
-        kind,
-        targets: nodes,
-        description: sides.map(side => side.join(' ')).join(' | '),
-        ...(isPartition ? { groups: sides } : {}),
-        forgets: kind === 'kill' ? 'memory' : 'nothing',
-      },
-    });
+    const description = sides.map(side => side.join(' ')).join(' | ');
+    const forgets = kind === 'kill' ? 'memory' : 'nothing';
+    const fault = { id, kind, targets: nodes, description, ...(isPartition && { groups: sides }), forgets } as const;
+    this.record({ type: 'fault', phase, fault });
   }
 
   history(): History {

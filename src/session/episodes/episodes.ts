@@ -54,15 +54,9 @@ export async function runEpisodes(drawing: Drawing, options: EpisodesOptions): P
     }
   };
   const ahead = pool.mostJobs + aheadForEachCase * states.size;
-  const ends = await Promise.allSettled(
-    Array.from({ length: ahead }, () =>
-      drawAndRun().catch((error: unknown) => {
-        stopAll();
-        throw error;
-      }),
-    ),
-  );
-  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  const lanes = Array.from({ length: ahead }, drawAndRun);
+  for (const lane of lanes) lane.catch(stopAll);
+  for (const end of await Promise.allSettled(lanes)) if (end.status === 'rejected') throw end.reason;
 }
 
 /**

@@ -131,11 +131,8 @@ async function countFailures(planned: PlannedRun, words: string, options: Minimi
   if (needed === 0 && error && outcomes.every(({ got }) => got === 'not run')) throw error;
   const failures = outcomes.filter(outcome => shows(outcome, signature));
   const sizeOf = ({ run }: CaseOutcome): number => run?.judgement.operationCount ?? 0;
-  return {
-    plan: planned.plan,
-    counts,
-    example: failures.toSorted((left, right) => sizeOf(left) - sizeOf(right))[0] ?? null,
-  };
+  const [example = null] = failures.toSorted((left, right) => sizeOf(left) - sizeOf(right));
+  return { plan: planned.plan, counts, example };
 }
 
 function suspectsIn(outcome: CaseOutcome | null, signature: string): readonly number[] | undefined {
