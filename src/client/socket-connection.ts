@@ -13,7 +13,7 @@ import { DefiniteError } from './client.ts';
 export interface Codec<Request, Reply> {
   encode(request: Request): Buffer | string;
   /** Returns the replies that this chunk completes. Throws `ProtocolError`, and is not called again after that. */
-  push(piece: Buffer): readonly Reply[];
+  push(piece: Buffer): Iterable<Reply>;
 }
 
 /** The server sent something that is not in the protocol. The connection cannot be used any more. */
@@ -31,7 +31,7 @@ export class SocketConnection<Request, Reply> implements Disposable {
   private readonly codec: Codec<Request, Reply>;
   private pending: Pending<Reply> | null = null;
   /** Why the connection has ended; null while it is open. */
-  private reason: string | null = null;
+  reason: string | null = null;
 
   /** The socket must be connected. The codec keeps what is incomplete, so each connection needs one of its own. */
   constructor(socket: Socket, codec: Codec<Request, Reply>) {
@@ -58,6 +58,15 @@ export class SocketConnection<Request, Reply> implements Disposable {
     });
   }
 
+  /** Closes the connection, and rejects the request that waits for a reply. */
+  end(reason: string): void {
+    if (this.reason !== null) return;
+    this.reason = reason;
+    this.socket.destroy();
+    this.pending?.reject(new Error(reason));
+    this.pending = null;
+  }
+
   [Symbol.dispose](): void {
     this.end('closed by the client');
   }
@@ -78,14 +87,6 @@ export class SocketConnection<Request, Reply> implements Disposable {
     if (pending !== null) pending.resolve(reply);
     // A server that accepts no more clients says so without being asked, and closes the connection.
     else this.end(`a reply without a request: ${JSON.stringify(reply)}`);
-  }
-
-  private end(reason: string): void {
-    if (this.reason !== null) return;
-    this.reason = reason;
-    this.socket.destroy();
-    this.pending?.reject(new Error(reason));
-    this.pending = null;
   }
 }
 

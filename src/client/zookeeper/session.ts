@@ -8,12 +8,11 @@
  * connection that breaks leaves the outcome of a request unknown.
  */
 import type { Socket } from 'node:net';
-import { assert } from '../../base/assert.ts';
 import { type Clock, every } from '../../base/time.ts';
-import { DefiniteError } from '../client.ts';
+import { DefiniteError, messageOf } from '../client.ts';
 import { Frames } from '../frames.ts';
 import { type ConnectOptions, connectTo } from '../socket.ts';
-import { ProtocolError } from '../socket-connection.ts';
+import { ProtocolError, SocketConnection } from '../socket-connection.ts';
 import { int32, Reader } from '../wire.ts';
 import { connectRequest, frame, requests, xids } from './wire.ts';
 
@@ -38,65 +37,57 @@ export async function openSession(options: ConnectOptions): Promise<Session> {
   });
 }
 
-interface Waiting {
-  readonly xid: number;
-  resolve(reply: Reply): void;
-  reject(error: Error): void;
-}
-
 export class Session implements AsyncDisposable {
   private readonly socket: Socket;
   private readonly clock: Clock;
   private readonly frames = new Frames();
-  /** Waits for the answer to the first message. */
-  private opening: { resolve(): void; reject(error: Error): void } | null = null;
-  private waiting: Waiting | null = null;
+  private readonly connection: SocketConnection<Buffer, Reply>;
   private xid = 0;
-  /** Why the session is over; null as long as it is not. */
-  private over: string | null = null;
+  /** The number of the request that has no answer yet. */
+  private awaited: number | null = null;
+  private isOpen = false;
   private closing = false;
   private cancelPing = (): void => undefined;
-  private readonly closed: Promise<void>;
 
   /** The socket must be connected. */
   constructor(socket: Socket, clock: Clock) {
     this.socket = socket;
     this.clock = clock;
-    socket.on('data', piece => this.take(piece));
-    socket.on('end', () => this.end('closed by the server (EOF)'));
-    socket.on('error', (error: NodeJS.ErrnoException) => this.end(`connection lost (${error.code ?? error.message})`));
-    this.closed = new Promise(resolve => socket.once('close', () => resolve()));
-    void this.closed.then(() => this.end('connection closed'));
+    this.connection = new SocketConnection(socket, { encode: bytes => bytes, push: piece => this.repliesIn(piece) });
+    socket.once('close', () => this.cancelPing());
   }
 
   /** True when nothing can be asked any more. */
   get ended(): boolean {
-    return this.over !== null || this.closing;
+    return this.connection.ended || this.closing;
   }
 
   /** Sends the first message and waits for the answer. */
-  begin(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.opening = { resolve, reject };
-      this.socket.write(connectRequest(sessionTimeoutMs));
-    });
+  async begin(): Promise<void> {
+    try {
+      const { body } = await this.connection.ask(connectRequest(sessionTimeoutMs));
+      body.int32();
+      const timeoutMs = body.int32();
+      if (timeoutMs <= 0) throw new Error('the server granted none');
+      // Pings also while a request waits, because the server counts the time since it received anything.
+      const ping = frame(int32(xids.ping), int32(requests.ping));
+      this.cancelPing = every(this.clock, timeoutMs / 3, () => this.socket.write(ping));
+    } catch (error) {
+      throw new Error(`no session: ${messageOf(error)}`, { cause: error });
+    }
   }
 
   /**
    * Sends one request at a time, and waits for its answer as long as the connection is open. Rejects with a
    * `DefiniteError` when the request was not sent, and with another error when the answer will not come.
    */
-  request(type: number, ...body: readonly Buffer[]): Promise<Reply> {
+  async request(type: number, ...body: readonly Buffer[]): Promise<Reply> {
     if (this.ended) {
-      return Promise.reject(new DefiniteError(`not sent, because the session is over: ${this.over ?? 'closed by us'}`));
+      throw new DefiniteError(`not sent, because the session is over: ${this.connection.reason ?? 'closed by us'}`);
     }
-    assert(this.waiting === null, 'a session carries one request at a time');
     this.xid = this.xid === 0x7fff_ffff ? 1 : this.xid + 1;
-    const { xid } = this;
-    return new Promise((resolve, reject) => {
-      this.waiting = { xid, resolve, reject };
-      this.socket.write(frame(int32(xid), int32(type), ...body));
-    });
+    this.awaited = this.xid;
+    return await this.connection.ask(frame(int32(this.xid), int32(type), ...body));
   }
 
   /** Tells the server, so that it ends the session now and not after its timeout. */
@@ -106,63 +97,39 @@ export class Session implements AsyncDisposable {
     this.cancelPing();
     const cancel = this.clock.schedule(closeDeadlineMs, () => this.end('closed by us'));
     this.socket.write(frame(int32(0), int32(requests.closeSession)));
-    await this.closed;
+    await new Promise(resolve => this.socket.once('close', resolve));
     cancel();
   }
 
   /** Closes the connection and rejects whatever waits for an answer. */
   end(reason: string): void {
-    if (this.over !== null) return;
-    this.over = reason;
     this.cancelPing();
-    this.socket.destroy();
-    this.opening?.reject(new Error(`no session: ${reason}`));
-    this.waiting?.reject(new Error(reason));
-    this.opening = null;
-    this.waiting = null;
+    this.connection.end(reason);
   }
 
-  private take(piece: Buffer): void {
-    if (this.over !== null) return;
+  private *repliesIn(piece: Buffer): Generator<Reply> {
     try {
       for (const bytes of this.frames.push(piece)) {
-        const reader = new Reader(bytes);
-        if (this.opening === null) this.answer(reader);
-        else this.opened(reader);
+        const body = new Reader(bytes);
+        // The answer to the first message has no header.
+        if (!this.isOpen) {
+          this.isOpen = true;
+          yield { error: 0, body };
+          continue;
+        }
+        const xid = body.int32();
+        if (xid === xids.ping || xid === xids.watchEvent) continue;
+        body.int64();
+        const error = body.int32();
+        if (xid === this.awaited) {
+          this.awaited = null;
+          yield { error, body };
+        } else if (this.closing && xid === 0) this.end('closed by us');
+        else this.end(`the server answered request ${xid}, for which nobody waits`);
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.end(`not ZooKeeper's protocol: ${error.message}`);
-    }
-  }
-
-  private opened(reader: Reader): void {
-    reader.int32();
-    const timeoutMs = reader.int32();
-    if (timeoutMs <= 0) {
-      this.end('the server granted none');
-      return;
-    }
-    this.opening?.resolve();
-    this.opening = null;
-    // Pings also while a request waits, because the server counts the time since it received anything.
-    const ping = frame(int32(xids.ping), int32(requests.ping));
-    this.cancelPing = every(this.clock, timeoutMs / 3, () => this.socket.write(ping));
-  }
-
-  private answer(reader: Reader): void {
-    const xid = reader.int32();
-    if (xid === xids.ping || xid === xids.watchEvent) return;
-    reader.int64();
-    const error = reader.int32();
-    const { waiting } = this;
-    if (waiting?.xid === xid) {
-      this.waiting = null;
-      waiting.resolve({ error, body: reader });
-    } else if (this.closing && xid === 0) {
-      this.end('closed by us');
-    } else {
-      this.end(`the server answered request ${xid}, for which nobody waits`);
     }
   }
 }
