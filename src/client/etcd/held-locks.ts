@@ -4,7 +4,7 @@
  * A release reads that key once more: only if it is still there, the client has had the lock all the time.
  */
 import type { Completion, Invocation } from '../../history/event.ts';
-import { completionOfError, DefiniteError, withoutEffect } from '../client.ts';
+import { DefiniteError, withoutEffect } from '../client.ts';
 import { keyValues, prefixes } from './keys.ts';
 import { ask, type LeaseLock, type LockOptions, takeLock } from './lease-lock.ts';
 
@@ -15,22 +15,18 @@ export async function invokeLock(
   { f, key }: Invocation,
   { held, ...options }: LockOptions & { readonly held: HeldLocks },
 ): Promise<Completion> {
-  try {
-    if (f === 'acquire') {
-      const lock = await takeLock(`${prefixes.lock}${key}`, options);
-      const token = await tokenOf(lock, options);
-      held.set(key, lock);
-      return { type: 'ok', value: token };
-    }
-    const lock = held.get(key);
-    if (!lock) throw new DefiniteError('the client does not hold the lock');
-    held.delete(key);
-    await tokenOf(lock, options);
-    await lock.leave('unlock');
-    return { type: 'ok' };
-  } catch (error) {
-    return completionOfError(error);
+  if (f === 'acquire') {
+    const lock = await takeLock(`${prefixes.lock}${key}`, options);
+    const token = await tokenOf(lock, options);
+    held.set(key, lock);
+    return { type: 'ok', value: token };
   }
+  const lock = held.get(key);
+  if (!lock) throw new DefiniteError('the client does not hold the lock');
+  held.delete(key);
+  await tokenOf(lock, options);
+  await lock.leave('unlock');
+  return { type: 'ok' };
 }
 
 /** Looks for the key of the lock, which exists as long as the client has the lock. Gives the lock back when it is not found. */

@@ -3,8 +3,8 @@
  *
  * How it can mislead: nobody tells the client when the lease has ended. Another client may have the lock then.
  */
-import { type Clock, nanosPerMs, withDeadline, yieldToEventLoop } from '../../base/time.ts';
 import type { JsonObject } from '../../base/json-object.ts';
+import { type Clock, nanosPerMs, sleep, withDeadline, yieldToEventLoop } from '../../base/time.ts';
 import { withoutEffect } from '../client.ts';
 import type { HttpConnection } from '../http-connection.ts';
 import { call } from './gateway.ts';
@@ -40,10 +40,13 @@ export async function takeLock(name: string, options: LockOptions): Promise<Leas
   const { clock, lockDeadlineMs } = options;
   const begun = clock.now();
   const { ID: lease } = await withoutEffect(ask('lease/grant', { TTL: String(leaseSeconds) }, options));
-  const stopKeepalive = keepAlive(lease, options);
+  const left = new AbortController();
+  keepAlive(lease, options, left.signal).catch(() => undefined);
   const leave: LeaseLock['leave'] = async how => {
-    stopKeepalive();
-    if (how === 'unlock') await unlock(lease, options);
+    left.abort();
+    if (how === 'expire') return;
+    // The key of the lock goes with its lease. When this fails, the lease ends by itself.
+    await ask('lease/revoke', { ID: lease }, { ...options, deadlineMs: courtesyDeadlineMs }).catch(() => undefined);
   };
   try {
     const deadlineMs = Math.max(0, Math.round(lockDeadlineMs - (clock.now() - begun) / nanosPerMs));
@@ -55,28 +58,12 @@ export async function takeLock(name: string, options: LockOptions): Promise<Leas
   }
 }
 
-/** Renews the lease until the returned function is called. It does not check whether the lease has ended: see above. */
-function keepAlive(lease: unknown, options: LockOptions): () => void {
-  const { keeper, clock } = options;
-  let stopped = false;
-  let cancel = (): void => undefined;
-  const renew = (): void => {
-    cancel = clock.schedule(keepaliveMs, () => {
-      ask('lease/keepalive', { ID: lease }, { ...options, work: keeper })
-        .catch(() => undefined)
-        .finally(() => !stopped && renew());
-    });
-  };
-  renew();
-  return () => {
-    stopped = true;
-    cancel();
-  };
-}
-
-/** The key of the lock goes with its lease. When this fails, the lease ends by itself. */
-async function unlock(lease: unknown, options: LockOptions): Promise<void> {
-  await ask('lease/revoke', { ID: lease }, { ...options, deadlineMs: courtesyDeadlineMs }).catch(() => undefined);
+/** Renews the lease, and rejects when the signal is aborted. It does not check whether the lease has ended: see above. */
+async function keepAlive(lease: unknown, { keeper, clock }: LockOptions, signal: AbortSignal): Promise<never> {
+  for (;;) {
+    await sleep(clock, keepaliveMs, signal);
+    await ask('lease/keepalive', { ID: lease }, { work: keeper, clock }).catch(() => undefined);
+  }
 }
 
 interface AskOptions extends Pick<LockOptions, 'work' | 'clock'> {

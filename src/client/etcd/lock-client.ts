@@ -8,8 +8,9 @@ import { createInterface } from 'node:readline';
 import { z } from 'zod';
 import { Random } from '../../base/random.ts';
 import { systemClock } from '../../base/time.ts';
-import { HttpConnection } from '../http-connection.ts';
 import type { Invocation } from '../../history/event.ts';
+import { completionOfError } from '../client.ts';
+import { HttpConnection } from '../http-connection.ts';
 import { type HeldLocks, invokeLock } from './held-locks.ts';
 import { invokeLockedList, type LockedListOptions } from './locked-list.ts';
 
@@ -55,14 +56,11 @@ function begin(line: string): LockedListOptions | null {
   return { work, keeper, clock, random: Random.fromSeed(seed), fenced, lockDeadlineMs };
 }
 
-/** An error that is thrown here is a bug: the process ends with it, and the operation is `info`. */
-async function answer(options: LockedListOptions, { id, f, key, value }: Invoke): Promise<void> {
-  const invocation = { f, key, value };
-  const isLock = f === 'acquire' || f === 'release';
-  say({
-    id,
-    ...(await (isLock ? invokeLock(invocation, { ...options, held }) : invokeLockedList(invocation, options))),
-  });
+/** A failed assertion is a bug: the process ends with it, and the operation is `info`. */
+async function answer(options: LockedListOptions, { id, ...invocation }: Invoke): Promise<void> {
+  const invoke = invocation.f === 'acquire' || invocation.f === 'release' ? invokeLock : invokeLockedList;
+  const all = { ...options, held };
+  say({ id, ...(await invoke(invocation, all).catch(completionOfError)) });
 }
 
 function say(message: unknown): void {

@@ -15,7 +15,7 @@ import type { Random } from '../../base/random.ts';
 import { sleep } from '../../base/time.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { damagedValue, isWholeList } from '../../history/malformed-answer.ts';
-import { completionOfError, DefiniteError, withoutEffect } from '../client.ts';
+import { DefiniteError, withoutEffect } from '../client.ts';
 import { parsed } from '../stored-json.ts';
 import { base64, guardedList, type KeyValue, keyValues, lockName } from './keys.ts';
 import { ask, type LockOptions, takeLock } from './lease-lock.ts';
@@ -28,15 +28,11 @@ export interface LockedListOptions extends LockOptions {
 
 const longestHoldMs = 100;
 
-/** `fail` means that the list was not touched, `info` that the write may still take effect. */
+/** A `DefiniteError` means that the list was not touched, any other that the write may still take effect. */
 export async function invokeLockedList({ f, value }: Invocation, options: LockedListOptions): Promise<Completion> {
-  try {
-    if (f === 'add') return await add(value, options);
-    if (f === 'read') return { type: 'ok', value: (await readList(options)).elements };
-    return { type: 'fail', error: `there is no operation "${f}"` };
-  } catch (error) {
-    return completionOfError(error);
-  }
+  if (f === 'add') return await add(value, options);
+  if (f === 'read') return { type: 'ok', value: (await readList(options)).elements };
+  return { type: 'fail', error: `there is no operation "${f}"` };
 }
 
 async function add(element: unknown, options: LockedListOptions): Promise<Completion> {

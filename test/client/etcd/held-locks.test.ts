@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { HttpConnection } from '../../../src/client/http-connection.ts';
+import { completionOfError } from '../../../src/client/client.ts';
 import { type HeldLocks, invokeLock } from '../../../src/client/etcd/held-locks.ts';
+import { HttpConnection } from '../../../src/client/http-connection.ts';
 import type { Completion } from '../../../src/history/event.ts';
 import { FakeEtcd } from './fake-etcd.ts';
 import { HandClock } from './hand-clock.ts';
@@ -11,7 +12,7 @@ function client(etcd: FakeEtcd) {
   const [work, keeper] = [new HttpConnection({ endpoint, clock }), new HttpConnection({ endpoint, clock })];
   const held: HeldLocks = new Map();
   const invoke = (f: string): Promise<Completion> =>
-    invokeLock({ f, key: 7, value: null }, { work, keeper, clock, lockDeadlineMs: 500, held });
+    invokeLock({ f, key: 7, value: null }, { work, keeper, clock, lockDeadlineMs: 500, held }).catch(completionOfError);
   return {
     acquire: () => invoke('acquire'),
     release: () => invoke('release'),

@@ -1,9 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
+import { completionOfError } from '../../../src/client/client.ts';
+import { invokeLockedList } from '../../../src/client/etcd/locked-list.ts';
 import { HttpConnection } from '../../../src/client/http-connection.ts';
 import type { Completion } from '../../../src/history/event.ts';
-import { invokeLockedList } from '../../../src/client/etcd/locked-list.ts';
 import { FakeEtcd, type Treatment } from './fake-etcd.ts';
 import { HandClock } from './hand-clock.ts';
 
@@ -23,7 +24,9 @@ function holder(etcd: FakeEtcd, fenced = false): Holder {
   const [work, keeper] = [new HttpConnection({ endpoint, clock }), new HttpConnection({ endpoint, clock })];
   const random = Random.fromSeed('hold');
   const invoke = (f: string, value: unknown) =>
-    invokeLockedList({ f, key: null, value }, { work, keeper, clock, random, fenced, lockDeadlineMs });
+    invokeLockedList({ f, key: null, value }, { work, keeper, clock, random, fenced, lockDeadlineMs }).catch(
+      completionOfError,
+    );
   return {
     clock,
     invoke,
