@@ -13,11 +13,12 @@
 import { isUtf8 } from 'node:buffer';
 import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject } from '../base/json-object.ts';
+import { orElse } from '../base/or-else.ts';
 import { hide, hideIn } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
 import { maximumDepth } from '../history/json/intern.ts';
-import { parseWithMarks, withoutMark } from '../runtime/stdio/message.ts';
 import { mayNotBeMissing, notBase64, noValueAt, reportsAnError } from '../history/malformed-answer.ts';
+import { parseWithMarks, withoutMark } from '../runtime/stdio/message.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';
@@ -215,16 +216,7 @@ function pathOf(text: string): JsonPath {
 /** Parses the body on the first call. Returns undefined when it is not JSON. */
 function jsonOf({ body }: Pick<HttpAnswer, 'body'>, parse: (text: string) => unknown = JSON.parse): () => unknown {
   let parsed: { readonly value: unknown } | null = null;
-  return () => {
-    if (parsed === null) {
-      try {
-        parsed = { value: parse(body) };
-      } catch {
-        parsed = { value: undefined };
-      }
-    }
-    return parsed.value;
-  };
+  return () => (parsed ??= { value: orElse(() => parse(body), undefined) }).value;
 }
 
 /** A store that keeps text answers `"101"` for a number, and `"[1,2]"` for a list. */

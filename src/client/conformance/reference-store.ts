@@ -3,6 +3,7 @@
  */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { buffer } from 'node:stream/consumers';
 import { parseJsonObject } from '../../base/json-object.ts';
 import { cut } from '../../base/text.ts';
 import type { Address } from './relay.ts';
@@ -31,7 +32,9 @@ export class ReferenceStore implements Disposable {
 
   private constructor(note: (text: string) => void) {
     this.server = createServer((request, response) => {
-      void bodyOf(request).then(text => {
+      // When the connection was cut, what is missing makes the request invalid.
+      const sent = buffer(request).then(String, () => '');
+      void sent.then(text => {
         const { status, body } = this.reply(request, text);
         note(
           [request.method, request.url, cut(text, longestBody), '->', status, JSON.stringify(body)]
@@ -79,14 +82,4 @@ export class ReferenceStore implements Disposable {
     }
     return { status: 400, body: { error: 'GET /kv/KEY, PUT /kv/KEY {"value"}, or POST /kv/KEY {"from","to"}' } };
   }
-}
-
-async function bodyOf(request: IncomingMessage): Promise<string> {
-  const pieces: Buffer[] = [];
-  try {
-    for await (const piece of request) pieces.push(piece as Buffer);
-  } catch {
-    // The connection was cut. Whatever is missing makes the request invalid.
-  }
-  return Buffer.concat(pieces).toString();
 }

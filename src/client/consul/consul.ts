@@ -26,10 +26,7 @@ export const consulProtocol = {
   settings,
   workloads: () => Object.keys(operations),
   ports: [consulPort],
-  async ready(context) {
-    await stats(context);
-    return null;
-  },
+  ready: context => stats(context).then(() => null),
   async connect(context) {
     const connection = await HttpConnection.opened(portOf(context, consulPort));
     return connectedClient({ connection, workload: context.workload, reads: context.settings.reads }, operations);

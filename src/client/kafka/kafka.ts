@@ -33,10 +33,7 @@ export const kafkaProtocol = {
   settings,
   workloads: () => Object.keys(operations),
   ports: [kafkaPort],
-  async ready(context) {
-    await metadataOf(context);
-    return null;
-  },
+  ready: context => metadataOf(context).then(() => null),
   prepare,
   async connect(context) {
     const { workload, settings: chosen } = context;

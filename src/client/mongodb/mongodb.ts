@@ -32,10 +32,7 @@ export const mongodbProtocol = {
   settings,
   workloads: () => Object.keys(operations),
   ports: [mongodbPort],
-  async ready(context) {
-    await helloOf(context);
-    return null;
-  },
+  ready: context => helloOf(context).then(() => null),
   async connect(context) {
     const { workload, settings: chosen } = context;
     const connection = await connectToPrimary(context);

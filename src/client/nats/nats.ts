@@ -33,10 +33,7 @@ export const natsProtocol = {
   settings,
   workloads: () => Object.keys(streams),
   ports: [natsPorts.client, natsPorts.monitoring],
-  async ready(context) {
-    await monitored(context, '/healthz?js-enabled-only=true');
-    return null;
-  },
+  ready: context => monitored(context, '/healthz?js-enabled-only=true').then(() => null),
   prepare,
   async connect(context) {
     const connection = await openConnection(portOf(context, natsPorts.client));

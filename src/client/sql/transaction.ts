@@ -31,28 +31,21 @@ export async function inTransaction<T>(
   const rollbackShare = writes ? Number(settings.rollbacks) / 100 : 0;
   const results: T[] = [];
   const pauses = random.fork('pauses');
-  try {
+  const beforeCommit = async (): Promise<void> => {
     await connection.query('BEGIN');
     for (const [at, step] of steps.entries()) {
       results.push(await step(random.fork('access', at)));
       if (pauseMs > 0) await sleep(clock, pauses.fraction() * pauseMs);
     }
     if (random.fork('end').chance(rollbackShare)) throw new DefiniteError('rolled back on purpose');
-  } catch (error) {
-    await rollBack(connection);
-    return await withoutEffect(Promise.reject(error as Error));
-  }
+  };
   try {
+    await withoutEffect(beforeCommit());
     await connection.query('COMMIT');
   } catch (error) {
-    await rollBack(connection);
+    // Some errors leave the transaction open, and the next BEGIN would commit it. So a connection that cannot roll back is closed.
+    if (!connection.ended) await connection.query('ROLLBACK').catch(() => connection[Symbol.dispose]());
     throw error;
   }
   return results;
-}
-
-/** Some errors leave the transaction open, and the next BEGIN would commit it. So a connection that cannot roll back is closed. */
-async function rollBack(connection: SqlConnection): Promise<void> {
-  if (connection.ended) return;
-  await connection.query('ROLLBACK').catch(() => connection[Symbol.dispose]());
 }

@@ -7,7 +7,7 @@
 import { buffer } from 'node:stream/consumers';
 import { z } from 'zod';
 import { connectedClient } from '../connected-client.ts';
-import { type NodeContext, portOf, type Protocol } from '../protocol.ts';
+import { type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { connectTo } from '../socket.ts';
 import { childrenOfRoot, localValue, operations } from './client.ts';
 import { elementsIn, keysIn } from './nodes.ts';
@@ -31,10 +31,7 @@ export const zooKeeperProtocol = {
   settings,
   workloads: () => Object.keys(operations),
   ports: [zooKeeperPort],
-  async ready(context) {
-    await askMember(context);
-    return null;
-  },
+  ready: context => askMember(context).then(() => null),
   async connect(context) {
     const connection = await openSession(portOf(context, zooKeeperPort));
     return connectedClient({ connection, workload: context.workload, reads: context.settings.reads }, operations);
