@@ -4,8 +4,10 @@
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { workloadByName, workloads } from '../../generator/workloads/catalogue.ts';
-import type { DescribedClient, DescribedReady } from '../../system/described/described.ts';
+import type { DescribedClient } from '../../system/described/described.ts';
+import type { DescribedReady } from '../../system/described/ready.ts';
 import { wordsOf } from '../compose/service.ts';
+import type { FileContext } from '../forms.ts';
 import {
   elementsOf,
   type Field,
@@ -24,7 +26,6 @@ import {
   withPlace,
 } from '../yaml/field.ts';
 import { httpClientOf, workloadsFor } from './http-client.ts';
-import type { FileContext } from '../forms.ts';
 
 export const clientHint = 'client: etcd (a built-in system), {port, functions} (HTTP), or {command: [...]}';
 

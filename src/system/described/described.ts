@@ -29,7 +29,7 @@ import type { DockerDescription, PodContext } from '../docker/description.ts';
 import { ownTestsDescription } from '../own-tests/description.ts';
 import type { SystemDefaults } from '../system.ts';
 import { fillPod } from './placeholders.ts';
-import { answersHttp, listens } from './ready.ts';
+import { type DescribedReady, isReady } from './ready.ts';
 
 /** Stands in a plan where a built-in system would have its `SystemChoice`. */
 export interface DescribedChoice {
@@ -106,11 +106,6 @@ export type DescribedClient =
   /** There is none: the system brings its tests along. */
   | { readonly type: 'own-tests' };
 
-export type DescribedReady =
-  | { readonly type: 'tcp'; readonly port: number }
-  /** Ready when the answer has one of these statuses; with an empty list, when there is any answer. */
-  | { readonly type: 'http'; readonly port: number; readonly path: string; readonly status: readonly number[] };
-
 type Settings = Readonly<Record<string, unknown>>;
 
 /** Throws `UNKNOWN_CLIENT` when the client speaks a protocol that is not among `protocols`. */
@@ -124,12 +119,13 @@ export function describedSystem(
     assert(described.pods.form === 'each', 'services with tests of their own differ');
     return { ...ownTestsDescription(described.pods.pods, { name, support }), networkWishes };
   }
+  const pods = described.pods.form === 'alike' ? [described.pods.pod] : Object.values(described.pods.pods);
   const talking =
     client.type === 'built-in' ? protocolClient(client, described, protocols) : ownClient(client, described);
   return {
     ...talking,
     name,
-    ports: [...new Set([...podsOf(described).flatMap(({ ports }) => ports), ...talking.ports])],
+    ports: [...new Set([...pods.flatMap(({ ports }) => ports), ...talking.ports])],
     pod: context => podFor(described, context),
     ...(primary === 'client' && { clientTellsRole: true }),
     ...(typeof primary === 'object' && { role: context => roleOverHttp(primary, context) }),
@@ -168,10 +164,10 @@ function protocolClient(
     defaults: chosen => defaultsOf(described, protocol.workloads(chosen)),
     workloads: chosen => (described.workloads.length > 0 ? described.workloads : protocol.workloads(chosen)),
     ready(context) {
-      if (described.ready) return isReady(described.ready, described, context);
+      if (described.ready) return isReady(described.ready, context);
       // The usual question may go to a port that was not given.
       const isPartial = first !== undefined && ports.length < protocol.ports.length;
-      return isPartial ? isReady({ type: 'tcp', port: first }, described, context) : spoken.ready(context);
+      return isPartial ? isReady({ type: 'tcp', port: first }, context) : spoken.ready(context);
     },
   };
 }
@@ -204,13 +200,14 @@ type OwnClient = Exclude<DescribedClient, { readonly type: 'built-in' | 'own-tes
 
 function ownClient(client: OwnClient, described: DescribedSystem): Talking {
   const { ready, workloads } = described;
+  const http = client.type === 'http' ? client.http : undefined;
   return {
     summary: `described by you, ${client.type === 'http' ? 'over HTTP' : `with the client ${client.command.join(' ')}`}`,
     settings: z.object({}),
-    ports: client.type === 'http' ? [client.http.port] : [],
+    ports: http ? [http.port] : [],
     defaults: () => defaultsOf(described),
     workloads: () => workloads,
-    ready: context => (ready ? isReady(ready, described, context) : readyByClient(client, described, context)),
+    ready: context => (ready ? isReady(ready, context, http) : readyByClient(described, context, http)),
     clientIsProgram: client.type === 'command',
     connect: context =>
       client.type === 'command'
@@ -230,10 +227,6 @@ function defaultsOf({ pods, workloads }: DescribedSystem, ofProtocol: readonly s
     nemesis: nodes > 1 ? ['partition-random-halves'] : ['kill-one'],
     nodes,
   };
-}
-
-function podsOf({ pods }: DescribedSystem): readonly PodSpec[] {
-  return pods.form === 'alike' ? [pods.pod] : Object.values(pods.pods);
 }
 
 function podFor({ pods }: DescribedSystem, context: PodContext<Settings>): PodSpec {
@@ -290,31 +283,18 @@ function redirected(to: URL, { pods }: DescribedSystem, context: ConnectContext<
   return isReached ? context.endpoint(node, port) : null;
 }
 
-function isReady(
-  ready: DescribedReady,
-  { client }: Pick<DescribedSystem, 'client'>,
-  context: NodeContext<Settings>,
-): Promise<string | null> {
-  const options = portOf(context, ready.port);
-  if (ready.type === 'tcp') return listens(options);
-  const tls = client.type === 'http' && client.http.port === ready.port ? client.http.tls : undefined;
-  return answersHttp({ ...options, tls, path: ready.path, status: ready.status });
-}
-
 /**
  * Ready when the client's port listens. Behind a proxy every port listens, so there an HTTP store must answer
  * something; of a store with another protocol nothing more can be known.
  */
 async function readyByClient(
-  client: OwnClient,
   described: DescribedSystem,
   context: NodeContext<Settings>,
+  http?: HttpClientSpec,
 ): Promise<string | null> {
-  const port = client.type === 'http' ? client.http.port : portsOf(described, context.node)[0];
+  const port = http?.port ?? portsOf(described, context.node)[0];
   if (port === undefined) return null;
-  if (client.type !== 'http' || !context.endpoint(context.node, port).proxied) {
-    return await isReady({ type: 'tcp', port }, described, context);
-  }
-  const missing = await isReady({ type: 'http', port, path: '/', status: [] }, described, context);
+  if (!http || !context.endpoint(context.node, port).proxied) return await isReady({ type: 'tcp', port }, context);
+  const missing = await isReady({ type: 'http', port, path: '/', status: [] }, context, http);
   return missing === null ? null : `${missing} (choose another path with ready: /path)`;
 }

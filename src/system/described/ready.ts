@@ -4,33 +4,34 @@
  * How it can mislead: behind a published port a proxy listens even when the node does not. There, ask for an answer
  * over HTTP.
  */
-import { getOnce, type HttpOptions } from '../../client/http-connection.ts';
-import { type ConnectOptions, connectTo } from '../../client/socket.ts';
+import type { HttpClientSpec } from '../../client/http.ts';
+import { getOnce } from '../../client/http-connection.ts';
+import { type NodeContext, portOf } from '../../client/protocol.ts';
+import { connectTo } from '../../client/socket.ts';
 
-/** Null, or a sentence that says what is missing. Never rejects. */
-export async function listens(options: ConnectOptions): Promise<string | null> {
-  const { host, port } = options.endpoint;
-  try {
-    await connectTo(options, socket => void socket.destroy());
-    return null;
-  } catch (error) {
-    return `nothing listens on ${host}:${port} yet: ${(error as Error).message}`;
+export type DescribedReady =
+  | { readonly type: 'tcp'; readonly port: number }
+  /** Ready when the answer has one of these statuses; with an empty list, when there is any answer. */
+  | { readonly type: 'http'; readonly port: number; readonly path: string; readonly status: readonly number[] };
+
+/** Null, or a sentence that says what is missing. The port of the client `http` is encrypted as that says. */
+export async function isReady(
+  ready: DescribedReady,
+  context: NodeContext<unknown>,
+  http?: HttpClientSpec,
+): Promise<string | null> {
+  const options = portOf(context, ready.port);
+  const address = `${options.endpoint.host}:${options.endpoint.port}`;
+  if (ready.type === 'tcp') {
+    const listening = connectTo(options, socket => void socket.destroy()).then(() => null);
+    return await listening.catch((error: Error) => `nothing listens on ${address} yet: ${error.message}`);
   }
-}
-
-export interface HttpQuestion extends HttpOptions {
-  readonly path: string;
-  /** The statuses that mean ready; any answer will do when it is empty. */
-  readonly status: readonly number[];
-}
-
-/** Null, or a sentence that says what is missing. Never rejects. */
-export async function answersHttp({ path, status, ...options }: HttpQuestion): Promise<string | null> {
-  const url = `${options.tls ? 'https' : 'http'}://${options.endpoint.host}:${options.endpoint.port}${path}`;
+  const tls = http?.port === ready.port ? http.tls : undefined;
+  const url = `${tls ? 'https' : 'http'}://${address}${ready.path}`;
   try {
-    const answer = await getOnce(options, path);
-    if (status.length === 0 || status.includes(answer.status)) return null;
-    return `${url} answers with status ${answer.status}, not ${status.join(' or ')}`;
+    const { status } = await getOnce({ ...options, tls }, ready.path);
+    if (ready.status.length === 0 || ready.status.includes(status)) return null;
+    return `${url} answers with status ${status}, not ${ready.status.join(' or ')}`;
   } catch (error) {
     return `${url} does not answer yet: ${(error as Error).message}`;
   }
