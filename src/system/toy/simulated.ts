@@ -6,12 +6,8 @@ import { completionOfError } from '../../client/client.ts';
 import { maelstromClient } from '../../client/maelstrom.ts';
 import type { Body } from '../../runtime/stdio/message.ts';
 import type { Machine, SimulatedNode } from '../../simulation/machine.ts';
-import { type BugName, toyBugs, toyDefault } from './bugs.ts';
-import { counter } from './gossip/counter.ts';
-import type { DataType } from './gossip/data-type.ts';
-import { GossipNode } from './gossip/gossip-node.ts';
-import { growSet } from './gossip/grow-set.ts';
-import { lwwMap } from './gossip/lww-map.ts';
+import { type BugName, storeOf, toyBugs, toyDefault } from './bugs.ts';
+import { replicaFor } from './gossip/gossip-node.ts';
 import type { Journal } from './journal.ts';
 import { type NodeProgram, type Surroundings, tickMs } from './program.ts';
 import { RaftStore, type RaftStoreOptions } from './raft/raft-store.ts';
@@ -84,23 +80,9 @@ export function toyNode(machine: Machine, options: ToyNodeOptions): SimulatedNod
 
 function programOf(machine: Machine, options: ToyNodeOptions, surroundings: Surroundings): NodeProgram {
   const { workload, observe } = options;
-  const { id } = surroundings;
-  const bugs = new Set(options.bugs);
-  const random = Random.fromSeed(machine.random());
-  const replicate = <V>(type: DataType<V>): NodeProgram =>
-    new GossipNode({ ...surroundings, type, bugs, random, journal: journalOn(machine) });
-  switch (workload) {
-    case 'lin-kv':
-    case 'rw-kv':
-      return new RaftStore({ ...surroundings, journal: journalOn(machine), random, bugs, observe });
-    case 'lww-map':
-      return replicate(lwwMap({ node: id, bugs, wallMs: machine.wallClock }));
-    case 'g-set':
-    case 'broadcast':
-      return replicate(growSet(workload, bugs));
-    default:
-      return replicate(counter(id, bugs));
-  }
+  const common = { ...surroundings, bugs: new Set(options.bugs), random: Random.fromSeed(machine.random()) };
+  if (storeOf(workload) === 'raft') return new RaftStore({ ...common, journal: journalOn(machine), observe });
+  return replicaFor(workload, { ...common, wallMs: machine.wallClock, openJournal: () => journalOn(machine) });
 }
 
 function journalOn<R>({ disk }: Machine): Journal<R> {

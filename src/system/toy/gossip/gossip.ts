@@ -12,11 +12,7 @@ import type { Body } from '../../../runtime/stdio/message.ts';
 import { parseFlags } from '../flags.ts';
 import { type Journal, openJournal } from '../journal.ts';
 import { answer, type NodeProgram, type Surroundings, serve } from '../program.ts';
-import { counter } from './counter.ts';
-import type { DataType } from './data-type.ts';
-import { GossipNode } from './gossip-node.ts';
-import { growSet } from './grow-set.ts';
-import { lwwMap } from './lww-map.ts';
+import { replicaFor } from './gossip-node.ts';
 
 const flags = parseFlags(process.argv.slice(2));
 serve(makeNode);
@@ -24,31 +20,11 @@ serve(makeNode);
 function makeNode(surroundings: Surroundings): NodeProgram {
   const { workload, bugs, skewMs } = flags;
   const { id } = surroundings;
-  switch (workload) {
-    case 'g-set':
-    case 'broadcast':
-      return replicate(growSet(workload, bugs));
-    case 'g-counter':
-    case 'pn-counter':
-      return replicate(counter(id, bugs));
-    case 'lww-map':
-      return replicate(lwwMap({ node: id, bugs, wallMs: () => wallMs() + skewMs }));
-    case 'echo':
-      return answering(surroundings, echo);
-    case 'unique-ids':
-      return answering(surroundings, uniqueIds(id, openJournal(path())));
-    default:
-      throw new Error(`--workload must be one of the gossip store, not ${JSON.stringify(workload)}`);
-  }
-
-  function replicate<V>(type: DataType<V>): NodeProgram {
-    const random = Random.fromSeed(flags.seed).fork('gossip', id);
-    return new GossipNode({ ...surroundings, type, bugs, random, journal: openJournal(path()) });
-  }
-
-  function path(): string {
-    return join(flags.data, `${id}.${workload}.jsonl`);
-  }
+  const open = <R>() => openJournal<R>(join(flags.data, `${id}.${workload}.jsonl`));
+  if (workload === 'echo') return answering(surroundings, echo);
+  if (workload === 'unique-ids') return answering(surroundings, uniqueIds(id, open()));
+  const random = Random.fromSeed(flags.seed).fork('gossip', id);
+  return replicaFor(workload, { ...surroundings, bugs, random, wallMs: () => wallMs() + skewMs, openJournal: open });
 }
 
 /** A node that only answers requests, and sends nothing to other nodes. `reply` returns null for an unknown one. */

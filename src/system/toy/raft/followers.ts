@@ -65,9 +65,7 @@ export class Followers {
   }
 
   hearsQuorum(nowMs: number): boolean {
-    let heard = 1;
-    for (const { heardMs } of this.progress.values()) if (nowMs - heardMs < patienceMs) heard++;
-    return heard >= this.quorum;
+    return nowMs - this.ofQuorum(nowMs, 'heardMs') < patienceMs;
   }
 
   /** Time in which this node did not run does not count as silence of its followers. */
@@ -80,7 +78,7 @@ export class Followers {
   }
 
   /** The greatest value that a quorum has reached. */
-  private ofQuorum(own: number, what: 'matchIndex' | 'confirmedMs'): number {
+  private ofQuorum(own: number, what: 'matchIndex' | 'heardMs' | 'confirmedMs'): number {
     const values = [own];
     for (const progress of this.progress.values()) values.push(progress[what]);
     values.sort((a, b) => b - a);

@@ -61,19 +61,13 @@ export class KeyValue {
 /** A key that was never written has the value null, so compare-and-set from null creates it. */
 export function execute(values: Map<Key, unknown>, operation: Operation): Result {
   const { f, key } = operation;
-  if (f === 'write') {
-    values.set(key, operation.value);
-    return { ok: true, value: null };
-  }
-  if (f === 'read') {
-    return values.has(key) ? { ok: true, value: values.get(key) } : missing(key);
-  }
-  if (!holds(values, operation)) {
+  if (f === 'read') return values.has(key) ? { ok: true, value: values.get(key) } : missing(key);
+  if (f === 'cas' && !holds(values, operation)) {
     return values.has(key)
       ? { ok: false, error: 'precondition-failed', text: `${key} has another value` }
       : missing(key);
   }
-  values.set(key, operation.to);
+  values.set(key, f === 'cas' ? operation.to : operation.value);
   return { ok: true, value: null };
 }
 

@@ -36,12 +36,14 @@ const smallBatch = 4;
 
 export class PersistentState<C> {
   snapshot: Snapshot = { index: 0, term: 0, saved: null };
+  /** Changed by `setTerm`, as is the vote. */
+  term = 0;
+  /** The candidate for which this node has voted in its current term. */
+  vote: string | null = null;
   private readonly bugs: ReadonlySet<BugName>;
   private readonly journal: Journal<RaftRecord<C>>;
   /** Those after the snapshot. */
   private readonly entries: Entry<C>[] = [];
-  private currentTerm = 0;
-  private currentVote: string | null = null;
   /** The number of starts of this node, from 1. Ids contain it, so that they differ after a restart. */
   readonly life: number;
 
@@ -59,15 +61,6 @@ export class PersistentState<C> {
     this.life = life + 1;
     journal.append({ life: this.life });
     journal.flush();
-  }
-
-  get term(): number {
-    return this.currentTerm;
-  }
-
-  /** The candidate for which this node has voted in its current term. */
-  get vote(): string | null {
-    return this.currentVote;
   }
 
   get lastIndex(): number {
@@ -118,9 +111,9 @@ export class PersistentState<C> {
   }
 
   private setBallot(term: number, vote: string | null): void {
-    assert(term >= this.currentTerm, 'a term never decreases');
-    this.currentTerm = term;
-    this.currentVote = vote;
+    assert(term >= this.term, 'a term never decreases');
+    this.term = term;
+    this.vote = vote;
   }
 
   private setSnapshot(snapshot: Snapshot): void {

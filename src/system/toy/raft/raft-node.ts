@@ -15,7 +15,6 @@ import { assert } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import { Followers, type Progress } from './followers.ts';
 import type { AppendEntries, InstallSnapshot, RaftMessage, RequestVote, Vote } from './messages.ts';
-import type { Entry } from './persistent-state.ts';
 import { ReplicatedLog, type ReplicatedLogOptions } from './replicated-log.ts';
 
 export interface RaftOptions<C> extends ReplicatedLogOptions<C> {
@@ -122,7 +121,7 @@ export class RaftNode<C> {
   /** Appends a command to the log of the leader. It is not committed yet. */
   propose(command: C): void {
     assert(this.role === 'leader', 'only a leader proposes');
-    this.append([{ term: this.term, command }]);
+    this.append(command);
   }
 
   /** Sends missing entries to the followers. Call it after each batch of input, before the messages leave. */
@@ -131,7 +130,9 @@ export class RaftNode<C> {
     for (const [peer, progress] of this.followers) {
       if (!progress.waiting && progress.nextIndex <= this.state.lastIndex) this.sendEntries(peer, progress);
     }
-    this.advanceCommit();
+    const index = this.followers.replicatedIndex(this.state.lastIndex);
+    // Counting replicas commits only entries of the current term (5.4.2); earlier ones are committed with them.
+    if (index > this.commitIndex && this.state.termAt(index) === this.term) this.replicated.commitUpTo(index);
   }
 
   // Elections
@@ -153,12 +154,13 @@ export class RaftNode<C> {
 
   private answerVote(from: string, request: RequestVote): void {
     const { term: ballot, preliminary } = request;
-    const granted =
-      !this.hearsLeader() &&
-      this.logIsNoNewerThan(request) &&
-      (preliminary ? this.wouldVote(request) : this.mayVote(from, ballot));
+    const { vote } = this.state;
+    const mayVote = preliminary
+      ? ballot > this.term && this.role !== 'leader'
+      : ballot === this.term && (vote ?? from) === from;
+    const granted = mayVote && !this.hearsLeader() && this.logIsNoNewerThan(request);
     if (granted && !preliminary) {
-      if (this.state.vote === null) this.options.log(`votes for ${from} in term ${ballot}`);
+      if (vote === null) this.options.log(`votes for ${from} in term ${ballot}`);
       this.state.setTerm(ballot, from);
       this.campaign = null;
       this.postponeElection();
@@ -170,14 +172,6 @@ export class RaftNode<C> {
   private logIsNoNewerThan({ lastIndex, lastTerm }: RequestVote): boolean {
     const { state } = this;
     return lastTerm > state.lastTerm || (lastTerm === state.lastTerm && lastIndex >= state.lastIndex);
-  }
-
-  private mayVote(candidate: string, ballot: number): boolean {
-    return ballot === this.term && (this.state.vote === null || this.state.vote === candidate);
-  }
-
-  private wouldVote(request: RequestVote): boolean {
-    return request.term > this.term && this.role !== 'leader';
   }
 
   private hearsLeader(): boolean {
@@ -210,22 +204,25 @@ export class RaftNode<C> {
     this.followers.begin({ peers: this.options.peers, nextIndex: this.state.lastIndex + 1, nowMs: now });
     this.heartbeatAtMs = now + heartbeatMs;
     // Entries of earlier terms are committed only together with one of this term (5.4.2), so it needs one at once.
-    this.append([{ term: this.term, command: null }]);
+    this.append(null);
   }
 
   private enterTerm(term: number): void {
     if (this.role === 'leader') this.stepDown(`saw term ${term}`);
     this.state.setTerm(term, null);
+    this.follow(null);
+  }
+
+  private follow(leader: string | null): void {
     this.role = 'follower';
-    this.leader = null;
+    this.leader = leader;
     this.campaign = null;
   }
 
   private stepDown(reason: string): void {
     this.options.log(`no longer leads term ${this.term}: ${reason}`);
     this.uncommittedFrom = this.commitIndex < this.state.lastIndex ? this.commitIndex + 1 : Infinity;
-    this.role = 'follower';
-    this.leader = null;
+    this.follow(null);
     this.postponeElection();
   }
 
@@ -237,9 +234,7 @@ export class RaftNode<C> {
     // The sender may lead the newer term by now, with another clock, so this refusal must not confirm its lease.
     if (message.term < this.term) return reply(false, 0, longAgoMs);
     if (this.leader !== from) this.options.log(`follows ${from} in term ${this.term}`);
-    this.role = 'follower';
-    this.campaign = null;
-    this.leader = from;
+    this.follow(from);
     this.heardLeaderMs = this.options.nowMs();
     this.postponeElection();
     if (message.type === 'install_snapshot') {
@@ -256,8 +251,8 @@ export class RaftNode<C> {
 
   // Replication, the leader's side
 
-  private append(entries: readonly Entry<C>[]): void {
-    this.state.replaceFrom(this.state.lastIndex + 1, entries);
+  private append(command: C | null): void {
+    this.state.replaceFrom(this.state.lastIndex + 1, [{ term: this.term, command }]);
   }
 
   private sendHeartbeats(now: number): void {
@@ -281,13 +276,6 @@ export class RaftNode<C> {
     const entries = needsSnapshot ? [] : state.entriesFrom(nextIndex, maxEntriesPerMessage);
     const previousTerm = state.termAt(previousIndex);
     send(peer, { type: 'append_entries', term, previousIndex, previousTerm, entries, commitIndex, sentMs });
-  }
-
-  private advanceCommit(): void {
-    const replicated = this.followers.replicatedIndex(this.state.lastIndex);
-    // Counting replicas commits only entries of the current term (5.4.2); earlier ones are committed with them.
-    if (replicated > this.commitIndex && this.state.termAt(replicated) === this.term)
-      this.replicated.commitUpTo(replicated);
   }
 
   // Time
