@@ -2,9 +2,8 @@
  * Consul: servers with a key-value store that is replicated by Raft. README.md says what passes and what fails.
  */
 import type { z } from 'zod';
-import { packageFile } from '../../base/package-files.ts';
 import { consulProtocol, leaderMissing } from '../../client/consul/consul.ts';
-import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
 import { chosenImage, imageSetting } from '../docker/version.ts';
 
 const settings = consulProtocol.settings.extend({
@@ -44,7 +43,7 @@ function pod({ node, nodes, settings: { image } }: PodContext<Settings>): NodeSp
   };
   const file = '/ordeal/consul.json';
   return {
-    image: chosenImage(image, { name: 'consul', build: { directory: packageFile('src/system/consul/image') } }),
+    image: chosenImage(image, ownImage('consul')),
     entrypoint: ['consul', 'agent', `-config-file=${file}`],
     command: [],
     files: { [file]: JSON.stringify(configuration) },

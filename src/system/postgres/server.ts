@@ -2,8 +2,7 @@
  * How a PostgreSQL server is started. A new one copies the database of its primary, or else the empty one of our image. In another image it
  * creates one.
  */
-import { packageFile } from '../../base/package-files.ts';
-import type { NodeSpec } from '../docker/description.ts';
+import { type NodeSpec, ownImage } from '../docker/description.ts';
 import { builtInImage } from '../docker/version.ts';
 
 const folder = '/data/postgres';
@@ -24,7 +23,7 @@ const start = [
 ].join(' ');
 
 const builtIn = {
-  image: { name: 'postgres', build: { directory: packageFile('src/system/postgres/image') } },
+  image: ownImage('postgres'),
   faketimeLibrary: '/usr/local/lib/libfaketimeMT.so.1',
 };
 

@@ -5,11 +5,10 @@
  */
 import { z } from 'zod';
 import type { NodeName } from '../../base/names.ts';
-import { packageFile } from '../../base/package-files.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import { askMember, modeIn, zooKeeperPort, zooKeeperProtocol } from '../../client/zookeeper/zookeeper.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
-import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
 
 const ports = { client: zooKeeperPort, peers: 2888, election: 3888 };
 const dataPath = '/data';
@@ -51,10 +50,7 @@ const classPath = [
 
 function pod({ node, nodes, settings: { version } }: PodContext<Settings>): NodeSpec {
   return {
-    image: {
-      name: 'zookeeper',
-      build: { directory: packageFile('src/system/zookeeper/image'), arguments: { VERSION: version } },
-    },
+    image: ownImage('zookeeper', { arguments: { VERSION: version } }),
     entrypoint: ['sh', '-c', start],
     environment: {
       ZOOKEEPER_ID: String(nodes.findIndex(({ name }) => name === node.name) + 1),
