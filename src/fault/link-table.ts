@@ -4,13 +4,14 @@
  * A `Network` takes a complete list of rules with each call. This table keeps the rules of each fault apart, so that several
  * network faults can be active at once, and the end of one leaves the others in force.
  */
+import { turns } from '../base/turns.ts';
 import type { Link, LinkRule, Network } from '../runtime/cluster.ts';
 import { linkName } from '../runtime/link/link-state.ts';
 
 export class LinkTable {
   private readonly network: Network;
   private readonly groups = new Set<readonly LinkRule[]>();
-  private applied: Promise<void> = Promise.resolve();
+  private readonly inTurn = turns();
   /** Whether the network is known to have taken the last list that was sent. */
   private inForce = true;
   /** The last list that the network is known to have taken. */
@@ -53,16 +54,12 @@ export class LinkTable {
 
   /** Sends one list at a time and in order, so that an older one never replaces a newer one. */
   private apply(): Promise<void> {
-    const next = this.applied.catch(() => undefined).then(() => this.send());
-    this.applied = next;
-    return next;
-  }
-
-  private async send(): Promise<void> {
-    this.inForce = false;
-    const rules = [...this.groups].flat();
-    await this.network.apply(rules);
-    this.taken = rules;
-    this.inForce = true;
+    return this.inTurn(async () => {
+      this.inForce = false;
+      const rules = [...this.groups].flat();
+      await this.network.apply(rules);
+      this.taken = rules;
+      this.inForce = true;
+    });
   }
 }

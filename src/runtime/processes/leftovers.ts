@@ -9,10 +9,10 @@
  * its title over it. Nodes in a container end with it, and are left alone until then, because nobody outside can tell whether their
  * harness lives.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { orElse } from '../../base/or-else.ts';
 import { ownerState } from './owner.ts';
-import { processStatus, sendSignal } from './process-group.ts';
+import { allPids, processStatus, sendSignal } from './process-group.ts';
 
 /** Variables in the environment of every child. */
 export const childVariables = { name: 'ORDEAL_NODE', harness: 'ORDEAL_HARNESS', reaper: 'ORDEAL_REAPER' } as const;
@@ -27,9 +27,7 @@ export interface Leftover {
 export async function findLeftovers(reaper?: string): Promise<readonly Leftover[] | null> {
   if (process.platform !== 'linux') return null;
   const found: Leftover[] = [];
-  for (const name of readdirSync('/proc')) {
-    const pid = Number(name);
-    if (!Number.isInteger(pid)) continue;
+  for (const pid of allPids()) {
     const environment = fields(pid, 'environ');
     const variable = (wanted: string): string | undefined =>
       environment.find(field => field.startsWith(`${wanted}=`))?.slice(wanted.length + 1);

@@ -81,7 +81,8 @@ function membersOf(leader: number): readonly Stat[] {
   return [...members].filter(({ state }) => statusOf(state) !== 'dead');
 }
 
-function allPids(): readonly number[] {
+/** Only on Linux. */
+export function allPids(): readonly number[] {
   return readdirSync('/proc').map(Number).filter(Number.isInteger);
 }
 

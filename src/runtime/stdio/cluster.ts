@@ -13,15 +13,7 @@ import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Clock } from '../../base/time.ts';
-import {
-  allCapabilities,
-  type Capability,
-  type Cluster,
-  type Link,
-  type Network,
-  type Node,
-  type ProcessControl,
-} from '../cluster.ts';
+import { allCapabilities, type Capability, type Cluster, type Link, type Node } from '../cluster.ts';
 import type { Latency } from '../link/link-state.ts';
 import { ReaperLink } from '../processes/reaper-link.ts';
 import { type Body, type Message, toJson } from './message.ts';
@@ -68,8 +60,14 @@ export const stdioCapabilities: Required<Pick<Cluster, 'capabilities' | 'missing
 
 export class StdioCluster implements Cluster {
   readonly nodes: readonly Node[];
-  readonly network: Network;
-  readonly processes: ProcessControl;
+  readonly network: MessageNetwork;
+  readonly processes: Cluster['processes'] = {
+    kill: name => this.member(name).kill(),
+    start: name => this.member(name).start(),
+    pause: name => this.member(name).pause(),
+    resume: name => this.member(name).resume(),
+    inspect: name => this.member(name).inspect(),
+  };
   readonly capabilities = stdioCapabilities.capabilities;
   readonly missing = stdioCapabilities.missing;
   readonly crashed: Promise<string>;
@@ -81,7 +79,6 @@ export class StdioCluster implements Cluster {
   private readonly endpoints: Endpoints;
   /** Sends `init` to the nodes. */
   private readonly control: Endpoint;
-  private readonly messages: MessageNetwork;
   private readonly reaper: ReaperLink;
   private readonly oddities = new Oddities();
   private closing: Promise<void> | null = null;
@@ -115,7 +112,7 @@ export class StdioCluster implements Cluster {
       members.size === nodes.length + this.services.length,
       'every node needs a name that no other node or service has',
     );
-    this.messages = new MessageNetwork({
+    this.network = new MessageNetwork({
       clock,
       random,
       latency,
@@ -124,21 +121,13 @@ export class StdioCluster implements Cluster {
       deliver: this.deliver.bind(this),
       log: new MessageLog({ path: join(options.directory, 'messages.jsonl') }),
     });
-    this.network = this.messages;
     this.endpoints = new Endpoints({
       refusal: request => this.refusal(request),
       send: message => this.route(message.src, { message, line: null }),
       onStray: ({ body }) =>
         this.oddities.note('of the nodes answered no request ("in_reply_to" must be its "msg_id")', body),
     });
-    this.control = this.endpoints.control();
-    this.processes = {
-      kill: name => this.member(name).kill(),
-      start: name => this.member(name).start(),
-      pause: name => this.member(name).pause(),
-      resume: name => this.member(name).resume(),
-      inspect: name => this.member(name).inspect(),
-    };
+    this.control = this.endpoints.create(controlName);
     let onTrouble: (sentence: string) => void = () => undefined;
     this.crashed = new Promise(resolve => {
       onTrouble = resolve;
@@ -167,7 +156,7 @@ export class StdioCluster implements Cluster {
   }
 
   private async close(): Promise<void> {
-    this.messages.close();
+    this.network.close();
     const ends = await Promise.allSettled([...this.members.values()].map(node => node.close()));
     this.endpoints.close();
     await this.reaper[Symbol.asyncDispose]();
@@ -230,15 +219,14 @@ export class StdioCluster implements Cluster {
   private route(from: NodeName, parcel: Parcel): void {
     const to = parcel.message.dest;
     if (this.isMember(from) && this.isMember(to)) this.messagesBetweenMembers++;
-    this.messages.send({ from, to }, parcel);
+    this.network.send({ from, to }, parcel);
   }
 
   private deliver(to: NodeName, { message, line }: Parcel): 'dead' | 'full' | null {
     const node = this.members.get(to);
     if (node) {
       const text = line ?? `${toJson(message)}\n`;
-      const taken = this.members.has(message.src) ? node.writeFromNode(text) : node.write(text);
-      return taken === 'written' ? null : taken;
+      return this.members.has(message.src) ? node.writeFromNode(text) : node.write(text);
     }
     const service = this.serving.get(to);
     if (service) this.serve(service, { to, message });

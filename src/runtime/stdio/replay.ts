@@ -61,12 +61,8 @@ export interface FeedOptions {
  * waited for. Errors: `CANNOT_START`.
  */
 export async function feed(messages: readonly Received[], options: FeedOptions): Promise<Fed> {
-  const {
-    command: [program, ...words],
-    clock,
-    signal,
-    output,
-  } = options;
+  const { clock, signal, output } = options;
+  const [program, ...words] = options.command;
   const child = execa(program, words, { stderr: 'inherit', buffer: false, reject: false, cancelSignal: signal });
   child.stdout.pipe(output, { end: false });
   const ended = new AbortController();

@@ -38,23 +38,35 @@ export interface EndpointsOptions {
   readonly onStray: (message: Message) => void;
 }
 
+interface Pending {
+  readonly dest: NodeName;
+  readonly resolve: (body: Body) => void;
+  readonly reject: (reason: unknown) => void;
+}
+
+interface Client {
+  /** The requests that wait for their replies, by `msg_id`. */
+  readonly pending: Map<number, Pending>;
+  lastId: number;
+}
+
 export class Endpoints {
   private readonly options: EndpointsOptions;
-  private readonly open = new Map<string, ClientEndpoint>();
+  private readonly open = new Map<string, Client>();
   private issued = 0;
 
   constructor(options: EndpointsOptions) {
     this.options = options;
   }
 
-  /** Creates an endpoint with a name that was never used before. */
-  create(): Endpoint {
-    return this.named(`c${++this.issued}`);
-  }
-
-  /** Creates the endpoint of the harness itself, `c0`. */
-  control(): Endpoint {
-    return this.named(controlName);
+  /** The name is `controlName` for the harness itself; otherwise it is one that was never used before. */
+  create(name = `c${++this.issued}`): Endpoint {
+    this.open.set(name, { pending: new Map(), lastId: 0 });
+    return {
+      name,
+      rpc: (dest, body, signal) => this.rpc({ src: name, dest, body }, signal),
+      [Symbol.dispose]: () => this.remove(name),
+    };
   }
 
   /** Whether an endpoint has, or had, this name. */
@@ -63,92 +75,48 @@ export class Endpoints {
   }
 
   receive(message: Message): void {
-    const { dest, body } = message;
-    const endpoint = this.open.get(dest);
-    if (endpoint?.receive(body)) return;
-    const isLate = typeof body.in_reply_to === 'number' && (endpoint?.hasAsked(body.in_reply_to) ?? true);
-    if (!isLate) this.options.onStray(message);
+    const { in_reply_to: id } = message.body;
+    const client = this.open.get(message.dest);
+    // What a closed endpoint had asked is not known any more.
+    if (typeof id !== 'number' || (client && (id < 1 || id > client.lastId))) this.options.onStray(message);
+    else client?.pending.get(id)?.resolve(message.body);
   }
 
   /** Rejects all requests that wait for this node, because it will never answer them. */
   abandon(node: NodeName, reason: string): void {
-    for (const endpoint of this.open.values()) endpoint.abandon(node, reason);
+    for (const { pending } of this.open.values()) {
+      for (const { dest, reject } of pending.values()) if (dest === node) reject(new Error(reason));
+    }
   }
 
   close(): void {
-    for (const endpoint of this.open.values()) endpoint[Symbol.dispose]();
+    for (const name of this.open.keys()) this.remove(name);
   }
 
-  private named(name: string): ClientEndpoint {
-    const endpoint = new ClientEndpoint(name, this.options, () => this.open.delete(name));
-    this.open.set(name, endpoint);
-    return endpoint;
-  }
-}
-
-interface Pending {
-  readonly dest: NodeName;
-  readonly resolve: (body: Body) => void;
-  readonly reject: (reason: unknown) => void;
-  readonly signal: AbortSignal | undefined;
-  readonly abort: () => void;
-}
-
-class ClientEndpoint implements Endpoint {
-  readonly name: string;
-  private readonly options: EndpointsOptions;
-  private readonly onClose: () => void;
-  private readonly pending = new Map<number, Pending>();
-  private lastId = 0;
-  private closed = false;
-
-  constructor(name: string, options: EndpointsOptions, onClose: () => void) {
-    this.name = name;
-    this.options = options;
-    this.onClose = onClose;
+  private remove(name: string): void {
+    for (const { reject } of this.open.get(name)?.pending.values() ?? []) {
+      reject(new Error(`${name} was closed before it got an answer`));
+    }
+    this.open.delete(name);
   }
 
-  rpc(dest: NodeName, body: Body, signal?: AbortSignal): Promise<Body> {
-    return new Promise((resolve, reject) => {
-      if (signal?.aborted) return reject(signal.reason as Error);
-      const refusal = this.closed ? `${this.name} is closed` : this.options.refusal({ from: this.name, to: dest });
-      if (refusal !== null) return reject(new NotDeliveredError(refusal));
-      const id = ++this.lastId;
-      const abort = (): void => this.take(id)?.reject(signal?.reason);
-      this.pending.set(id, { dest, resolve, reject, signal, abort });
-      signal?.addEventListener('abort', abort, { once: true });
-      this.options.send({ src: this.name, dest, body: { ...body, msg_id: id } });
-    });
-  }
-
-  /** Returns whether a request still waited for this reply. */
-  receive(body: Body): boolean {
-    const pending = typeof body.in_reply_to === 'number' ? this.take(body.in_reply_to) : undefined;
-    pending?.resolve(body);
-    return pending !== undefined;
-  }
-
-  /** Whether a request ever had this id. */
-  hasAsked(id: number): boolean {
-    return id >= 1 && id <= this.lastId;
-  }
-
-  abandon(node: NodeName, reason: string): void {
-    for (const [id, pending] of this.pending) if (pending.dest === node) this.take(id)?.reject(new Error(reason));
-  }
-
-  [Symbol.dispose](): void {
-    this.closed = true;
-    for (const id of this.pending.keys())
-      this.take(id)?.reject(new Error(`${this.name} was closed before it got an answer`));
-    this.onClose();
-  }
-
-  private take(id: number): Pending | undefined {
-    const pending = this.pending.get(id);
-    if (!pending) return undefined;
-    this.pending.delete(id);
-    pending.signal?.removeEventListener('abort', pending.abort);
-    return pending;
+  private async rpc({ src, dest, body }: Message, signal?: AbortSignal): Promise<Body> {
+    signal?.throwIfAborted();
+    const client = this.open.get(src);
+    if (!client) throw new NotDeliveredError(`${src} is closed`);
+    const refusal = this.options.refusal({ from: src, to: dest });
+    if (refusal !== null) throw new NotDeliveredError(refusal);
+    const id = ++client.lastId;
+    const abort = (): void => client.pending.get(id)?.reject(signal?.reason);
+    signal?.addEventListener('abort', abort, { once: true });
+    try {
+      return await new Promise((resolve, reject) => {
+        client.pending.set(id, { dest, resolve, reject });
+        this.options.send({ src, dest, body: { ...body, msg_id: id } });
+      });
+    } finally {
+      client.pending.delete(id);
+      signal?.removeEventListener('abort', abort);
+    }
   }
 }

@@ -97,7 +97,7 @@ export class NodeProcess {
   }
 
   /** Queues a message until the node reads it. Returns why not when it cannot take one. Never blocks. */
-  write(line: string | Buffer): 'written' | 'dead' | 'full' {
+  write(line: string | Buffer): 'dead' | 'full' | null {
     const { stdin } = this;
     if (!this.alive || this.killed) return 'dead';
     if (this.full) return 'full';
@@ -111,7 +111,7 @@ export class NodeProcess {
       });
     }
     stdin.write(line);
-    return 'written';
+    return null;
   }
 
   /** Sends SIGKILL to the whole group and waits until it is gone. Does not count as killed if it was dead already. */

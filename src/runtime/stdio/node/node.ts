@@ -12,6 +12,7 @@ import type { NodeName } from '../../../base/names.ts';
 import { hide } from '../../../base/secrets/secrets.ts';
 import { countOf } from '../../../base/text.ts';
 import { type Clock, DeadlineError, repeatUntil, withDeadline } from '../../../base/time.ts';
+import { turns } from '../../../base/turns.ts';
 import type { ProcessState } from '../../cluster.ts';
 import { describeEnding } from '../../processes/child.ts';
 import { type GroupSignal, processState, signalGroup } from '../../processes/process-group.ts';
@@ -54,7 +55,7 @@ export class StdioNode {
   /** A mistake of the user that may show only after the start. `close` throws it, so that the run does not end as a failure. */
   private misuse: OrdealError | null = null;
   private failStart: (error: OrdealError) => void = () => undefined;
-  private last: Promise<unknown> = Promise.resolve();
+  private readonly inTurn = turns();
 
   constructor(options: NodeOptions) {
     this.name = options.name;
@@ -79,15 +80,15 @@ export class StdioNode {
   }
 
   /** Sends a message to the process. Returns why not when it cannot take one. */
-  write(line: string | Buffer): 'written' | 'dead' | 'full' {
-    return this.child?.write(line) ?? 'dead';
+  write(line: string | Buffer): 'dead' | 'full' | null {
+    return this.child ? this.child.write(line) : 'dead';
   }
 
   /** As `write`, for a message of another node. */
-  writeFromNode(line: string | Buffer): 'written' | 'dead' | 'full' {
+  writeFromNode(line: string | Buffer): 'dead' | 'full' | null {
     if (this.status === 'down' || this.waiting === null) return this.write(line);
     this.waiting.push(line);
-    return 'written';
+    return null;
   }
 
   /** Called when the process has answered `init`. */
@@ -126,17 +127,11 @@ export class StdioNode {
     this.failStart(closedError());
     try {
       await this.end();
-      await this.last;
+      await this.inTurn(async () => undefined);
       if (this.misuse) throw this.misuse;
     } finally {
       this.log[Symbol.dispose]();
     }
-  }
-
-  private inTurn(task: () => Promise<void>): Promise<void> {
-    const result = this.last.then(task);
-    this.last = result.catch(() => undefined);
-    return result;
   }
 
   private async begin(): Promise<void> {

@@ -1,0 +1,9 @@
+/** Returns a function that carries out tasks one after the other, in the order of the calls. One that fails stops no other. */
+export function turns(): (task: () => Promise<void>) => Promise<void> {
+  let last = Promise.resolve();
+  return task => {
+    const result = last.then(task);
+    last = result.catch(() => undefined);
+    return result;
+  };
+}
