@@ -14,7 +14,7 @@ import { nanosPerMs } from '../base/time.ts';
 import type { Link, LinkCounters, LinkRule } from '../runtime/cluster.ts';
 import { linkName } from '../runtime/link/link-state.ts';
 import type { Effect, Fault, FaultContext } from './fault.ts';
-import { awaitLinks, type ProbeOptions } from './probe.ts';
+import { awaitLinks } from './probe.ts';
 
 export interface NetworkFaultOptions extends Pick<Fault, 'description' | 'targets' | 'groups'> {
   readonly context: Pick<FaultContext, 'cluster' | 'links' | 'clock'>;
@@ -24,88 +24,61 @@ export interface NetworkFaultOptions extends Pick<Fault, 'description' | 'target
   readonly effect: Exclude<keyof LinkCounters, 'sent'>;
 }
 
+/** How long it may take until nothing passes a cut link, and until a healed link is open. */
+const closedWithinMs = 1_000;
+const openWithinMs = 3_000;
+
 export function networkFault(options: NetworkFaultOptions): Fault {
   const { rules, description, targets, groups } = options;
-  const { cluster, links } = options.context;
-  const cuts = cutProof(options);
-  const count = (): Promise<LinkCounters[]> => Promise.all(rules.map(rule => cluster.network.counters(rule)));
+  const { cluster, links, clock } = options.context;
+  const { network } = cluster;
+  /** Empty where links cannot be probed. */
+  const cuts = network.probe ? rules.filter(rule => rule.cut).map(({ from, to }): Link => ({ from, to })) : [];
+  const count = (): Promise<LinkCounters[]> => Promise.all(rules.map(rule => network.counters(rule)));
+  const hasNoRule = (link: Link): boolean => links.rulesOn(link).length === 0;
   let before: readonly LinkCounters[] = [];
+  /** Links that were closed before the fault began, although no fault had cut them. */
+  let stray: readonly Link[] = [];
+  /** Links that must be seen to be open again at the end, unless another fault acts on them. */
+  let toReopen: readonly Link[] = [];
+  let closedAfterMs: number | null = null;
   let isOver = false;
   return {
     description,
     targets,
     ...(groups && { groups }),
     async begin() {
-      await cuts?.before();
+      const wasOpen = cuts.length > 0 ? await network.probe?.(cuts) : [];
+      stray = cuts.filter((link, index) => wasOpen?.[index] !== true && hasNoRule(link));
       before = await count();
       // A begin that was given up on must not take effect after the end.
       if (isOver) return;
-      await (cuts ? cuts.cut() : links.add(rules));
+      const since = clock.now();
+      toReopen = cuts.filter(link => !stray.includes(link));
+      await links.add(rules);
+      const open = await awaitLinks({ network, clock, wanted: 'closed', withinMs: closedWithinMs, links: () => cuts });
+      if (open) throw new Error(`still open after the cut: ${open}`);
+      if (cuts.length > 0) closedAfterMs = Math.round((clock.now() - since) / nanosPerMs);
     },
     async effect() {
       const counted = (await count()).map((after, at) => ({ link: rules[at] as Link, before: before[at], after }));
       const { tookEffect, evidence } = effectOf(options, counted);
-      return { tookEffect, evidence: [evidence, ...(cuts?.words() ?? [])].join('; ') };
+      const words = [evidence];
+      const all = cuts.length === 1 ? 'the link was' : `all ${cuts.length} links were`;
+      if (closedAfterMs !== null) words.push(`${all} closed after ${closedAfterMs} ms`);
+      const strays = stray.map(linkName).join(' ');
+      if (strays) words.push(`closed before the fault began, but by no fault: ${strays}`);
+      return { tookEffect, evidence: words.join('; ') };
     },
     async end() {
       isOver = true;
       await links.remove(rules);
-      await cuts?.reopened();
+      const free = (): readonly Link[] => toReopen.filter(hasNoRule);
+      const closed = await awaitLinks({ network, clock, wanted: 'open', withinMs: openWithinMs, links: free });
+      if (closed) throw new Error(`still closed after the cut was healed: ${closed}`);
+      toReopen = [];
     },
   };
-}
-
-/** How long it may take until nothing passes a cut link, and until a healed link is open. */
-const closedWithinMs = 1_000;
-const openWithinMs = 3_000;
-
-/** Probes the links that are cut, step by step. Null when no link is cut, or links cannot be probed. */
-function cutProof({ context, rules }: NetworkFaultOptions) {
-  const { clock, links, cluster } = context;
-  const { network } = cluster;
-  const cuts: readonly Link[] = rules.filter(rule => rule.cut).map(({ from, to }) => ({ from, to }));
-  if (!network.probe || cuts.length === 0) return null;
-  const common: Pick<ProbeOptions, 'probe' | 'clock'> = { probe: network.probe.bind(network), clock };
-  /** Links that were closed before the fault began, although no fault had cut them. */
-  let stray: readonly Link[] = [];
-  let closedAfterMs: number | null = null;
-  let isCut = false;
-  return {
-    async before(): Promise<void> {
-      const open = await common.probe(cuts);
-      stray = cuts.filter((link, index) => open[index] !== true && links.rulesOn(link).length === 0);
-    },
-    /** Rejects when a link stays open. */
-    async cut(): Promise<void> {
-      const since = clock.now();
-      isCut = true;
-      await links.add(rules);
-      const left = await awaitLinks({ ...common, wanted: 'closed', withinMs: closedWithinMs, links: () => cuts });
-      if (left.length > 0) throw new Error(`still open after the cut: ${names(left)}`);
-      closedAfterMs = Math.round((clock.now() - since) / nanosPerMs);
-    },
-    /** Rejects when a link stays closed that was open before and that no other fault has cut. */
-    async reopened(): Promise<void> {
-      if (!isCut) return;
-      const free = (): readonly Link[] =>
-        cuts.filter(link => links.rulesOn(link).length === 0 && !stray.includes(link));
-      const left = await awaitLinks({ ...common, wanted: 'open', withinMs: openWithinMs, links: free });
-      if (left.length > 0) throw new Error(`still closed after the cut was healed: ${names(left)}`);
-      isCut = false;
-    },
-    words(): readonly string[] {
-      const total = cuts.length;
-      const all = total === 1 ? 'the link was' : `all ${total} links were`;
-      const closed = closedAfterMs === null ? [] : [`${all} closed after ${closedAfterMs} ms`];
-      return stray.length === 0
-        ? closed
-        : [...closed, `closed before the fault began, but by no fault: ${names(stray)}`];
-    },
-  };
-}
-
-function names(links: readonly Link[]): string {
-  return links.map(linkName).join(' ');
 }
 
 /** The counters of one link. `before` is missing when the fault never began. */

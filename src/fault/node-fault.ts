@@ -5,13 +5,12 @@
  * How it can mislead: a begin that took too long is given up on, and may still be at work when `end` is called. So `strike`
  * must look at `isOver` before every change that `undo` could miss.
  */
-import { present } from '../base/assert.ts';
 import type { NodeName } from '../base/names.ts';
 import type { ProcessState } from '../runtime/cluster.ts';
 import type { Effect, Fault, FaultContext } from './fault.ts';
 import { forEachNode, inspectAll, type ObservedProcess } from './node-state.ts';
 
-export interface NodeFaultOptions {
+export interface NodeFaultOptions extends Pick<Fault, 'patienceMs' | 'restartsAtEnd'> {
   readonly context: Pick<FaultContext, 'cluster' | 'targets'>;
   /** @default the names of the targets */
   readonly description?: string;
@@ -23,13 +22,14 @@ export interface NodeFaultOptions {
   readonly undo: (node: NodeName) => Promise<void>;
 }
 
-export function nodeFault({ context, description, strike, measure, undo }: NodeFaultOptions): Fault {
+export function nodeFault({ context, strike, measure, undo, ...stated }: NodeFaultOptions): Fault {
   const { cluster, targets } = context;
   const struck = new Set<NodeName>();
   let before: ReadonlyMap<NodeName, ProcessState> = new Map();
   let isOver = false;
   return {
-    description: description ?? targets.join(' '),
+    description: targets.join(' '),
+    ...stated,
     targets,
     async begin() {
       before = await inspectAll(cluster.processes, targets);
@@ -39,12 +39,10 @@ export function nodeFault({ context, description, strike, measure, undo }: NodeF
         await strike(node, () => isOver);
       });
     },
-    async effect() {
-      const states = await inspectAll(cluster.processes, targets);
-      return await effectOnAll(targets, node =>
-        measure(node, { before: before.get(node) ?? null, now: present(states.get(node)) }),
-      );
-    },
+    effect: () =>
+      effectOnAll(targets, async node =>
+        measure(node, { before: before.get(node) ?? null, now: await cluster.processes.inspect(node) }),
+      ),
     async end() {
       isOver = true;
       await forEachNode([...struck], undo);

@@ -8,8 +8,8 @@ import { type Clock, repeatUntil } from '../base/time.ts';
 import type { Link, Network } from '../runtime/cluster.ts';
 import { linkName } from '../runtime/link/link-state.ts';
 
-export interface ProbeOptions {
-  readonly probe: NonNullable<Network['probe']>;
+interface ProbeOptions {
+  readonly network: Network;
   readonly clock: Clock;
   readonly wanted: 'open' | 'closed';
   readonly withinMs: number;
@@ -19,18 +19,18 @@ export interface ProbeOptions {
 
 const betweenTriesMs = 100;
 
-/** Returns the links that were never in the wanted state. Rejects when the probes fail. */
-export async function awaitLinks({ probe, clock, wanted, withinMs, links }: ProbeOptions): Promise<readonly Link[]> {
+/** Returns the names of the links that were never in the wanted state; '' if none, or if links cannot be probed. */
+export async function awaitLinks({ network, clock, wanted, withinMs, links }: ProbeOptions): Promise<string> {
   const seen = new Set<string>();
   const missing = (): readonly Link[] => links().filter(link => !seen.has(linkName(link)));
-  const look = async (): Promise<readonly Link[]> => {
+  const look = async (): Promise<string> => {
     const asked = missing();
-    if (asked.length === 0) return [];
-    const open = await probe(asked);
+    if (asked.length === 0 || !network.probe) return '';
+    const open = await network.probe(asked);
     for (const [index, link] of asked.entries()) {
       if (open[index] === (wanted === 'open')) seen.add(linkName(link));
     }
-    return missing();
+    return missing().map(linkName).join(' ');
   };
-  return await repeatUntil({ clock, withinMs, everyMs: betweenTriesMs }, look, left => left.length === 0);
+  return await repeatUntil({ clock, withinMs, everyMs: betweenTriesMs }, look, left => left === '');
 }

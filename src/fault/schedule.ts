@@ -182,15 +182,13 @@ const wholeUnits = /(?:Ms|Kbit|Bytes)$/;
 
 function draw(random: Random, name: string, value: string | boolean | Range): string | number | boolean {
   if (typeof value !== 'object') return value;
-  return wholeUnits.test(name) ? drawWhole(random, value) : drawFraction(random, value);
+  if (wholeUnits.test(name)) return drawWhole(random, value);
+  const { low, high } = value;
+  // Three digits, because people read plans.
+  const rounded = Math.round((low + random.fraction() * (high - low)) * 1000) / 1000;
+  return Math.min(high, Math.max(low, rounded));
 }
 
 function drawWhole(random: Random, { low, high }: Range): number {
   return random.integer(Math.round(low), Math.round(high));
-}
-
-/** Rounds to three digits, because people read plans. */
-function drawFraction(random: Random, { low, high }: Range): number {
-  const value = Math.round((low + random.fraction() * (high - low)) * 1000) / 1000;
-  return Math.min(high, Math.max(low, value));
 }

@@ -58,7 +58,8 @@ export function resolveTarget(target: string, context: TargetContext): Targets {
   const free = random.shuffle(nodes).filter(node => !busy.has(node));
   if (!isWord(target)) return withoutBusy(splitNames(target), context);
   if (free.length === 0) return { targets: [], note: 'another fault is acting on every node' };
-  const most = mostDown(target, nodes.length);
+  /** How many nodes may be down at once when the fault has begun. */
+  const most = target === 'random' ? Math.max(1, nodes.length - 1) : targetSize(target, nodes.length);
   const already = `${inOrder([...down], nodes).join(' ')} ${down.size === 1 ? 'was' : 'were'} down already`;
   if (down.size > 0 && down.size >= most)
     return { targets: [], note: `${already}, and this fault allows only ${countOf(most, 'node')} to be down at once` };
@@ -68,39 +69,23 @@ export function resolveTarget(target: string, context: TargetContext): Targets {
   return { targets: inOrder(free.slice(0, allowed), nodes), note: allowed < size ? already : null };
 }
 
-/** How many nodes may be down at once when a fault with this target has begun. */
-function mostDown(target: TargetWord, nodeCount: number): number {
-  return target === 'random' ? Math.max(1, nodeCount - 1) : targetSize(target, nodeCount);
-}
-
 /** Leaves out nodes that died or stopped by themselves: a fault that restarted them would hide that. */
 export function onlyRunning({ targets, note }: Targets, states: ReadonlyMap<NodeName, ProcessState>): Targets {
   const statusOf = (node: NodeName): string => states.get(node)?.status ?? 'running';
   const strays = targets
     .filter(node => statusOf(node) !== 'running')
     .map(node => `${node} is ${statusOf(node)}, but not because of a fault`);
-  const notes = [...(note === null ? [] : [note]), ...strays];
-  return {
-    targets: targets.filter(node => statusOf(node) === 'running'),
-    note: notes.length === 0 ? null : notes.join('; '),
-  };
+  const running = targets.filter(node => statusOf(node) === 'running');
+  return { targets: running, note: [note ?? [], strays].flat().join('; ') || null };
 }
 
 /** How many nodes the target selects in a cluster of this size. At least so many for `random` and `primaries`. */
 export function targetSize(target: string, nodeCount: number): number {
   if (!isWord(target)) return splitNames(target).length;
-  switch (target) {
-    case 'minority':
-      return Math.max(0, Math.ceil(nodeCount / 2) - 1);
-    case 'majority':
-      return Math.floor(nodeCount / 2) + 1;
-    case 'followers':
-      return nodeCount > 1 ? 1 : 0;
-    case 'all':
-      return nodeCount;
-    default:
-      return Math.min(1, nodeCount);
-  }
+  if (target === 'minority') return Math.max(0, Math.ceil(nodeCount / 2) - 1);
+  if (target === 'majority') return Math.floor(nodeCount / 2) + 1;
+  if (target === 'followers') return nodeCount > 1 ? 1 : 0;
+  return target === 'all' ? nodeCount : Math.min(1, nodeCount);
 }
 
 /** Throws `UNKNOWN_TARGET` unless the target is a word or names nodes of this cluster. */

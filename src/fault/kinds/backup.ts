@@ -65,8 +65,9 @@ function restoreFault(context: FaultContext): Fault {
   const { processes } = context.cluster;
   const backups = present(context.cluster.backups, 'the cluster has the capability backup');
   const restores = new Map<NodeName, Promise<number>>();
-  const fault = nodeFault({
+  return nodeFault({
     context,
+    patienceMs,
     async strike(node, isOver) {
       await killNode(processes, node);
       // The node may be starting again already.
@@ -84,5 +85,4 @@ function restoreFault(context: FaultContext): Fault {
       await revive(processes, node);
     },
   });
-  return { ...fault, patienceMs };
 }

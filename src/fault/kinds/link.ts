@@ -7,9 +7,10 @@
  * kernel repairs most of that: a corrupted packet fails its checksum and is sent again.
  */
 import { z } from 'zod';
-import type { Link, LinkRule } from '../../runtime/cluster.ts';
+import type { LinkRule } from '../../runtime/cluster.ts';
 import type { FaultKind } from '../fault.ts';
 import { type NetworkFaultOptions, networkFault } from '../network-fault.ts';
+import { crossing } from './partition.ts';
 
 const probability = z.number().gt(0).max(1);
 const milliseconds = z.number().int().min(0).max(600_000);
@@ -108,7 +109,7 @@ function linkFault<S extends z.ZodObject>(options: LinkFaultOptions<S>): FaultKi
       const { targets } = context;
       const nodes = context.cluster.nodes.map(node => node.name);
       const effects = rule(options.schema.parse(parameters));
-      const affected = linksOf(targets, nodes);
+      const affected = crossing(nodes, nodes).filter(({ from, to }) => targets.includes(from) || targets.includes(to));
       if (affected.length === 0) return null;
       const where = targets.length === nodes.length ? 'all links' : `links of ${targets.join(' ')}`;
       return networkFault({
@@ -120,13 +121,6 @@ function linkFault<S extends z.ZodObject>(options: LinkFaultOptions<S>): FaultKi
       });
     },
   };
-}
-
-/** Every link on which one of the targets sends or receives. */
-function linksOf(targets: readonly string[], nodes: readonly string[]): Link[] {
-  return nodes
-    .flatMap(from => nodes.map(to => ({ from, to })))
-    .filter(({ from, to }) => from !== to && (targets.includes(from) || targets.includes(to)));
 }
 
 function percent(fraction = 0): string {

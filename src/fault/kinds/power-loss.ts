@@ -27,8 +27,9 @@ function powerLossFault(context: FaultContext): Fault {
   const { processes } = context.cluster;
   const power = present(context.cluster.power, 'the cluster has the capability power');
   const losses = new Map<NodeName, Promise<boolean>>();
-  const fault = nodeFault({
+  return nodeFault({
     context,
+    patienceMs,
     async strike(node, isOver) {
       await killNode(processes, node);
       // The node may be starting again already.
@@ -47,5 +48,4 @@ function powerLossFault(context: FaultContext): Fault {
       await revive(processes, node);
     },
   });
-  return { ...fault, patienceMs };
 }

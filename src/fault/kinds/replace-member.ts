@@ -34,13 +34,16 @@ function replacement(context: FaultContext): Fault {
   const { processes, readyDeadlineMs = 0 } = context.cluster;
   const disks = present(context.cluster.disks, 'a cluster with the capability members has disks');
   const membership = present(context.cluster.membership, 'the cluster has the capability members');
-  const removals = new Map<NodeName, Promise<void>>();
+  const removals = new Map<NodeName, Promise<boolean>>();
   /** The end is tried again when a node did not get ready. By then, the others may rely on its data. */
   const joined = new Set<NodeName>();
-  const fault = nodeFault({
+  return nodeFault({
     context,
+    patienceMs: patienceMs + readyDeadlineMs,
+    // The new member gets the time of one start to get ready, and that of another for its replicas.
+    restartsAtEnd: 2,
     async strike(node, isOver) {
-      const removal = membership.remove(node);
+      const removal = membership.remove(node).then(() => true);
       removals.set(node, removal);
       await removal;
       // The node may be joining again already.
@@ -52,10 +55,7 @@ function replacement(context: FaultContext): Fault {
       return { tookEffect: !isMember, evidence: `${member}, ${deathOf(process).evidence}` };
     },
     async undo(node) {
-      const isRemoved = await removals.get(node)?.then(
-        () => true,
-        () => false,
-      );
+      const isRemoved = await removals.get(node)?.catch(() => false);
       // A node that was cut off may still count it as a member.
       if (!joined.has(node) && (isRemoved || !(await membership.has(node)))) {
         await killNode(processes, node);
@@ -68,6 +68,4 @@ function replacement(context: FaultContext): Fault {
       await membership.replicate(node);
     },
   });
-  // The new member gets the time of one start to get ready, and that of another for its replicas.
-  return { ...fault, patienceMs: patienceMs + readyDeadlineMs, restartsAtEnd: 2 };
 }

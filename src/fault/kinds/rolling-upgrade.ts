@@ -13,8 +13,9 @@ import { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import { sleep } from '../../base/time.ts';
-import type { Cluster, VersionControl } from '../../runtime/cluster.ts';
+import type { VersionControl } from '../../runtime/cluster.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
+import { effectOnAll } from '../node-fault.ts';
 import { forEachNode, revive } from '../node-state.ts';
 
 const schema = z.strictObject({
@@ -49,10 +50,15 @@ function rollingUpgradeFault({ cluster, targets, clock }: FaultContext, { pauseM
   let rolling = Promise.resolve();
   let failure = '';
 
+  async function restartWith(version: 'old' | 'new', node: NodeName): Promise<void> {
+    await cluster.processes.terminate?.(node, graceMs);
+    await versions.choose(node, version);
+    await revive(cluster.processes, node);
+  }
   async function upgrade(node: NodeName): Promise<void> {
     images.set(node, await versions.image(node));
     changed.add(node);
-    await restartWith('new', node, cluster);
+    await restartWith('new', node);
   }
   async function upgradeOthers(others: readonly NodeName[]): Promise<void> {
     for (const node of others) {
@@ -77,17 +83,14 @@ function rollingUpgradeFault({ cluster, targets, clock }: FaultContext, { pauseM
       await begun;
     },
     async effect() {
-      const changes = await Promise.all(
-        [...images].map(async ([node, before]) => ({ node, before, now: await versions.image(node) })),
-      );
-      const change = ({ before, now }: (typeof changes)[number]): string =>
-        before.digest === now.digest ? `still ${now.name}` : `${before.name} became ${now.name}`;
-      const later = targets.filter(node => !images.has(node)).map(node => `${node}: not yet`);
-      const evidence = [...changes.map(each => `${each.node}: ${change(each)}`), ...later].join('; ');
-      return {
-        tookEffect: changes.some(({ before, now }) => before.digest !== now.digest),
-        evidence: `${evidence}${failure}`,
-      };
+      const { tookEffect, evidence } = await effectOnAll(targets, async node => {
+        const before = images.get(node);
+        if (!before) return { tookEffect: false, evidence: 'not yet' };
+        const now = await versions.image(node);
+        if (now.digest === before.digest) return { tookEffect: false, evidence: `still ${now.name}` };
+        return { tookEffect: true, evidence: `${before.name} became ${now.name}` };
+      });
+      return { tookEffect, evidence: `${evidence}${failure}` };
     },
     async end() {
       stop.abort();
@@ -95,15 +98,9 @@ function rollingUpgradeFault({ cluster, targets, clock }: FaultContext, { pauseM
       // A node that does not get ready with the new version must not hide that by going back.
       await forEachNode(targets, node => revive(cluster.processes, node));
       for (const node of back ? changed : []) {
-        await restartWith('old', node, cluster);
+        await restartWith('old', node);
         changed.delete(node);
       }
     },
   };
-}
-
-async function restartWith(version: 'old' | 'new', node: NodeName, { processes, versions }: Cluster): Promise<void> {
-  await processes.terminate?.(node, graceMs);
-  await versions?.choose(node, version);
-  await revive(processes, node);
 }

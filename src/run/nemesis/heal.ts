@@ -13,7 +13,6 @@ import type { LinkTable } from '../../fault/link-table.ts';
 import { awaitStatus, isNotReady } from '../../fault/node-state.ts';
 import { awaitLinks } from '../../fault/probe.ts';
 import type { ClientProcesses, Cluster, ProcessState } from '../../runtime/cluster.ts';
-import { linkName } from '../../runtime/link/link-state.ts';
 
 export interface HealOptions {
   readonly cluster: Cluster;
@@ -92,15 +91,9 @@ const openWithinMs = 3_000;
 
 /** Probes every link that was ever cut, where links can be probed. */
 async function requireOpen({ cluster: { network }, links, clock }: HealOptions): Promise<void> {
-  if (!network.probe) return;
-  const closed = await awaitLinks({
-    probe: network.probe.bind(network),
-    clock,
-    wanted: 'open',
-    withinMs: openWithinMs,
-    links: () => links.everCut(),
-  });
-  if (closed.length > 0) throw new Error(`${closed.map(linkName).join(' ')} still closed`);
+  const everCut = () => links.everCut();
+  const closed = await awaitLinks({ network, clock, wanted: 'open', withinMs: openWithinMs, links: everCut });
+  if (closed) throw new Error(`${closed} still closed`);
 }
 
 async function healClients(options: HealOptions, { errors }: Failures): Promise<boolean> {
