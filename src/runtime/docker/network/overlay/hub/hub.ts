@@ -100,7 +100,8 @@ export class Hub {
   /** Tells for each link whether a packet gets through now. */
   probe(links: readonly Link[]): Promise<readonly boolean[]> {
     for (const link of links) this.stations.link(link);
-    return Promise.all(links.map(({ from, to }) => this.prober.probe(this.host(from), this.host(to))));
+    const host = (name: NodeName): number => this.stations.named(name).host;
+    return Promise.all(links.map(({ from, to }) => this.prober.probe(host(from), host(to))));
   }
 
   /** The members whose kernel answers. */
@@ -174,9 +175,5 @@ export class Hub {
     const station = present(stations.at(to));
     const asker = asWhom === null ? stations.hub : present(stations.at(asWhom));
     this.forward(station, echoRequestPacket({ from: asker.overlay, to: station.overlay, number }));
-  }
-
-  private host(name: NodeName): number {
-    return this.stations.named(name).host;
   }
 }

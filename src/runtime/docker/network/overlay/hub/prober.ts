@@ -34,19 +34,10 @@ export interface ProberOptions {
   readonly passes: (from: number, to: number) => boolean;
 }
 
-interface Probe {
-  readonly from: End;
-  readonly to: number;
-  /** The answer of `from` has arrived and passed the rules. */
-  arrived: boolean;
-  attemptsLeft: number;
-  cancel: () => void;
-  readonly resolve: (through: boolean) => void;
-}
-
 export class Prober {
   private readonly options: ProberOptions;
-  private readonly open = new Map<number, Probe>();
+  /** The questions that wait for their answers, by number. */
+  private readonly open = new Map<number, Question & { readonly onAnswer: () => void }>();
   private lastNumber = 0;
 
   constructor(options: ProberOptions) {
@@ -54,49 +45,38 @@ export class Prober {
   }
 
   /** Probes the link between two nodes, or from the hub to a node when `from` is null. */
-  probe(from: End, to: number): Promise<boolean> {
-    return new Promise(resolve => {
-      this.attempt({ from, to, arrived: false, attemptsLeft: attempts, cancel: () => undefined, resolve });
-    });
+  async probe(from: End, to: number): Promise<boolean> {
+    for (let count = 0; count < attempts; count++) {
+      const isThrough = await this.attempt(from, to);
+      if (isThrough !== null) return isThrough;
+    }
+    return false;
   }
 
   /** Takes the answer of a node. */
-  answered(answer: { readonly from: number; readonly to: End; readonly number: number }): void {
-    const probe = this.open.get(answer.number);
-    if (!probe) return;
-    if (probe.from === null || probe.arrived) {
-      if (answer.from === probe.to && answer.to === null) this.settle(answer.number, true);
-    } else if (answer.from === probe.from && answer.to === probe.to) {
-      if (!this.options.passes(probe.from, probe.to)) this.settle(answer.number, false);
-      else {
-        probe.arrived = true;
-        this.options.ask({ to: probe.to, asWhom: null, number: answer.number });
-      }
-    }
+  answered({ from, to, number }: { readonly from: number; readonly to: End; readonly number: number }): void {
+    const question = this.open.get(number);
+    if (question?.to === from && question.asWhom === to) question.onAnswer();
   }
 
-  /** Every attempt has a new number, so that a late answer to an earlier one is ignored. */
-  private attempt(probe: Probe): void {
+  /** Null without an answer. Every attempt has a new number, so that a late answer to an earlier one is ignored. */
+  private attempt(from: End, to: number): Promise<boolean | null> {
+    const { clock, passes } = this.options;
     const number = ++this.lastNumber;
-    this.open.set(number, probe);
-    probe.arrived = false;
-    probe.attemptsLeft--;
-    probe.cancel = this.options.clock.schedule(answerDeadlineMs, () => {
-      if (probe.attemptsLeft === 0) this.settle(number, false);
-      else {
+    const ask = (question: Question, onAnswer: () => void): void => {
+      this.open.set(number, { ...question, onAnswer });
+      this.options.ask(question);
+    };
+    return new Promise(resolve => {
+      const cancel = clock.schedule(answerDeadlineMs, () => settle(null));
+      const settle = (isThrough: boolean | null): void => {
         this.open.delete(number);
-        this.attempt(probe);
-      }
+        cancel();
+        resolve(isThrough);
+      };
+      const askReceiver = (): void => ask({ to, asWhom: null, number }, () => settle(true));
+      if (from === null) askReceiver();
+      else ask({ to: from, asWhom: to, number }, () => (passes(from, to) ? askReceiver() : settle(false)));
     });
-    if (probe.from === null) this.options.ask({ to: probe.to, asWhom: null, number });
-    else this.options.ask({ to: probe.from, asWhom: probe.to, number });
-  }
-
-  private settle(number: number, through: boolean): void {
-    const probe = this.open.get(number);
-    if (!probe) return;
-    this.open.delete(number);
-    probe.cancel();
-    probe.resolve(through);
   }
 }

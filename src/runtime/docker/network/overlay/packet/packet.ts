@@ -6,7 +6,8 @@
  *
  * How it can mislead: checksums are not checked here. That is up to the receiver, which must notice what was corrupted.
  */
-import { assert, present } from '../../../../../base/assert.ts';
+import { isIPv4 } from 'node:net';
+import { assert } from '../../../../../base/assert.ts';
 import type { Random } from '../../../../../base/random.ts';
 
 /** The length of an IPv4 header without options. */
@@ -19,13 +20,8 @@ const destinationOffset = 16;
 export type Prefix = number;
 
 export function addressBytes(address: string): readonly [number, number, number, number] {
-  const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(address);
-  const bytes = present(match, `"${address}" is not an IPv4 address`).slice(1).map(Number);
-  assert(
-    bytes.every(byte => byte <= 255),
-    `"${address}" is not an IPv4 address`,
-  );
-  return bytes as [number, number, number, number];
+  assert(isIPv4(address), `"${address}" is not an IPv4 address`);
+  return address.split('.').map(Number) as [number, number, number, number];
 }
 
 export function prefixOf(address: string): Prefix {
