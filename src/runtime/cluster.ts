@@ -4,6 +4,7 @@
  * Docker and child processes implement the same contract, so that faults and runs need not know which of them they use.
  */
 import type { NodeName } from '../base/names.ts';
+import type { CommandControl } from './command-result.ts';
 
 export interface Node {
   readonly name: NodeName;
@@ -223,28 +224,6 @@ export interface ClockControl {
   skew(node: NodeName, offsetMs: number): Promise<void>;
   /** The offset as measured on the node. */
   offsetMs(node: NodeName): Promise<number>;
-}
-
-/** Commands that run in the nodes' own containers. */
-export interface CommandControl {
-  /** Runs it by `sh -c`. After the deadline, it is killed with everything that it started. Rejects when there is no shell to ask. */
-  run(node: NodeName, command: string, deadlineMs: number, options?: CommandOptions): Promise<CommandResult>;
-  /** Whether the node may die now without having crashed, because a command may have stopped it. */
-  mayDie(node: NodeName, expected: boolean): void;
-}
-
-export interface CommandOptions {
-  /** Added to that of the container. */
-  readonly environment?: Readonly<Record<string, string>>;
-  /** When aborted, the command is killed, as after the deadline. */
-  readonly signal?: AbortSignal;
-}
-
-export interface CommandResult {
-  /** Null when it was killed, after the deadline or by the signal. */
-  readonly code: number | null;
-  /** The end of what it printed, on both streams. */
-  readonly output: string;
 }
 
 /** Clients that run in processes of their own. */

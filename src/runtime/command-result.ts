@@ -1,6 +1,28 @@
-/** How a command that ran inside of a node ended, in words. */
+/** Commands that run inside of a node, and how they ended, in words. */
+import type { NodeName } from '../base/names.ts';
 import { hide } from '../base/secrets/secrets.ts';
-import type { CommandResult } from './cluster.ts';
+
+/** Commands that run in the nodes' own containers. */
+export interface CommandControl {
+  /** Runs it by `sh -c`. After the deadline, it is killed with everything that it started. Rejects when there is no shell to ask. */
+  run(node: NodeName, command: string, deadlineMs: number, options?: CommandOptions): Promise<CommandResult>;
+  /** Whether the node may die now without having crashed, because a command may have stopped it. */
+  mayDie(node: NodeName, expected: boolean): void;
+}
+
+export interface CommandOptions {
+  /** Added to that of the container. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** When aborted, the command is killed, as after the deadline. */
+  readonly signal?: AbortSignal;
+}
+
+export interface CommandResult {
+  /** Null when it was killed, after the deadline or by the signal. */
+  readonly code: number | null;
+  /** The end of what it printed, on both streams. */
+  readonly output: string;
+}
 
 const longestOutput = 300;
 

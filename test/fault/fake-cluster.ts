@@ -7,8 +7,6 @@ import type {
   Capability,
   ClientProcesses,
   ClockControl,
-  CommandControl,
-  CommandResult,
   Cluster,
   DiskControl,
   Link,
@@ -25,6 +23,7 @@ import type {
   StallControl,
   VersionControl,
 } from '../../src/runtime/cluster.ts';
+import type { CommandControl, CommandResult } from '../../src/runtime/command-result.ts';
 
 type Call =
   | 'kill'

@@ -8,8 +8,7 @@
 import { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
-import type { CommandResult } from '../../runtime/cluster.ts';
-import { outcomeOf, requireSuccess } from '../../runtime/command-result.ts';
+import { type CommandResult, outcomeOf, requireSuccess } from '../../runtime/command-result.ts';
 import type { Effect, Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { deathOf, revive } from '../node-state.ts';
@@ -39,8 +38,9 @@ function execFault(context: FaultContext, { begin, end, proof }: z.output<typeof
   const before = new Map<NodeName, CommandResult>();
   /** Nodes on which `begin` was run, and `end` has not succeeded yet. */
   const changed = new Set<NodeName>();
-  const fault = nodeFault({
+  return nodeFault({
     context,
+    patienceMs: 2 * commandMs + 5_000,
     description: `${context.targets.join(' ')}: ${begin}`,
     async strike(node, isOver) {
       if (proof !== undefined) before.set(node, await run(node, proof));
@@ -65,7 +65,6 @@ function execFault(context: FaultContext, { begin, end, proof }: z.output<typeof
       await revive(processes, node);
     },
   });
-  return { ...fault, patienceMs: 2 * commandMs + 5_000 };
 }
 
 /** A proof that does not end proves nothing. */

@@ -10,7 +10,8 @@ import { OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
-import type { CommandControl, MemberControl, ProcessControl } from '../../runtime/cluster.ts';
+import type { MemberControl, ProcessControl } from '../../runtime/cluster.ts';
+import type { CommandControl } from '../../runtime/command-result.ts';
 import type { ContainerFiles } from '../../runtime/docker/container/container-files.ts';
 import type { MemberContext, Membership, PodContext } from './description.ts';
 

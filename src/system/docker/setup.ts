@@ -6,8 +6,8 @@ import { exitCode, OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { withDeadline } from '../../base/time.ts';
-import type { CommandControl, ProcessControl } from '../../runtime/cluster.ts';
-import { outcomeOf } from '../../runtime/command-result.ts';
+import type { ProcessControl } from '../../runtime/cluster.ts';
+import { type CommandControl, outcomeOf } from '../../runtime/command-result.ts';
 import type { OpenOptions } from '../system.ts';
 
 const commandMs = 120_000;

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { wallTime } from '../../base/time.ts';
-import type { CommandResult } from '../../runtime/cluster.ts';
+import type { CommandResult } from '../../runtime/command-result.ts';
 
 export interface EndedCommand extends CommandResult {
   readonly name: string;

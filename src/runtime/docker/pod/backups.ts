@@ -8,8 +8,8 @@ import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { type Clock, withDeadline } from '../../../base/time.ts';
-import type { BackupControl, CommandControl, DiskControl } from '../../cluster.ts';
-import { requireSuccess } from '../../command-result.ts';
+import type { BackupControl, DiskControl } from '../../cluster.ts';
+import { type CommandControl, requireSuccess } from '../../command-result.ts';
 import type { ContainerFiles, PackedFolder } from '../container/container-files.ts';
 import { holderData } from './holder.ts';
 import type { Pod } from './pod.ts';
@@ -23,12 +23,8 @@ interface BackupOptions {
 
 const folder = '/ordeal-backup';
 
-export function backupControl({
-  find,
-  cluster: { commands, disks, files },
-  docker,
-  clock,
-}: BackupOptions): BackupControl {
+export function backupControl({ find, cluster, docker, clock }: BackupOptions): BackupControl {
+  const { commands, disks, files } = cluster;
   /** The backup that began last. It has no content until it is complete. */
   let last: { content?: PackedFolder } = {};
   return {

@@ -8,7 +8,7 @@ import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import type { NodeName } from '../../../base/names.ts';
 import { type Clock, DeadlineError, withDeadline } from '../../../base/time.ts';
-import type { CommandControl, CommandOptions, CommandResult } from '../../cluster.ts';
+import type { CommandControl, CommandOptions, CommandResult } from '../../command-result.ts';
 import { exitCodeOf, variablesOf } from '../container/container.ts';
 import type { Pod } from './pod.ts';
 
