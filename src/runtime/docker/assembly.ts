@@ -29,24 +29,27 @@ import { holderImage } from './pod/holder-image.ts';
 import type { PodParts } from './pod/pod.ts';
 import { createVolumes, handOver, type Volume } from './pod/volumes.ts';
 import type { ContainerSpec, ImageSpec, NetworkWishes, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
-import { SupportContainer } from './support.ts';
+import { createSupport, type SupportContainer } from './support.ts';
 
 export interface AssemblyOptions extends NetworkWishes {
   readonly engine: Engine;
   readonly run: string;
   readonly nodes: readonly NodeName[];
   readonly pod: (node: NodeAddress, nodes: readonly NodeAddress[]) => PodSpec;
-  readonly support: SupportSpec;
+  readonly support?: SupportSpec;
   readonly overlay: boolean;
   /** Whether each node needs a disk of its own, which can be stalled or lose its power. */
   readonly realDisks: boolean;
   /** Whether the nodes must be able to change their version. */
   readonly upgrades: boolean;
-  readonly reach: 'auto' | 'published';
+  /** How clients reach the nodes. `auto`: by the containers' own addresses if this machine can. @default 'auto' */
+  readonly reach?: 'auto' | 'published';
+  /** The output of the containers is written to `nodes/<name>.log` in this directory, that of clients to `clients/`. */
   readonly directory: string;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onProgress: (sentence: string) => void;
+  /** Called with a sentence that may explain a failure: a path to be mounted does not exist. */
   readonly onNote?: (sentence: string) => void;
 }
 
@@ -76,14 +79,15 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   }
   const holderNamed = await ensureImage(holderImage, { ...options, docker });
   const network = await createRunNetwork(docker, run, options);
-  const supporting = Object.entries(options.support);
+  const supporting = Object.entries(options.support ?? {});
   const names = [...options.nodes, ...supporting.map(([name]) => name)];
   const addressOf = addressesIn(network.subnet, names, options.fixedAddresses?.of);
   const addresses = options.nodes.map((name, index): NodeAddress => {
     const address = present(addressOf.get(name));
     return { name, address, peerAddress: overlay ? overlayAddress(index) : address };
   });
-  const specs = addresses.map(address => options.pod(address, addresses));
+  const described = addresses.map(node => ({ node, spec: options.pod(node, addresses) }));
+  const specs = described.map(({ spec }) => spec);
   const containers: readonly ContainerSpec[] = [
     ...specs.flatMap(spec => [spec, ...Object.values(spec.beside ?? {})]),
     ...supporting.map(([, spec]) => spec),
@@ -92,33 +96,23 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     await docker.createVolume({ Name: name, Labels: labelsOf({ run, role: 'data' }) });
   }
   const planned = await Promise.all(
-    addresses.map(async (node, index) => {
-      const spec = present(specs[index]);
-      return { node, spec, volumes: await createVolumes(node.name, spec, options) };
-    }),
+    described.map(async ({ node, spec }) => ({ node, spec, volumes: await createVolumes(node.name, spec, options) })),
   );
-  const { holders, direct } = await startHolders(planned, { ...options, network, image: holderNamed });
-  await Promise.all(planned.map(({ volumes }, index) => handOver(volumes, present(holders[index]))));
+  const { held, direct } = await startHolders(planned, { ...options, network, image: holderNamed });
+  await Promise.all(held.map(({ volumes, holder }) => handOver(volumes, holder)));
   const copies = await copyForRun(containers, { ...options, docker, image: holderNamed });
   const upgradeTo = options.upgrades ? specs.flatMap(spec => spec.upgradeTo ?? []) : [];
   const images = await ensureImages([...containers.map(({ image }) => image), ...upgradeTo], options);
   const inOwnGroup = await canHaveOwnGroups(engine);
-  const nodes = await Promise.all(
-    planned.map((node, index) =>
-      createNode({ ...node, holder: present(holders[index]) }, { ...options, images, copies, inOwnGroup }),
-    ),
-  );
+  const common = { ...options, docker, network: network.name, images, copies, inOwnGroup };
+  const nodes = await Promise.all(held.map(node => createNode(node, common)));
   const support = await Promise.all(
     supporting.map(([name, spec]) =>
-      SupportContainer.create({
-        ...options,
-        docker,
-        network: network.name,
+      createSupport({
+        ...common,
         name,
-        image: imageIn(images, spec.image),
         spec,
-        copies,
-        inOwnGroup,
+        image: imageIn(images, spec.image),
         address: present(addressOf.get(name)),
       }),
     ),
@@ -155,6 +149,8 @@ interface PlannedNode {
   readonly volumes: readonly Volume[];
 }
 
+type HeldNode = PlannedNode & { readonly holder: Holder };
+
 /**
  * Clients connect to the containers' own addresses if this machine has an address in their network and gets an answer
  * there. Otherwise the ports are published.
@@ -162,33 +158,23 @@ interface PlannedNode {
 async function startHolders(
   planned: readonly PlannedNode[],
   options: AssemblyOptions & { readonly network: RunNetwork; readonly image: string },
-): Promise<{ readonly holders: readonly Holder[]; readonly direct: boolean }> {
-  const { engine, clock, network, reach, overlay } = options;
-  const start = (publishOn: string | null): Promise<readonly Holder[]> =>
-    Promise.all(
-      planned.map(({ volumes, ...node }) =>
-        startHolder({
-          ...options,
-          ...node,
-          docker: engine.docker,
-          network: network.name,
-          binds: volumes.map(({ name, inHolder }) => `${name}:${inHolder}`),
-          overlay: overlay ? planned.map(other => other.node) : null,
-          publishOn,
-        }),
-      ),
-    );
-  if (reach === 'auto' && (await hasAddress(network.subnet.gateway))) {
-    const holders = await start(null);
-    if (await answers(present(planned[0]).node.address, clock)) return { holders, direct: true };
-    for (const holder of holders) holder[Symbol.dispose]();
-    await Promise.all(holders.map(({ container }) => container.remove({ force: true })));
+): Promise<{ readonly held: readonly HeldNode[]; readonly direct: boolean }> {
+  const { engine, clock, network, reach } = options;
+  const overlay = options.overlay ? planned.map(({ node }) => node) : null;
+  const common = { ...options, docker: engine.docker, network: network.name, overlay };
+  const start = (publishOn: string | null): Promise<readonly HeldNode[]> =>
+    Promise.all(planned.map(async one => ({ ...one, holder: await startHolder({ ...common, ...one, publishOn }) })));
+  if (reach !== 'published' && (await hasAddress(network.subnet.gateway))) {
+    const held = await start(null);
+    if (await answers(present(planned[0]).node.address, clock)) return { held, direct: true };
+    for (const { holder } of held) holder[Symbol.dispose]();
+    await Promise.all(held.map(({ holder }) => holder.container.remove({ force: true })));
   }
-  return { holders: await start(engine.local ? '127.0.0.1' : ''), direct: false };
+  return { held: await start(engine.local ? '127.0.0.1' : ''), direct: false };
 }
 
 async function createNode(
-  { node, spec, volumes, holder }: PlannedNode & { readonly holder: Holder },
+  { node, spec, volumes, holder }: HeldNode,
   options: AssemblyOptions & { readonly images: Images; readonly copies: Copies; readonly inOwnGroup: boolean },
 ): Promise<PodParts> {
   const { engine, run, directory, images, copies, inOwnGroup, upgrades } = options;
@@ -224,15 +210,8 @@ async function createNode(
       }),
     ),
   );
-  return {
-    node,
-    spec,
-    holder,
-    container,
-    upgraded,
-    beside,
-    log: new ContainerLog(join(directory, 'nodes', `${name}.log`)),
-  };
+  const log = new ContainerLog(join(directory, 'nodes', `${name}.log`));
+  return { node, spec, holder, container, upgraded, beside, log };
 }
 
 /** Data in the container itself would be lost by an upgrade, which replaces the container. A file of the host is no place for data. */

@@ -28,49 +28,34 @@ const needsData = 'the store has no data folder on a volume of its own';
 const needsRealDisk =
   'it needs a Docker Engine on this machine, ordeal as root, and a store with a data folder on a volume of its own';
 
-const reasons: Readonly<Partial<Record<Capability, string>>> = {
-  stop: 'an init process runs before the store',
-  disk: needsData,
-  wipe: needsData,
-  stall: needsRealDisk,
-  power: needsRealDisk,
-  upgrade: 'no other version is known: choose one with upgrade-to',
-  members: 'it is not known how a node leaves the store and joins it again',
-  backup: 'it is not known how the store is backed up, or where its data is',
-  clock: "the store's image has no libfaketime",
-  'move-shards': 'the store has no shards, or ordeal cannot move them',
-};
-
-export function clusterCapabilities({
-  specs,
-  kernel,
-  overlay,
-  realDisks,
-  members,
-  hasShards,
-  without,
-}: CapabilityOptions): Available {
-  const all = (has: (spec: PodSpec) => boolean, ...those: readonly Capability[]): readonly Capability[] =>
-    specs.every(has) ? those : [];
+export function clusterCapabilities(options: CapabilityOptions): Available {
+  const { specs, kernel, overlay, realDisks, members, hasShards, without } = options;
+  const all = (part: keyof PodSpec): boolean => specs.every(spec => spec[part] !== undefined);
+  /** For each: whether the cluster has it, and otherwise why not. */
+  const conditions: readonly (readonly [Capability, boolean, string])[] = [
+    ['stop', !specs.some(({ init }) => init), 'an init process runs before the store'],
+    ['disk', all('data'), needsData],
+    ['wipe', all('data'), needsData],
+    ['stall', realDisks && all('data'), needsRealDisk],
+    ['power', realDisks && all('data'), needsRealDisk],
+    ['upgrade', all('upgradeTo'), 'no other version is known: choose one with upgrade-to'],
+    ['members', members && all('data'), 'it is not known how a node leaves the store and joins it again'],
+    ['backup', all('backup') && all('data'), 'it is not known how the store is backed up, or where its data is'],
+    ['clock', all('faketimeLibrary'), "the store's image has no libfaketime"],
+    ['move-shards', hasShards, 'the store has no shards, or ordeal cannot move them'],
+  ];
   const possible: readonly Capability[] = [
     // With an overlay, the kernel's rules apply only to the links of clients.
     ...(overlay
       ? [...overlayCapabilities, ...kernel.available.filter(name => name === 'cut-clients')]
       : kernel.available),
     ...(['kill', 'terminate', 'pause', 'cpu', 'memory', 'exec', 'pause-clients'] as const),
-    ...all(spec => spec.init !== true, 'stop'),
-    ...all(spec => spec.data !== undefined, 'disk', 'wipe'),
-    ...(realDisks ? all(spec => spec.data !== undefined, 'stall', 'power') : []),
-    ...all(spec => spec.upgradeTo !== undefined, 'upgrade'),
-    ...(members ? all(spec => spec.data !== undefined, 'members') : []),
-    ...all(spec => spec.backup !== undefined && spec.data !== undefined, 'backup'),
-    ...all(spec => spec.faketimeLibrary !== undefined, 'clock'),
-    ...(hasShards ? (['move-shards'] as const) : []),
+    ...conditions.filter(([, holds]) => holds).map(([name]) => name),
   ];
   const capabilities = new Set(possible.filter(name => without[name] === undefined));
   const inOverlay = overlay ? [] : [...overlayCapabilities].filter(name => !capabilities.has(name));
   const known = {
-    ...reasons,
+    ...Object.fromEntries(conditions.map(([name, , reason]) => [name, reason])),
     ...Object.fromEntries(kernel.missing),
     ...Object.fromEntries(inOverlay.map(name => [name, withOverlay(kernel.missing.get(name))])),
     ...without,

@@ -11,23 +11,7 @@ import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import { compiledFile } from '../../base/package-files.ts';
 import type { Random } from '../../base/random.ts';
-import type { Clock } from '../../base/time.ts';
-import type {
-  BackupControl,
-  Capability,
-  ClockControl,
-  Cluster,
-  DiskControl,
-  MemberControl,
-  Network,
-  Node,
-  PowerControl,
-  ProcessControl,
-  ResourceControl,
-  ShardControl,
-  StallControl,
-  VersionControl,
-} from '../cluster.ts';
+import type { Capability, Cluster, MemberControl, Node, ProcessControl, ShardControl } from '../cluster.ts';
 import type { RuntimeEnvironment } from '../environment.ts';
 import { LocalClientProcesses } from '../processes/client-processes.ts';
 import { type Reaper, startReaper } from '../processes/start-reaper.ts';
@@ -40,7 +24,7 @@ import { connectEngine, type Engine, lossOf, refusalOf } from './engine/engine.t
 import { removeDockerLeftovers, removeRun } from './leftovers.ts';
 import { DirectNetwork } from './network/direct/direct-network.ts';
 import { type KernelCapabilities, kernelCapabilities } from './network/direct/kernel-capabilities.ts';
-import { type Peer, probePort } from './network/direct/rules.ts';
+import type { Peer } from './network/direct/rules.ts';
 import type { OverlayNetwork } from './network/overlay/overlay-network.ts';
 import { startOverlay } from './network/overlay/start-overlay.ts';
 import { twoNetworks } from './network/two-networks.ts';
@@ -49,19 +33,18 @@ import { Commands } from './pod/commands.ts';
 import { clockControl, diskControl, excusedMembers, resourceControl, versionControl } from './pod/controls.ts';
 import { type Holder, holderData } from './pod/holder.ts';
 import { Pod } from './pod/pod.ts';
-import { type MountedDisk, powerControl } from './pod/power-loss.ts';
+import { powerControl } from './pod/power-loss.ts';
 import { canMount, stallControl } from './pod/real-disk.ts';
-import type { DependencyCondition, Endpoint, NetworkKind, NetworkWishes, SupportSpec } from './spec.ts';
-import { type Startable, startInOrder } from './start-order.ts';
+import { mountedDisk } from './pod/volumes.ts';
+import type { Endpoint, NetworkKind, NetworkWishes } from './spec.ts';
+import { startInOrder } from './start-order.ts';
 
-export interface DockerClusterOptions extends NetworkWishes, Pick<AssemblyOptions, 'nodes' | 'pod' | 'clock'> {
-  readonly support?: SupportSpec;
+type ForAssembly = Pick<AssemblyOptions, 'nodes' | 'pod' | 'support' | 'reach' | 'directory' | 'clock' | 'onNote'>;
+
+export interface DockerClusterOptions extends NetworkWishes, ForAssembly {
   /** The compose project whose running containers are the nodes. Then nothing is created from `pod` and `support`. */
   readonly attach?: string | undefined;
-  /**
-   * Null when clients may use the node; otherwise what is missing. Called after every start, again and again until the
-   * node is ready.
-   */
+  /** Null when clients may use the node; otherwise what is missing. Asked after every start, until it is null. */
   readonly ready: (node: NodeName, cluster: DockerCluster, signal: AbortSignal) => Promise<string | null>;
   /** @default 'direct' */
   readonly network?: NetworkKind | undefined;
@@ -71,14 +54,10 @@ export interface DockerClusterOptions extends NetworkWishes, Pick<AssemblyOption
   readonly without?: Readonly<Partial<Record<Capability, string>>>;
   /** How parts of the data are moved from node to node. Left out when the store cannot do that. */
   readonly shards?: ((cluster: DockerCluster) => ShardControl) | undefined;
-  /** The output of the containers is written to `nodes/<name>.log` in this directory, that of clients to `clients/`. */
-  readonly directory: string;
   readonly random: Random;
   /** Ends the start. It has no effect once the cluster has started. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (sentence: string) => void;
-  /** Called with a sentence that may explain a failure: a path to be mounted does not exist. */
-  readonly onNote?: (sentence: string) => void;
   /** Called before the nodes start. May throw, which ends the start. */
   readonly onCapabilities?: (available: Pick<Cluster, 'capabilities' | 'missing'>) => void;
   /** How nodes leave the store and join it. Left out when that is not known. */
@@ -87,11 +66,6 @@ export interface DockerClusterOptions extends NetworkWishes, Pick<AssemblyOption
   readonly onCreated?: (cluster: DockerCluster) => Promise<void>;
   /** How long a node may take to get ready, at first and after each fault. @default 60_000 */
   readonly readyDeadlineMs?: number | undefined;
-  /**
-   * How clients reach the nodes. `auto`: by the containers' own addresses if this machine can reach them. @default
-   * 'auto'
-   */
-  readonly reach?: 'auto' | 'published';
 }
 
 interface Made {
@@ -112,18 +86,18 @@ export class DockerCluster implements Cluster {
   readonly nodes: readonly Node[];
   /** All containers, also those that only support the nodes. */
   readonly containers: readonly NodeName[];
-  readonly network: Network;
+  readonly network: Cluster['network'];
   readonly processes: ProcessControl;
-  readonly resources: ResourceControl;
-  readonly disks: DiskControl;
-  readonly stalls: StallControl;
-  readonly power: PowerControl;
-  readonly versions: VersionControl;
+  readonly resources;
+  readonly disks;
+  readonly stalls;
+  readonly power;
+  readonly versions;
   readonly membership?: MemberControl;
-  readonly clocks: ClockControl;
+  readonly clocks;
   readonly commands: Commands;
   readonly files: ContainerFiles;
-  readonly backups: BackupControl;
+  readonly backups;
   readonly clientProcesses: LocalClientProcesses;
   readonly shards?: ShardControl;
   readonly capabilities: ReadonlySet<Capability>;
@@ -134,8 +108,7 @@ export class DockerCluster implements Cluster {
   readonly run: string;
   readonly environment: RuntimeEnvironment;
   private readonly made: Made;
-  private readonly pods: ReadonlyMap<NodeName, Pod>;
-  private readonly direct: DirectNetwork;
+  private readonly pods = new Map<NodeName, Pod>();
   private closing: Promise<void> | null = null;
 
   /** Rejects with an `OrdealError` that says what did not start, and why; then nothing is left of the cluster. */
@@ -157,7 +130,7 @@ export class DockerCluster implements Cluster {
       const common = { onProgress: () => undefined, ...options, engine, run, signal, realDisks, upgrades };
       const parts =
         options.attach === undefined
-          ? await assemble({ support: {}, reach: 'auto', ...common, overlay: options.network === 'overlay' })
+          ? await assemble({ ...common, overlay: options.network === 'overlay' })
           : await attach(options.attach, common);
       if (options.network === 'overlay') overlay = await startOverlay(parts, options);
       const [first] = parts.nodes;
@@ -183,37 +156,33 @@ export class DockerCluster implements Cluster {
 
   private constructor(options: DockerClusterOptions, made: Made) {
     const { engine, parts, overlay, kernel, realDisks } = made;
-    const { clock, without = {}, readyDeadlineMs = 60_000 } = options;
+    const { clock, without = {}, readyDeadlineMs = 60_000, onProgress: onLate = () => undefined } = options;
     this.made = made;
     this.readyDeadlineMs = readyDeadlineMs;
     this.run = made.run;
     this.environment = { runtime: 'docker', engine: engine.version, images: parts.images };
     this.nodes = parts.nodes.map(({ node: { name, address } }) => ({ name, address }));
     this.containers = [...this.nodes, ...parts.support].map(({ name }) => name);
+    const direct = new DirectNetwork({
+      holders: parts.nodes.map(({ holder }) => holder),
+      publishedOn: parts.direct ? null : engine.host,
+      others: () => [...parts.support, ...(parts.spared?.values() ?? [])].flatMap(({ peer }) => peer ?? []),
+      gateway: parts.gateway,
+      clock,
+    });
+    this.network = overlay ? twoNetworks({ between: overlay, clients: direct }) : direct;
     let onTrouble: (sentence: string) => void = () => undefined;
-    this.crashed = new Promise(resolve => {
-      onTrouble = resolve;
-    });
+    this.crashed = new Promise(resolve => (onTrouble = resolve));
     void overlay?.lost.then(onTrouble);
-    const pods = parts.nodes.map(node => {
-      const ready = (signal: AbortSignal) => options.ready(node.node.name, this, signal);
+    for (const node of parts.nodes) {
+      const { name } = node.node;
+      const ready = (signal: AbortSignal) => options.ready(name, this, signal);
       const onStarted = async (): Promise<void> => {
-        if (await node.holder.rejoin?.()) await this.direct.renew(node.node.name);
+        if (await node.holder.rejoin?.()) await direct.renew(name);
       };
-      return new Pod({
-        ...node,
-        clock,
-        ready,
-        readyDeadlineMs,
-        onTrouble,
-        onStarted,
-        onLate: options.onProgress ?? (() => undefined),
-      });
-    });
-    this.pods = new Map(pods.map(pod => [pod.name, pod]));
+      this.pods.set(name, new Pod({ ...node, clock, ready, readyDeadlineMs, onTrouble, onStarted, onLate }));
+    }
     const find = (name: NodeName): Pod => this.pod(name);
-    this.direct = this.createNetwork(clock);
-    this.network = overlay ? twoNetworks({ between: overlay, clients: this.direct }) : this.direct;
     this.processes = {
       kill: name => find(name).kill(),
       terminate: (name, graceMs) => find(name).terminate(graceMs),
@@ -224,14 +193,15 @@ export class DockerCluster implements Cluster {
     };
     this.resources = resourceControl(find, engine);
     this.disks = diskControl(find);
-    this.stalls = stallControl(async node => (await this.diskOf(node)).folder);
-    this.power = powerControl(node => this.diskOf(node));
+    const diskOf = (name: NodeName) => mountedDisk(find(name), made);
+    this.stalls = stallControl(async name => (await diskOf(name)).folder);
+    this.power = powerControl(diskOf);
     this.versions = versionControl(find);
     if (options.membership) this.membership = excusedMembers(find, options.membership(this));
     this.clocks = clockControl(find);
     const container = (name: NodeName): Docker.Container => this.containerOf(name);
     this.commands = new Commands({ find, container, clock });
-    this.files = new ContainerFiles(container, name => this.versionsOf(name));
+    this.files = new ContainerFiles(container, name => this.pods.get(name)?.versions ?? [container(name)]);
     this.backups = backupControl({ find, cluster: this, docker: engine.docker, clock });
     this.clientProcesses = new LocalClientProcesses(clock, join(options.directory, 'clients'));
     if (options.shards) this.shards = options.shards(this);
@@ -269,22 +239,9 @@ export class DockerCluster implements Cluster {
   }
 
   /** Gives a file to all containers, before they start. Returns those that did not get it, each with the reason. */
-  async give(
-    file: GivenFile,
-    options: Pick<GiveOptions, 'signal' | 'onProgress'>,
-  ): Promise<ReadonlyMap<NodeName, string>> {
+  give(file: GivenFile, options: Pick<GiveOptions, 'signal' | 'onProgress'>): Promise<ReadonlyMap<NodeName, string>> {
     const containers = new Map(this.containers.map(name => [name, this.containerOf(name)]));
-    return await giveFile(file, { ...options, docker: this.made.engine.docker, run: this.run, containers });
-  }
-
-  /** Of a node that has a real one. */
-  private async diskOf(node: NodeName): Promise<MountedDisk> {
-    const { engine, run } = this.made;
-    const [{ Mountpoint: folder, Options }, { State }] = await Promise.all([
-      engine.docker.getVolume(`ordeal-${run}-${node}-data`).inspect(),
-      this.pod(node).parts.holder.container.inspect(),
-    ]);
-    return { device: present(Options?.['device']), folder, holderPid: State.Pid };
+    return giveFile(file, { ...options, docker: this.made.engine.docker, run: this.run, containers });
   }
 
   /** Writes to real disks what the nodes have not synced. */
@@ -311,52 +268,18 @@ export class DockerCluster implements Cluster {
     await this.clientProcesses[Symbol.asyncDispose]();
     for (const { holder } of parts.nodes) holder[Symbol.dispose]();
     await overlay?.[Symbol.asyncDispose]();
-    try {
-      await removeRun(engine.docker, run);
-    } catch (error) {
-      throw lossOf(error) ?? error;
-    }
+    await removeRun(engine.docker, run).catch((error: unknown) => Promise.reject(lossOf(error) ?? error));
     reaper.kill('SIGKILL');
     for (const pod of this.pods.values()) pod[Symbol.dispose]();
-    await Promise.all([...parts.nodes.map(({ log }) => log), ...parts.support].map(log => log[Symbol.asyncDispose]()));
+    await Promise.all([...parts.nodes, ...parts.support].map(({ log }) => log[Symbol.asyncDispose]()));
   }
 
   private async startAll(signal: AbortSignal): Promise<void> {
-    const nodes = [...this.pods.values()].map((pod): Startable => {
-      let ready: Promise<void> = Promise.resolve();
-      return {
-        name: pod.name,
-        dependsOn: pod.parts.spec.dependsOn ?? {},
-        async start() {
-          // Some nodes need this one only to be started, so the start of the others must not wait until it is ready.
-          ready = pod.start(signal);
-          await Promise.race([ready, pod.launched]);
-        },
-        async reached(condition: DependencyCondition) {
-          if (condition !== 'started') await ready;
-        },
-      };
-    });
+    const nodes = [...this.pods.values()].map(pod => pod.firstStart(signal));
     await startInOrder([...this.made.parts.support, ...nodes]);
     await Promise.all(nodes.map(node => node.reached('healthy')));
     // Only now are the addresses of supporting containers known, so that the rules do not take them for clients.
     await this.network.apply([]);
-  }
-
-  private createNetwork(clock: Clock): DirectNetwork {
-    const { parts, engine } = this.made;
-    return new DirectNetwork({
-      members: parts.nodes.map(({ holder }) => ({
-        holder,
-        clientProbe: () =>
-          parts.direct
-            ? { host: holder.peer.address, port: probePort }
-            : { host: engine.host, port: holder.published(`${probePort}/udp`) },
-      })),
-      others: () => [...parts.support, ...(parts.spared?.values() ?? [])].flatMap(({ peer }) => peer ?? []),
-      gateway: parts.gateway,
-      clock,
-    });
   }
 
   private placeOf(name: NodeName): Pick<Holder, 'peer' | 'published'> {
@@ -367,11 +290,6 @@ export class DockerCluster implements Cluster {
   private containerOf(name: NodeName): Docker.Container {
     const support = this.made.parts.support.find(other => other.name === name);
     return support?.container ?? this.pod(name).container;
-  }
-
-  private versionsOf(name: NodeName): readonly Docker.Container[] {
-    const parts = this.pods.get(name)?.parts;
-    return parts?.upgraded ? [parts.container, parts.upgraded] : [this.containerOf(name)];
   }
 
   private pod(name: NodeName): Pod {

@@ -36,8 +36,8 @@ const startMs = 60_000;
  * `startMs`, unless its process can be seen.
  */
 export async function findDockerRuns(docker: Docker, holderWithinMs = startMs): Promise<readonly DockerRun[]> {
-  const [found, info] = await Promise.all([allWith(docker, label.owner), docker.info() as Promise<EngineInfo>]);
-  const nowMs = Date.parse(info.SystemTime);
+  const [found, info] = await Promise.all([allWith(docker, label.owner), docker.info()]);
+  const nowMs = Date.parse((info as { readonly SystemTime: string }).SystemTime);
   const parts = kinds.flatMap(kind =>
     found[kind].map(part => ({
       kind,
@@ -76,7 +76,9 @@ export async function removeDockerLeftovers(docker: Docker): Promise<void> {
 /** Idempotent. Containers that were there before the run are put right, and stay. */
 export async function removeRun(docker: Docker, run: string): Promise<void> {
   const own = `${label.run}=${run}`;
-  await resumeDisks(docker, own);
+  // A process that waits for its disk cannot be killed.
+  const disks = (await allWith(docker, own)).volumes.filter(({ Options }) => Options?.['type'] === 'ext4');
+  await Promise.all(disks.map(({ Mountpoint }) => thaw(Mountpoint).catch(() => undefined)));
   // Containers first, because they use the networks and volumes.
   const { containers } = await allWith(docker, own);
   await Promise.all(
@@ -93,17 +95,6 @@ export async function removeRun(docker: Docker, run: string): Promise<void> {
     ...volumes.map(({ Name }) => unless([404], docker.getVolume(Name).remove())),
   ]);
   removeOwnGroups(run);
-}
-
-/** A process that waits for its disk cannot be killed. */
-async function resumeDisks(docker: Docker, own: string): Promise<void> {
-  const { volumes } = await allWith(docker, own);
-  const real = volumes.filter(({ Options }) => Options?.['type'] === 'ext4');
-  await Promise.all(real.map(({ Mountpoint }) => thaw(Mountpoint).catch(() => undefined)));
-}
-
-interface EngineInfo {
-  readonly SystemTime: string;
 }
 
 /** By the clock of the engine, because those of the machines that share it may differ. */

@@ -81,11 +81,8 @@ export interface ContainerSpec {
   readonly healthy?: HealthCheck;
 }
 
-export interface PostStart {
+export interface PostStart extends Pick<ContainerSpec, 'user' | 'workingDirectory' | 'environment'> {
   readonly command: readonly string[];
-  readonly user?: string;
-  readonly workingDirectory?: string;
-  readonly environment?: Readonly<Record<string, string>>;
 }
 
 /**

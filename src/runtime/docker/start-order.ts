@@ -14,23 +14,16 @@ export interface Startable {
 
 /** Rejects with the first failure. The dependencies must not be circular, which the configuration checks. */
 export async function startInOrder(all: readonly Startable[]): Promise<void> {
-  const started = new Map<string, Promise<void>>();
-  const byName = new Map(all.map(one => [one.name, one]));
-  const start = (one: Startable): Promise<void> => {
-    const known = started.get(one.name);
-    if (known) return known;
-    const starting = Promise.resolve().then(async () => {
-      await Promise.all(
-        Object.entries(one.dependsOn).map(async ([name, condition]) => {
-          const other = present(byName.get(name), `${one.name} depends on ${name}, which does not exist`);
-          await start(other);
-          await other.reached(condition);
-        }),
-      );
-      await one.start();
+  // Each begins a moment later, when it can find all others here.
+  const byName = new Map(all.map(one => [one.name, { one, started: Promise.resolve(one).then(start) }]));
+  async function start(one: Startable): Promise<void> {
+    const conditions = Object.entries(one.dependsOn).map(async ([name, condition]) => {
+      const other = present(byName.get(name), `${one.name} depends on ${name}, which does not exist`);
+      await other.started;
+      await other.one.reached(condition);
     });
-    started.set(one.name, starting);
-    return starting;
-  };
-  await Promise.all(all.map(start));
+    await Promise.all(conditions);
+    await one.start();
+  }
+  await Promise.all([...byName.values()].map(({ started }) => started));
 }

@@ -29,72 +29,60 @@ export interface SupportOptions
 const conditionDeadlineMs = 120_000;
 const askEveryMs = 100;
 
-export class SupportContainer implements Startable, AsyncDisposable {
-  readonly name: string;
-  readonly dependsOn: Readonly<Record<string, DependencyCondition>>;
+export interface SupportContainer extends Startable {
   readonly container: Docker.Container;
+  readonly log: ContainerLog;
   /** Its addresses. Null before it was started, and when it ended at once. */
-  peer: Peer | null = null;
-  private readonly options: SupportOptions;
-  private readonly log: ContainerLog;
+  peer: Peer | null;
+}
 
-  static async create(options: SupportOptions): Promise<SupportContainer> {
-    const { docker, run, network, name, image, spec, copies, inOwnGroup, address } = options;
-    const container = await createContainer({
-      docker,
-      name: `ordeal-${run}-${name}`,
-      image,
-      spec,
-      copies,
-      inOwnGroup,
-      belonging: { run, role: 'support', node: name },
-      network: {
-        mode: network,
-        extraHosts: spec.extraHosts ?? [],
-        Hostname: spec.hostname ?? name,
-        NetworkingConfig: connectionTo(network, { address, names: [name, ...(spec.aliases ?? [])] }),
-      },
-    });
-    return new SupportContainer(options, container);
-  }
-
-  private constructor(options: SupportOptions, container: Docker.Container) {
-    this.name = options.name;
-    this.dependsOn = options.spec.dependsOn ?? {};
-    this.options = options;
-    this.container = container;
-    this.log = new ContainerLog(join(options.directory, 'nodes', `${options.name}.log`));
-  }
-
-  async start(): Promise<void> {
-    await this.log.follow(this.container);
-    await unless([304], this.container.start());
-    await runPostStart({ ...this.options, container: this.container });
-    this.peer = peerIn(this.options.network, this.name, await this.container.inspect());
-  }
-
-  async reached(condition: DependencyCondition): Promise<void> {
-    const { clock, signal, name } = this.options;
-    const state = await repeatUntil(
-      { clock, signal, withinMs: conditionDeadlineMs, everyMs: askEveryMs },
-      async () => (await this.container.inspect()).State,
-      now => now.Status === 'exited' || holds(condition, now),
-    );
-    if (holds(condition, state)) return;
-    const what =
-      state.Status === 'exited'
-        ? `ended with exit code ${state.ExitCode}`
-        : `is not ${condition} after ${conditionDeadlineMs / 1000} s`;
-    throw new OrdealError(`${name} ${what}: ${this.log.lastWords()}`, {
-      code: 'SUPPORT_NOT_READY',
-      place: { file: this.log.path },
-      hint: 'other containers depend on it',
-    });
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.log[Symbol.asyncDispose]();
-  }
+export async function createSupport(options: SupportOptions): Promise<SupportContainer> {
+  const { clock, signal, docker, run, network, name, image, spec, copies, inOwnGroup, address } = options;
+  const container = await createContainer({
+    docker,
+    name: `ordeal-${run}-${name}`,
+    image,
+    spec,
+    copies,
+    inOwnGroup,
+    belonging: { run, role: 'support', node: name },
+    network: {
+      mode: network,
+      extraHosts: spec.extraHosts ?? [],
+      Hostname: spec.hostname ?? name,
+      NetworkingConfig: connectionTo(network, { address, names: [name, ...(spec.aliases ?? [])] }),
+    },
+  });
+  const log = new ContainerLog(join(options.directory, 'nodes', `${name}.log`));
+  const support: SupportContainer = {
+    name,
+    dependsOn: spec.dependsOn ?? {},
+    container,
+    log,
+    peer: null,
+    async start() {
+      await log.follow(container);
+      await unless([304], container.start());
+      await runPostStart({ ...options, container });
+      support.peer = peerIn(network, name, await container.inspect());
+    },
+    async reached(condition) {
+      const state = await repeatUntil(
+        { clock, signal, withinMs: conditionDeadlineMs, everyMs: askEveryMs },
+        async () => (await container.inspect()).State,
+        now => now.Status === 'exited' || holds(condition, now),
+      );
+      if (holds(condition, state)) return;
+      const late = `is not ${condition} after ${conditionDeadlineMs / 1000} s`;
+      const what = state.Status === 'exited' ? `ended with exit code ${state.ExitCode}` : late;
+      throw new OrdealError(`${name} ${what}: ${log.lastWords()}`, {
+        code: 'SUPPORT_NOT_READY',
+        place: { file: log.path },
+        hint: 'other containers depend on it',
+      });
+    },
+  };
+  return support;
 }
 
 function holds(condition: DependencyCondition, state: Docker.ContainerInspectInfo['State']): boolean {

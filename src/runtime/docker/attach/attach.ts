@@ -20,7 +20,7 @@ import { answers, hasAddress } from '../network/reach.ts';
 import { peerIn, publishedIn } from '../pod/holder.ts';
 import { holderImage } from '../pod/holder-image.ts';
 import type { PodParts } from '../pod/pod.ts';
-import { AttachedHolder } from './attached-holder.ts';
+import { attachHolder } from './attached-holder.ts';
 import { findProject, type ProjectContainer } from './project.ts';
 
 type Options = Pick<AssemblyOptions, 'engine' | 'run' | 'nodes' | 'directory' | 'clock' | 'signal' | 'onProgress'>;
@@ -64,7 +64,7 @@ export async function attach(project: string, options: Options): Promise<Parts> 
   const image = await ensureImage(holderImage, { ...options, docker });
   const harmed = nodes.filter(({ mayFail }) => mayFail);
   const pods = harmed.map(async ({ name, id, inspection }): Promise<PodParts> => {
-    const holder = await AttachedHolder.start({ docker, clock, run, image, network, name, id });
+    const holder = await attachHolder({ docker, clock, run, image, network, name, id });
     return {
       node: { name, address: holder.peer.address, peerAddress: holder.peer.address },
       spec: { image: { name: inspection.Config.Image }, ports: [] },

@@ -11,7 +11,7 @@ import type Docker from 'dockerode';
 import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { label, labelsOf } from '../labels.ts';
-import { loadRules, table, type Peer } from '../network/direct/rules.ts';
+import { loadRules, table } from '../network/direct/rules.ts';
 import { type Holder, type HolderOptions, peerIn, publishedIn } from '../pod/holder.ts';
 import { HolderShell } from '../pod/holder-shell.ts';
 
@@ -21,71 +21,36 @@ export interface AttachOptions extends Pick<HolderOptions, 'docker' | 'clock' | 
   readonly id: string;
 }
 
-interface Joined {
-  readonly container: Docker.Container;
-  readonly shell: HolderShell;
-  readonly peer: Peer;
+interface Joined extends Pick<Holder, 'container' | 'shell' | 'peer'> {
   readonly inspection: Docker.ContainerInspectInfo;
 }
 
-export class AttachedHolder implements Holder {
-  private readonly options: AttachOptions;
-  private joined: Joined;
-  private retired: Joined | null = null;
-
-  static async start(options: AttachOptions): Promise<AttachedHolder> {
-    return new AttachedHolder(options, await join(options));
-  }
-
-  private constructor(options: AttachOptions, joined: Joined) {
-    this.options = options;
-    this.joined = joined;
-  }
-
-  get container(): Docker.Container {
-    return this.joined.container;
-  }
-
-  get shell(): HolderShell {
-    return this.joined.shell;
-  }
-
-  get peer(): Peer {
-    return this.joined.peer;
-  }
-
-  published(port: string): number {
-    return publishedIn(this.joined.inspection, port);
-  }
-
-  async isJoined(): Promise<boolean> {
-    const { docker, id } = this.options;
-    const { Running, StartedAt } = (await docker.getContainer(id).inspect()).State;
-    return Running && StartedAt === this.joined.inspection.State.StartedAt;
-  }
-
-  /** Returns whether the container has been started again since its network was joined. */
-  async rejoin(): Promise<boolean> {
-    if (await this.isJoined()) return false;
-    const before = this.joined;
-    const after = await join(this.options);
-    await after.shell.run(loadRules(await before.shell.run(`nft list table ${table}`)));
-    this.joined = after;
-    this.retire(before);
-    return true;
-  }
-
-  [Symbol.dispose](): void {
-    this.shell[Symbol.dispose]();
-    this.retired?.shell[Symbol.dispose]();
-  }
-
+export async function attachHolder(options: AttachOptions): Promise<Holder> {
   /** Somebody may still be using its shell, so it ends only when the next one retires. What is left goes with the run. */
-  private retire(joined: Joined): void {
-    this.retired?.shell[Symbol.dispose]();
-    void this.retired?.container.remove({ force: true }).catch(() => undefined);
-    this.retired = joined;
-  }
+  let retired: Joined | null = null;
+  const holder: Required<Holder> & Joined = {
+    ...(await join(options)),
+    published: port => publishedIn(holder.inspection, port),
+    async isJoined() {
+      const { Running, StartedAt } = (await options.docker.getContainer(options.id).inspect()).State;
+      return Running && StartedAt === holder.inspection.State.StartedAt;
+    },
+    async rejoin() {
+      if (await holder.isJoined()) return false;
+      const after = await join(options);
+      await after.shell.run(loadRules(await holder.shell.run(`nft list table ${table}`)));
+      retired?.shell[Symbol.dispose]();
+      void retired?.container.remove({ force: true }).catch(() => undefined);
+      retired = { ...holder };
+      Object.assign(holder, after);
+      return true;
+    },
+    [Symbol.dispose]() {
+      holder.shell[Symbol.dispose]();
+      retired?.shell[Symbol.dispose]();
+    },
+  };
+  return holder;
 }
 
 const ownBytes = 64 * 1024 * 1024;

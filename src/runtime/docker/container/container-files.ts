@@ -10,6 +10,7 @@ import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
 import type { NodeName } from '../../../base/names.ts';
+import { sum } from '../../../base/sum.ts';
 import { nullIfMissing } from '../engine/engine.ts';
 import { archive } from './container.ts';
 
@@ -61,13 +62,7 @@ export class ContainerFiles {
 
   async pack(name: NodeName, folder: string): Promise<PackedFolder> {
     const tar = await buffer(await this.find(name).getArchive({ path: folder }));
-    let bytes = 0;
-    const entries = extract().on('entry', ({ size = 0 }, content, next) => {
-      bytes += size;
-      content.on('end', next).resume();
-    });
-    await pipeline([tar], entries);
-    return { tar, bytes };
+    return { tar, bytes: sum((await entriesOf([tar], folder, false)).map(({ size }) => size)) };
   }
 
   /** Empty for a link to a folder, or to nothing. */
@@ -78,30 +73,26 @@ export class ContainerFiles {
     return [{ path, isExecutable: (found.mode & executable) !== 0 }];
   }
 
-  private async read(name: NodeName, folder: string, withContent: boolean): Promise<readonly Entry[]> {
+  private async read(name: NodeName, folder: string, withContent: boolean) {
     const stream = await this.find(name).getArchive({ path: folder }).catch(nullIfMissing);
-    if (stream === null) return [];
-    const entries: Entry[] = [];
-    const tar = extract();
-    tar.on('entry', ({ name: inside, type, mode = 0 }, content, next) => {
-      const chunks: Buffer[] = [];
-      content.on('data', (chunk: Buffer) => withContent && chunks.push(chunk));
-      content.on('end', () => {
-        const path = posix.join(posix.dirname(folder), inside);
-        entries.push({ path, type: type ?? 'file', mode, content: Buffer.concat(chunks).toString('utf8') });
-        next();
-      });
-    });
-    await pipeline(stream, tar);
-    return entries;
+    return stream ? await entriesOf(stream, folder, withContent) : [];
   }
 }
 
-interface Entry {
-  readonly path: string;
-  readonly type: string;
-  readonly mode: number;
-  readonly content: string;
+/** The entries of the archive of a folder, with absolute paths. */
+async function entriesOf(archived: NodeJS.ReadableStream | Buffer[], folder: string, withContent: boolean) {
+  const entries: { path: string; type: string; mode: number; size: number; content: string }[] = [];
+  const tar = extract().on('entry', ({ name, type, mode = 0, size = 0 }, content, next) => {
+    const chunks: Buffer[] = [];
+    content.on('data', (chunk: Buffer) => withContent && chunks.push(chunk));
+    content.on('end', () => {
+      const path = posix.join(posix.dirname(folder), name);
+      entries.push({ path, type: type ?? 'file', mode, size, content: Buffer.concat(chunks).toString('utf8') });
+      next();
+    });
+  });
+  await pipeline(archived, tar);
+  return entries;
 }
 
 /** In the words of Go, in which the engine is written. */

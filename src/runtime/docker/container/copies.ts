@@ -52,14 +52,8 @@ export function dangerOf(volume: string): OrdealError | null {
   });
 }
 
-interface Volume {
-  readonly source: string;
-  readonly target: string;
-  readonly isReadOnly: boolean;
-}
-
 /** The parts of `source:/target:ro`. */
-export function partsOf(volume: string): Volume {
+export function partsOf(volume: string) {
   const [source = '', target = '', mode] = volume.split(':');
   return { source, target, isReadOnly: mode?.split(',').includes('ro') ?? false };
 }

@@ -9,7 +9,7 @@ import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import { type Clock, withDeadline } from '../../../base/time.ts';
 import { type EngineInfo, handshake, unavailable } from './handshake.ts';
-import { type EngineLocation, locateEngine, type Transport } from './locate.ts';
+import { type EngineLocation, locateEngine } from './locate.ts';
 
 export interface Engine extends EngineInfo {
   readonly docker: Docker;
@@ -83,12 +83,9 @@ export function lossOf(error: unknown): OrdealError | null {
  * Resolves even when the engine refuses the request with one of these statuses, because then there was nothing to do.
  */
 export async function unless(statuses: readonly number[], request: Promise<unknown>): Promise<void> {
-  try {
-    await request;
-  } catch (error) {
-    const status = statusOf(error);
-    if (status === null || !statuses.includes(status)) throw error;
-  }
+  await request.catch((error: unknown) => {
+    if (!statuses.some(status => status === statusOf(error))) throw error;
+  });
 }
 
 /** For `catch`: null when the engine does not have what was asked for. */
@@ -106,17 +103,11 @@ async function clientOf({ transport }: EngineLocation): Promise<Docker> {
   const own = process.env['DOCKER_HOST'];
   delete process.env['DOCKER_HOST'];
   try {
-    return new Client(optionsOf(transport));
+    if (transport.kind === 'socket') return new Client({ socketPath: transport.socketPath });
+    // With the agent, which the library uses for every request, although its types lack it.
+    const { kind: protocol, ...remote } = transport;
+    return new Client({ protocol, ...remote });
   } finally {
     if (own !== undefined) process.env['DOCKER_HOST'] = own;
   }
-}
-
-/** The library's types lack the agent, which it uses for every request. */
-type ClientOptions = Docker.DockerOptions & { readonly agent?: unknown };
-
-function optionsOf(transport: Transport): ClientOptions {
-  if (transport.kind === 'socket') return { socketPath: transport.socketPath };
-  const { kind: protocol, host, port, agent } = transport;
-  return { protocol, host, port, agent };
 }

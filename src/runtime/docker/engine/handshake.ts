@@ -62,12 +62,7 @@ async function ask<T>(transport: Transport, path: string, signal: AbortSignal): 
 
 const needsTls = 'it requires TLS';
 
-interface Answer {
-  readonly status: number;
-  readonly text: string;
-}
-
-function get(transport: Transport, path: string, signal: AbortSignal): Promise<Answer> {
+function get(transport: Transport, path: string, signal: AbortSignal): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
     const request = transport.kind === 'https' ? httpsRequest : httpRequest;
     const where =
@@ -130,9 +125,8 @@ function explain(error: unknown, transport: Transport): Explanation {
   const plain = known[code];
   if (plain) return plain;
   if (code.startsWith('HPE_')) return { reason: 'the server there does not speak HTTP', hint: checkAddress };
-  const ended = code === 'ECONNRESET' || code === 'EPIPE' || /socket hang up/.test(message);
   if (transport.kind === 'https') return explainTls(code, message);
-  if (ended) {
+  if (code === 'ECONNRESET' || code === 'EPIPE' || /socket hang up/.test(message)) {
     const reason = 'it closed the connection without an answer';
     return { reason, hint: transport.kind === 'http' ? useTls : install };
   }

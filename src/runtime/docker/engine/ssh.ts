@@ -6,9 +6,9 @@
  * Connections are kept and reused, and only a few are opened at the same time, because an SSH server closes connections
  * when too many arrive at once.
  */
-import { type ChildProcessByStdio, execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { Agent } from 'node:http';
-import { Duplex, type Readable, type Writable } from 'node:stream';
+import { Duplex } from 'node:stream';
 import { orElse } from '../../../base/or-else.ts';
 import type { Clock } from '../../../base/time.ts';
 
@@ -55,6 +55,8 @@ export function hostBehind(target: SshTarget): string {
   return /^hostname (\S+)$/m.exec(orElse(ask, '').toString())?.[1] ?? target.host;
 }
 
+const longestComplaint = 500;
+
 function connect(target: SshTarget): Duplex {
   const socket = target.socketPath === undefined ? [] : ['--host', `unix://${target.socketPath}`];
   const dial = ['docker', ...socket, 'system', 'dial-stdio'];
@@ -64,12 +66,6 @@ function connect(target: SshTarget): Duplex {
     stdio: ['pipe', 'pipe', 'pipe'],
     detached: true,
   });
-  return streamOf(child);
-}
-
-const longestComplaint = 500;
-
-function streamOf(child: ChildProcessByStdio<Writable, Readable, Readable>): Duplex {
   const stream = new Duplex({
     read: () => void child.stdout.resume(),
     // Errors are ignored here: when ssh takes no more input it has ended, and its error output says why.

@@ -25,8 +25,7 @@ export interface HolderOptions {
   readonly network: string;
   readonly node: NodeAddress;
   readonly spec: PodSpec;
-  /** `volume:/path` */
-  readonly binds: readonly string[];
+  readonly volumes: readonly { readonly name: string; readonly inHolder: string }[];
   /** All nodes, if they are to find each other in the overlay; null without an overlay. */
   readonly overlay: readonly NodeAddress[] | null;
   /** The address on which ports are published; null when clients reach the container itself. */
@@ -82,12 +81,7 @@ export function publishedIn({ Name, NetworkSettings }: Docker.ContainerInspectIn
 export function peerIn(network: string, name: string, inspection: Docker.ContainerInspectInfo): Peer | null {
   const endpoint = inspection.NetworkSettings.Networks[network];
   if (!endpoint?.MacAddress) return null;
-  return {
-    name,
-    mac: endpoint.MacAddress,
-    address: endpoint.IPAddress,
-    address6: endpoint.GlobalIPv6Address || null,
-  };
+  return { name, mac: endpoint.MacAddress, address: endpoint.IPAddress, address6: endpoint.GlobalIPv6Address || null };
 }
 
 const mostProcesses = 200;
@@ -111,7 +105,7 @@ function holderConfig(options: HolderOptions): Docker.ContainerCreateOptions {
       PidsLimit: mostProcesses,
       // What fills the disk of the node counts as memory of the holder.
       Memory: ownBytes + (spec.data?.sizeBytes ?? defaultDataBytes),
-      Binds: [...options.binds],
+      Binds: options.volumes.map(({ name, inHolder }) => `${name}:${inHolder}`),
       ...(overlay && {
         Devices: [{ PathOnHost: tun, PathInContainer: tun, CgroupPermissions: 'rwm' }],
       }),

@@ -11,11 +11,13 @@ import { present } from '../../../base/assert.ts';
 import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { type Clock, repeatUntil, withDeadline } from '../../../base/time.ts';
+import { turns } from '../../../base/turns.ts';
 import type { ProcessState } from '../../cluster.ts';
 import { runPostStart } from '../container/post-start.ts';
 import type { ContainerLog } from '../container/container-log.ts';
 import { nullIfMissing, statusOf, unless } from '../engine/engine.ts';
 import type { NodeAddress, PodSpec } from '../spec.ts';
+import type { Startable } from '../start-order.ts';
 import type { Holder } from './holder.ts';
 import { openPorts } from './open-ports.ts';
 
@@ -42,7 +44,7 @@ export interface PodOptions extends PodParts {
   /** Called when the first start takes long, with what is missing. */
   readonly onLate: (sentence: string) => void;
   /** Called whenever the container was started or found running, before the node is ready. Idempotent. */
-  readonly onStarted?: () => Promise<void>;
+  readonly onStarted: () => Promise<void>;
 }
 
 const askEveryMs = 25;
@@ -54,12 +56,12 @@ const lingersMs = 2_000;
 export class Pod implements Disposable {
   readonly name: NodeName;
   readonly parts: PodParts;
-  /** Resolves when the node was started for the first time. It need not be ready. */
-  readonly launched: Promise<void>;
-  private launch: () => void = () => undefined;
+  /** The store's container of each version. */
+  readonly versions: readonly Docker.Container[];
+  /** The one that runs, or is started next. Only `choose` changes it. */
+  container: Docker.Container;
   private readonly options: PodOptions;
-  private current: Docker.Container;
-  private queue: Promise<unknown> = Promise.resolve();
+  private readonly inTurn = turns();
   /** The harness has killed the process, so its death is expected. */
   private killed = true;
   /** Further reasons why its death would be no surprise: a fault takes away what it needs. */
@@ -71,22 +73,14 @@ export class Pod implements Disposable {
   private stopped = false;
   /** Resolves when the process that was started last has ended; null once that process was ready. */
   private starting: Promise<string> | null = null;
-  private isLaunched = false;
   private readonly closed = new AbortController();
 
   constructor(options: PodOptions) {
     this.name = options.node.name;
     this.parts = options;
     this.options = options;
-    this.current = options.container;
-    this.launched = new Promise(resolve => {
-      this.launch = resolve;
-    });
-  }
-
-  /** The store's container, which changes with its version. */
-  get container(): Docker.Container {
-    return this.current;
+    this.versions = options.upgraded ? [options.container, options.upgraded] : [options.container];
+    this.container = options.container;
   }
 
   /** The container that is started next. The other one must have ended. */
@@ -95,7 +89,7 @@ export class Pod implements Disposable {
       const { container, upgraded } = this.options;
       const { status } = await this.inspect();
       if (status !== 'dead') throw new Error(`${this.name} is ${status}: only a dead node may change its version`);
-      this.current = version === 'old' ? container : present(upgraded, 'the node has another version');
+      this.container = version === 'old' ? container : present(upgraded, 'the node has another version');
     });
   }
 
@@ -113,12 +107,24 @@ export class Pod implements Disposable {
     }
   }
 
-  start(signal?: AbortSignal): Promise<void> {
+  /** The first start. Some nodes need this one only to be started, so that does not wait until it is ready. */
+  firstStart(signal: AbortSignal): Startable {
+    let ready = Promise.resolve();
+    return {
+      name: this.name,
+      dependsOn: this.options.spec.dependsOn ?? {},
+      start: async () => {
+        await this.startProcess(() => runPostStart({ ...this.options, name: this.name, signal }));
+        ready = this.inTurn(() => this.getReady(signal));
+      },
+      reached: condition => (condition === 'started' ? Promise.resolve() : ready),
+    };
+  }
+
+  start(): Promise<void> {
     return this.inTurn(async () => {
-      if (!this.isLaunched || (await this.inspect()).status === 'dead') await this.startProcess(signal);
-      await this.options.onStarted?.();
-      if (this.starting !== null) await this.waitUntilReady(this.starting, signal);
-      this.starting = null;
+      if ((await this.inspect()).status === 'dead') await this.startProcess();
+      await this.getReady();
     });
   }
 
@@ -165,12 +171,6 @@ export class Pod implements Disposable {
     return { status: paused ? 'paused' : 'running', pid: state.Pid };
   }
 
-  private inTurn(task: () => Promise<void>): Promise<void> {
-    const result = this.queue.then(task);
-    this.queue = result.catch(() => undefined);
-    return result;
-  }
-
   private async killNow(): Promise<void> {
     this.killed = true;
     await this.signal('SIGKILL');
@@ -187,30 +187,20 @@ export class Pod implements Disposable {
     return Processes.some(([id, state]) => Number(id) === pid && state?.startsWith('T'));
   }
 
-  private async startProcess(signal?: AbortSignal): Promise<void> {
+  private async startProcess(postStart?: () => Promise<void>): Promise<void> {
     const { log, beside } = this.options;
     log.mark('start');
     await log.follow(this.container);
     this.killed = false;
     this.stopped = false;
-    await this.startContainer();
+    await unless([304], this.container.start()).catch((cause: Error) => {
+      const hint = 'check that the command is right and that the image contains it';
+      const message = `${this.name} could not be started: ${cause.message}`;
+      throw new OrdealError(message, { code: 'NODE_NOT_STARTED', hint, cause });
+    });
     this.starting = this.watch();
-    if (!this.isLaunched) await runPostStart({ ...this.options, name: this.name, signal });
-    this.isLaunched = true;
-    this.launch();
+    await postStart?.();
     await Promise.all(beside.map(container => unless([304], container.start())));
-  }
-
-  private async startContainer(): Promise<void> {
-    try {
-      await unless([304], this.container.start());
-    } catch (error) {
-      throw new OrdealError(`${this.name} could not be started: ${(error as Error).message}`, {
-        code: 'NODE_NOT_STARTED',
-        hint: 'check that the command is right and that the image contains it',
-        cause: error,
-      });
-    }
   }
 
   /** Resolves with a sentence when the process that was just started has ended. */
@@ -232,10 +222,12 @@ export class Pod implements Disposable {
     return ended;
   }
 
-  private async waitUntilReady(ended: Promise<string>, signal?: AbortSignal): Promise<void> {
+  private async getReady(signal?: AbortSignal): Promise<void> {
+    await this.options.onStarted();
+    if (this.starting === null) return;
     const { clock, ready, readyDeadlineMs, log } = this.options;
     const life: { end: string | null } = { end: null };
-    void ended.then(
+    void this.starting.then(
       sentence => (life.end = sentence),
       () => undefined,
     );
@@ -256,6 +248,7 @@ export class Pod implements Disposable {
     }
     if (missing === null) {
       this.wasReady = true;
+      this.starting = null;
       return;
     }
     const ports = life.end === null ? await this.openPorts() : '';

@@ -1,9 +1,12 @@
 /** The volumes of a node, which its holder mounts as well: one for its data, and one for the offset of its clock. */
+import { present } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
 import type { Engine } from '../engine/engine.ts';
 import { labelsOf } from '../labels.ts';
 import type { PodSpec } from '../spec.ts';
 import { defaultDataBytes, type Holder, holderClock, holderData } from './holder.ts';
+import type { Pod } from './pod.ts';
+import type { MountedDisk } from './power-loss.ts';
 import { createDevice, detach } from './real-disk.ts';
 
 export interface Volume {
@@ -12,6 +15,11 @@ export interface Volume {
   readonly device: string | null;
   readonly inHolder: string;
   readonly inSystem: string;
+}
+
+interface Run {
+  readonly engine: Engine;
+  readonly run: string;
 }
 
 const clockBytes = 64 * 1024;
@@ -23,16 +31,12 @@ const clockBytes = 64 * 1024;
 export async function createVolumes(
   node: NodeName,
   { data, faketimeLibrary }: PodSpec,
-  { engine, run, realDisks }: { readonly engine: Engine; readonly run: string; readonly realDisks: boolean },
+  { engine, run, realDisks }: Run & { readonly realDisks: boolean },
 ): Promise<readonly Volume[]> {
   const create = async (kind: string, options: Readonly<Record<string, string>>): Promise<string> => {
     const name = `ordeal-${run}-${node}-${kind}`;
-    await engine.docker.createVolume({
-      Name: name,
-      Driver: 'local',
-      DriverOpts: { ...options },
-      Labels: labelsOf({ run, role: 'data', node }),
-    });
+    const labels = labelsOf({ run, role: 'data', node });
+    await engine.docker.createVolume({ Name: name, Driver: 'local', DriverOpts: options, Labels: labels });
     return name;
   };
   const volumes: Volume[] = [];
@@ -59,4 +63,11 @@ export async function handOver(volumes: readonly Volume[], { shell }: Holder): P
   if (!device) return;
   await shell.run(`chmod 1777 ${holderData}; rmdir ${holderData}/lost+found`);
   await detach(device);
+}
+
+/** Of a node that has a real disk. */
+export async function mountedDisk({ name, parts }: Pod, { engine, run }: Run): Promise<MountedDisk> {
+  const { Mountpoint: folder, Options } = await engine.docker.getVolume(`ordeal-${run}-${name}-data`).inspect();
+  const { State } = await parts.holder.container.inspect();
+  return { device: present(Options?.['device']), folder, holderPid: State.Pid };
 }

@@ -7,6 +7,7 @@
  */
 import { createSocket } from 'node:dgram';
 import { present } from '../../../../base/assert.ts';
+import { groupBy } from '../../../../base/group-by.ts';
 import type { NodeName } from '../../../../base/names.ts';
 import { type Clock, sleep } from '../../../../base/time.ts';
 import { everyClient, type Link, type LinkCounters, type LinkRule, type Network } from '../../../cluster.ts';
@@ -15,15 +16,11 @@ import type { Holder } from '../../pod/holder.ts';
 import { fromClients, loadRules, type Peer, probePort, ruleset, toClients } from './rules.ts';
 import { classId, noQueues, queues, showQueues } from './traffic-control.ts';
 
-export interface DirectMember {
-  /** Asked each time, because a node may get another address and another network. */
-  readonly holder: Pick<Holder, 'peer' | 'shell' | 'isJoined'>;
-  /** Where a client's packet reaches the probe port of this node. */
-  readonly clientProbe: () => { readonly host: string; readonly port: number };
-}
-
 export interface DirectNetworkOptions {
-  readonly members: readonly DirectMember[];
+  /** Of the nodes. Asked each time, because a node may get another address and another network. */
+  readonly holders: readonly Holder[];
+  /** The host on which clients reach the published ports; null when they reach the containers themselves. */
+  readonly publishedOn: string | null;
   /** Containers of the run that are neither nodes nor clients. */
   readonly others: () => readonly Peer[];
   /** This machine's address in the network of the containers. */
@@ -40,7 +37,6 @@ type QueueCounts = Pick<LinkCounters, 'throttled' | 'delayed'>;
 
 export class DirectNetwork implements Network {
   private readonly options: DirectNetworkOptions;
-  private readonly members: ReadonlyMap<NodeName, DirectMember>;
   /** The last rules that were asked for. */
   private latest: readonly LinkRule[] = [];
   /** What is in force on each node. */
@@ -53,14 +49,12 @@ export class DirectNetwork implements Network {
 
   constructor(options: DirectNetworkOptions) {
     this.options = options;
-    this.members = new Map(options.members.map(member => [member.holder.peer.name, member]));
   }
 
   async apply(rules: readonly LinkRule[]): Promise<void> {
     this.latest = rules;
-    const results = await Promise.allSettled([...this.members.values()].map(member => this.configure(member, rules)));
-    const failure = results.find(result => result.status === 'rejected');
-    if (failure) throw failure.reason;
+    const results = await Promise.allSettled(this.options.holders.map(holder => this.configure(holder, rules)));
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 
   /** To be called when a member has another network, or another address than before. */
@@ -71,7 +65,7 @@ export class DirectNetwork implements Network {
 
   async counters(link: Link): Promise<LinkCounters> {
     const { node, name } = counted(link);
-    const [counters, queue] = await Promise.all([this.read(node), this.readQueue(link)]);
+    const [counters, queue] = await Promise.all([this.read(node), this.queueCounts(link)]);
     const probes = this.probes.get(linkName(link)) ?? { sent: 0, arrived: 0 };
     return {
       ...nothingSent,
@@ -84,12 +78,7 @@ export class DirectNetwork implements Network {
   async probe(links: readonly Link[]): Promise<readonly boolean[]> {
     // Only probes are counted there, so the last count is still right.
     const before = links.map(link => this.probes.get(linkName(link))?.arrived ?? 0);
-    await Promise.all(
-      [...new Set(links.map(({ from }) => from))].map(sender => {
-        const receivers = links.filter(({ from }) => from === sender).map(({ to }) => to);
-        return this.sendProbes(sender, receivers);
-      }),
-    );
+    await Promise.all([...groupBy(links, ({ from }) => from)].map(([from, own]) => this.sendProbes(from, own)));
     const look = (): Promise<number[]> => Promise.all(links.map(link => this.arrivals(link)));
     const isOpen = (count: number, index: number): boolean => count > (before[index] ?? 0);
     let counts = await look();
@@ -97,7 +86,9 @@ export class DirectNetwork implements Network {
       await sleep(this.options.clock, secondLookMs);
       counts = await look();
     }
-    const away = await this.withoutNetwork();
+    // On the links of a node without a network nothing can be measured. As soon as it is back, the rules hold there.
+    const areJoined = await Promise.all(this.options.holders.map(async holder => await holder.isJoined?.()));
+    const away = new Set(this.options.holders.filter((_, at) => areJoined[at] === false).map(({ peer }) => peer.name));
     return links.map((link, index) => {
       const isAway = away.has(link.from) || away.has(link.to);
       const sent = (this.probes.get(linkName(link))?.sent ?? 0) + (isAway ? 0 : 1);
@@ -108,15 +99,7 @@ export class DirectNetwork implements Network {
     });
   }
 
-  /** Nodes on whose links nothing can be measured now. As soon as they are back, the rules hold there. */
-  private async withoutNetwork(): Promise<ReadonlySet<NodeName>> {
-    const members = [...this.members].map(async ([name, { holder }]) =>
-      (await holder.isJoined?.()) === false ? [name] : [],
-    );
-    return new Set((await Promise.all(members)).flat());
-  }
-
-  private async configure({ holder }: DirectMember, rules: readonly LinkRule[]): Promise<void> {
+  private async configure(holder: Holder, rules: readonly LinkRule[]): Promise<void> {
     const { shell } = holder;
     const node = holder.peer.name;
     const peers = this.peersOf(node);
@@ -129,25 +112,27 @@ export class DirectNetwork implements Network {
     this.inForce.delete(node);
     if (before?.rules !== wanted.rules) await shell.run(loadRules(wanted.rules));
     if (before?.queues !== wanted.queues && (before !== undefined || wanted.queues !== null)) {
-      await this.keepCounts(node);
+      // Queues lose their counts when they are replaced.
+      for (const [link, counts] of await this.queuesOf(node)) this.kept.set(link, counts);
       await shell.run(wanted.queues === null ? noQueues : `${noQueues}; ${wanted.queues}`);
     }
     this.inForce.set(node, wanted);
   }
 
   private peersOf(node: NodeName): Peer[] {
-    return this.options.members.map(({ holder }) => holder.peer).filter(({ name }) => name !== node);
+    return this.options.holders.map(({ peer }) => peer).filter(({ name }) => name !== node);
   }
 
-  private member(node: NodeName): DirectMember {
-    return present(this.members.get(node), `there is no node ${node}`);
+  private holder(node: NodeName): Holder {
+    const holder = this.options.holders.find(({ peer }) => peer.name === node);
+    return present(holder, `there is no node ${node}`);
   }
 
   /** The named counters of a node's table. Calls at the same time share one command. */
   private read(node: NodeName): Promise<ReadonlyMap<string, number>> {
     const current = this.reading.get(node);
     if (current) return current;
-    const { shell } = this.member(node).holder;
+    const { shell } = this.holder(node);
     const reading = Promise.resolve()
       .then(() => {
         this.reading.delete(node);
@@ -158,30 +143,23 @@ export class DirectNetwork implements Network {
     return reading;
   }
 
-  private async readQueue(link: Link): Promise<QueueCounts> {
-    const kept = this.kept.get(linkName(link)) ?? { throttled: 0, delayed: 0 };
-    if (link.from === everyClient || (this.inForce.get(link.from)?.queues ?? null) === null) return kept;
-    const now = (await this.liveQueues(link.from)).get(link.to);
-    return now ? { throttled: kept.throttled + now.throttled, delayed: kept.delayed + now.delayed } : kept;
+  private async queueCounts(link: Link): Promise<QueueCounts | undefined> {
+    const now = this.inForce.get(link.from)?.queues ? await this.queuesOf(link.from) : null;
+    return now?.get(linkName(link)) ?? this.kept.get(linkName(link));
   }
 
-  /** Queues lose their counts when they are replaced. */
-  private async keepCounts(node: NodeName): Promise<void> {
-    for (const [to, now] of await this.liveQueues(node)) {
-      const link = linkName({ from: node, to });
-      const { throttled, delayed } = this.kept.get(link) ?? { throttled: 0, delayed: 0 };
-      this.kept.set(link, { throttled: throttled + now.throttled, delayed: delayed + now.delayed });
+  /** What the queues that the node has now have counted, together with those before them, by link. */
+  private async queuesOf(from: NodeName): Promise<ReadonlyMap<string, QueueCounts>> {
+    // Otherwise counts that are kept meanwhile would be added twice.
+    const kept = new Map(this.kept);
+    const byClass = parseQueues(await this.holder(from).shell.run(showQueues));
+    const counts = new Map<string, QueueCounts>();
+    for (const [index, { name: to }] of this.peersOf(from).entries()) {
+      const [link, now] = [linkName({ from, to }), byClass.get(classId(index))];
+      const { throttled, delayed } = kept.get(link) ?? nothingSent;
+      if (now) counts.set(link, { throttled: throttled + now.throttled, delayed: delayed + now.delayed });
     }
-  }
-
-  private async liveQueues(node: NodeName): Promise<ReadonlyMap<NodeName, QueueCounts>> {
-    const counts = parseQueues(await this.member(node).holder.shell.run(showQueues));
-    return new Map(
-      this.peersOf(node).flatMap(({ name }, index) => {
-        const own = counts.get(classId(index));
-        return own ? [[name, own] as const] : [];
-      }),
-    );
+    return counts;
   }
 
   private async arrivals(link: Link): Promise<number> {
@@ -189,17 +167,16 @@ export class DirectNetwork implements Network {
     return (await this.read(node)).get(`probe_${name}`) ?? 0;
   }
 
-  private async sendProbes(from: NodeName, receivers: readonly NodeName[]): Promise<void> {
+  private async sendProbes(from: NodeName, links: readonly Link[]): Promise<void> {
+    const { gateway, publishedOn } = this.options;
     if (from === everyClient) {
-      await Promise.all(receivers.map(to => sendDatagram(this.member(to).clientProbe())));
+      await Promise.all(links.map(({ to }) => probeAsClient(this.holder(to), publishedOn)));
       return;
     }
-    const addresses = receivers.map(to =>
-      to === everyClient ? this.options.gateway : this.member(to).holder.peer.address,
-    );
+    const addresses = links.map(({ to }) => (to === everyClient ? gateway : this.holder(to).peer.address));
     // When a rule rejects the packet, the shell reports an error. That is an answer and not a failure.
     const send = addresses.map(address => `echo >/dev/udp/${address}/${probePort}`).join('; ');
-    await this.member(from).holder.shell.run(`${send}; true`);
+    await this.holder(from).shell.run(`${send}; true`);
   }
 }
 
@@ -225,7 +202,9 @@ function parseQueues(text: string): ReadonlyMap<string, QueueCounts> {
   );
 }
 
-async function sendDatagram({ host, port }: ReturnType<DirectMember['clientProbe']>): Promise<void> {
+async function probeAsClient(holder: Holder, publishedOn: string | null): Promise<void> {
+  const host = publishedOn ?? holder.peer.address;
+  const port = publishedOn === null ? probePort : holder.published(`${probePort}/udp`);
   const socket = createSocket('udp4');
   await new Promise(resolve => socket.send('probe', port, host, resolve)).finally(() => socket.close());
 }
