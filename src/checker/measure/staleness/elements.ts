@@ -9,6 +9,7 @@
  */
 
 import { countBelow } from '../../../base/bisect.ts';
+import { sum } from '../../../base/sum.ts';
 import { absent, columnsOf, type OperationColumns, outcomeCodes } from '../../../history/columns/columns.ts';
 import type { Operations } from '../../../history/history.ts';
 import { type Ages, fresh, unknownAges } from './ages.ts';
@@ -23,44 +24,21 @@ const mostLooks = 20_000_000;
  */
 export function elementAges(operations: Operations, looks = mostLooks): Ages | null {
   const columns = columnsOf(operations);
-  const { deed, length } = readsOf(columns);
-  if (length === null) return null;
-  const every = Math.max(1, Math.ceil(length / looks));
+  const { f, functions, outcome, output, values } = columns;
+  const reading = functions.indexOf('read');
+  const isAddition = (id: number): boolean => f[id] !== reading && outcome[id] === outcomeCodes.ok;
+  const isAnswered = (id: number): boolean =>
+    f[id] === reading && outcome[id] === outcomeCodes.ok && output[id] !== absent && values[output[id]!] !== null;
+  const lists = Array.from(new Set(output.filter((_, id) => isAnswered(id))), answer => values[answer]);
+  if (!lists.every(Array.isArray)) return null;
+  const every = Math.max(1, Math.ceil(sum(lists.map(list => list.length)) / looks));
   const ages = unknownAges(operations.length);
   let reads = 0;
   for (const ids of operations.byKey().values()) {
-    const looked = ids.filter(id => deed[id] === read && reads++ % every === 0);
-    const additions = ids.filter(id => deed[id] === addition);
-    findAges(looked, ranksOf(additions, columns), columns, ages);
+    const looked = ids.filter(id => isAnswered(id) && reads++ % every === 0);
+    findAges(looked, ranksOf(ids.filter(isAddition), columns), columns, ages);
   }
   return ages;
-}
-
-const [nothing, addition, read] = [0, 1, 2];
-
-/** Tells for each operation whether it is an acknowledged addition or an answered read, and adds up the lengths of all different answers. */
-function readsOf({ f, functions, outcome, output, values }: OperationColumns): {
-  readonly deed: Uint8Array;
-  /** Null when an answer is not a list. */
-  readonly length: number | null;
-} {
-  const reading = functions.indexOf('read');
-  const deed = new Uint8Array(f.length).fill(nothing);
-  const isMet = new Uint8Array(values.length);
-  let length = 0;
-  for (let id = 0; id < f.length; id++) {
-    const answer = output[id] as number;
-    if (outcome[id] !== outcomeCodes.ok) continue;
-    if (f[id] !== reading) deed[id] = addition;
-    else if (answer !== absent && values[answer] !== null) {
-      const list = values[answer];
-      if (!Array.isArray(list)) return { deed, length: null };
-      if (isMet[answer] === 0) length += list.length;
-      isMet[answer] = 1;
-      deed[id] = read;
-    }
-  }
-  return { deed, length };
 }
 
 /** `looked`: reads of one key. */

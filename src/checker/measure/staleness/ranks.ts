@@ -1,8 +1,8 @@
 /**
  * The elements of a set, ranked by their first acknowledgement.
  */
-import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { OperationColumns } from '../../../history/columns/columns.ts';
+import { Interner } from '../../../history/json/intern.ts';
 
 export interface Ranks {
   /** For each rank, the id of the addition that was acknowledged first. */
@@ -18,8 +18,19 @@ export function ranksOf(additions: Int32Array, { completion, input, values }: Op
   const inOrder = Array.from(additions).toSorted(
     (left, right) => (completion[left] as number) - (completion[right] as number),
   );
-  const elements = elementTable(inOrder.length);
-  const ids = inOrder.filter(id => elements.add(values[input[id] as number]));
+  // Small whole numbers, as most elements are, have their slots without hashing.
+  const small = 4 * inOrder.length + 16;
+  let others: Interner<unknown> | undefined;
+  const slotOf = (element: unknown): number =>
+    typeof element === 'number' && element >>> 0 === element && element < small
+      ? element
+      : small + (others ??= new Interner()).id(element, true);
+  const ranks = new Int32Array(small + inOrder.length).fill(-1);
+  const ids: number[] = [];
+  for (const id of inOrder) {
+    const slot = slotOf(values[input[id]!]);
+    if (ranks[slot] === -1) ranks[slot] = ids.push(id) - 1;
+  }
   /** For each rank, the last list that had the element. */
   const marks = new Int32Array(ids.length);
   let lists = 0;
@@ -29,45 +40,12 @@ export function ranksOf(additions: Int32Array, { completion, input, values }: Op
     firstLacking(list) {
       lists++;
       for (const element of list) {
-        const rank = elements.rank(element);
+        const rank = ranks[slotOf(element)] ?? -1;
         if (rank >= 0) marks[rank] = lists;
       }
       let first = 0;
       while (first < marks.length && marks[first] === lists) first++;
       return first;
-    },
-  };
-}
-
-interface ElementTable {
-  /** Gives the element the next rank; returns false when it already has one. */
-  add(element: unknown): boolean;
-  /** The rank of the element; -1 when it has none. */
-  rank(element: unknown): number;
-}
-
-/** Finds small whole numbers, as most elements are, without hashing. */
-function elementTable(expected: number): ElementTable {
-  const small = new Int32Array(4 * expected + 16).fill(-1);
-  const plain = new Map<unknown, number>();
-  const texts = new Map<string, number>();
-  let ranks = 0;
-  function rank(element: unknown): number {
-    if (typeof element === 'number' && element >>> 0 === element && element < small.length) {
-      return small[element] as number;
-    }
-    if (typeof element !== 'object' || element === null) return plain.get(element) ?? -1;
-    return texts.get(canonicalJson(element)) ?? -1;
-  }
-  return {
-    rank,
-    add(element) {
-      if (rank(element) >= 0) return false;
-      const next = ranks++;
-      if (typeof element === 'number' && element >>> 0 === element && element < small.length) small[element] = next;
-      else if (typeof element !== 'object' || element === null) plain.set(element, next);
-      else texts.set(canonicalJson(element), next);
-      return true;
     },
   };
 }

@@ -13,6 +13,7 @@
 
 import { countWhile } from '../../../base/bisect.ts';
 import type { Nanos } from '../../../base/names.ts';
+import { sum } from '../../../base/sum.ts';
 import { answersOf } from '../../../generator/workloads/catalogue.ts';
 import { rollbacksIn } from '../../../history/backups.ts';
 import { columnsOf, type OperationColumns } from '../../../history/columns/columns.ts';
@@ -66,24 +67,17 @@ const ageOf: Readonly<Record<AnswerKind, Staleness['of'] | null>> = {
 
 function summarise(of: Staleness['of'], ages: Ages, columns: OperationColumns): Staleness {
   const byNode = columns.nodes.map(() => ({ reads: 0, stale: 0 }));
-  let [reads, stale] = [0, 0];
-  const known = new Float64Array(ages.length);
   for (let id = 0; id < ages.length; id++) {
-    const age = ages[id] as number;
-    if (Number.isNaN(age)) continue;
-    const tally = byNode[columns.node[id] as number] as { reads: number; stale: number };
-    reads++;
-    tally.reads++;
-    if (age === fresh) continue;
-    known[stale++] = age;
-    tally.stale++;
+    const tally = byNode[columns.node[id]!]!;
+    if (!Number.isNaN(ages[id])) tally.reads++;
+    if (ages[id]! > fresh) tally.stale++;
   }
-  const sorted = known.subarray(0, stale).toSorted();
+  const sorted = ages.filter(age => age > fresh).toSorted();
   const tallies = byNode.flatMap((tally, node) => (tally.reads === 0 ? [] : [[columns.nodes[node] ?? '', tally]]));
   return {
     of,
-    reads,
-    stale,
+    reads: sum(byNode.map(({ reads }) => reads)),
+    stale: sorted.length,
     age: quantiles(sorted),
     oldest: oldest(ages, sorted),
     histogram: histogram(sorted),

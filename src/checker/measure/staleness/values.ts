@@ -19,7 +19,7 @@ import { countWhile } from '../../../base/bisect.ts';
 import { columnsOf, type OperationColumns, outcomeCodes } from '../../../history/columns/columns.ts';
 import type { Operations } from '../../../history/history.ts';
 import { type Ages, fresh, unknownAges } from './ages.ts';
-import { accesses, type RegisterAccesses, registerAccesses } from './register-accesses.ts';
+import { accesses, registerAccesses } from './register-accesses.ts';
 
 const never = Number.NEGATIVE_INFINITY;
 /** Before the first event. */
@@ -29,57 +29,38 @@ const atAnyTime = Number.POSITIVE_INFINITY;
 /** Returns null when the argument of a `cas` is not a pair of values. */
 export function valueAges(operations: Operations): Ages | null {
   const columns = columnsOf(operations);
+  const { call, completion, outcome } = columns;
   const done = registerAccesses(columns);
   if (done === null) return null;
   const ages = unknownAges(operations.length);
   /** For each value, when the last write of it returned. */
   const returned = new Float64Array(done.valueCount).fill(never);
   for (const ids of operations.byKey().values()) {
-    const [reads, writes]: [number[], number[]] = [[], []];
-    for (const id of ids) {
-      if (done.access[id] === accesses.read) reads.push(id);
-      else if (done.access[id] === accesses.write) writes.push(id);
-    }
+    const reads = ids.filter(id => done.access[id] === accesses.read);
+    const writes = ids.filter(id => done.access[id] === accesses.write);
+    const ageSince = agesSince(writes, columns);
     returned[done.initial] = fromTheBeginning;
-    findAges({ reads, writes, done, columns, returned }, ages);
+    let next = 0;
+    // Goes through the reads in the order of their returns, and at the same time through the writes in the order of their calls.
+    for (const read of Array.from(reads).toSorted((left, right) => completion[left]! - completion[right]!)) {
+      for (; next < writes.length && call[writes[next]!]! < completion[read]!; next++) {
+        const write = writes[next]!;
+        const time = outcome[write] === outcomeCodes.ok ? completion[write]! : atAnyTime;
+        returned[done.value[write]!] = Math.max(returned[done.value[write]!]!, time);
+      }
+      const last = returned[done.value[read]!]!;
+      if (last !== never && last !== atAnyTime) ages[read] = ageSince(last, read);
+    }
     for (const id of writes) returned[done.value[id] as number] = never;
     returned[done.initial] = never;
   }
   return ages;
 }
 
-/** The accesses of one key. */
-interface Register {
-  readonly reads: readonly number[];
-  /** Includes writes of unknown outcome. */
-  readonly writes: readonly number[];
-  readonly done: RegisterAccesses;
-  readonly columns: OperationColumns;
-  readonly returned: Float64Array;
-}
-
-/** Goes through the reads in the order of their returns, and at the same time through the writes in the order of their calls. */
-function findAges({ reads, writes, done, columns, returned }: Register, ages: Ages): void {
-  const { call, completion, outcome } = columns;
-  const ageSince = agesSince(writes, columns);
-  let next = 0;
-  for (const read of reads.toSorted((left, right) => (completion[left] as number) - (completion[right] as number))) {
-    for (; next < writes.length; next++) {
-      const write = writes[next] as number;
-      if ((call[write] as number) > (completion[read] as number)) break;
-      const value = done.value[write] as number;
-      const time = outcome[write] === outcomeCodes.ok ? (completion[write] as number) : atAnyTime;
-      returned[value] = Math.max(returned[value] as number, time);
-    }
-    const last = returned[done.value[read] as number] as number;
-    if (last !== never && last !== atAnyTime) ages[read] = ageSince(last, read);
-  }
-}
-
 /** The age of a read whose value was written before this index: since the first acknowledgement of a write that began later. */
-function agesSince(writes: readonly number[], columns: OperationColumns): (index: number, read: number) => number {
+function agesSince(writes: Int32Array, columns: OperationColumns): (index: number, read: number) => number {
   const { call, callTime, completion, outcome, returnTime } = columns;
-  const acknowledged = Int32Array.from(writes.filter(id => outcome[id] === outcomeCodes.ok));
+  const acknowledged = writes.filter(id => outcome[id] === outcomeCodes.ok);
   /** For each write, the one that was acknowledged first among itself and all later ones. */
   const first = acknowledged.slice();
   for (let at = first.length - 2; at >= 0; at--) {
