@@ -26,7 +26,7 @@ import { requireMember, requireShape } from '../shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';
 import { observeLogs } from './observations.ts';
 import { judgeOffsets, type OffsetKind } from './offsets.ts';
-import { judgePolls, type PollKind } from './polls.ts';
+import { judgeOrder, judgePhantoms, type PollKind } from './polls.ts';
 import { judgeSkips, type SkipKind } from './skips.ts';
 import { judgeUnseen, type UnseenKind } from './unseen.ts';
 
@@ -59,22 +59,22 @@ function check(history: History): CheckResult {
   requireShape(history, { checker: 'kafka', functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'] });
   requireMember(history, { checker: 'kafka', functions: ['send'], member: 'key', meaning: 'the log' });
   const flaws = createFlaws('kafka', kinds);
-  const seen = observeLogs(history, flaws);
-  judgeOffsets(seen, flaws);
-  judgePolls(seen, flaws);
-  judgeSkips(seen, flaws);
-  const open = judgeUnseen(history, seen, flaws);
+  const { logs, polls } = observeLogs(history, flaws);
+  for (const log of logs) {
+    judgeOffsets(log, flaws);
+    judgeOrder(log, flaws);
+    judgePhantoms(log, flaws);
+    judgeSkips(log, flaws);
+  }
+  const open = judgeUnseen(history, logs, flaws);
   const commits = judgeCommits(history, flaws);
-  const logs = [...seen.logs.values()];
   const sends = logs.reduce((total, log) => total + log.acknowledged.length, 0);
   return flaws.result({
-    stats: { logs: logs.length, sends, polls: seen.polls, commits },
+    stats: { logs: logs.length, sends, polls, commits },
     summary:
       `${countOf(sends, 'acknowledged message')} in ${countOf(logs.length, 'log')}, ` +
-      `none lost or moved in ${countOf(seen.polls, 'poll')}`,
+      `none lost or moved in ${countOf(polls, 'poll')}`,
     missing:
-      seen.polls === 0
-        ? 'no poll was answered, so the contents of the logs are unknown'
-        : (open ?? nothingWritten(sends)),
+      polls === 0 ? 'no poll was answered, so the contents of the logs are unknown' : (open ?? nothingWritten(sends)),
   });
 }

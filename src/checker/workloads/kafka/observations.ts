@@ -15,9 +15,10 @@ import type { Flaws } from '../../flaws/flaws.ts';
 import { showRequest } from '../../flaws/words.ts';
 import { UnsupportedOperation } from '../../unsupported.ts';
 
-/** One log. Messages are indexes into `LogObservations.messages`. */
+/** One log. Messages are indexes into `messages`, which all logs share. */
 export interface Log {
   readonly key: string;
+  readonly messages: readonly unknown[];
   /** Sends that may have taken effect, by message. */
   readonly sends: Map<number, Operation[]>;
   /** Sends that failed, by message. */
@@ -52,8 +53,7 @@ export interface LogEntry {
 }
 
 export interface LogObservations {
-  readonly logs: ReadonlyMap<string, Log>;
-  readonly messages: readonly unknown[];
+  readonly logs: readonly Log[];
   readonly polls: number;
 }
 
@@ -63,7 +63,7 @@ export function observeLogs(history: History, flaws: Flaws<'malformed-answer'>):
   let polls = 0;
   const logOf = (key: string): Log => {
     let log = logs.get(key);
-    if (!log) logs.set(key, (log = emptyLog(key)));
+    if (!log) logs.set(key, (log = emptyLog(key, table.values)));
     return log;
   };
   for (const operation of history.operations) {
@@ -77,7 +77,7 @@ export function observeLogs(history: History, flaws: Flaws<'malformed-answer'>):
     if (problem !== null) flaws.add('malformed-answer', () => wrongAnswer(operation, problem));
   }
   for (const log of logs.values()) collectKnown(log);
-  return { logs, messages: table.values, polls };
+  return { logs: [...logs.values()], polls };
 }
 
 /** The argument of a poll or a commit, `{"a": 3}`, as pairs. Throws `UnsupportedOperation` for anything else. */
@@ -93,8 +93,9 @@ export function offsetsAsked(operation: Operation): readonly (readonly [string, 
   });
 }
 
-function emptyLog(key: string): Log {
-  return { key, sends: new Map(), failed: new Map(), acknowledged: [], polls: [], known: new Map(), offsets: [] };
+function emptyLog(key: string, messages: readonly unknown[]): Log {
+  const [sends, failed, known] = [new Map(), new Map(), new Map()];
+  return { key, messages, sends, failed, acknowledged: [], polls: [], known, offsets: [] };
 }
 
 function noteSend(log: Log, operation: Operation, message: number): string | null {

@@ -10,24 +10,22 @@ import { countOf, enumerate, showValue, times } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Flaw, Flaws } from '../../flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../flaws/words.ts';
-import type { AcknowledgedSend, Log, LogObservations } from './observations.ts';
+import type { AcknowledgedSend, Log } from './observations.ts';
 
 export type OffsetKind = 'inconsistent-offset' | 'duplicate-message' | 'nonmonotonic-send';
 
-export function judgeOffsets(seen: LogObservations, flaws: Flaws<OffsetKind>): void {
-  for (const log of seen.logs.values()) {
-    const placed = placesOf(log);
-    for (const [offset, polled] of disputedOffsets(log)) {
-      const loss = replaced(log, offset, { polled, placed, seen });
-      flaws.add('inconsistent-offset', () => loss ?? inconsistent(log, offset, seen), loss ? 'lost-write' : undefined);
-    }
-    for (const [message, places] of placed) {
-      const sends = log.sends.get(message) ?? [];
-      if (places.length <= sends.length) continue;
-      flaws.add('duplicate-message', () => duplicate(log, places, sends, seen.messages[message]));
-    }
-    for (const pair of backwardSends(log)) flaws.add('nonmonotonic-send', () => backward(log, pair));
+export function judgeOffsets(log: Log, flaws: Flaws<OffsetKind>): void {
+  const placed = placesOf(log);
+  for (const [offset, polled] of disputedOffsets(log)) {
+    const loss = replaced(log, offset, polled, placed);
+    flaws.add('inconsistent-offset', () => loss ?? inconsistent(log, offset), loss ? 'lost-write' : undefined);
   }
+  for (const [message, places] of placed) {
+    const sends = log.sends.get(message) ?? [];
+    if (places.length <= sends.length) continue;
+    flaws.add('duplicate-message', () => duplicate(log, places, sends, log.messages[message]));
+  }
+  for (const pair of backwardSends(log)) flaws.add('nonmonotonic-send', () => backward(log, pair));
 }
 
 interface Polled {
@@ -46,11 +44,7 @@ function disputedOffsets({ offsets, known, polls }: Log): ReadonlyMap<number, re
 }
 
 /** Null unless a message is lost. The last polls are that of each node, and all that had not returned when the very last began. */
-function replaced(
-  log: Log,
-  offset: number,
-  { polled, placed, seen }: { polled: readonly Polled[]; placed: Map<number, Place[]>; seen: LogObservations },
-): Flaw | null {
+function replaced(log: Log, offset: number, polled: readonly Polled[], placed: Map<number, Place[]>): Flaw | null {
   const last = polled.at(-1);
   // A phantom says nothing about the contents of a log.
   if (!last || !log.sends.has(last.message)) return null;
@@ -62,17 +56,17 @@ function replaced(
     return {
       key: log.key,
       explanation:
-        `${inconsistent(log, offset, seen).explanation} ${acknowledged(send)}, ` +
-        `but the last poll of that offset, ${atNode(last.poll)}, has ${showValue(seen.messages[last.message])} in its place.`,
+        `${inconsistent(log, offset).explanation} ${acknowledged(send)}, ` +
+        `but the last poll of that offset, ${atNode(last.poll)}, has ${showValue(log.messages[last.message])} in its place.`,
       operations: [send.id, ...withSend(log, last.message, last.poll)],
     };
   }
   return null;
 }
 
-function inconsistent(log: Log, offset: number, seen: LogObservations): Flaw {
+function inconsistent(log: Log, offset: number): Flaw {
   const holders = [...(log.known.get(offset) ?? [])];
-  const words = holders.map(([message, operation]) => `${showValue(seen.messages[message])} by ${atNode(operation)}`);
+  const words = holders.map(([message, operation]) => `${showValue(log.messages[message])} by ${atNode(operation)}`);
   const shown = holders.slice(0, 2);
   return {
     key: log.key,

@@ -5,19 +5,12 @@ import { showValue } from '../../../base/text.ts';
 import { addPhantom, wrongAnswer } from '../../flaws/answers.ts';
 import type { Flaws } from '../../flaws/flaws.ts';
 import { showKey } from '../../flaws/words.ts';
-import type { Log, LogObservations } from './observations.ts';
+import type { Log } from './observations.ts';
 
 export type PollKind = 'phantom-message' | 'nonmonotonic-poll' | 'below-start';
 
-export function judgePolls(seen: LogObservations, flaws: Flaws<PollKind>): void {
-  for (const log of seen.logs.values()) {
-    judgeOrder(log, flaws);
-    judgePhantoms(log, seen, flaws);
-  }
-}
-
 /** At most one flaw of each kind for an answer. */
-function judgeOrder(log: Log, flaws: Flaws<PollKind>): void {
+export function judgeOrder(log: Log, flaws: Flaws<PollKind>): void {
   for (const { operation, start, entries } of log.polls) {
     const offsets = entries.map(({ offset }) => offset);
     const at = offsets.findIndex((offset, index) => index > 0 && offset <= (offsets[index - 1] ?? 0));
@@ -33,14 +26,14 @@ function judgeOrder(log: Log, flaws: Flaws<PollKind>): void {
 }
 
 /** Reports each message once, with the first poll that returned it. */
-function judgePhantoms(log: Log, seen: LogObservations, flaws: Flaws<PollKind>): void {
+export function judgePhantoms(log: Log, flaws: Flaws<PollKind>): void {
   const reported = new Set<number>();
   for (const poll of log.polls) {
     for (const { message } of poll.entries) {
       const send = log.sends.get(message)?.[0] ?? null;
       if (reported.has(message) || (send !== null && send.call < poll.operation.return)) continue;
       reported.add(message);
-      const did = `answered a poll of the log ${showKey(log.key)} with ${showValue(seen.messages[message])}`;
+      const did = `answered a poll of the log ${showKey(log.key)} with ${showValue(log.messages[message])}`;
       const writes = { key: log.key, written: 'sent', write: send, failed: log.failed.get(message) };
       addPhantom(flaws, 'phantom-message', { read: poll.operation, did, ...writes });
     }

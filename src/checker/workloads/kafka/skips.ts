@@ -14,17 +14,13 @@ import { showValue } from '../../../base/text.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Flaw, Flaws } from '../../flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../flaws/words.ts';
-import type { AcknowledgedSend, Log, LogObservations, LogPoll } from './observations.ts';
+import type { AcknowledgedSend, Log, LogPoll } from './observations.ts';
 import { withSend } from './offsets.ts';
 
 export type SkipKind = 'lost-write' | 'skipped-message';
 
 /** Reports each offset once: as `lost-write` when the message was acknowledged and no poll ever returned it. */
-export function judgeSkips(seen: LogObservations, flaws: Flaws<SkipKind>): void {
-  for (const log of seen.logs.values()) judgeLog(log, seen, flaws);
-}
-
-function judgeLog(log: Log, seen: LogObservations, flaws: Flaws<SkipKind>): void {
+export function judgeSkips(log: Log, flaws: Flaws<SkipKind>): void {
   const returned = new Map<number, Operation>();
   for (const { operation, entries } of log.polls) {
     for (const { message } of entries) if (!returned.has(message)) returned.set(message, operation);
@@ -34,7 +30,7 @@ function judgeLog(log: Log, seen: LogObservations, flaws: Flaws<SkipKind>): void
     const send = acknowledgedAt.get(skip.offset);
     if (send !== undefined && !returned.has(send.message)) {
       flaws.add('lost-write', () => lostWrite(log, skip, send));
-    } else flaws.add('skipped-message', () => skipped(log, skip, seen, returned));
+    } else flaws.add('skipped-message', () => skipped(log, skip, returned));
   }
 }
 
@@ -49,7 +45,8 @@ interface Skip {
 /** For each skipped offset the first poll that skipped it, if possible one that began after the message was known. */
 function firstSkips(log: Log): ReadonlyMap<number, Skip> {
   const skips = new Map<number, Skip>();
-  const settled = new Settled(log.offsets.length);
+  /** For each place in `log.offsets`: itself, or a later one if it is settled. */
+  const following = Int32Array.from({ length: log.offsets.length + 1 }, (_, at) => at);
   for (const poll of log.polls) {
     const returned = new Set(poll.entries.map(({ offset }) => offset));
     const reached = poll.entries.reduce(
@@ -57,41 +54,23 @@ function firstSkips(log: Log): ReadonlyMap<number, Skip> {
       Number.NEGATIVE_INFINITY,
     );
     const end = countBelow(log.offsets, reached + 1);
-    for (let at = settled.next(countBelow(log.offsets, poll.start)); at < end; at = settled.next(at + 1)) {
+    const begin = countBelow(log.offsets, poll.start);
+    for (let at = firstUnsettled(following, begin); at < end; at = firstUnsettled(following, at + 1)) {
       const offset = present(log.offsets[at]);
       if (returned.has(offset)) continue;
       const wasKnown = [...(log.known.get(offset)?.values() ?? [])].some(shown => shown.return < poll.operation.call);
       if (wasKnown || !skips.has(offset)) skips.set(offset, { offset, poll, reached });
-      if (wasKnown) settled.add(at);
+      if (wasKnown) following[at] = at + 1;
     }
   }
   return skips;
 }
 
-/** Skips numbers that are settled in almost constant time, so that a broken log takes no longer to check than a correct one. */
-class Settled {
-  /** For each number the next one that may not be settled. */
-  private readonly following: Int32Array;
-
-  constructor(length: number) {
-    this.following = Int32Array.from({ length: length + 1 }, (_, number) => number);
-  }
-
-  add(number: number): void {
-    this.following[number] = number + 1;
-  }
-
-  /** The first number that is not settled, beginning with this one. */
-  next(from: number): number {
-    let found = from;
-    while (this.following[found] !== found) found = this.following[found] as number;
-    for (let at = from; at !== found; ) {
-      const after = this.following[at] as number;
-      this.following[at] = found;
-      at = after;
-    }
-    return found;
-  }
+/** Passes over settled offsets in almost constant time, so that a broken log takes no longer to check than a correct one. */
+function firstUnsettled(following: Int32Array, from: number): number {
+  let at = from;
+  for (; following[at] !== at; at = following[at]!) following[at] = following[following[at]!]!;
+  return at;
 }
 
 function lostWrite(log: Log, skip: Skip, send: AcknowledgedSend): Flaw {
@@ -105,7 +84,7 @@ function lostWrite(log: Log, skip: Skip, send: AcknowledgedSend): Flaw {
 }
 
 /** `returned`: the first poll that returned each message. */
-function skipped(log: Log, skip: Skip, seen: LogObservations, returned: ReadonlyMap<number, Operation>): Flaw {
+function skipped(log: Log, skip: Skip, returned: ReadonlyMap<number, Operation>): Flaw {
   const holders = [...(log.known.get(skip.offset) ?? [])];
   const [message, operation] = present(holders.find(([held]) => returned.has(held)) ?? holders[0]);
   const poll = returned.get(message) ?? operation;
@@ -114,7 +93,7 @@ function skipped(log: Log, skip: Skip, seen: LogObservations, returned: Readonly
   return {
     key: log.key,
     explanation:
-      `The log ${showKey(log.key)} holds ${showValue(seen.messages[message])} at offset ${skip.offset}: so ${atNode(operation)}${shown}. ` +
+      `The log ${showKey(log.key)} holds ${showValue(log.messages[message])} at offset ${skip.offset}: so ${atNode(operation)}${shown}. ` +
       `${wentPast(log, skip)}, but skipped it.${late(skip, operation)}`,
     operations: [...new Set(ids)],
   };

@@ -16,32 +16,32 @@ import type { History } from '../../../history/history.ts';
 import type { Flaw, Flaws } from '../../flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../flaws/words.ts';
 import { finalsBegin, withAdvice } from '../ending.ts';
-import type { AcknowledgedSend, Log, LogObservations, LogPoll } from './observations.ts';
+import type { AcknowledgedSend, Log, LogPoll } from './observations.ts';
 
 export type UnseenKind = 'unseen-message';
 
 /** Returns what could not be judged, in words; null when everything could. */
-export function judgeUnseen(history: History, seen: LogObservations, flaws: Flaws<UnseenKind>): string | null {
+export function judgeUnseen(history: History, logs: readonly Log[], flaws: Flaws<UnseenKind>): string | null {
   const begin = finalsBegin(history, f => f === 'send');
   const finalPolls = (log: Log) => log.polls.filter(({ operation }) => operation.call > begin);
-  const filled = [...seen.logs.values()].flatMap(finalPolls).filter(({ entries }) => entries.length > 0);
+  const filled = logs.flatMap(finalPolls).filter(({ entries }) => entries.length > 0);
   const mayBeCut = new Set(filled.map(({ operation }) => operation.id));
   let open = 0;
-  for (const log of seen.logs.values()) {
+  for (const log of logs) {
     const found = stillThere(finalPolls(log), mayBeCut);
     for (const { send, last } of notReached(log, finalPolls(log))) {
       const isCertain = !last.some(({ operation }) => mayBeCut.has(operation.id));
-      if (isCertain) flaws.add('unseen-message', () => unseenMessage(log, send, last, seen));
+      if (isCertain) flaws.add('unseen-message', () => unseenMessage(log, send, last));
       else if (!found.has(send.message)) open++;
     }
   }
-  const unread = [...seen.logs.values()].find(log => log.acknowledged.length > 0 && finalPolls(log).length === 0);
+  const unread = logs.find(log => log.acknowledged.length > 0 && finalPolls(log).length === 0);
   // Of our own runs, `coverage` says so.
   if (unread && isForeign(history.header)) {
     const missing = `no final poll of the log ${showKey(unread.key)} was answered, so lost messages cannot be found`;
     return withAdvice(history, missing, 'a poll');
   }
-  if (open === 0) return isForeign(history.header) ? neverPolled(history, seen) : null;
+  if (open === 0) return isForeign(history.header) ? neverPolled(history, logs) : null;
   return `the final polls end before ${countOf(open, 'acknowledged message')}, but were not continued until nothing came, so a loss is not certain`;
 }
 
@@ -57,8 +57,8 @@ function stillThere(polls: readonly LogPoll[], mayBeCut: ReadonlySet<number>): R
 }
 
 /** The final polls of another tool may begin behind a message that nobody has seen. */
-function neverPolled(history: History, { logs }: LogObservations): string | null {
-  for (const { key, acknowledged: sends, polls } of logs.values()) {
+function neverPolled(history: History, logs: readonly Log[]): string | null {
+  for (const { key, acknowledged: sends, polls } of logs) {
     const polled = new Set(polls.flatMap(({ entries }) => entries.map(({ offset }) => offset)));
     const send = sends.find(({ offset }) => !polled.has(offset));
     if (!send) continue;
@@ -96,13 +96,10 @@ function endOf({ entries }: LogPoll): number {
   return entries.reduce((end, { offset }) => Math.max(end, offset), Number.NEGATIVE_INFINITY);
 }
 
-function unseenMessage(log: Log, send: AcknowledgedSend, last: readonly LogPoll[], seen: LogObservations): Flaw {
+function unseenMessage(log: Log, send: AcknowledgedSend, last: readonly LogPoll[]): Flaw {
   const earlier = log.polls.find(({ entries }) => entries.some(({ message }) => message === send.message));
   const ends = last.map(({ operation, start }) => `${atNode(operation)} has nothing from offset ${start} on`);
-  const before =
-    earlier === undefined
-      ? ''
-      : ` ${atNode(earlier.operation)} had returned ${showValue(seen.messages[send.message])}.`;
+  const before = earlier ? ` ${atNode(earlier.operation)} had returned ${showValue(log.messages[send.message])}.` : '';
   return {
     key: log.key,
     explanation:
