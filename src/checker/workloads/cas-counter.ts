@@ -42,16 +42,15 @@ const functions = ['increment', 'read'];
 function check(history: History): CheckResult {
   requireShape(history, { checker: 'cas-counter', functions, looks: functions });
   const flaws = createFlaws('cas-counter', kinds);
-  const answered = [...history.operations].filter(
-    ({ f, outcome }) => outcome === 'ok' && (f === 'increment' || f === 'read'),
-  );
-  for (const operation of answered.filter(one => !givesCount(one))) {
-    flaws.add('malformed-answer', () => malformed(operation));
-  }
-  const increments = answered.filter(givesCount).filter(({ f }) => f === 'increment');
-  const reads = answered.filter(givesCount).filter(({ f }) => f === 'read');
-  const attempts = attemptsIn(history);
-  for (const operation of answered.filter(givesCount)) {
+  const operations = [...history.operations];
+  const answered = operations.filter(({ f, outcome }) => outcome === 'ok' && functions.includes(f));
+  for (const one of answered) if (!givesCount(one)) flaws.add('malformed-answer', () => malformed(one));
+  const counts = answered.filter(givesCount);
+  const increments = counts.filter(({ f }) => f === 'increment');
+  const reads = counts.filter(({ f }) => f === 'read');
+  const asked = operations.filter(({ f }) => f === 'increment');
+  const attempts = attemptsAmong(asked);
+  for (const operation of counts) {
     const most = countWhile(attempts.length, index => (attempts[index]?.call ?? 0) < operation.return);
     if (numberOf(operation) > most) flaws.add('excess-number', () => excess(operation, most));
   }
@@ -76,7 +75,6 @@ function check(history: History): CheckResult {
     if (before === null || numberOf(before) <= numberOf(read)) continue;
     flaws.add('old-number', () => older(before, read));
   }
-  const asked = [...history.operations].filter(({ f }) => f === 'increment');
   const { stuck, note } = standstillOf(history, asked, 'increment');
   return flaws.result({
     stats: { increments: increments.length, reads: reads.length },
@@ -96,8 +94,8 @@ function leastOf({ f }: Operation): number {
 }
 
 /** The increments that may have taken effect, in order of invocation. */
-function attemptsIn({ operations }: History): readonly Operation[] {
-  const attempts = [...operations].filter(({ f, outcome }) => f === 'increment' && outcome !== 'fail');
+function attemptsAmong(increments: readonly Operation[]): readonly Operation[] {
+  const attempts = increments.filter(({ outcome }) => outcome !== 'fail');
   const other = attempts.find(({ input }) => (input ?? 1) !== 1);
   if (other === undefined) return attempts;
   throw new UnsupportedOperation(

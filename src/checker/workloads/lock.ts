@@ -74,20 +74,17 @@ function tellingAcquires({ operations }: History): readonly Operation[] {
 }
 
 function holdsIn(operations: readonly Operation[]): readonly Hold[] {
-  const ends = new Map<Operation, Operation>();
-  const last = new Map<ProcessId, Operation>();
-  for (const operation of operations) {
-    const { f, process, outcome } = operation;
-    if (outcome !== 'ok') continue;
-    if (f === 'acquire') last.set(process, operation);
-    const acquire = last.get(process);
-    if (!acquire) continue;
-    if (f === 'release' || f === 'renew') ends.set(acquire, operation);
-    if (f === 'release') last.delete(process);
+  const holds: Hold[] = [];
+  /** By process: the index of the hold that it has not released. */
+  const open = new Map<ProcessId, number>();
+  for (const operation of operations.filter(({ outcome }) => outcome === 'ok')) {
+    const { f, process } = operation;
+    const at = open.get(process);
+    if (f === 'acquire') open.set(process, holds.push({ acquire: operation, end: null }) - 1);
+    else if (at !== undefined && (f === 'release' || f === 'renew')) holds[at] = { ...holds[at]!, end: operation };
+    if (f === 'release') open.delete(process);
   }
-  return operations
-    .filter(({ f, outcome }) => f === 'acquire' && outcome === 'ok')
-    .map(acquire => ({ acquire, end: ends.get(acquire) ?? null }));
+  return holds;
 }
 
 /** Another tool may have tested a lock that has none, which is no mistake of its store. Errors: `UNSUPPORTED_OPERATION`. */

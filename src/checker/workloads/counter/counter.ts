@@ -47,10 +47,7 @@ const stepsPerState = 10;
 const citedAdditions = 20;
 
 /** An addition that may have happened: `ok` or `info`. */
-interface Addition {
-  readonly operation: Operation;
-  readonly delta: number;
-}
+type Addition = Operation<number>;
 
 function check(history: History, budget: Budget): CheckResult {
   requireShape(history, { checker: 'counter', functions: ['add', 'read'], looks: ['read'] });
@@ -73,7 +70,7 @@ function check(history: History, budget: Budget): CheckResult {
   for (const group of impossibleTotals(finals, finalJudge(additions, budget))) {
     flaws.add('impossible-total', () => impossible(group));
   }
-  const acknowledged = additions.filter(({ operation }) => operation.outcome === 'ok').length;
+  const acknowledged = additions.filter(({ outcome }) => outcome === 'ok').length;
   const unproven =
     finals.length > 0
       ? nothingWritten(acknowledged)
@@ -91,7 +88,7 @@ function check(history: History, budget: Budget): CheckResult {
 }
 
 function additionOf(operation: Operation): Addition {
-  if (typeof operation.input === 'number') return { operation, delta: operation.input };
+  if (typeof operation.input === 'number') return operation as Addition;
   throw new UnsupportedOperation(
     `the counter was asked to add ${showValue(operation.input)} (#${operation.id}), which is not a number`,
     {
@@ -102,7 +99,7 @@ function additionOf(operation: Operation): Addition {
 }
 
 function deltasOf(additions: readonly Addition[]): readonly number[] {
-  return additions.map(({ delta }) => delta);
+  return additions.map(({ input }) => input);
 }
 
 function isNumberRead(operation: Operation): operation is Operation<unknown, number> {
@@ -124,12 +121,12 @@ function runningBounds(additions: readonly Addition[]): (before: number) => Boun
   const everything = subsetSums(deltasOf(additions), 0);
   const least = [0];
   const greatest = [0];
-  for (const [index, { delta }] of additions.entries()) {
+  for (const [index, { input: delta }] of additions.entries()) {
     least.push((least[index] as number) + Math.min(0, delta));
     greatest.push((greatest[index] as number) + Math.max(0, delta));
   }
   return before => {
-    const count = countWhile(additions.length, index => (additions[index]?.operation.call ?? 0) < before);
+    const count = countWhile(additions.length, index => (additions[index]?.call ?? 0) < before);
     const [low, high] = [least[count] as number, greatest[count] as number];
     const slack = 1e-9 * (high - low);
     const has = (total: number): boolean => total >= low - slack && total <= high + slack && everything.has(total);
@@ -166,9 +163,9 @@ interface Possible {
 function finalJudge(additions: readonly Addition[], budget: Budget): (read: Operation) => Possible {
   const known = new Map<string, Possible>();
   return read => {
-    const certain = additions.filter(({ operation }) => operation.return < read.call);
-    const open = additions.filter(({ operation }) => operation.return >= read.call && operation.call < read.return);
-    const name = `${certain.length} ${open.map(({ operation }) => operation.id).join(' ')}`;
+    const certain = additions.filter(one => one.return < read.call);
+    const open = additions.filter(one => one.return >= read.call && one.call < read.return);
+    const name = `${certain.length} ${open.map(({ id }) => id).join(' ')}`;
     let possible = known.get(name);
     if (!possible) known.set(name, (possible = possibleTotals({ certain, open }, budget)));
     return possible;
@@ -179,7 +176,7 @@ function possibleTotals({ certain, open }: Pick<Possible, 'certain' | 'open'>, b
   const base = sum(deltasOf(certain));
   const sums = subsetSums(deltasOf(open), budget.states * stepsPerState);
   const size = sum(deltasOf(certain).map(Math.abs));
-  const isWhole = certain.every(({ delta }) => Number.isSafeInteger(delta)) && Number.isSafeInteger(size);
+  const isWhole = deltasOf(certain).every(Number.isSafeInteger) && Number.isSafeInteger(size);
   const slack = isWhole ? 0 : 1e-9 * (size + sums.greatest - sums.least);
   const has = (total: number): boolean =>
     isWhole ? sums.has(total - base) : total >= base + sums.least - slack && total <= base + sums.greatest + slack;
@@ -227,7 +224,7 @@ function impossible({ value, possible: { certain, open, base, sums }, reads }: G
 
 function cited(additions: readonly Addition[]): readonly number[] {
   if (additions.length > citedAdditions) return [];
-  return additions.map(({ operation }) => operation.id).toSorted((left, right) => left - right);
+  return additions.map(({ id }) => id).toSorted((left, right) => left - right);
 }
 
 function uncited(additions: readonly Addition[]): string {
@@ -237,7 +234,7 @@ function uncited(additions: readonly Addition[]): string {
 /** `3`, `any selection of 1, 2 and 4`, `something from 0 to 94`. */
 function selection(open: readonly Addition[], sums: SubsetSums): string {
   if (open.length > 5) return `something from ${sums.least} to ${sums.greatest}`;
-  const deltas = open.map(({ delta }) => String(delta));
+  const deltas = deltasOf(open).map(String);
   if (deltas.length === 1) return `0 or ${deltas[0]}`;
   return `any selection of ${enumerate(deltas)}`;
 }

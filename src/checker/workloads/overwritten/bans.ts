@@ -85,11 +85,8 @@ export type ForgettingOf = (node: NodeName, heldIn: 'memory' | 'disk') => readon
 export function bansOf(register: Register, forgettingOf: ForgettingOf): readonly Ban[] {
   const bans = new Map<string, Ban>();
   const know = (node: NodeName, value: number, known: Operation): void => {
-    const knowledge = {
-      node,
-      known,
-      until: forgottenFrom(known, forgettingOf(node, known.f === 'put' ? 'disk' : 'memory')),
-    };
+    const until = forgottenFrom(known, forgettingOf(node, known.f === 'put' ? 'disk' : 'memory'));
+    const knowledge = { node, known, until };
     const newer = firstOverwrite(register, knowledge);
     if (newer === null) return;
     const name = `${value} ${node}`;
@@ -109,13 +106,11 @@ export function bansOf(register: Register, forgettingOf: ForgettingOf): readonly
 }
 
 function earliestReturns(list: readonly { readonly operation: Operation }[]): readonly Operation[] {
-  const result: Operation[] = Array.from({ length: list.length });
-  for (let index = list.length - 1; index >= 0; index--) {
-    const { operation } = present(list[index]);
-    const later = result[index + 1];
-    result[index] = later !== undefined && later.return < operation.return ? later : operation;
+  const earliest = list.map(({ operation }) => operation);
+  for (let at = earliest.length - 2; at >= 0; at--) {
+    if (earliest[at + 1]!.return < earliest[at]!.return) earliest[at] = earliest[at + 1]!;
   }
-  return result;
+  return earliest;
 }
 
 /** The begin of the first span that ends after the node was asked. */
@@ -136,14 +131,10 @@ function firstOverwrite({ changes }: Register, { node, known, until }: Knowledge
 /** The last change that the get should have shown. */
 export function lastOverwrite({ changes }: Register, { node, newer, until }: Ban, get: Operation): Operation {
   const list = changes.get(node)?.list ?? [];
-  for (
-    let index = countWhile(list.length, at => present(list[at]).operation.call < get.call) - 1;
-    index >= 0;
-    index--
-  ) {
+  const begun = countWhile(list.length, at => present(list[at]).operation.call < get.call);
+  for (let index = begun - 1; index >= 0; index--) {
     const { operation } = present(list[index]);
-    if (operation.id === newer.id) break;
-    if (operation.return < get.call && operation.return < until) return operation;
+    if (operation === newer || operation.return < Math.min(get.call, until)) return operation;
   }
   return newer;
 }
