@@ -71,7 +71,7 @@ function check(history: History): CheckResult {
   const { silent, unreadable, untested } = findSilence(history, asked, standings);
   const isCutShort = history.truncated !== null && differing.length + silent.length + unreadable.length > 0;
   if (!isCutShort) {
-    if (differing.length > 0) flaws.add('not-converged', () => disagreement(differing, { nodes, kind }));
+    if (differing.length > 0) flaws.add('not-converged', () => disagreement(differing, nodes, kind));
     for (const silence of silent) flaws.add('never-answered', () => silenceInWords(silence));
     for (const key of unreadable) flaws.add('unreadable', () => unreadableInWords(key));
   }
@@ -99,23 +99,17 @@ function check(history: History): CheckResult {
         : notAsked(nodes, asked, copies),
   });
   if (result.validity !== 'invalid' || differing.length === 0) return result;
-  const count = elementsOrKeys(
-    differing,
-    (kind === 'set' || kind === 'messages') && asked.every(({ key }) => key === null),
-  );
+  const count = elementsOrKeys(differing, asked.every(({ key }) => key === null) ? kind : 'other');
   const others = silent.length === 0 ? '' : `, and ${countOf(silent.length, 'silent replica')}`;
   return { ...result, summary: `the replicas disagree${count === null ? '' : ` on ${count}`}${others}` };
 }
 
 /** `3 keys`, `10 elements`; null when nothing can be counted. Without lists, the own copy of a set has a key for each element. */
-function elementsOrKeys(differing: readonly Standing[], isSet: boolean): string | null {
+function elementsOrKeys(differing: readonly Standing[], kind: AnswerKind): string | null {
   const answers = differing.map(({ said }) => Array.from(said.values(), ({ value }) => value));
-  const lists = isSet ? answers.find((values): values is unknown[][] => values.every(Array.isArray)) : undefined;
-  const sets = lists?.map(list => new Set(list.map(canonicalJson)));
-  const count = sets
-    ? [...new Set(sets.flatMap(set => [...set]))].filter(element => sets.some(set => !set.has(element))).length
-    : new Set(differing.flatMap(({ key }) => key ?? [])).size;
-  return count === 0 ? null : countOf(count, isSet ? 'element' : 'key');
+  const lacking = answers.map(values => lackingElements(values, kind)).find(found => found !== null);
+  const count = new Set(lacking?.flat().map(canonicalJson) ?? differing.flatMap(({ key }) => key ?? [])).size;
+  return count === 0 ? null : countOf(count, kind === 'set' || kind === 'messages' ? 'element' : 'key');
 }
 
 /** A sentence when too little was asked to speak of agreement. */
@@ -130,10 +124,7 @@ function notAsked(nodes: readonly NodeName[], asked: readonly Operation[], copie
 const shownSubjects = 5;
 
 /** Says what differs where, the shortest answers first, and cites one read of each side of the first. */
-function disagreement(
-  differing: readonly Standing[],
-  { nodes, kind }: { readonly nodes: readonly NodeName[]; readonly kind: AnswerKind },
-): Flaw {
+function disagreement(differing: readonly Standing[], nodes: readonly NodeName[], kind: AnswerKind): Flaw {
   const shown = differing
     .map(standing => ({ standing, sides: sidesOf(standing, nodes).map(side => withoutAccess(standing, side)) }))
     .map(each => ({ ...each, size: JSON.stringify(each.sides.map(({ value }) => value)).length }))
@@ -224,20 +215,16 @@ function timeOfAgreement(
   const healed = phaseStart(history, 'heal');
   if (healed === null) return { when: '', notes: ['the history does not say when it was healed'], afterMs: {} };
   const late = lastInVain(asked);
-  const waited =
+  const notes =
     late === null
       ? []
       : [
           `${late.node} did not answer in the first ${formatNanos(Math.min(late.returnTime, history.duration) - present(asked[0]).callTime)} of the final reads`,
         ];
   const splits = [...subjects.values()].flatMap(({ lastSplit }) => lastSplit ?? []);
-  if (splits.length === 0) return { when: ' (first check)', notes: waited, afterMs: { convergedMs: 0 } };
+  if (splits.length === 0) return { when: ' (first check)', notes, afterMs: { convergedMs: 0 } };
   const after = splits.reduce((latest, time) => Math.max(latest, time)) - healed.time;
-  return {
-    when: ` ${formatNanos(after)} after healing`,
-    notes: waited,
-    afterMs: { convergedMs: Math.round(after / 1e6) },
-  };
+  return { when: ` ${formatNanos(after)} after healing`, notes, afterMs: { convergedMs: Math.round(after / 1e6) } };
 }
 
 /** The last read that failed before its node answered the same one. */

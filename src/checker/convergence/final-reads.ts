@@ -5,32 +5,23 @@
  * what a replica holds in the end.
  */
 import { countWhile } from '../../base/bisect.ts';
-import type { NodeName } from '../../base/names.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Answer, type Copies, subjectName } from './standings.ts';
 
 /** In order of invocation; empty when the phase was never reached. */
 export function finalOperations(history: History): readonly Operation[] {
-  const begin = phaseStart(history, 'final-reads');
-  if (begin === null) return [];
-  const result: Operation[] = [];
-  for (let id = history.operations.length - 1; id >= 0; id--) {
-    const operation = history.operations.get(id);
-    if (operation.call < begin.index) break;
-    result.push(operation);
-  }
-  return result.toReversed();
+  const { operations } = history;
+  const begin = phaseStart(history, 'final-reads')?.index ?? Infinity;
+  const first = countWhile(operations.length, id => operations.get(id).call < begin);
+  return Array.from({ length: operations.length - first }, (_, at) => operations.get(first + at));
 }
 
 /** For each node and each final read, the last operation that was answered as `counts` asks. */
 export function lastAnswers(history: History, counts: (operation: Operation) => boolean): readonly Operation[] {
-  const last = new Map<string, Operation>();
-  for (const operation of finalOperations(history)) {
-    const { outcome, node } = operation;
-    if (outcome === 'ok' && counts(operation)) last.set(JSON.stringify([subjectName(operation), node]), operation);
-  }
-  return [...last.values()];
+  const answers = finalOperations(history).filter(one => one.outcome === 'ok' && counts(one));
+  return [...new Map(answers.map(one => [JSON.stringify([subjectName(one), one.node]), one])).values()];
 }
 
 /**
@@ -60,13 +51,10 @@ interface Round extends Copies {
 
 function copyRounds(history: History, asked: readonly Operation[]): readonly Round[] {
   const begin = phaseStart(history, 'final-reads') ?? phaseStart(history, 'heal');
-  const rounds: Round[] = [];
-  for (const { index, time, node, state } of history.replicas) {
-    if (begin === null || index < begin.index) continue;
-    const readsBefore = countWhile(asked.length, at => (asked[at]?.call ?? 0) < index);
-    const open = rounds.at(-1)?.readsBefore === readsBefore ? rounds.pop() : undefined;
-    const copies = new Map<NodeName, Readonly<Record<string, unknown>>>([...(open?.copies ?? []), [node, state]]);
-    rounds.push({ index, time, readsBefore, copies });
-  }
-  return rounds;
+  const shown = history.replicas.filter(({ index }) => index >= (begin?.index ?? Infinity));
+  const rounds = groupBy(shown, ({ index }) => countWhile(asked.length, at => asked[at]!.call < index));
+  return Array.from(rounds, ([readsBefore, own]) => {
+    const { index, time } = own.at(-1)!;
+    return { index, time, readsBefore, copies: new Map(own.map(({ node, state }) => [node, state])) };
+  });
 }

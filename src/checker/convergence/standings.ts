@@ -15,6 +15,7 @@
  * How it can mislead: answers are compared that were not given at the same moment. The last difference may therefore be
  * dated up to one round of reads too late, but never too early.
  */
+import { groupBy } from '../../base/group-by.ts';
 import type { Key, Nanos, NodeName } from '../../base/names.ts';
 import { sum } from '../../base/sum.ts';
 import type { AnswerKind } from '../../history/event.ts';
@@ -164,13 +165,10 @@ export interface Side {
 
 /** Who gives which answer, the largest group first; of groups of the same size, the one whose first node comes first. */
 export function sidesOf({ said }: Standing, nodes: readonly NodeName[]): readonly Side[] {
-  const sides = new Map<number, Side & { readonly nodes: NodeName[] }>();
-  for (const node of nodes) {
-    const answer = said.get(node);
-    if (!answer) continue;
-    const side = sides.get(answer.number);
-    if (side) side.nodes.push(node);
-    else sides.set(answer.number, { nodes: [node], value: answer.value, operation: answer.operation });
-  }
-  return [...sides.values()].toSorted((left, right) => right.nodes.length - left.nodes.length);
+  const speakers = nodes.filter(node => said.has(node));
+  const sides = Array.from(groupBy(speakers, node => said.get(node)!.number).values(), own => {
+    const { value, operation } = said.get(own[0]!)!;
+    return { nodes: own, value, operation };
+  });
+  return sides.toSorted((left, right) => right.nodes.length - left.nodes.length);
 }

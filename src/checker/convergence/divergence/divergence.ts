@@ -103,7 +103,7 @@ export function divergenceOf(history: History): Divergence | null {
     nodes,
     points: thinned(heights, mostPoints).flatMap(at => points[at] ?? []),
     agreedAt: open.length > 0 ? null : (closed[0]?.lastSplit ?? begin?.time ?? 0),
-    subjects: [...open, ...closed].slice(0, mostSubjects).map(standing => shown(standing, { nodes, kind })),
+    subjects: [...open, ...closed].slice(0, mostSubjects).map(standing => shown(standing, nodes, kind)),
     leftOut: Math.max(0, differed.length - mostSubjects),
   };
 }
@@ -116,10 +116,7 @@ function outliersOf(standing: Standing, nodes: readonly NodeName[]): readonly No
     .flatMap(side => side.nodes);
 }
 
-function shown(
-  standing: Standing,
-  { nodes, kind }: { readonly nodes: readonly NodeName[]; readonly kind: AnswerKind },
-): DivergentSubject {
+function shown(standing: Standing, nodes: readonly NodeName[], kind: AnswerKind): DivergentSubject {
   const { f, key, said, isSplit, lastSplit } = standing;
   const outliers = outliersOf(standing, nodes);
   const speakers = nodes.filter(node => said.has(node));
