@@ -107,11 +107,8 @@ function simplifyValues(operations: readonly Operation[]): readonly Operation[] 
 
 /** Only operations that need or exclude a value can tell values apart. */
 function representativeValues(operations: readonly Operation[]): readonly unknown[] {
-  const values = new Map<string | number, unknown>();
-  for (const operation of operations) {
-    if (operation.f !== 'write') values.set(valueKey(neededBy(operation)), neededBy(operation) ?? null);
-  }
-  return [...values.values(), anotherValue];
+  const needed = operations.filter(({ f }) => f !== 'write').map(operation => neededBy(operation) ?? null);
+  return [...new Map(needed.map(value => [valueKey(value), value])).values(), anotherValue];
 }
 
 export function describeValueOperation(operation: Operation): string {

@@ -72,9 +72,9 @@ export function counterexample(model: Model, rules: Rules, { part, beginnings, i
   const core = model.hints ? whole : withoutIdle(model, whole);
   const recorded = part.operations();
   const told = rules.defect(recorded, core);
-  const defect = told && withAllNeeded(model, core, { defect: told, recorded });
-  const evidence = evidenceOf(model, (told && coreOfCited(model, core, { defect: told, recorded })) ?? core, recorded);
-  const { shape, violation, text, operations: cited } = defect ?? explain(model, core, { recorded, evidence });
+  const defect = told && withAllNeeded(model, core, told, recorded);
+  const evidence = evidenceOf(model, (told && coreOfCited(model, core, told, recorded)) ?? core, recorded);
+  const { shape, violation, text, operations: cited } = defect ?? explain(model, core, recorded, evidence);
   return {
     anomaly: {
       kind: `not-${name}`,
@@ -118,14 +118,9 @@ function withoutIdle(model: Model, core: Core): Core {
   return { ...core, operations: core.operations.filter((one, position) => isCompleted(one) || telling.has(position)) };
 }
 
-interface Sentence {
-  readonly defect: Defect;
-  /** All operations of the key. */
-  readonly recorded: readonly Operation[];
-}
-
 /** The defect with operations that are impossible by themselves, or else with a sentence that says how many are left out. */
-function withAllNeeded(model: Model, { operations, from, precedence }: Core, { defect, recorded }: Sentence): Defect {
+function withAllNeeded(model: Model, core: Core, defect: Defect, recorded: readonly Operation[]): Defect {
+  const { operations, from, precedence } = core;
   const { text, operations: cited } = defect;
   if (cited.length > mostCited) {
     return { ...defect, text: text + leftOut(cited.length - mostCited), operations: cited.slice(-mostCited) };
@@ -145,11 +140,8 @@ function withAllNeeded(model: Model, { operations, from, precedence }: Core, { d
  * The operations that a sentence cites, as a core of their own, where the core has not all of them: nobody should have to
  * compare a sentence with a picture of others. Null when it has them, or when these alone do not show it.
  */
-function coreOfCited(
-  model: Model,
-  { operations: known, from, precedence }: Core,
-  { defect, recorded }: Sentence,
-): Core | null {
+function coreOfCited(model: Model, whole: Core, defect: Defect, recorded: readonly Operation[]): Core | null {
+  const { operations: known, from, precedence } = whole;
   const ids = new Set(defect.operations.map(({ id }) => id));
   const operations = recorded.filter(one => ids.has(one.id) && isJudged(model, one));
   if (ids.size > mostCited || known.filter(({ id }) => ids.has(id)).length >= operations.length) return null;

@@ -9,7 +9,7 @@ import type { Model } from '../../model/model.ts';
 import type { Evidence, PartialLinearization } from '../evidence.ts';
 import { moment } from '../flaws/words.ts';
 import type { Core } from './core.ts';
-import { type Defect, place, span } from './defect/defect.ts';
+import { type Defect, latest, place, span } from './defect/defect.ts';
 
 /** Beyond these, only the last operations are cited: nobody reads hundreds. */
 export const mostCited = 24;
@@ -21,14 +21,9 @@ const mostStates = 4;
 const mostSteps = 12;
 
 /** `recorded`: all operations of the key. */
-export function explain(
-  model: Model,
-  core: Core,
-  { recorded, evidence }: { readonly recorded: readonly Operation[]; readonly evidence: Evidence },
-): Defect {
+export function explain(model: Model, core: Core, recorded: readonly Operation[], evidence: Evidence): Defect {
   const originals = new Map(recorded.map(operation => [operation.id, operation]));
-  const completed = core.operations.filter(({ outcome }) => outcome !== 'info');
-  const [last] = completed.toSorted((one, other) => other.return - one.return);
+  const last = latest(core.operations.filter(({ outcome }) => outcome !== 'info'));
   return {
     shape: last ? `impossible-${last.f}` : 'impossible',
     violation: 'wrong-answer',

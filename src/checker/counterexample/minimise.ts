@@ -40,7 +40,16 @@ export function minimise(model: Model, { found, precedence, isImpossible, isOver
     const whole = core;
     core = without(whole, {
       mayGo: one => !isObservation(model, one),
-      isEnough: rest => isUnnoticed(model, { whole, rest, precedence }) && still(unsure(model, whole, rest)),
+      isEnough(rest) {
+        const kept = new Set(rest);
+        // As if nobody knew whether the others took effect.
+        const unsure = whole.flatMap(one => (kept.has(one) ? [one] : opened(model, one)));
+        const until = model.hints?.noticeable?.(unsure);
+        // The hint counts in real time. Elsewhere only what can never be noticed may go.
+        const isUnnoticed = ({ id, call }: Operation): boolean =>
+          (until?.get(id) ?? Infinity) <= (precedence === 'real-time' ? call : -Infinity);
+        return whole.every(one => kept.has(one) || isUnnoticed(one)) && still(unsure);
+      },
       isOver,
     });
   }
@@ -70,26 +79,4 @@ function without(operations: readonly Operation[], { mayGo, isEnough, isOver }: 
   };
   attempt([...operations.keys()].filter(position => mayGo(operations[position]!)));
   return rest();
-}
-
-interface LeftOut {
-  readonly whole: readonly Operation[];
-  readonly rest: readonly Operation[];
-  readonly precedence: Precedence;
-}
-
-/** As if nobody knew whether the operations that are not in the rest took effect. */
-function unsure(model: Model, whole: readonly Operation[], rest: readonly Operation[]): readonly Operation[] {
-  const kept = new Set(rest);
-  return whole.flatMap(one => (kept.has(one) ? [one] : opened(model, one)));
-}
-
-/** Whether the model's hint proves that nobody can notice the operations that are not in the rest. */
-function isUnnoticed(model: Model, { whole, rest, precedence }: LeftOut): boolean {
-  const until = model.hints?.noticeable?.(unsure(model, whole, rest));
-  const kept = new Set(rest.map(({ id }) => id));
-  // The hint counts in real time. Elsewhere only what can never be noticed may go.
-  return whole.every(
-    ({ id, call }) => kept.has(id) || (until?.get(id) ?? Infinity) <= (precedence === 'real-time' ? call : -Infinity),
-  );
 }

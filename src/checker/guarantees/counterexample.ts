@@ -3,7 +3,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Explained } from '../counterexample/defect/defect.ts';
+import type { Defect } from '../counterexample/defect/defect.ts';
 import { readAccesses } from './accesses.ts';
 import type { Data } from './data.ts';
 import { judge } from './judge.ts';
@@ -11,12 +11,8 @@ import { isRefuted } from './known.ts';
 import type { Rule } from './rules.ts';
 import { explain } from './words.ts';
 
-export interface Counterexample extends Explained {
-  readonly operations: readonly Operation[];
-}
-
 /** `cited`: operations that break the rule, in order of their calls. */
-export function counterexample(data: Data, rule: Rule, cited: readonly Operation[]): Counterexample {
+export function counterexample(data: Data, rule: Rule, cited: readonly Operation[]): Defect {
   // What was written by an operation that is left out is not looked at, which claims less.
   const isEnough = (operations: readonly Operation[]): boolean =>
     isRefuted(readAccesses(data, operations).accesses, rule);

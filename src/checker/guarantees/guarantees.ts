@@ -15,8 +15,9 @@ import type { Operations } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Model } from '../../model/model.ts';
 import type { Anomaly, Checker, CheckResult, Witness } from '../checker.ts';
+import type { Defect } from '../counterexample/defect/defect.ts';
 import { type Accesses, readAccesses } from './accesses.ts';
-import { type Counterexample, counterexample } from './counterexample.ts';
+import { counterexample } from './counterexample.ts';
 import { type Data, dataOf, refuseOtherOperations } from './data.ts';
 import type { Link } from './constraints.ts';
 import { judge } from './judge.ts';
@@ -37,7 +38,7 @@ export function guarantee(name: Guarantee, model: Model, begun = model): Checker
       refuseOtherOperations(data, operations.functions);
       const { accesses, phantom, repeated, refused } = readAccesses(data, operations);
       const common = { checker: name, stats: { operations: operations.length, accesses: accesses.count, refused } };
-      const failed = (found: Counterexample): CheckResult => {
+      const failed = (found: Defect): CheckResult => {
         const summary = `${name} is broken (minimal example: ${countOf(found.operations.length, 'operation')})`;
         return { ...common, validity: 'invalid', anomalies: [anomalyOf(name, model, found)], summary };
       };
@@ -87,7 +88,7 @@ function citedBy(accesses: Accesses, rule: Rule, links: readonly Link[]): readon
   return [...operations].toSorted((one, other) => one.id - other.id);
 }
 
-function phantomExample(data: Data, phantom: NonNullable<Origins['phantom']>, operations: Operations): Counterexample {
+function phantomExample(data: Data, phantom: NonNullable<Origins['phantom']>, operations: Operations): Defect {
   const failed = [...operations].find(
     one =>
       one.outcome === 'fail' &&
@@ -98,7 +99,7 @@ function phantomExample(data: Data, phantom: NonNullable<Origins['phantom']>, op
   return { ...explainPhantom(phantom, failed ?? null), operations: cited.toSorted((one, other) => one.id - other.id) };
 }
 
-function anomalyOf(name: Guarantee, model: Model, { shape, violation, text, operations }: Counterexample): Anomaly {
+function anomalyOf(name: Guarantee, model: Model, { shape, violation, text, operations }: Defect): Anomaly {
   const keys = new Set(operations.map(({ key }) => key));
   return {
     kind: `not-${name}`,

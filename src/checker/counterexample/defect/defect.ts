@@ -53,31 +53,25 @@ export function firstDefect(
 }
 
 /** Parts of sentences about the operations of a model. */
-export interface Phrases {
-  /** `Process 3 on n2: read -> 5 (#17, 1.204 s to 1.210 s)` */
-  readonly told: (operation: Operation) => string;
-  /** `Process 3 on n2: read -> 5 (#17, 1.204 s to 1.210 s). That is impossible: ` */
-  readonly impossible: (operation: Operation) => string;
-  /** `write 6 (#12, by process 1 on n1)` */
-  readonly by: (operation: Operation) => string;
-  /** `write 6 (#12, by process 1 on n1) had been acknowledged at 1.101 s, before this read began` */
-  readonly before: (operation: Operation, late: Operation) => string;
-  /** `write 6 (#12)` */
-  readonly named: (operation: Operation) => string;
-}
+export type Phrases = ReturnType<typeof phrases>;
 
-export function phrases(model: Model): Phrases {
+export function phrases(model: Model) {
   const words = (operation: Operation) => model.describe.operation(operation);
   const told = (operation: Operation) =>
     `Process ${place(operation)}: ${words(operation)} (#${operation.id}, ${span(operation)})`;
   const by = (operation: Operation) => `${words(operation)} (#${operation.id}, by process ${place(operation)})`;
   return {
+    /** `Process 3 on n2: read -> 5 (#17, 1.204 s to 1.210 s)` */
     told,
-    impossible: operation => `${told(operation)}. That is impossible: `,
+    /** `Process 3 on n2: read -> 5 (#17, 1.204 s to 1.210 s). That is impossible: ` */
+    impossible: (operation: Operation) => `${told(operation)}. That is impossible: `,
+    /** `write 6 (#12, by process 1 on n1)` */
     by,
-    before: (operation, late) =>
+    /** `write 6 (#12, by process 1 on n1) had been acknowledged at 1.101 s, before this read began` */
+    before: (operation: Operation, late: Operation) =>
       `${by(operation)} had been acknowledged at ${ended(operation)}, before this ${late.f} began`,
-    named: operation => `${words(operation)} (#${operation.id})`,
+    /** `write 6 (#12)` */
+    named: (operation: Operation) => `${words(operation)} (#${operation.id})`,
   };
 }
 

@@ -114,10 +114,7 @@ function outOfOrder(question: Question): Defect | null {
 }
 
 /** Other operations that may have taken effect before the answer was given. */
-function before({ late, part }: Question): {
-  readonly insertions: readonly Operation[];
-  readonly removals: readonly Operation[];
-} {
+function before({ late, part }: Question): Record<'insertions' | 'removals', readonly Operation[]> {
   const others = part.filter(one => one !== late && mayHaveHappened(one) && one.call < late.return);
   return { insertions: others.filter(one => !removes(one)), removals: others.filter(removes) };
 }

@@ -67,7 +67,7 @@ function gone(question: Question): Defect | null {
   const proof =
     latest(replacing) ?? latest(proofs.filter(leaves)) ?? latest(proofs.filter(needsValue)) ?? latest(proofs);
   if (!proof) return null;
-  if (isRefusedCas(proof) && !part.some(one => mayReplace(one, value, { after: until, before: proof }))) {
+  if (isRefusedCas(proof) && !part.some(one => mayReplace(one, value, until, proof))) {
     const text = `${words.told(proof)}, although ${showValue(value)} was there: ${words.by(late)} found it afterwards, and nothing had replaced it.`;
     return { shape: 'wrong-refusal', violation: 'wrong-refusal', text, operations: [...source(leaving), proof, late] };
   }
@@ -80,22 +80,12 @@ function gone(question: Question): Defect | null {
       ? `The only ${named(last)} had happened: ${named(seenBy)} had seen it before ${named(proof)} began.`
       : `The ${leaving.length === 1 ? 'only' : 'last'} operation that did, ${named(last)}, had ended at ${ended(last)}, before ${named(proof)} began.`;
   const text = `${words.impossible(late)}${words.by(proof)} ${before} at ${ended(proof)}, before this ${late.f} began, and nothing wrote ${showValue(value)} again. ${whyNotAgain}`;
-  const shape = late.f === 'read' ? 'stale-read' : 'stale-cas';
-  return {
-    shape,
-    violation: 'stale-read',
-    text,
-    operations: [...source(leaving), ...(seenBy ? [seenBy] : []), proof, late],
-  };
+  const operations = [...source(leaving), ...(seenBy ? [seenBy] : []), proof, late];
+  return { shape: late.f === 'read' ? 'stale-read' : 'stale-cas', violation: 'stale-read', text, operations };
 }
 
-interface Between {
-  /** An event index at which the value was certainly there. */
-  readonly after: number;
-  readonly before: Operation;
-}
-
-function mayReplace(one: Operation, value: unknown, { after, before }: Between): boolean {
+/** `after`: an event index at which the value was certainly there. */
+function mayReplace(one: Operation, value: unknown, after: number, before: Operation): boolean {
   const isBetween = one.call < before.return && one.return > after;
   return isBetween && leaves(one) && mayHaveHappened(one) && !sameValue(leftBy(one), value);
 }

@@ -73,15 +73,9 @@ function choose(
 ): readonly DeadEnd[] {
   const leading = [...byBlocked.values()];
   const rounds = Math.max(0, ...leading.map(({ length }) => length));
-  const chosen = new Set<DeadEnd>(leading.flatMap(([closest]) => closest ?? []));
-  for (const position of byBlocked.keys()) {
-    const longest = longestWith[position] ?? null;
-    if (longest !== null) chosen.add(longest);
-  }
-  for (let round = 1; round < rounds; round++) {
-    for (const list of leading) if (list[round]) chosen.add(present(list[round]));
-  }
-  return [...chosen];
+  const [closest = [], ...later] = Array.from({ length: rounds }, (_, at) => leading.flatMap(ends => ends[at] ?? []));
+  const longest = [...byBlocked.keys()].flatMap(position => longestWith[position] ?? []);
+  return [...new Set([...closest, ...longest, ...later.flat()])];
 }
 
 /** By blocked operation: the longest orders that end before it. The operations that end the longest orders come first. */
@@ -101,7 +95,6 @@ function partialOf(model: Model, core: Core, { place }: DeadEnd): PartialLineari
   const path = pathTo(place);
   const steps = path.slice(1).map(({ operation, state }) => ({ operation, state: model.describe.state(state) }));
   const next = mayComeNext(predecessors(core), place.taken);
-  const processes = core.operations.map(({ process }) => process);
   return {
     start: startsMatter(model, core, path) ? model.describe.state(present(path[0]).state) : null,
     earlierSteps: 0,
@@ -112,7 +105,7 @@ function partialOf(model: Model, core: Core, { place }: DeadEnd): PartialLineari
       const isRefused = isCompleted(operation) || model.step(place.state, operation).length === 0;
       return {
         operation: position,
-        refused: isRefused ? refusal(model, { operation, state: place.state, processes }) : null,
+        refused: isRefused ? refusal(model, operation, place.state, core.operations) : null,
       };
     }),
   };

@@ -132,10 +132,8 @@ export function isCompleted({ outcome }: Operation): boolean {
 function earlierTwins(model: Model, operations: readonly Operation[], before: readonly string[]): Int32Array {
   const twins = new Int32Array(operations.length).fill(-1);
   const last = new Map<string, number>();
+  const callOf = (position: number): number => Math.max(-1, operations[position]!.call);
   const inOrder = [...operations.keys()].toSorted((one, other) => callOf(one) - callOf(other));
-  function callOf(position: number): number {
-    return Math.max(-1, operations[position]!.call);
-  }
   for (const position of inOrder) {
     const { f, key, input, output, process, outcome } = operations[position]!;
     if (outcome !== 'info') continue;

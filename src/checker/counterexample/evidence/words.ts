@@ -1,22 +1,14 @@
 /**
  * How operations and refusals are written in the evidence.
  */
-import type { ProcessId } from '../../../base/names.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Model } from '../../../model/model.ts';
 import { sameValue } from '../../../model/value.ts';
 import type { EvidenceOperation, Weakening } from '../../evidence.ts';
 
-interface Refused {
-  readonly operation: Operation;
-  readonly state: unknown;
-  /** The processes of all operations in the evidence. */
-  readonly processes: readonly ProcessId[];
-}
-
-/** `read -> 2 is not possible when the value is 3`. Names the process if another one could do it, as with a release. */
-export function refusal(model: Model, { operation, state, processes }: Refused): string {
-  const isOthers = processes.some(process => model.step(state, { ...operation, process }).length > 0);
+/** `read -> 2 is not possible when the value is 3`. Names the process if that of another operation could do it, as with a release. */
+export function refusal(model: Model, operation: Operation, state: unknown, all: readonly Operation[]): string {
+  const isOthers = all.some(({ process }) => model.step(state, { ...operation, process }).length > 0);
   const who = isOthers ? ` of process ${operation.process}` : '';
   return `${model.describe.operation(operation)}${who} is not possible when ${model.describe.state(state)}`;
 }
