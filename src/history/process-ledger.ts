@@ -8,13 +8,10 @@
 import type { ProcessId } from '../base/names.ts';
 import type { Outcome } from './event.ts';
 
-/** Process numbers in a page of `retired`, one bit each. */
-const pageBits = 4096;
-
 export class ProcessLedger {
   private readonly open = new OpenOperations();
-  /** Processes that had an `info`. A run may have millions of them, so they are kept as bits. */
-  private readonly retired = new Map<number, Uint32Array>();
+  /** Processes that had an `info`. A run may have millions of them, so they are kept as bits, 32 in an entry. */
+  private readonly retired = new Map<number, number>();
   private operations = 0;
 
   /** Opens an operation. Returns its id, or a sentence that says why the process may not begin one. */
@@ -38,26 +35,16 @@ export class ProcessLedger {
   /** Closes the operation that `opened` returned. */
   complete(process: ProcessId, outcome: Outcome): void {
     this.open.delete(process);
-    if (outcome === 'info') this.retire(process);
+    if (outcome === 'info')
+      this.retired.set(Math.floor(process / 32), this.retiredNear(process) | (1 << (process & 31)));
   }
 
   private isRetired(process: ProcessId): boolean {
-    if (this.retired.size === 0) return false;
-    const page = this.retired.get(Math.floor(process / pageBits));
-    if (page === undefined) return false;
-    const bit = process % pageBits;
-    return ((page[bit >>> 5] as number) & (1 << (bit & 31))) !== 0;
+    return this.retired.size > 0 && (this.retiredNear(process) & (1 << (process & 31))) !== 0;
   }
 
-  private retire(process: ProcessId): void {
-    const number = Math.floor(process / pageBits);
-    let page = this.retired.get(number);
-    if (page === undefined) {
-      page = new Uint32Array(pageBits / 32);
-      this.retired.set(number, page);
-    }
-    const bit = process % pageBits;
-    page[bit >>> 5] = (page[bit >>> 5] as number) | (1 << (bit & 31));
+  private retiredNear(process: ProcessId): number {
+    return this.retired.get(Math.floor(process / 32)) ?? 0;
   }
 }
 

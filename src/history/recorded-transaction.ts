@@ -82,6 +82,10 @@ export interface RecordedChange {
   readonly where: RecordedCondition;
 }
 
+export function beginOf({ statements: [first], end }: RecordedTransaction): number {
+  return first?.from ?? end[0];
+}
+
 /** New values are only compared with those that somebody looked for, so a recording has no need of passwords and tokens. */
 export function hashesOf(texts: Texts): Texts {
   return mapValues(texts, text => (text === null ? null : hashOf(text)));

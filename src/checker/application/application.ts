@@ -115,10 +115,8 @@ type PlaceOf = (statement: RecordedStatement) => string;
 function placesIn(units: readonly Unit[]): PlaceOf {
   const tables = new Map<string, Set<string>>();
   for (const { statement } of units.flatMap(({ steps }) => steps)) {
-    for (const place of statement.at) {
-      const known = tables.get(place) ?? new Set();
-      tables.set(place, known.add(tableOf(statement)));
-    }
+    for (const place of statement.at)
+      tables.set(place, (tables.get(place) ?? new Set<string>()).add(tableOf(statement)));
   }
   return ({ at }) => at.find(place => tables.get(place)?.size === 1) ?? at[0] ?? 'an unknown place';
 }

@@ -6,7 +6,7 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import type { History } from '../../history/history.ts';
-import type { RecordedStatement, RecordedTransaction } from '../../history/recorded-transaction.ts';
+import { beginOf, type RecordedStatement, type RecordedTransaction } from '../../history/recorded-transaction.ts';
 
 export interface UnitStep {
   /** The id of the operation. */
@@ -30,7 +30,7 @@ export function unitsOf({ application = [] }: History): readonly Unit[] {
     steps: own.flatMap(({ transaction, id }) =>
       transaction.statements.map(statement => ({ id, transaction, statement })),
     ),
-    from: Math.min(...own.map(({ transaction: { statements, end } }) => statements[0]?.from ?? end[0])),
+    from: Math.min(...own.map(({ transaction }) => beginOf(transaction))),
     to: Math.max(...own.map(({ transaction: { end } }) => end[1])),
   }));
 }

@@ -31,19 +31,15 @@ export function versionsOf(units: readonly Unit[]): Versions {
   const writes = units.flatMap(unit =>
     unit.steps.flatMap(step => step.statement.writes.map(([row, name]) => ({ unit, step, row, name }))),
   );
-  const byRow = new Map(
-    Array.from(
-      groupBy(writes, ({ row }) => row),
-      ([row, ofRow]) => {
-        const versions = Array.from(groupBy(ofRow, ({ step }) => step.id).values(), own => ({
-          unit: own[0]!.unit,
-          steps: own.map(({ step }) => step) as [UnitStep, ...UnitStep[]],
-          names: own.map(({ name }) => name!),
-        }));
-        return [row, versions.toSorted(inOrder)];
-      },
-    ),
-  );
+  const byRow = new Map<string, readonly Version[]>();
+  for (const [row, ofRow] of groupBy(writes, write => write.row)) {
+    const versions = Array.from(groupBy(ofRow, ({ step }) => step.id).values(), own => ({
+      unit: own[0]!.unit,
+      steps: own.map(({ step }) => step) as [UnitStep, ...UnitStep[]],
+      names: own.map(({ name }) => name!),
+    }));
+    byRow.set(row, versions.toSorted(inOrder));
+  }
   return {
     of: row => byRow.get(row) ?? [],
     placeOf([row, name], { statement }) {

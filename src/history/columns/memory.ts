@@ -4,6 +4,7 @@
  * Large arrays reserve a range of addresses and grow in place. So nothing is copied, and memory that is not used yet
  * costs nothing. Where memory cannot grow in place, as in an old browser, the columns are copied to larger arrays.
  */
+/// <reference lib="es2024.sharedmemory" />
 import type { OperationColumns } from './columns.ts';
 
 export type Arrays = { [N in ArrayName]: OperationColumns[N] };
@@ -49,13 +50,10 @@ export function mapArrays(columns: Arrays, map: <C extends Column>(column: C) =>
 }
 
 function grownColumn<C extends Column>(column: C, capacity: number): C {
-  const { buffer, BYTES_PER_ELEMENT: width } = column as {
-    readonly buffer: Growable;
-    readonly BYTES_PER_ELEMENT: number;
-  };
+  const { buffer, BYTES_PER_ELEMENT: width } = column;
   const Kind = column.constructor as new (buffer: ArrayBufferLike, offset: number, length: number) => C;
-  if (buffer.growable === true && capacity * width <= (buffer.maxByteLength ?? 0)) {
-    buffer.grow?.(capacity * width);
+  if ('grow' in buffer && buffer.growable && capacity * width <= buffer.maxByteLength) {
+    buffer.grow(capacity * width);
     // The array gets a fixed length, because one that grows with its memory is ten times as slow.
     return new Kind(buffer, 0, capacity);
   }
@@ -64,21 +62,13 @@ function grownColumn<C extends Column>(column: C, capacity: number): C {
   return larger;
 }
 
-/** Missing in the type declarations of TypeScript. */
-type Growable = ArrayBufferLike & {
-  readonly growable?: boolean;
-  readonly maxByteLength?: number;
-  readonly grow?: (bytes: number) => void;
-};
-type GrowableConstructor = new (bytes: number, options: { readonly maxByteLength: number }) => SharedArrayBuffer;
-
 function memory(width: number, capacity: number): ArrayBufferLike {
   const bytes = width * capacity;
   if (typeof SharedArrayBuffer !== 'function') return new ArrayBuffer(bytes);
   if (capacity < leastReserved) return new SharedArrayBuffer(bytes);
   const reserved = capacity <= usuallyReserved ? usuallyReserved : Math.max(capacity, mostReserved);
   try {
-    return new (SharedArrayBuffer as GrowableConstructor)(bytes, { maxByteLength: width * reserved });
+    return new SharedArrayBuffer(bytes, { maxByteLength: width * reserved });
   } catch {
     return new SharedArrayBuffer(bytes);
   }

@@ -5,10 +5,10 @@
  * levels can judge it. What they do not need, such as places in the code, is in `History.application`.
  */
 import { Malformed, malformedHistory } from '../malformed.ts';
-import { type History } from '../history.ts';
+import type { History } from '../history.ts';
 import { historyFromEvents } from '../assemble.ts';
 import { type HistoryEvent, type HistoryHeader, unknownHeader } from '../event.ts';
-import type { RecordedTransaction } from '../recorded-transaction.ts';
+import { beginOf, type RecordedTransaction } from '../recorded-transaction.ts';
 import type { Block } from './blocks.ts';
 import { Lines } from './json-lines/lines.ts';
 
@@ -43,8 +43,7 @@ export function readApplication(file: string, blocks: Iterable<Block>): History 
 }
 
 /** A transaction that was prepared ends when and as it was decided. After that, its name may be used again. */
-function decided(lines: readonly RecordedTransaction[]): readonly RecordedTransaction[] {
-  const transactions = lines.map(line => ({ ...line }));
+function decided(transactions: readonly RecordedTransaction[]): readonly RecordedTransaction[] {
   const latest = new Map<string, RecordedTransaction>();
   for (const transaction of transactions) {
     const { prepared, outcome, end } = transaction;
@@ -53,10 +52,6 @@ function decided(lines: readonly RecordedTransaction[]): readonly RecordedTransa
     else Object.assign(latest.get(prepared) ?? {}, { outcome, end });
   }
   return transactions.filter(({ prepared, statements }) => prepared === undefined || statements.length > 0);
-}
-
-function beginOf({ statements: [first], end }: RecordedTransaction): number {
-  return first?.from ?? end[0];
 }
 
 /** Of a transaction to a row. */

@@ -29,27 +29,23 @@ export function sizeOnDisk(path: string): number {
 export function* readBlocks(path: string): Generator<Block> {
   const file = path === '-' ? 0 : open(path);
   try {
-    yield* blocks(path, file);
+    let held: Buffer = Buffer.alloc(0);
+    let isBegin = true;
+    for (let bytes = withMore(path, file, held); bytes !== null; bytes = withMore(path, file, held)) {
+      held = bytes;
+      if (isBegin && held.length < 2) continue;
+      if (isBegin && held[0] === 0x1f && held[1] === 0x8b) {
+        held = unpack(path, Buffer.concat([held, ...chunks(path, file)]));
+      }
+      isBegin = false;
+      const start = lastLine(held);
+      if (start > 0) yield { bytes: held.subarray(0, start), final: false };
+      held = held.subarray(start);
+    }
+    yield { bytes: held, final: true };
   } finally {
     if (file !== 0) closeSync(file);
   }
-}
-
-function* blocks(path: string, file: number): Generator<Block> {
-  let held: Buffer = Buffer.alloc(0);
-  let isBegin = true;
-  for (let bytes = withMore(path, file, held); bytes !== null; bytes = withMore(path, file, held)) {
-    held = bytes;
-    if (isBegin && held.length < 2) continue;
-    if (isBegin && held[0] === 0x1f && held[1] === 0x8b) {
-      held = unpack(path, Buffer.concat([held, ...chunks(path, file)]));
-    }
-    isBegin = false;
-    const start = lastLine(held);
-    if (start > 0) yield { bytes: held.subarray(0, start), final: false };
-    held = held.subarray(start);
-  }
-  yield { bytes: held, final: true };
 }
 
 /**

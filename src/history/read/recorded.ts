@@ -20,10 +20,7 @@ export function readRecorded(file: string, blocks: Iterable<Block>): History {
   const reader = new RecordedHistory();
   try {
     for (const block of blocks) reader.read(block);
-    const lines = new LineNumbers();
-    // The header is before the first event.
-    lines.add(0, 2);
-    return { ...reader.history(), lines };
+    return reader.history();
   } catch (error) {
     if (!(error instanceof Malformed)) throw error;
     throw malformedHistory(error, { file, ...reader.lines.placeOf(error) });
@@ -53,9 +50,12 @@ class RecordedHistory {
   }
 
   history(): History {
-    if (this.header !== null) return this.assembly.history(this.header, this.missing());
     const hint = 'the run was killed before it began, or the file is not a history';
-    throw new Malformed('the first line is cut in the middle', { hint });
+    if (this.header === null) throw new Malformed('the first line is cut in the middle', { hint });
+    const lines = new LineNumbers();
+    // The header is before the first event.
+    lines.add(0, 2);
+    return { ...this.assembly.history(this.header, this.missing()), lines };
   }
 
   private takeFastLines(): void {
@@ -85,15 +85,10 @@ class RecordedHistory {
     else if (line.kind === 'header') {
       if (this.header !== null) throw new Malformed('a header may only be the first line');
       this.header = line.header;
+    } else if (line.event.index !== this.events) {
+      const message = `"index" must be ${this.events}, one more than before, not ${line.event.index}`;
+      throw new Malformed(message, { key: 'index', hint: 'lines are missing, or in another order' });
     } else {
-      const { index } = line.event;
-      if (index !== this.events) {
-        const hint = 'lines are missing, or in another order';
-        throw new Malformed(`"index" must be ${this.events}, one more than before, not ${index}`, {
-          key: 'index',
-          hint,
-        });
-      }
       this.assembly.add(line.event);
       this.events++;
     }

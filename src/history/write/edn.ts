@@ -10,7 +10,7 @@
  * the file gives the same history again, but with new indexes that have no gaps.
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
-import type { CompletionEvent, FaultEvent, HistoryEvent, InvokeEvent } from '../event.ts';
+import type { CompletionEvent, HistoryEvent, InvokeEvent } from '../event.ts';
 import type { History } from '../history.ts';
 import { eventsOf } from './events.ts';
 
@@ -71,20 +71,12 @@ function nemesis(event: OtherEvent): string {
 }
 
 function inWords(event: OtherEvent): readonly [f: string, value: unknown] {
-  switch (event.type) {
-    case 'fault':
-      return [`${event.phase === 'begin' ? 'start' : 'stop'}-${event.fault.kind}`, faultWords(event)];
-    case 'phase':
-      return ['phase', event.name];
-    case 'replica':
-      return ['replica', { [event.node]: event.state }];
-    default:
-      return ['role', `${event.node} ${event.leads ? 'leads' : 'does not lead'}`];
-  }
-}
-
-function faultWords({ fault }: FaultEvent): string {
-  return fault.evidence === undefined ? fault.description : `${fault.description}: ${fault.evidence}`;
+  if (event.type === 'phase') return ['phase', event.name];
+  if (event.type === 'replica') return ['replica', { [event.node]: event.state }];
+  if (event.type === 'role') return ['role', `${event.node} ${event.leads ? 'leads' : 'does not lead'}`];
+  const { kind, description, evidence } = event.fault;
+  const f = `${event.phase === 'begin' ? 'start' : 'stop'}-${kind}`;
+  return [f, evidence === undefined ? description : `${description}: ${evidence}`];
 }
 
 function keywordText(name: string): string {

@@ -44,7 +44,10 @@ export function readForeign(
       }
     }
     const history = operations.history(source.lost);
-    if (history.operations.length === 0 && source.lost === null) throw withoutOperations();
+    if (history.operations.length === 0 && source.lost === null) {
+      const hint = 'was it read in the wrong format? Name the right one with --format';
+      throw new Malformed('the file contains no operation', { hint });
+    }
     const { passedOver = 0 } = source;
     const note = `passed over: ${countOf(passedOver, 'line')} of the log without an operation`;
     return passedOver === 0 ? history : { ...history, notes: [note, ...history.notes] };
@@ -54,10 +57,4 @@ export function readForeign(
     const place = line === undefined ? source.placeOf(error) : { line, column: 1 };
     throw malformedHistory(error, { file, ...place });
   }
-}
-
-function withoutOperations(): Malformed {
-  return new Malformed('the file contains no operation', {
-    hint: 'was it read in the wrong format? Name the right one with --format',
-  });
 }

@@ -42,9 +42,12 @@ export class Spellings {
   add(hash: number, bytes: Buffer, begin: number, end: number, id: number): void {
     const length = end - begin;
     if (length > longest) return;
-    if (this.count === mostEntries || (this.begins[this.count] as number) + length > mostBytes) this.forget();
+    if (this.count === mostEntries || (this.begins[this.count] as number) + length > mostBytes) {
+      this.slots.fill(0);
+      this.count = 0;
+    }
     const at = this.begins[this.count] as number;
-    this.reserve(at + length);
+    if (at + length > this.bytes.length) this.bytes = grown(this.bytes, Math.max(at + length, this.bytes.length * 2));
     this.bytes.set(bytes.subarray(begin, end), at);
     this.hashes[this.count] = hash;
     this.ids[this.count] = id;
@@ -61,15 +64,6 @@ export class Spellings {
     if (length > long) return bytes.compare(this.bytes, first, first + length, begin, end) === 0;
     for (let at = 0; at < length; at++) if (this.bytes[first + at] !== bytes[begin + at]) return false;
     return true;
-  }
-
-  private forget(): void {
-    this.slots.fill(0);
-    this.count = 0;
-  }
-
-  private reserve(length: number): void {
-    if (length > this.bytes.length) this.bytes = grown(this.bytes, Math.max(length, this.bytes.length * 2));
   }
 }
 
