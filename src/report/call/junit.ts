@@ -78,12 +78,11 @@ function testCase(run: CallRun, name: string, result: Result | null): readonly s
 }
 
 function attributes(values: Readonly<Record<string, string | number>>): string {
+  // A reader would turn other white space into blanks.
+  const quoted = (text: string): string => escaped(text).replaceAll(/[^\S ]/g, space => `&#${space.charCodeAt(0)};`);
   return Object.entries(values)
-    .map(
-      ([name, value]) => ` ${name}="${escaped(String(value)).replaceAll(/\s/g, space => `&#${space.charCodeAt(0)};`)}"`,
-    )
-    .join('')
-    .replaceAll('&#32;', ' ');
+    .map(([name, value]) => ` ${name}="${quoted(String(value))}"`)
+    .join('');
 }
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };

@@ -7,6 +7,7 @@
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
+import { orElse } from '../../base/or-else.ts';
 import { isShardRecord } from './shards.ts';
 
 /** Directories between a given directory and a run: `night/shard/.ordeal/runs/`. */
@@ -18,12 +19,10 @@ const neverSearched: ReadonlySet<string> = new Set(['node_modules', '.git']);
 /** Paths of the runs, each once and sorted. Errors: `NO_SUCH_DIRECTORY`, `NO_RUNS`. */
 export function findRuns(paths: readonly string[]): readonly string[] {
   const found = new Map<string, string>();
-  for (const path of paths) {
-    assertDirectory(path);
-    for (const run of search(path, 0)) {
-      const place = realpathSync(run);
-      if (!found.has(place)) found.set(place, run);
-    }
+  for (const path of paths) assertDirectory(path);
+  for (const run of paths.flatMap(path => search(path, 0))) {
+    const place = realpathSync(run);
+    if (!found.has(place)) found.set(place, run);
   }
   if (found.size === 0) {
     throw new OrdealError(`there is no run in ${paths.join(', ')}`, {
@@ -69,11 +68,7 @@ function search(path: string, depth: number): readonly string[] {
 }
 
 function entriesOf(path: string): readonly Dirent[] | null {
-  try {
-    return readdirSync(path, { withFileTypes: true });
-  } catch {
-    return null;
-  }
+  return orElse(() => readdirSync(path, { withFileTypes: true }), null);
 }
 
 /** The name that `run-directory.ts` gives to a run. If a run was killed early, its name is all that it left. */

@@ -56,10 +56,10 @@ function findingOf(
   const status = statusOf(nights);
   const isFixedIn = (combination: number): boolean => {
     const own = (which: readonly number[]) => which.filter(at => combinationOf(at) === combination);
-    const lengths = Float64Array.from(own(seen), at => lengthMs(runs[at])).toSorted();
+    const lengths = Float64Array.from(own(seen), at => lengthMs(runs[at]!.run)).toSorted();
     const medianMs = present(lengths[lengths.length >> 1]);
     // Runs of the same plan differ a little in length.
-    const clean = own(since).filter(at => lengthMs(runs[at]) >= 0.9 * medianMs).length;
+    const clean = own(since).filter(at => lengthMs(runs[at]!.run) >= 0.9 * medianMs).length;
     return isFixed({ failed: own(seen).length, runs: own(tested).length - own(since).length, clean });
   };
   const plans = sightings.flatMap(({ found }) => found.plan ?? []);
@@ -84,8 +84,7 @@ function findingOf(
 }
 
 /** A run may end before its time limit, and final reads may go on long after it. */
-function lengthMs(placed: PlacedRun | undefined): number {
-  const { durationMs, timeLimitMs = Infinity } = present(placed).run;
+function lengthMs({ durationMs, timeLimitMs = Infinity }: ReadRun): number {
   return Math.min(durationMs ?? 0, timeLimitMs);
 }
 

@@ -87,10 +87,8 @@ export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers }: R
 
 /** Runs without a time come first. Runs with the same time are sorted by path, so that the index is always the same. */
 function byTime(left: ReadRun, right: ReadRun): number {
-  const [first, second] = [left, right].map(({ startedAt }) =>
-    startedAt === null ? -Infinity : Date.parse(startedAt),
-  );
-  return first === second ? (left.path < right.path ? -1 : 1) : (first as number) - (second as number);
+  const timeOf = ({ startedAt }: ReadRun): number => (startedAt === null ? -Infinity : Date.parse(startedAt));
+  return timeOf(left) - timeOf(right) || (left.path < right.path ? -1 : 1);
 }
 
 function nightName({ startedAt }: ReadRun): string {

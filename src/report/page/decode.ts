@@ -32,22 +32,17 @@ async function inflated(text: string): Promise<Uint8Array> {
 function readOperations(reader: ByteReader, tables: PayloadHead['operations']): ReportOperations {
   const { length } = tables;
   const columns = readColumns(reader, length, operationColumns);
-  const outcome = readCodes(reader, length);
-  const completion = new Int32Array(length);
-  for (let id = 0; id < length; id++) {
-    const distance = reader.unsigned();
-    completion[id] = distance === 0 ? -1 : (columns.call[id] as number) + distance;
-  }
+  const distances = readColumn(reader, new Int32Array(length), 'plain');
+  const completion = distances.map((distance, id) => (distance < 0 ? -1 : columns.call[id]! + distance));
   const [callTime, returnTime] = readTimes(reader, length);
-  return { ...tables, ...columns, outcome, completion, callTime, returnTime };
+  return { ...tables, ...columns, outcome: new Uint8Array(columns.outcome), completion, callTime, returnTime };
 }
 
 function readMessages(reader: ByteReader, tables: PayloadHead['messages']): ReportMessages {
   const { length } = tables;
   const columns = readColumns(reader, length, messageColumns);
-  const fate = readCodes(reader, length);
   const [sent, arrived] = readTimes(reader, length);
-  return { ...tables, ...columns, fate, sent, arrived };
+  return { ...tables, ...columns, fate: new Uint8Array(columns.fate), sent, arrived };
 }
 
 function readColumns<N extends string>(
@@ -55,37 +50,21 @@ function readColumns<N extends string>(
   length: number,
   columns: readonly (readonly [N, Way])[],
 ): Record<N, Int32Array> {
-  const entries = columns.map(([name, way]) => [name, readColumn(reader, length, way)]);
+  const entries = columns.map(([name, way]) => [name, readColumn(reader, new Int32Array(length), way)]);
   return Object.fromEntries(entries) as Record<N, Int32Array>;
 }
 
-function readColumn(reader: ByteReader, length: number, way: Way): Int32Array {
-  const column = new Int32Array(length);
+function readColumn<C extends Int32Array | Float64Array>(reader: ByteReader, column: C, way: Way): C {
   let before = 0;
-  for (let at = 0; at < length; at++) {
+  for (let at = 0; at < column.length; at++) {
     before = way === 'plain' ? reader.unsigned() - 1 : before + reader.signed();
     column[at] = before;
   }
   return column;
 }
 
-function readCodes(reader: ByteReader, length: number): Uint8Array {
-  const codes = new Uint8Array(length);
-  for (let at = 0; at < length; at++) codes[at] = reader.unsigned();
-  return codes;
-}
-
 function readTimes(reader: ByteReader, length: number): [begins: Float64Array, ends: Float64Array] {
-  const begins = new Float64Array(length);
-  let micros = 0;
-  for (let at = 0; at < length; at++) {
-    micros += reader.signed();
-    begins[at] = micros * nanosPerMicro;
-  }
-  const ends = new Float64Array(length);
-  for (let at = 0; at < length; at++) {
-    const distance = reader.unsigned();
-    ends[at] = distance === 0 ? Infinity : (begins[at] as number) + (distance - 1) * nanosPerMicro;
-  }
-  return [begins, ends];
+  const begins = readColumn(reader, new Float64Array(length), 'delta').map(micros => micros * nanosPerMicro);
+  const lengths = readColumn(reader, new Float64Array(length), 'plain');
+  return [begins, lengths.map((micros, at) => (micros < 0 ? Infinity : begins[at]! + micros * nanosPerMicro))];
 }

@@ -38,22 +38,18 @@ function deflated(bytes: Uint8Array): string {
 
 function writeOperations(bytes: ByteWriter, operations: ReportOperations): void {
   for (const [name, way] of operationColumns) writeColumn(bytes, operations[name], way);
-  const { outcome, call, completion, callTime, returnTime } = operations;
-  for (const code of outcome) bytes.unsigned(code);
-  for (let id = 0; id < operations.length; id++) {
-    const end = completion[id] as number;
-    bytes.unsigned(end < 0 ? 0 : end - (call[id] as number));
-  }
+  const { call, completion, callTime, returnTime } = operations;
+  const distances = completion.map((end, id) => (end < 0 ? -1 : end - call[id]!));
+  writeColumn(bytes, distances, 'plain');
   writeTimes(bytes, callTime, returnTime);
 }
 
 function writeMessages(bytes: ByteWriter, messages: ReportMessages): void {
   for (const [name, way] of messageColumns) writeColumn(bytes, messages[name], way);
-  for (const code of messages.fate) bytes.unsigned(code);
   writeTimes(bytes, messages.sent, messages.arrived);
 }
 
-function writeColumn(bytes: ByteWriter, column: Int32Array, way: Way): void {
+function writeColumn(bytes: ByteWriter, column: Int32Array | Uint8Array | Float64Array, way: Way): void {
   let before = 0;
   for (const value of column) {
     if (way === 'plain') bytes.unsigned(value + 1);
@@ -64,15 +60,10 @@ function writeColumn(bytes: ByteWriter, column: Int32Array, way: Way): void {
 
 /** `begins` ascends, except in histories of some other tools. */
 function writeTimes(bytes: ByteWriter, begins: Float64Array, ends: Float64Array): void {
-  let before = 0;
-  for (const begin of begins) {
-    const micros = Math.floor(begin / nanosPerMicro);
-    bytes.signed(micros - before);
-    before = micros;
-  }
-  for (let at = 0; at < begins.length; at++) {
-    const begin = Math.floor((begins[at] as number) / nanosPerMicro);
-    const end = ends[at] as number;
-    bytes.unsigned(Number.isFinite(end) ? Math.max(0, Math.ceil(end / nanosPerMicro) - begin) + 1 : 0);
-  }
+  const micros = begins.map(begin => Math.floor(begin / nanosPerMicro));
+  const lengths = ends.map((end, at) =>
+    Number.isFinite(end) ? Math.max(0, Math.ceil(end / nanosPerMicro) - micros[at]!) : -1,
+  );
+  writeColumn(bytes, micros, 'delta');
+  writeColumn(bytes, lengths, 'plain');
 }

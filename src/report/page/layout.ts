@@ -1,7 +1,7 @@
 /**
  * The layout of the columns in a payload. Writer and reader use the same lists, so they cannot disagree.
  *
- * Times are whole microseconds. An end is written as the time since the beginning plus one, and 0 for "never".
+ * Times are whole microseconds. An end is written as its distance from the beginning, and as -1 for "never".
  */
 import type { ReportData, ReportMessages, ReportOperations } from '../data.ts';
 
@@ -19,12 +19,14 @@ export const operationColumns = [
   ['output', 'delta'],
   ['error', 'plain'],
   ['call', 'delta'],
+  ['outcome', 'plain'],
 ] as const satisfies readonly (readonly [keyof ReportOperations, Way])[];
 
 export const messageColumns = [
   ['from', 'plain'],
   ['to', 'plain'],
   ['body', 'delta'],
+  ['fate', 'plain'],
 ] as const satisfies readonly (readonly [keyof ReportMessages, Way])[];
 
 /** The JSON before the columns. */

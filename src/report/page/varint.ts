@@ -40,11 +40,9 @@ export class ByteReader {
   }
 
   unsigned(): number {
-    let byte = this.bytes[this.position++] as number;
-    if (byte < 128) return byte;
-    let value = byte - 128;
-    for (let unit = 128; ; unit *= 128) {
-      byte = this.bytes[this.position++] as number;
+    let value = 0;
+    for (let unit = 1; ; unit *= 128) {
+      const byte = this.bytes[this.position++] as number;
       if (byte < 128) return value + byte * unit;
       value += (byte - 128) * unit;
     }

@@ -70,9 +70,8 @@ function isMessage(value: JsonObject): value is JsonObject & LoggedMessage {
 
 function nearestFirst(logged: readonly LoggedMessage[], around: readonly number[]): readonly LoggedMessage[] {
   const moments = around.length === 0 ? [0] : around.toSorted((left, right) => left - right);
-  const distances = Float64Array.from(logged, message => distanceOf(message, moments));
-  const nearest = Array.from(logged.keys()).toSorted((a, b) => (distances[a] as number) - (distances[b] as number));
-  return nearest.map(index => logged[index] as LoggedMessage);
+  const measured = logged.map(message => ({ message, distance: distanceOf(message, moments) }));
+  return measured.toSorted((left, right) => left.distance - right.distance).map(({ message }) => message);
 }
 
 /** From the time in which the message was on its way to the nearest moment. */

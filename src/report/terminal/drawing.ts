@@ -31,7 +31,7 @@ export function drawOverlap(operations: readonly Operation[], given = widest): s
   return lanes
     .map((lane, index) => {
       const line = lane.reduce((text, operation) => {
-        const begin = drawing.begin(operation);
+        const begin = drawing.columns.get(operation.call) ?? 0;
         return text.slice(0, begin).padEnd(begin) + bar(operation, drawing);
       }, '');
       return `${(names[index] ?? '').padEnd(margin)}${line}`.trimEnd().slice(0, width);
@@ -40,10 +40,10 @@ export function drawOverlap(operations: readonly Operation[], given = widest): s
     .join('\n');
 }
 
-/** Columns of text. */
 interface Drawing {
-  readonly begin: (operation: Operation) => number;
-  readonly end: (operation: Operation) => number;
+  /** By the index of an event: its column of text. */
+  readonly columns: ReadonlyMap<number, number>;
+  readonly border: number;
   readonly words: (operation: Operation) => string;
 }
 
@@ -65,23 +65,16 @@ function arrange(operations: readonly Operation[], room: number): Drawing {
     }
     const open = operations.filter(operation => !Number.isFinite(operation.return));
     const border = Math.max(column, ...open.map(endOfText));
-    if (border < room) return { ...placed(columns, border), words };
+    if (border < room) return { columns, border, words };
   }
   const columns = new Map(events.map(({ at }, rank) => [at, Math.floor((rank * (room - 1)) / events.length)]));
-  return { ...placed(columns, room - 1), words: () => '' };
+  return { columns, border: room - 1, words: () => '' };
 }
 
-function placed(columns: ReadonlyMap<number, number>, border: number): Pick<Drawing, 'begin' | 'end'> {
-  return {
-    begin: operation => columns.get(operation.call) ?? 0,
-    end: operation => columns.get(operation.return) ?? border,
-  };
-}
-
-function bar(operation: Operation, { begin, end, words }: Drawing): string {
+function bar(operation: Operation, { columns, border, words }: Drawing): string {
   const text = words(operation);
   const start = text === '' ? '├' : `├ ${text} `;
-  const length = end(operation) - begin(operation);
+  const length = (columns.get(operation.return) ?? border) - (columns.get(operation.call) ?? 0);
   return Number.isFinite(operation.return) ? `${start.padEnd(length, '─')}┤` : start.padEnd(length + 1, '╌');
 }
 
