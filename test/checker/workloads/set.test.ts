@@ -41,14 +41,14 @@ describe('acknowledged elements', () => {
     },
   );
 
-  test('a run without any shows nothing; one of many simulated episodes may be so', () => {
+  test('a run without any shows nothing', () => {
     const story = new Story('g-set').run('n1', 'add', { input: 1, outcome: 'fail' });
     story.phase('final-reads').run('n1', 'read', { output: [] });
     expect(verdictOf(set, story.history())).toMatchObject({
       validity: 'unknown',
       detail: 'nothing was written with success, so nothing could be lost',
     });
-    expect(verdictOf(set, story.foreign()).validity).toBe('valid');
+    expect(verdictOf(set, story.foreign()).validity).toBe('unknown');
   });
 
   test('a set that keeps every element is valid', () => {
