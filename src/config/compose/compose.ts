@@ -8,7 +8,6 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { ScalarTag } from 'yaml';
 import { present } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
 import { hide } from '../../base/secrets/secrets.ts';
@@ -75,17 +74,6 @@ export function composeFileIn(folder: string): string | null {
 const code = 'INVALID_COMPOSE';
 const topKeys = ['services', 'volumes', 'networks', 'configs', 'secrets', 'name', 'version', 'include', 'models'];
 
-/** As Docker Compose reads it: `1_000`, and `022` for 18. One that would lose digits, such as the id of a cluster, stays text. */
-const wholeNumber: ScalarTag = {
-  tag: 'tag:yaml.org,2002:int',
-  default: true,
-  test: /^-?\d[\d_]*$/,
-  resolve(text) {
-    const value = Number(text.replaceAll('_', '').replace(/^0(?=[0-7]+$)/, '0o'));
-    return Number.isSafeInteger(value) ? value : text;
-  },
-};
-
 /** Throws `CANNOT_READ_COMPOSE`, `INVALID_YAML`, `INVALID_COMPOSE`. */
 export function loadCompose({ file, environment, namedAt = { file } }: ComposeFile): Compose {
   const text = readText(file, `the compose file ${basename(file)}`, { code: 'CANNOT_READ_COMPOSE', place: namedAt });
@@ -93,7 +81,7 @@ export function loadCompose({ file, environment, namedAt = { file } }: ComposeFi
   const directory = dirname(resolve(file));
   const defaults = join(directory, '.env');
   const lookup = lookupWith(defaults, environment);
-  const top = fieldOf(parseYaml(text, file, { merge: true, customTags: usual => [wholeNumber, ...usual] }), code);
+  const top = fieldOf(parseYaml(text, file, { merge: true }), code);
   const given = optional(entriesOf(top), 'name', field => someTextOf(interpolated(field, lookup)));
   const name = given === undefined || hide(given) !== given ? basename(directory) : given;
   const project = name.toLowerCase().replaceAll(/^[^a-z0-9]+|[^\w-]/g, '');

@@ -13,7 +13,7 @@ import {
   type Node,
   type Pair,
   parseDocument,
-  type SchemaOptions,
+  type ScalarTag,
   visit,
   type YAMLMap,
 } from 'yaml';
@@ -42,10 +42,27 @@ export function readText(file: string, what: string, failure: OrdealErrorOptions
   }
 }
 
+/** As Docker Compose reads it: `1_000`, and `022` for 18. One that would lose digits, such as the id of a cluster, stays text. */
+const wholeNumber: ScalarTag = {
+  tag: 'tag:yaml.org,2002:int',
+  default: true,
+  test: /^-?\d[\d_]*$/,
+  resolve(text) {
+    const value = Number(text.replaceAll('_', '').replace(/^0(?=[0-7]+$)/, '0o'));
+    return Number.isSafeInteger(value) ? value : text;
+  },
+};
+
 /** Throws `INVALID_YAML`. `file` is the name for the places of errors. `merge` allows merge keys: `<<: *defaults`. */
-export function parseYaml(text: string, file: string, dialect: SchemaOptions = {}): YamlDocument {
+export function parseYaml(text: string, file: string, { merge = false } = {}): YamlDocument {
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: 'error', ...dialect });
+  const document = parseDocument(text, {
+    lineCounter: lines,
+    prettyErrors: false,
+    logLevel: 'error',
+    merge,
+    customTags: usual => [wholeNumber, ...usual],
+  });
   const nodeAt = (path: DocumentPath) => findNode(document, path);
   const at = (offset: number, path: DocumentPath): Place => {
     const { line, col } = lines.linePos(offset);
