@@ -55,7 +55,6 @@ describe('bad input', () => {
       'cannot find my configuration',
     ],
     ['a node that prints garbage', ['run', '--bin', node('babbles'), '--workload', 'echo'], 64, 'Starting up!'],
-    ['a node that never answers init', ['run', '--bin', node('silent'), '--workload', 'echo'], 64, 'init'],
     ['an unknown key in a configuration', ['run', 'typo.yaml'], 64, 'typo.yaml:2:1'],
     ['a value of the wrong type', ['run', 'type.yaml'], 64, '"many" is not a whole number from 1 to 99'],
     ['a compose file that is not there', ['run', 'compose.yaml'], 64, 'gone.yml'],

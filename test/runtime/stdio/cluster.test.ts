@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { OrdealError } from '../../../src/base/errors.ts';
 import type { NodeName } from '../../../src/base/names.ts';
 import { shownPath } from '../../../src/base/shown-path.ts';
+import { type Clock, systemClock } from '../../../src/base/time.ts';
 import { ownerOf } from '../../../src/runtime/processes/owner.ts';
 import { processStatus } from '../../../src/runtime/processes/process-group.ts';
 import type { StdioCluster } from '../../../src/runtime/stdio/cluster.ts';
@@ -154,10 +155,23 @@ describe('a node that does not start is reported:', () => {
   });
 
   test('it does not answer init', async () => {
-    const error = await startBroken('silent', 2_000);
-    expect([error.code, error.message]).toEqual([
+    const real = systemClock();
+    let timeIsUp = (): void => undefined;
+    // The usual deadline passes when the node has written its log, however long that takes.
+    const schedule: Clock['schedule'] = (delayMs, callback) => {
+      if (delayMs !== 10_000) return real.schedule(delayMs, callback);
+      timeIsUp = callback;
+      return () => undefined;
+    };
+    const clock = { ...real, schedule };
+    const refused = refusal(startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'silent'), clock }));
+    await expect.poll(() => logOf('n1'), patience).toContain('thinking');
+    timeIsUp();
+    const error = await refused;
+    expect([error.code, error.exit, error.message]).toEqual([
       'NODE_NOT_READY',
-      'n1 is not ready: it did not answer init within 2000 ms: thinking',
+      64,
+      'n1 is not ready: it did not answer init within 10000 ms: thinking',
     ]);
   });
 

@@ -9,6 +9,7 @@ import { LiveCheck, type LiveOptions } from '../../../../src/checker/linearizabl
 import type { Alarm } from '../../../../src/checker/linearizable/live/stream.ts';
 import { encodeEvent } from '../../../../src/history/record/codec.ts';
 import { Recorder } from '../../../../src/history/record/recorder.ts';
+import { FakeClock } from '../../../fake-clock.ts';
 import { testHeader } from '../../../history/build.ts';
 import { read, write, written } from '../operations.ts';
 import { eventsOf } from './events.ts';
@@ -52,16 +53,16 @@ const stale = eventsOf(written([write(1, 0, 1), read(1, 2, 3), read(null, 4, 5)]
 
 describe('the live check', () => {
   test('raises one alarm within a second, with all that a person needs to know', async () => {
-    const { live, alarms, limits, word } = listen({ model: 'register' });
+    const clock = new FakeClock();
+    const { live, alarms, limits, word } = listen({ model: 'register', clock });
     await using _ = live;
     for (const event of stale.slice(0, 4)) live.add(encodeEvent(event));
-    // The thread has started by now.
-    await sleep(systemClock(), 1_000);
-    const clock = systemClock();
+    await clock.advance(1_000);
     for (const event of stale.slice(4)) live.add(encodeEvent(event));
+    await clock.advance(999);
     await word;
-    expect(clock.now()).toBeLessThan(1e9);
     live.add(stale.map(encodeEvent).join(''));
+    await clock.advance(999);
     await sleep(systemClock(), 200);
     expect(alarms.map(({ index, key, description, isFirst }) => ({ index, key, description, isFirst }))).toEqual([
       { index: 5, key: null, description: 'read -> null', isFirst: true },

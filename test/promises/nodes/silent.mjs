@@ -1,2 +1,0 @@
-// A node that never answers, not even init.
-process.stdin.resume();
