@@ -10,7 +10,6 @@ export type Running = ReturnType<Workplace['start']>;
 const phases = {
   starting: 'start: starting the nodes',
   'under a fault': 'fault #1 begins',
-  healing: 'heal: undoing every fault',
 } as const;
 
 const ways = {

@@ -8,29 +8,34 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { readHistory } from '../../src/history/read/read.ts';
 import { type Ending, end } from './endings.ts';
-import { entry, Workplace } from './ordeal.ts';
+import { entry, shortRegisters, shortRun, Workplace } from './ordeal.ts';
+
+/** Longer than any patience here, so a run that is gone has not ended by itself. */
+const longRun = ['run', '--time-limit', '2m'];
+const patience = { timeout: 30_000 };
+const sends = (signal: NodeJS.Signals) => `process.kill(process.pid, '${signal}')`;
 
 describe('a run that is ended early', () => {
   test.each([0, 1700, 3500])('SIGKILL after %i ms leaves a readable history and no node', async delayMs => {
     using workplace = new Workplace();
-    const running = workplace.start('run', '--time-limit', '10s');
-    await expect.poll(() => existsSync(workplace.latest('history.jsonl')), { timeout: 10_000 }).toBe(true);
+    const running = workplace.start(...longRun);
+    await workplace.untilRecorded(1);
     await sleep(delayMs);
     running.kill('SIGKILL');
     await running;
-    await untilGone(workplace);
+    expect(await workplace.survivors()).toEqual([]);
     const history = readHistory(workplace.latest('history.jsonl'));
     expect(history.truncated).toContain('no closing line');
-    const next = await workplace.ordeal('run', '--time-limit', '3s', '--nemesis', 'none');
+    const next = await workplace.ordeal(...shortRun);
     expect(next.exit, next.stdout + next.stderr).toBe(0);
   });
 
   test('Ctrl-C stops the nodes, saves and judges what was recorded, and exits with 130', async () => {
     using workplace = new Workplace();
-    const running = workplace.start('run', '--time-limit', '20s');
+    const running = workplace.start(...longRun, '--nemesis', 'partition-halves');
+    await workplace.untilRecorded(300);
     // The harness, its reaper and five nodes: what these tests look for in the end can be seen.
-    await expect.poll(() => workplace.processes().length, { timeout: 30_000 }).toBe(7);
-    await sleep(3000);
+    expect(workplace.processes().length).toBeGreaterThanOrEqual(7);
     running.kill('SIGINT');
     const { exitCode, stdout } = await running;
     expect(exitCode).toBe(130);
@@ -38,39 +43,44 @@ describe('a run that is ended early', () => {
     expect(stdout).toContain('interrupted: only what was recorded until then was judged');
     expect(existsSync(workplace.latest('verdict.json'))).toBe(true);
     expect(readHistory(workplace.latest('history.jsonl')).truncated).toBeNull();
-    await untilGone(workplace);
+    expect(await workplace.survivors()).toEqual([]);
   });
 
   test.concurrent.for<Ending>([
     ['Ctrl-C', 'starting', 130],
-    ['Ctrl-C', 'healing', 130],
     ['two signals', 'under a fault', 130],
     ['a closed terminal', 'under a fault', 130],
-    ['SIGKILL', 'healing', undefined],
   ])('%s while it is %s: exit code %s, and no process is left', async (ending, { expect: own }) => {
     using workplace = new Workplace();
-    const running = workplace.start('run', '--time-limit', '3s', '--nemesis', 'partition-halves');
+    const running = workplace.start(...longRun, '--nemesis', 'partition-halves');
     await end(running, ending);
     own((await running).exitCode).toBe(ending[2]);
-    await own.poll(() => workplace.processes(), { timeout: 5_000 }).toEqual([]);
+    own(await workplace.survivors()).toEqual([]);
   });
+
+  test.concurrent.for([
+    ['SIGINT', 130],
+    ['SIGKILL', undefined],
+  ] as const)(
+    '%s while it is healing: exit code %s, and no process is left',
+    async ([signal, exit], { expect: own }) => {
+      using workplace = new Workplace();
+      const moment = { prints: 'heal: undoing every fault', does: sends(signal) };
+      const ended = await workplace.startWith(moment, 'run', '--time-limit', '3s', '--nemesis', 'partition-halves');
+      own(ended.exitCode, ended.stderr).toBe(exit);
+      own(await workplace.survivors()).toEqual([]);
+    },
+  );
 
   test.concurrent.for(['judging', 'writing the report'])(
     'Ctrl-C while it is %s: the run keeps its verdict, no other begins, and the exit code is 130',
     async (step, { expect: own }) => {
       using workplace = new Workplace();
-      // The step is over too soon for a signal from outside.
-      const signalling = join(workplace.out, 'signalling.cjs');
-      writeFileSync(
-        signalling,
-        `const write = process.stderr.write.bind(process.stderr);
-        process.stderr.write = text => (text.includes('${step}') && process.kill(process.pid, 'SIGINT'), write(text));`,
-      );
-      const run = ['run', '--time-limit', '3s', '--nemesis', 'none', '--runs', '2', '--out', workplace.out];
-      const { exitCode } = await execa(process.execPath, ['-r', signalling, entry, ...run], workplace.options);
+      const moment = { prints: step, does: sends('SIGINT') };
+      const { exitCode } = await workplace.startWith(moment, ...shortRun, '--runs', '2');
       own([exitCode, readdirSync(join(workplace.out, 'runs')).length]).toEqual([130, 1]);
       own(workplace.json('verdict.json')).toMatchObject({ verdict: 'pass' });
-      await own.poll(() => workplace.processes(), { timeout: 5_000 }).toEqual([]);
+      own(await workplace.survivors()).toEqual([]);
     },
   );
 
@@ -85,25 +95,19 @@ describe('a run that is ended early', () => {
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
       });`,
     );
-    const run = ['run', '--time-limit', '3s', '--nemesis', 'none', '--out', workplace.out];
+    const run = [...shortRun, '--out', workplace.out];
     const { exitCode } = await execa(process.execPath, ['-r', signalling, entry, ...run], workplace.options);
     expect(exitCode).toBe(0);
   });
 
   test('Ctrl-C while a history is judged again is noticed, too', async () => {
     using workplace = new Workplace();
-    const [signalling, configuration] = [join(workplace.out, 'signalling.cjs'), join(workplace.out, 'cases.yaml')];
-    writeFileSync(
-      signalling,
-      `const write = process.stdout.write.bind(process.stdout);
-      process.stdout.write = text => (text.includes('first: pass') && process.kill(process.pid, 'SIGINT'), write(text));`,
-    );
-    const cases = '[{name: first}, {name: again, same-history-as: first, consistency: sequential}]';
-    writeFileSync(configuration, `{nemesis: none, time-limit: 3s, cases: ${cases}}`);
-    const { exitCode } = await execa(
-      process.execPath,
-      ['-r', signalling, entry, 'run', configuration],
-      workplace.options,
+    const cases = [{ name: 'first' }, { name: 'again', 'same-history-as': 'first', consistency: 'sequential' }];
+    writeFileSync(join(workplace.out, 'cases.yaml'), JSON.stringify({ ...shortRegisters, cases }));
+    const { exitCode } = await workplace.startWith(
+      { prints: 'first: pass', does: sends('SIGINT') },
+      'run',
+      'cases.yaml',
     );
     expect(exitCode).toBe(130);
   });
@@ -120,12 +124,12 @@ describe('a run that is ended early', () => {
       );
       const running = workplace.start('run', configuration);
       // The harness, its reaper and the node.
-      await expect.poll(() => workplace.processes().length, { timeout: 30_000 }).toBe(3);
+      await expect.poll(() => workplace.processes().length, patience).toBeGreaterThanOrEqual(3);
       running.kill('SIGUSR2');
       const { exitCode, stderr } = await running;
       expect(exitCode).toBe(70);
       expect(stderr).toMatch(/This is a bug in ordeal.*\nError: stray\n/);
-      await untilGone(workplace);
+      expect(await workplace.survivors()).toEqual([]);
     },
   );
 
@@ -148,35 +152,26 @@ describe('a run that is ended early', () => {
 
   test('a run whose npm was ended ends as well', async () => {
     using workplace = new Workplace();
-    writeFileSync(join(workplace.out, 'package.json'), JSON.stringify({ scripts: { ordeal: `node ${entry} run` } }));
+    writeFileSync(
+      join(workplace.out, 'package.json'),
+      JSON.stringify({ scripts: { ordeal: `node ${entry} ${longRun.join(' ')}` } }),
+    );
     const npm = execa('npm', ['run', 'ordeal'], workplace.options);
-    await expect.poll(() => workplace.processes().length, { timeout: 30_000 }).toBeGreaterThan(7);
+    await expect.poll(() => workplace.processes().length, patience).toBeGreaterThan(7);
     npm.kill('SIGTERM');
-    await expect.poll(() => workplace.processes(), { timeout: 10_000 }).toEqual([]);
+    expect(await workplace.survivors()).toEqual([]);
   });
 
   test('a run whose terminal is gone, and that gets no signal, goes on and exits with its verdict', async () => {
     using workplace = new Workplace();
     const exit = join(workplace.out, 'exit');
-    const run = `'${process.execPath}' '${entry}' run --time-limit 3s --nemesis none --out '${workplace.out}'`;
+    const run = `'${process.execPath}' '${entry}' run --time-limit 3s --nemesis none --workload echo --out '${workplace.out}'`;
     // The shell keeps the signal to itself, and outlives its terminal to tell the exit code.
     const line = `trap '' HUP; ${run}; echo $? >'${exit}'`;
     const terminal = execa('script', ['--quiet', '--command', line, '/dev/null'], workplace.options);
-    await expect.poll(() => workplace.processes().length, { timeout: 30_000 }).toBeGreaterThan(7);
+    await expect.poll(() => workplace.processes().length, patience).toBeGreaterThan(7);
     terminal.kill('SIGKILL');
-    await expect.poll(() => existsSync(exit) && readFileSync(exit, 'utf8'), { timeout: 20_000 }).toBe('0\n');
-    await untilGone(workplace);
-  });
-
-  test('a run that ends normally leaves no process', async () => {
-    using workplace = new Workplace();
-    const { exit } = await workplace.ordeal('run', '--time-limit', '3s', '--nemesis', 'kill-minority');
-    expect(exit).toBe(0);
-    await untilGone(workplace);
+    await expect.poll(() => existsSync(exit) && readFileSync(exit, 'utf8'), patience).toBe('0\n');
+    expect(await workplace.survivors()).toEqual([]);
   });
 });
-
-/** A process that was told to end needs a moment; one that does not end fails the test. */
-async function untilGone(workplace: Workplace): Promise<void> {
-  await expect.poll(() => workplace.processes(), { timeout: 5_000 }).toEqual([]);
-}

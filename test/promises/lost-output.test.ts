@@ -5,10 +5,9 @@ import { closeSync, existsSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { entry, Workplace } from './ordeal.ts';
+import { entry, shortRun, Workplace } from './ordeal.ts';
 
 const staleRead = fileURLToPath(new URL('../../histories/dirty-read.jsonl', import.meta.url));
-const shortRun = ['run', '--time-limit', '1s', '--nemesis', 'none', '--workload', 'echo'];
 
 test.each([
   [['check', staleRead], 1],
@@ -29,7 +28,7 @@ test('a run goes on when its readers have left, judges, and leaves nothing', asy
   running.stderr.destroy();
   expect((await running).exitCode).toBe(0);
   expect(workplace.json('verdict.json')).toMatchObject({ verdict: 'pass' });
-  await expect.poll(() => workplace.processes()).toEqual([]);
+  expect(await workplace.survivors()).toEqual([]);
 });
 
 describe('on a full disk', () => {

@@ -2,32 +2,26 @@
  * A seed repeats the choices of a run, and so does its plan.
  */
 import { readFileSync } from 'node:fs';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { makePlan } from '../../src/config/plan/plan.ts';
 import { readHistory } from '../../src/history/read/read.ts';
-import type { Plan } from '../../src/run/plan.ts';
 import { Workplace } from './ordeal.ts';
 
-describe('reproduction', () => {
-  test('the same seed makes the same plan; another seed makes another one', async () => {
-    const plans: Plan[] = [];
-    for (const seed of ['7', '7', '8']) {
-      using workplace = new Workplace();
-      await workplace.ordeal('run', '--seed', seed, '--time-limit', '1s');
-      plans.push(workplace.json('plan.json') as Plan);
-    }
-    expect(plans[1]).toEqual(plans[0]);
-    expect(plans[2]?.schedule).not.toEqual(plans[0]?.schedule);
-  });
-
-  test('a saved plan runs again, with the same faults', async () => {
-    using workplace = new Workplace();
-    await workplace.ordeal('run', '--seed', '7', '--time-limit', '3s');
-    const plan = readFileSync(workplace.latest('plan.json'), 'utf8');
-    const first = readHistory(workplace.latest('history.jsonl'));
-    const again = await workplace.ordeal('run', '--plan', workplace.latest('plan.json'));
-    expect(again.exit, again.stdout + again.stderr).toBe(0);
-    expect(readFileSync(workplace.latest('plan.json'), 'utf8')).toBe(plan);
-    const second = readHistory(workplace.latest('history.jsonl'));
-    expect(second.faults.map(window => window.fault.kind)).toEqual(first.faults.map(window => window.fault.kind));
-  });
+test('a seed makes the same plan in every process, which runs again with the same faults and leaves no process', async () => {
+  using workplace = new Workplace();
+  // With this seed there is one fault. It begins early, so a slow run does not leave it out.
+  const nemesis = 'kill-minority';
+  const run = async (...flags: readonly string[]) => {
+    const { exit, stdout, stderr } = await workplace.ordeal('run', ...flags);
+    expect(exit, stdout + stderr).toBe(0);
+    expect(await workplace.survivors()).toEqual([]);
+    const faults = readHistory(workplace.latest('history.jsonl')).faults.map(({ fault }) => fault.kind);
+    return { plan: readFileSync(workplace.latest('plan.json'), 'utf8'), faults };
+  };
+  const first = await run('--seed', '5', '--time-limit', '3s', '--nemesis', nemesis);
+  const planOf = (seed: string) => makePlan({ seed, timeLimit: '3s', nemesis: [nemesis] });
+  expect(JSON.parse(first.plan)).toEqual(planOf('5'));
+  expect(planOf('other').schedule).not.toEqual(planOf('5').schedule);
+  expect(first.faults).toEqual(['kill']);
+  expect(await run('--plan', workplace.latest('plan.json'))).toEqual(first);
 });
