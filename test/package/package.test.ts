@@ -53,7 +53,7 @@ describe('the published package', () => {
 
   test('has a command that runs a store, judges it, and judges the recorded history again', () => {
     expect(ordeal('--version')).toEqual({ status: 0, output: expect.stringMatching(/^\d+\.\d+\.\d+(-[\w.]+)?\n$/) });
-    const first = ordeal('run', '--time-limit', '2s', '--nemesis', 'partition-halves');
+    const first = ordeal('run', '--time-limit', '4s', '--nemesis', 'partition-halves', '--seed', '1');
     expect(first, first.output).toMatchObject({ status: 0, output: expect.stringContaining('PASS') });
     const again = ordeal('check', '.ordeal/latest/history.jsonl', '--report', 'page.html');
     expect(again, again.output).toMatchObject({ status: 0, output: expect.stringContaining('PASS') });

@@ -33,22 +33,20 @@ describe.concurrent('planted bugs', () => {
 });
 
 describe.concurrent('correct stores', () => {
-  test.each(['lin-kv', 'g-set', 'pn-counter', 'lww-map'])(
-    '%s passes under swarm, and faults took effect',
-    async workload => {
-      using workplace = new Workplace();
-      const { exit, stdout } = await workplace.ordeal(
-        'run',
-        'toy',
-        '--workload',
-        workload,
-        '--nemesis',
-        'swarm',
-        '--time-limit',
-        '8s',
-      );
-      expect(exit, stdout).toBe(0);
-      expect(stdout).toMatch(/[1-9]\d* of \d+ faults took effect/);
-    },
-  );
+  test.each([
+    ['lin-kv', true],
+    ['g-set', false],
+    ['pn-counter', false],
+    ['lww-map', false],
+  ])('%s passes under swarm, faults took effect, and --bail does not end the run', async (workload, isWatched) => {
+    using workplace = new Workplace();
+    const flags = ['--workload', workload, '--nemesis', 'swarm', '--time-limit', '8s', '--bail'];
+    const { exit, stdout, stderr } = await workplace.ordeal('run', 'toy', ...flags);
+    expect(exit, stdout).toBe(0);
+    expect(stdout).toMatch(/[1-9]\d* of \d+ faults took effect/);
+    expect(stdout).toContain('✓ convergence');
+    expect(stdout).not.toContain('ended early');
+    const notice = `--bail has no effect: the answers of ${workload} can only be judged at the end`;
+    expect(stderr.includes(notice), stderr).toBe(!isWatched);
+  });
 });

@@ -11,15 +11,18 @@ import { Workplace } from './ordeal.ts';
 const example = fileURLToPath(new URL('../../examples/node.py', import.meta.url));
 
 test.each([
-  ['passes while one node answers all reads', 'STALE_READS = False', 0],
-  ['fails when every node answers reads from its own copy', 'STALE_READS = True', 1],
-])('the node in Python %s', async (_, setting, expected) => {
+  ['passes while one node answers all reads', 'STALE_READS = False', 0, '✓'],
+  ['fails when every node answers reads from its own copy', 'STALE_READS = True', 1, '✗'],
+])('the node in Python %s', async (_, setting, expected, mark) => {
   using workplace = new Workplace();
   const program = join(workplace.out, 'node.py');
   writeFileSync(program, readFileSync(example, 'utf8').replace(/^STALE_READS = .*$/m, setting));
   const flags = ['--workload', 'lin-kv', '--nodes', '3', '--nemesis', 'partition-random-halves', '--time-limit', '6s'];
-  const { exit, stdout, stderr } = await workplace.ordeal('run', '--bin', `python3 ${program}`, ...flags);
+  // What a partition has swallowed is never answered and never repaired, however long one waits.
+  const waits = ['--timeout', '1s', ...(expected === 0 ? [] : ['--converge-within', '1s'])];
+  const { exit, stdout, stderr } = await workplace.ordeal('run', '--bin', `python3 ${program}`, ...flags, ...waits);
   expect(exit, stdout + stderr).toBe(expected);
+  expect(stdout).toContain(`${mark} linearizable`);
 });
 
 test('the node in Python creates a key by cas, so it can count', async () => {

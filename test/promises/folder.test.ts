@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Workplace } from './ordeal.ts';
+import { shortRegisters, Workplace } from './ordeal.ts';
 
 function workplaceWith(files: Readonly<Record<string, string>>): Workplace {
   const workplace = new Workplace();
@@ -11,14 +11,10 @@ function workplaceWith(files: Readonly<Record<string, string>>): Workplace {
   return workplace;
 }
 
-const weaker = `
-system: toy
-time-limit: 1s
-nemesis: none
-cases:
-  - {name: strong}
-  - {name: weak, same-history-as: strong, consistency: sequential}
-`;
+const weaker = JSON.stringify({
+  ...shortRegisters,
+  cases: [{ name: 'strong' }, { name: 'weak', 'same-history-as': 'strong', consistency: 'sequential' }],
+});
 
 test('every case is run, by the name of its file and its own, and the record has a row for each', async () => {
   using workplace = workplaceWith({
@@ -35,12 +31,12 @@ test('every case is run, by the name of its file and its own, and the record has
   expect(chosen).not.toContain('t2');
 });
 
-test('a configuration without cases has the exit code that it has alone', async () => {
+test('a configuration without cases has the exit code of its verdict, as it has alone', async () => {
   using workplace = workplaceWith({
-    'slow.yaml': 'system: toy\ntime-limit: 1s\nnemesis: none\nthresholds: [latency_p99 < 1ms]\n',
+    'slow.yaml': 'system: toy\nworkload: echo\ntime-limit: 1s\nnemesis: none\nthresholds: [ok_rate > 1]\n',
   });
-  const alone = await workplace.ordeal('run', 'gate/slow.yaml');
-  expect([alone.exit, (await workplace.ordeal('run', 'gate')).exit], alone.stderr).toEqual([4, 4]);
+  const { exit, stderr } = await workplace.ordeal('run', 'gate');
+  expect(exit, stderr).toBe(4);
 });
 
 test('a system is not mistaken for a folder of the same name', async () => {

@@ -10,42 +10,20 @@ const node = (name: string) => `node ${fileURLToPath(new URL(`nodes/${name}.mjs`
 describe('vacuous runs', () => {
   test('a store that refuses everything does not pass', async () => {
     using workplace = new Workplace();
-    const flags = ['--bin', node('refuses'), '--workload', 'unique-ids', '--nemesis', 'none', '--time-limit', '2s'];
+    const flags = ['--bin', node('refuses'), '--workload', 'unique-ids', '--nemesis', 'none', '--time-limit', '1s'];
     const { exit, stdout } = await workplace.ordeal('run', ...flags);
     expect(exit, stdout).toBe(3);
     expect(stdout).toContain('VACUOUS');
     expect(stdout).toContain('no generate succeeded');
   });
 
+  // Under partitions, nodes that never talk to each other pass: `test/session/maelstrom-programs.test.ts`.
   test('lossy links that lose nothing do not pass', async () => {
     using workplace = new Workplace();
     const flags = ['--bin', node('echoes'), '--workload', 'echo', '--nemesis', 'lossy-links', '--time-limit', '3s'];
     const { exit, stdout } = await workplace.ordeal('run', ...flags);
     expect(exit, stdout).toBe(3);
     expect(stdout).toMatch(/none of \d+ faults? took effect/);
-  });
-
-  test('the same node passes when it is cut off from others that it never talks to, and the verdict says so', async () => {
-    using workplace = new Workplace();
-    const flags = [
-      '--bin',
-      node('echoes'),
-      '--workload',
-      'echo',
-      '--nemesis',
-      'partition-halves',
-      '--time-limit',
-      '3s',
-    ];
-    const { exit, stdout } = await workplace.ordeal('run', ...flags);
-    expect(exit, stdout).toBe(0);
-  });
-
-  test('the same node without faults passes', async () => {
-    using workplace = new Workplace();
-    const flags = ['--bin', node('echoes'), '--workload', 'echo', '--nemesis', 'none', '--time-limit', '2s'];
-    const { exit, stdout } = await workplace.ordeal('run', ...flags);
-    expect(exit, stdout).toBe(0);
   });
 
   test('a node that crashes fails the run, with the last lines of its log', async () => {

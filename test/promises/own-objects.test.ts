@@ -24,7 +24,7 @@ const flags = ['run', 'ordeal.yaml'];
 const repeat = ['run', '--plan', 'latest/plan.json'];
 
 describe("a module of the user's own", () => {
-  test('is run and judged, and its plan can be run again', async () => {
+  test('is run and judged, and its plan can be run again; when it is gone, or exports something else, it is named', async () => {
     using workplace = new Workplace();
     compileExample(workplace);
     for (const command of [flags, repeat]) {
@@ -32,12 +32,7 @@ describe("a module of the user's own", () => {
       expect(exit, stdout + stderr).toBe(1);
       expect(stdout).toMatch(/✗ linearizable: .*\n {2}✗ never-shrinks: process \d+ read \d+, and later only \d+/);
     }
-  });
 
-  test('that is gone, or exports something else, is named', async () => {
-    using workplace = new Workplace();
-    compileExample(workplace);
-    await workplace.ordeal(...flags);
     renameSync(join(workplace.out, 'mine.mjs'), join(workplace.out, 'moved.mjs'));
     const gone = await workplace.ordeal(...repeat);
     expect([gone.exit, gone.stderr]).toEqual([64, expect.stringContaining('CANNOT_IMPORT: cannot import mine.mjs')]);

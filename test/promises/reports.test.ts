@@ -1,15 +1,21 @@
 /**
  * Every run has a report. It never changes the verdict, and it can be made again from the run directory.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Report } from '../../src/report/data.ts';
 import { decodeReport } from '../../src/report/page/decode.ts';
-import { Workplace } from './ordeal.ts';
+import { type Ended, shortRun, Workplace } from './ordeal.ts';
 
-const stale = ['run', 'toy', '--bug', 'stale-read', '--time-limit', '6s', '--seed', 'seven'];
+/** One run that fails. A test that changes its files has a copy. */
+const original = new Workplace();
+let stale: Ended;
+beforeAll(async () => {
+  stale = await original.ordeal('run', 'toy', '--bug', 'stale-read', '--time-limit', '6s', '--seed', 'seven');
+}, 180_000);
+afterAll(() => original[Symbol.dispose]());
 
 /** The content of a page. */
 async function unpack(path: string): Promise<Report> {
@@ -19,8 +25,8 @@ async function unpack(path: string): Promise<Report> {
 
 describe('the report of a run', () => {
   test('is written at the end, with the whole history, messages, logs and environment', async () => {
-    using workplace = new Workplace();
-    const { exit, stdout } = await workplace.ordeal(...stale);
+    const workplace = original;
+    const { exit, stdout } = stale;
     expect(exit, stdout).toBe(1);
     expect(stdout).toMatch(/^ {2}report: {6}runs\/.*\/report\.html$/m);
     const { data, operations, messages } = await unpack(workplace.latest('report.html'));
@@ -33,7 +39,9 @@ describe('the report of a run', () => {
     expect(data.logs.map(({ node }) => node)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
     expect(data.run?.environment).toMatchObject({ runtime: 'processes' });
     expect(readFileSync(workplace.latest('summary.md'), 'utf8')).toBe(data.markdown);
-    expect(data.markdown).toMatch(/^## FAIL: Stale reads\n\ntoy with stale-read, lin-kv, seed seven\n/);
+    expect(data.markdown).toMatch(
+      /^## FAIL: Stale reads( or lost writes)?\n\ntoy with stale-read, lin-kv, seed seven\n/,
+    );
 
     const again = join(workplace.out, 'again.html');
     expect((await workplace.ordeal('report', 'latest', '--out', again)).exit).toBe(0);
@@ -43,15 +51,15 @@ describe('the report of a run', () => {
     expect((await workplace.ordeal('report', 'latest', '--format', 'markdown')).stdout.trim()).toBe(
       data.markdown.trim(),
     );
-    expect((await workplace.ordeal('report', 'latest', '--format', 'text')).stdout).toContain('FAIL Stale reads\n');
+    expect((await workplace.ordeal('report', 'latest', '--format', 'text')).stdout).toContain(
+      `FAIL ${data.verdict.title}\n`,
+    );
   });
 
   test('can be made of a killed run, which is judged first and does not pass', async () => {
     using workplace = new Workplace();
     const run = workplace.start('run', 'toy', '--time-limit', '60s');
-    await until(
-      () => existsSync(workplace.latest('history.jsonl')) && linesOf(workplace.latest('history.jsonl')) > 200,
-    );
+    await workplace.untilRecorded(200);
     const early = await workplace.ordeal('report', 'latest');
     expect([early.exit, early.stderr]).toEqual([69, expect.stringContaining('RUN_GOES_ON')]);
     run.kill('SIGKILL');
@@ -71,11 +79,9 @@ describe('the report of a run', () => {
 
   test('does not change the verdict if it cannot be written', async () => {
     using workplace = new Workplace();
-    const run = workplace.start('run', 'toy', '--nemesis', 'none', '--time-limit', '3s');
-    await until(() => existsSync(workplace.latest('plan.json')));
     // A directory is in the place of the page.
-    mkdirSync(workplace.latest('report.html'));
-    const { exitCode, stdout } = await run;
+    const does = `require('node:fs').mkdirSync('latest/report.html', { recursive: true })`;
+    const { exitCode, stdout } = await workplace.startWith({ prints: 'writing the report', does }, ...shortRun);
     expect(stdout).toMatch(/report: {6}could not be written: cannot write the report: it is a directory/);
     expect(exitCode).toBe(0);
     expect(workplace.json('verdict.json')).toMatchObject({ verdict: 'pass' });
@@ -85,8 +91,8 @@ describe('the report of a run', () => {
 describe('ordeal report', () => {
   test('writes an index of several runs, and the reports that are missing', async () => {
     using workplace = new Workplace();
-    await workplace.ordeal(...stale);
-    await workplace.ordeal('run', 'toy', '--nemesis', 'none', '--time-limit', '2s');
+    cpSync(join(original.out, 'runs'), join(workplace.out, 'runs'), { recursive: true });
+    await workplace.ordeal(...shortRun);
     const [first, second] = readdirSync(join(workplace.out, 'runs'));
     rmSync(join(workplace.out, 'runs', first as string, 'report.html'));
     const { exit, stdout, stderr } = await workplace.ordeal('report', '.');
@@ -103,6 +109,7 @@ describe('ordeal report', () => {
     using workplace = new Workplace();
     const cases = `bin: node ${fileURLToPath(new URL('nodes/dies-later.mjs', import.meta.url))}
 workload: echo
+nodes: 1
 nemesis: none
 cases:
   - {name: bad, expect: {verdict: fail, anomaly: node-died}}
@@ -143,11 +150,3 @@ cases:
     expect((await workplace.ordeal('report', '.')).stdout).toContain('1 unfinished');
   });
 });
-
-function linesOf(path: string): number {
-  return readFileSync(path, 'utf8').split('\n').length;
-}
-
-async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise(resolve => setTimeout(resolve, 50));
-}

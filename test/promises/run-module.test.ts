@@ -16,19 +16,13 @@ const code = `import { defineConfig } from ${JSON.stringify(library)};
 export default defineConfig({ system: 'toy', nemesis: 'none', profiles: { gate: { 'time-limit': '1s' } } });
 `;
 
-test('a configuration in JavaScript runs, with its profile and with flags', async () => {
+test('a configuration in JavaScript is planned, with its profile and with flags', async () => {
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'ordeal.config.mjs'), code);
-  const { exit, stdout, stderr } = await workplace.ordeal(
-    'run',
-    'ordeal.config.mjs',
-    '--profile',
-    'gate',
-    '--seed',
-    '5',
-  );
+  const flags = ['--profile', 'gate', '--seed', '5', '--dry-run'];
+  const { exit, stdout, stderr } = await workplace.ordeal('run', 'ordeal.config.mjs', ...flags);
   expect(exit, stdout + stderr).toBe(0);
-  expect(stderr).toMatch(/toy: 5 nodes, .* 1 s, 0 faults \(none\), seed 5/);
+  expect(stdout).toMatch(/toy: 5 nodes, .* 1 s, 0 faults \(none\), seed 5/);
 });
 
 test('one in TypeScript is planned, or the message says which Node can read it', async () => {

@@ -59,7 +59,7 @@ time-limit: 2s
 nemesis: none
 cases:
   - {name: good, expect: pass}
-  - {name: again, same-history-as: good, consistency: linearizable}
+  - {name: once more, same-history-as: good, consistency: linearizable}
   - {name: bad, bug: clock-wins, workload: lww-map, expect: {verdict: fail, anomaly: [overwritten, stale]}}
   - {name: wrong, workload: g-set, expect: {verdict: fail, anomaly: lost}}
 `,
@@ -67,26 +67,21 @@ cases:
     );
     expect(outcomes.flatMap(outcome => plain(outcomeLine(outcome)))).toEqual([
       '✓ good: pass, as expected, T s',
-      '✓ again: pass, as expected, T s',
+      '✓ once more: pass, as expected, T s',
       expect.stringMatching(/^✓ bad: fail \(\S+\), as expected, T s$/),
       '✗ wrong: pass, expected fail (lost), T s',
     ]);
     expect(plain(casesTable(outcomes))).toEqual([
       expect.stringMatching(/^ {2}case {3,}expected +got +anomaly +seconds +run directory$/),
       expect.stringMatching(/^✓ good +pass +pass +- +T directory$/),
-      expect.stringMatching(/^✓ again +pass +pass +- +T directory$/),
+      expect.stringMatching(/^✓ once more +pass +pass +- +T directory$/),
       expect.stringMatching(/^✓ bad +fail \(overwritten or stale\) +fail +\S+ +T directory$/),
       expect.stringMatching(/^✗ wrong +fail \(lost\) +pass +- +T directory$/),
     ]);
     expect(runs.map(({ workload }) => workload.name)).toEqual(['lin-kv', 'lww-map', 'g-set']);
     expect(gravest(outcomes.map(({ exit }) => exit))).toBe(exitCode.fail);
-  });
-
-  test('the second judgement is kept beside the first', async () => {
-    const [first] = await reallyRun(
-      'time-limit: 1s\nnemesis: none\ncases: [{name: a}, {name: b c, same-history-as: a}]\n',
-    );
-    expect(existsSync(join(first?.run?.directory.path ?? '', 'verdict-b_c.json'))).toBe(true);
+    // The second judgement is kept beside the first.
+    expect(existsSync(join(outcomes[0]?.run?.directory.path ?? '', 'verdict-once_more.json'))).toBe(true);
   });
 });
 
