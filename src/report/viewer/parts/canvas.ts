@@ -5,14 +5,25 @@
  */
 import { element } from './dom.ts';
 
+/** Colours are named as in the style sheet: `ok` is the value of `--ok`. */
 export interface Paint {
   readonly context: CanvasRenderingContext2D;
   /** In CSS pixels. */
   readonly width: number;
   readonly height: number;
-  /** `colour('ok')` is the value of `--ok`. */
-  readonly colour: (name: string) => string;
+  readonly fillRect: (ink: string, x: number, y: number, width: number, height: number) => void;
+  readonly fillPath: (ink: string, path: Path2D, alpha?: number) => void;
+  /** `y` is the middle of the text, unless `baseline` says otherwise. */
+  readonly fillText: (ink: string, text: string, x: number, y: number, placing?: Placing) => void;
+  readonly strokePath: (ink: string, path: Path2D, pen?: Pen) => void;
+  readonly strokeLine: (ink: string, from: Pair, to: Pair, pen?: Pen) => void;
+  /** Only what `draw` draws inside the box is shown. */
+  readonly clipped: (box: Box, draw: () => void) => void;
 }
+
+type Placing = { readonly align?: CanvasTextAlign; readonly baseline?: CanvasTextBaseline };
+type Pen = { readonly lineWidth?: number; readonly dash?: readonly number[]; readonly alpha?: number };
+type Pair = readonly [x: number, y: number];
 
 export interface Canvas {
   readonly element: HTMLCanvasElement;
@@ -45,7 +56,7 @@ export function createCanvas({ height: firstHeight, label, draw }: CanvasOptions
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
     context.clearRect(0, 0, width, height);
     context.font = font;
-    draw({ context, width, height, colour });
+    draw(paintOn(context, width, height));
   };
   const redraw = inNextFrame(paint);
   const setHeight = (wanted: number): void => {
@@ -80,20 +91,42 @@ export interface Box extends Point {
   readonly height: number;
 }
 
-/** From now on, only what is inside the box is drawn. */
-export function clip(context: CanvasRenderingContext2D, { x, y, width, height }: Box): void {
-  context.beginPath();
-  context.rect(x, y, width, height);
-  context.clip();
+export function paintOn(context: CanvasRenderingContext2D, width: number, height: number): Paint {
+  const strokePath: Paint['strokePath'] = (ink, path, { lineWidth = 1, dash = [], alpha = 1 } = {}) => {
+    context.save();
+    Object.assign(context, { strokeStyle: colour(ink), lineWidth, globalAlpha: alpha }).setLineDash(dash);
+    context.stroke(path);
+    context.restore();
+  };
+  return {
+    context,
+    width,
+    height,
+    strokePath,
+    strokeLine: (ink, from, to, pen) => strokePath(ink, new Path2D(`M${from.join()}L${to.join()}`), pen),
+    fillRect: (ink, x, y, across, down) => {
+      context.fillStyle = colour(ink);
+      context.fillRect(x, y, across, down);
+    },
+    fillPath: (ink, path, alpha = 1) => {
+      Object.assign(context, { fillStyle: colour(ink), globalAlpha: alpha }).fill(path);
+      context.globalAlpha = 1;
+    },
+    fillText: (ink, text, x, y, { align = 'left', baseline = 'middle' } = {}) =>
+      Object.assign(context, { fillStyle: colour(ink), textAlign: align, textBaseline: baseline }).fillText(text, x, y),
+    clipped: (box, draw) => {
+      context.save();
+      context.clip(boxPath(box));
+      draw();
+      context.restore();
+    },
+  };
 }
 
-type Pair = readonly [x: number, y: number];
-
-export function strokeLine(context: CanvasRenderingContext2D, from: Pair, to: Pair): void {
-  context.beginPath();
-  context.moveTo(...from);
-  context.lineTo(...to);
-  context.stroke();
+export function boxPath({ x, y, width, height }: Box): Path2D {
+  const path = new Path2D();
+  path.rect(x, y, width, height);
+  return path;
 }
 
 const colours = new Map<string, string>();

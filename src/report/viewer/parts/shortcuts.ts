@@ -30,6 +30,20 @@ export function bindShortcuts<C>(shortcuts: readonly Shortcut<C>[], context: C):
   });
 }
 
+/** Keys that a panel handles itself, each with its meaning: `{ ArrowLeft: -1, ArrowRight: 1 }`. */
+export function onKeys<const T>(
+  node: HTMLElement,
+  meanings: Readonly<Record<string, T>>,
+  act: (meaning: T, event: KeyboardEvent) => void,
+): void {
+  node.addEventListener('keydown', event => {
+    const meaning = meanings[event.key];
+    if (meaning === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+    event.preventDefault();
+    act(meaning, event);
+  });
+}
+
 function isTyping(target: EventTarget | null): boolean {
   if (target instanceof HTMLInputElement) return !['checkbox', 'radio', 'button'].includes(target.type);
   return target instanceof HTMLSelectElement || target instanceof HTMLTextAreaElement;

@@ -2,8 +2,7 @@
  * Vertical axes: numbers from 0, and latencies on a log scale.
  */
 import { showRoundDuration } from '../../../format.ts';
-import { plotRange, type TimePaint } from './plot.ts';
-import { isNarrow, ticks } from './time-scale.ts';
+import { isNarrow, type TimePaint, ticks } from './time-scale.ts';
 
 /** The distance of a value from the top of the canvas, in CSS pixels. */
 export type VerticalScale = (value: number) => number;
@@ -61,25 +60,12 @@ export function shortNumber(value: number): string {
 }
 
 /** Draws the labels left of the plot and a line across it for each. `name` says what is measured. */
-export function drawVerticalAxis(
-  { context, colour, scale }: TimePaint,
-  marks: readonly VerticalTick[],
-  name: string,
-): void {
-  const { left, right } = plotRange(scale.width);
-  context.save();
-  context.textBaseline = 'middle';
-  context.textAlign = 'right';
+export function drawVerticalAxis(paint: TimePaint, marks: readonly VerticalTick[], name: string): void {
+  const { left, right } = paint.scale;
   for (const { y, label } of marks) {
-    context.fillStyle = colour('grid');
-    context.fillRect(left, Math.round(y), right - left, 1);
-    context.fillStyle = colour('faint');
-    context.fillText(label, left - 8, y);
+    paint.fillRect('grid', left, Math.round(y), right - left, 1);
+    paint.fillText('faint', label, left - 8, y, { align: 'right' });
   }
-  context.textAlign = 'left';
-  context.textBaseline = 'top';
-  context.fillStyle = colour('faint');
   // A phone has no room for it, and the title of the panel says the same.
-  if (!isNarrow) context.fillText(name, 0, 4);
-  context.restore();
+  if (!isNarrow) paint.fillText('faint', name, 0, 4, { baseline: 'top' });
 }

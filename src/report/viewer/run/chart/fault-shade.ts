@@ -6,20 +6,19 @@
  * may begin later and last longer.
  */
 import type { ReportFault } from '../../../data.ts';
-import { type Box, colour } from '../../parts/canvas.ts';
+import { type Box, boxPath, type Paint } from '../../parts/canvas.ts';
 import { hatch } from './hatch.ts';
-import { plotRange, type TimePaint } from './plot.ts';
-import type { TimeScale } from './time-scale.ts';
+import type { TimePaint, TimeScale } from './time-scale.ts';
 
 interface Rows {
   readonly top: number;
   readonly height: number;
 }
 
-export function drawFaults({ context, scale }: TimePaint, faults: readonly ReportFault[], rows: Rows): void {
+export function drawFaults(paint: TimePaint, faults: readonly ReportFault[], rows: Rows): void {
   for (const fault of faults) {
-    const box = faultBox(fault, scale, rows);
-    if (box) drawFault(context, fault, box);
+    const box = faultBox(fault, paint.scale, rows);
+    if (box) drawFault(paint, fault, box);
   }
 }
 
@@ -28,7 +27,7 @@ export function drawFaults({ context, scale }: TimePaint, faults: readonly Repor
  * run.
  */
 export function faultBox(fault: ReportFault, scale: TimeScale, { top, height }: Rows): Box | null {
-  const { left, right } = plotRange(scale.width);
+  const { left, right } = scale;
   const begin = Math.max(scale.x(fault.beginTime), left);
   const end = Math.min(fault.endTime === null ? right : scale.x(fault.endTime), right);
   if (begin > right || end < left) return null;
@@ -36,20 +35,13 @@ export function faultBox(fault: ReportFault, scale: TimeScale, { top, height }: 
   return { x: begin, y: top, width: Math.max(end - begin, 2), height };
 }
 
-export function drawFault(context: CanvasRenderingContext2D, { tookEffect }: ReportFault, box: Box): void {
-  const { x, y, width, height } = box;
-  if (tookEffect === true) {
-    context.fillStyle = colour('fault-shade');
-    context.fillRect(x, y, width, height);
-  } else if (tookEffect === false) {
-    const area = new Path2D();
-    area.rect(x, y, width, height);
-    hatch(context, { area, box, colour: colour('fault-hatch'), gap: 8 });
-  } else {
-    context.save();
-    context.strokeStyle = colour('fault');
-    context.setLineDash([2, 3]);
-    context.strokeRect(x + 0.5, y + 0.5, Math.max(width - 1, 1), Math.max(height - 1, 1));
-    context.restore();
-  }
+export function drawFault(paint: Paint, { tookEffect }: ReportFault, box: Box): void {
+  if (tookEffect === null) paint.strokePath('fault', outline(box), { dash: [2, 3] });
+  else if (tookEffect) paint.fillRect('fault-shade', box.x, box.y, box.width, box.height);
+  else hatch(paint, 'fault-hatch', { area: boxPath(box), box, gap: 8, lineWidth: 1 });
+}
+
+/** A line of one pixel along this path lies just inside the box. */
+export function outline({ x, y, width, height }: Box): Path2D {
+  return boxPath({ x: x + 0.5, y: y + 0.5, width: Math.max(width - 1, 1), height: Math.max(height - 1, 1) });
 }

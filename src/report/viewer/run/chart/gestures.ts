@@ -6,20 +6,24 @@ import type { Point } from '../../parts/canvas.ts';
 import type { State } from '../state.ts';
 import { setHoverTime } from './hover.ts';
 import { pan, resetSpan, showSpan, zoom } from './show-span.ts';
-import { gutter, isOnAxis, margin, type TimeScale } from './time-scale.ts';
+import { isOnAxis, type TimeScale } from './time-scale.ts';
 
 /** `x` and `y` are CSS pixels from the corner of the canvas. */
 export interface TimePoint extends Point {
   readonly time: number;
 }
 
-export interface Gestures {
-  readonly canvas: HTMLCanvasElement;
+/** A canvas with a time axis. */
+export interface Surface {
+  readonly element: HTMLCanvasElement;
   readonly state: State;
   readonly scale: () => TimeScale;
+}
+
+interface Gestures {
   /** Null when the pointer leaves. */
-  readonly onPoint: (point: TimePoint | null) => void;
-  readonly onClick: (point: TimePoint) => void;
+  readonly onPoint: ((point: TimePoint | null) => void) | undefined;
+  readonly onClick: ((point: TimePoint) => void) | undefined;
   /** The range that is being selected; null when the selection ends. */
   readonly onSelection: (selection: Selection | null) => void;
 }
@@ -31,76 +35,100 @@ export interface Selection {
 }
 
 /** A shorter movement, in pixels, is a click with an unsteady hand. */
-export const leastDrag = 4;
+const leastDrag = 4;
 
-export function bindGestures(gestures: Gestures): void {
-  bindDrag(gestures);
-  bindPinch(gestures);
-  bindZoom(gestures);
+export function bindGestures(surface: Surface, { onPoint, onClick, onSelection }: Gestures): void {
+  const { state, scale } = surface;
+  const onPress = (start: TimePoint): Press => ({
+    click: point => onClick?.(point),
+    drag: ({ x }) => onSelection(selectionOf(scale(), start.x, x)),
+    drop: ({ x }) => {
+      const { left, right } = selectionOf(scale(), start.x, x);
+      if (right - left >= leastDrag) showSpan(state, { from: scale().time(left), to: scale().time(right) });
+    },
+    end: () => onSelection(null),
+  });
+  bindPointer(surface, point => onPoint?.(point), onPress);
+  bindPinch(surface);
 }
 
-export function pointOf(canvas: HTMLCanvasElement, scale: TimeScale, event: MouseEvent): TimePoint {
-  const { left, top } = canvas.getBoundingClientRect();
-  const x = event.clientX - left;
-  return { x, y: event.clientY - top, time: scale.time(x) };
+function selectionOf({ left, right }: TimeScale, one: number, other: number): Selection {
+  const limit = (x: number): number => Math.min(Math.max(x, left), right);
+  return { left: limit(Math.min(one, other)), right: limit(Math.max(one, other)) };
 }
 
-function bindDrag({ canvas, state, scale, onPoint, onClick, onSelection }: Gestures): void {
-  let start: TimePoint | null = null;
-  let isDragging = false;
+/** What becomes of a press of the pointer. */
+export interface Press {
+  click(point: TimePoint): void;
+  drag(point: TimePoint): void;
+  drop?(point: TimePoint): void;
+  /** The dragging is over, dropped or cancelled. */
+  end?(): void;
+}
+
+/** The gestures of one pointer, and the wheel. */
+export function bindPointer(
+  surface: Surface,
+  onPoint: (point: TimePoint | null, isPressed: boolean) => void,
+  onPress: (start: TimePoint) => Press,
+): void {
+  const { element: canvas } = surface;
+  let held: { readonly start: TimePoint; readonly press: Press; isDragging: boolean } | null = null;
   const end = (): void => {
-    if (isDragging) onSelection(null);
-    [start, isDragging] = [null, false];
+    if (held?.isDragging) held.press.end?.();
+    held = null;
   };
   canvas.addEventListener('pointerdown', event => {
     end();
-    if (event.button === 0 && event.isPrimary) start = pointOf(canvas, scale(), event);
+    if (event.button !== 0 || !event.isPrimary) return;
+    const start = pointOf(surface, event);
+    held = { start, press: onPress(start), isDragging: false };
+    canvas.setPointerCapture(event.pointerId);
   });
   canvas.addEventListener('pointermove', event => {
-    const point = hoverAt(canvas, scale(), event);
-    onPoint(point);
-    if (!start || !event.isPrimary) return;
-    if (!isDragging && Math.abs(point.x - start.x) < leastDrag) return;
-    if (!isDragging) canvas.setPointerCapture(event.pointerId);
-    isDragging = true;
-    onSelection(selectionOf(scale(), start.x, point.x));
+    const point = hoverAt(surface, event);
+    onPoint(point, held !== null);
+    if (!held || !event.isPrimary) return;
+    held.isDragging ||= Math.abs(point.x - held.start.x) >= leastDrag;
+    if (held.isDragging) held.press.drag(point);
   });
   canvas.addEventListener('pointerup', event => {
-    if (!start || !event.isPrimary) return;
-    const point = pointOf(canvas, scale(), event);
-    const { left, right } = selectionOf(scale(), start.x, point.x);
-    if (!isDragging) onClick(point);
-    else if (right - left >= leastDrag) showSpan(state, { from: scale().time(left), to: scale().time(right) });
+    if (!held || !event.isPrimary) return;
+    if (held.isDragging) held.press.drop?.(pointOf(surface, event));
+    else held.press.click(pointOf(surface, event));
     end();
     // The view may have changed, so another time is under the pointer now.
-    hoverAt(canvas, scale(), event);
+    hoverAt(surface, event);
   });
   canvas.addEventListener('pointercancel', end);
   canvas.addEventListener('keydown', event => {
-    if (event.key !== 'Escape' || !isDragging) return;
+    if (event.key !== 'Escape' || !held?.isDragging) return;
     event.preventDefault();
     end();
   });
   canvas.addEventListener('pointerleave', () => {
     setHoverTime(null);
-    onPoint(null);
+    onPoint(null, false);
   });
+  bindZoom(surface);
 }
 
-function selectionOf({ width }: TimeScale, one: number, other: number): Selection {
-  const limit = (x: number): number => Math.min(Math.max(x, gutter), width - margin);
-  return { left: limit(Math.min(one, other)), right: limit(Math.max(one, other)) };
+function pointOf({ element, scale }: Surface, event: MouseEvent): TimePoint {
+  const { left, top } = element.getBoundingClientRect();
+  const x = event.clientX - left;
+  return { x, y: event.clientY - top, time: scale().time(x) };
 }
 
 /** Tells all panels which time is under the pointer. */
-export function hoverAt(canvas: HTMLCanvasElement, scale: TimeScale, event: MouseEvent): TimePoint {
-  const point = pointOf(canvas, scale, event);
-  setHoverTime(isOnAxis(scale, point.x) ? point.time : null);
+function hoverAt(surface: Surface, event: MouseEvent): TimePoint {
+  const point = pointOf(surface, event);
+  setHoverTime(isOnAxis(surface.scale(), point.x) ? point.time : null);
   return point;
 }
 
 /** With two fingers on the canvas, the times under them stay under them. */
-function bindPinch({ canvas, state, scale, onSelection }: Gestures): void {
+function bindPinch(surface: Surface): void {
+  const { element: canvas, state, scale } = surface;
   const fingers = new Map<number, number>();
   let held: readonly [number, number] | null = null;
   const places = (): readonly [number, number] | null => {
@@ -113,26 +141,27 @@ function bindPinch({ canvas, state, scale, onSelection }: Gestures): void {
   };
   canvas.addEventListener('pointerdown', event => {
     if (event.pointerType !== 'touch') return;
-    fingers.set(event.pointerId, pointOf(canvas, scale(), event).x);
+    fingers.set(event.pointerId, pointOf(surface, event).x);
     const at = places();
     held = at && [scale().time(at[0]), scale().time(at[1])];
   });
   canvas.addEventListener('pointermove', event => {
     if (!fingers.has(event.pointerId)) return;
-    fingers.set(event.pointerId, pointOf(canvas, scale(), event).x);
+    fingers.set(event.pointerId, pointOf(surface, event).x);
     const at = places();
     if (!at || !held || at[1] - at[0] < leastDrag) return;
-    onSelection(null);
+    const { left, right } = scale();
     const perPixel = (held[1] - held[0]) / (at[1] - at[0]);
-    const from = held[0] - (at[0] - gutter) * perPixel;
-    showSpan(state, { from, to: from + (scale().width - gutter - margin) * perPixel });
+    const from = held[0] - (at[0] - left) * perPixel;
+    showSpan(state, { from, to: from + (right - left) * perPixel });
   });
   canvas.addEventListener('pointerup', lift);
   canvas.addEventListener('pointercancel', lift);
 }
 
 /** The wheel and the double click. */
-export function bindZoom({ canvas, state, scale }: Pick<Gestures, 'canvas' | 'state' | 'scale'>): void {
+function bindZoom(surface: Surface): void {
+  const { element: canvas, state, scale } = surface;
   const onWheel = (event: WheelEvent): void => {
     const isZoom = event.ctrlKey || event.metaKey;
     const isSideways = event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);
@@ -142,12 +171,12 @@ export function bindZoom({ canvas, state, scale }: Pick<Gestures, 'canvas' | 'st
     const unit = [1, 16, 400][event.deltaMode] ?? 1;
     if (isZoom) {
       const steps = Math.min(Math.max(event.deltaY * unit, -200), 200);
-      zoom(state, 2 ** (steps / 200), pointOf(canvas, scale(), event).time);
+      zoom(state, 2 ** (steps / 200), pointOf(surface, event).time);
     } else {
       const pixels = (event.deltaX === 0 ? event.deltaY : event.deltaX) * unit;
       pan(state, scale().time(pixels) - scale().time(0));
     }
-    hoverAt(canvas, scale(), event);
+    hoverAt(surface, event);
   };
   canvas.addEventListener('wheel', onWheel, { passive: false });
   canvas.addEventListener('dblclick', () => resetSpan(state));

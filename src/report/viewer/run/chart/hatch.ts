@@ -2,34 +2,29 @@
  * Diagonal lines in place of a filled area, so that areas can be told apart without colour. The lines are aligned to
  * the canvas, not to the area, so they continue in neighbouring areas.
  */
-import type { Box } from '../../parts/canvas.ts';
+import type { Box, Paint } from '../../parts/canvas.ts';
 import { svg } from '../../parts/dom.ts';
 
 interface Hatch {
   readonly area: Path2D;
   /** Encloses the area. */
   readonly box: Box;
-  readonly colour: string;
   /** Distance between two lines, in pixels. */
   readonly gap: number;
-  /** @default 1 */
-  readonly thickness?: number;
+  readonly lineWidth: number;
 }
 
-export function hatch(context: CanvasRenderingContext2D, { area, box, colour, gap, thickness = 1 }: Hatch): void {
-  if (!(box.width > 0 && box.height > 0)) return;
-  context.save();
-  context.clip(area);
-  context.strokeStyle = colour;
-  context.lineWidth = thickness;
-  context.beginPath();
+export function hatch({ context, strokePath }: Paint, ink: string, { area, box, gap, lineWidth }: Hatch): void {
+  const lines = new Path2D();
   // On each line, x + y is a multiple of the gap.
   const last = box.x + box.width + box.y + box.height;
   for (let sum = Math.ceil((box.x + box.y) / gap) * gap; sum <= last; sum += gap) {
-    context.moveTo(sum - box.y, box.y);
-    context.lineTo(sum - box.y - box.height, box.y + box.height);
+    lines.moveTo(sum - box.y, box.y);
+    lines.lineTo(sum - box.y - box.height, box.y + box.height);
   }
-  context.stroke();
+  context.save();
+  context.clip(area);
+  strokePath(ink, lines, { lineWidth });
   context.restore();
 }
 

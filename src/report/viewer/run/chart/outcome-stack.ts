@@ -46,25 +46,18 @@ interface StackPlace {
   readonly box: Box;
 }
 
-export function drawOutcomeStack({ context, colour }: Paint, stack: OutcomeStack, place: StackPlace): void {
+export function drawOutcomeStack(paint: Paint, stack: OutcomeStack, place: StackPlace): void {
   const base = new Float64Array(stack.bins.count);
-  const ok = addLayer(stack, 'ok', base, place);
-  context.fillStyle = colour('ok');
-  context.fill(ok.area);
-  const fail = addLayer(stack, 'fail', base, place);
-  context.save();
-  context.globalAlpha = 0.35;
-  context.fillStyle = colour('fail');
-  context.fill(fail.area);
-  context.restore();
-  context.fillStyle = colour('fail');
-  context.fill(fail.edge);
-  const info = addLayer(stack, 'info', base, place);
-  context.fillStyle = colour('page');
-  context.fill(info.area);
-  hatch(context, { area: info.area, box: place.box, colour: colour('info'), gap: 4, thickness: 1.6 });
-  context.fillStyle = colour('info');
-  context.fill(info.edge);
+  paint.clipped(place.box, () => {
+    paint.fillPath('ok', addLayer(stack, 'ok', base, place).area);
+    const fail = addLayer(stack, 'fail', base, place);
+    paint.fillPath('fail', fail.area, 0.35);
+    paint.fillPath('fail', fail.edge);
+    const info = addLayer(stack, 'info', base, place);
+    paint.fillPath('page', info.area);
+    hatch(paint, 'info', { area: info.area, box: place.box, gap: 4, lineWidth: 1.6 });
+    paint.fillPath('info', info.edge);
+  });
 }
 
 /** The shape of one outcome on top of `base`, which it raises. Whatever occurred at all is at least a pixel high. */

@@ -7,10 +7,9 @@
 import { type Canvas, createCanvas, type Paint } from '../../parts/canvas.ts';
 import type { Context } from '../panel.ts';
 import { drawFaults } from './fault-shade.ts';
-import { bindGestures, type Selection, type TimePoint } from './gestures.ts';
+import { bindGestures, type Selection, type Surface, type TimePoint } from './gestures.ts';
 import { moveCrosshair, onHoverTime } from './hover.ts';
-import { plotRange, type TimePaint } from './plot.ts';
-import { isNarrow, type TimeScale, tickLabel, timeScale, timeTicks } from './time-scale.ts';
+import { isNarrow, type TimePaint, type TimeScale, tickLabel, timeScale, timeTicks } from './time-scale.ts';
 
 interface TimeCanvasOptions {
   readonly context: Context;
@@ -25,26 +24,24 @@ interface TimeCanvasOptions {
 /** Space for `drawTimeAxis` below a plot. Faults are not shaded there. */
 export const axisHeight = 20;
 
-export function timeCanvas({ context, height, label, draw, onPoint, onClick }: TimeCanvasOptions): Canvas {
+export function timeCanvas({ context, height, label, draw, onPoint, onClick }: TimeCanvasOptions): Canvas & Surface {
   const { report, state } = context;
   const paper = matchMedia('print');
   let isNear = false;
   let isStale = false;
   let selection: Selection | null = null;
-  const scaleOf = (width: number): TimeScale => timeScale(state.view, width);
+  const scale = (): TimeScale => timeScale(state.view, canvas.clientWidth);
   const inner = createCanvas({
     height,
     label,
     draw: paint => {
       isStale = !isNear && !paper.matches;
       if (isStale) return;
-      const scale = scaleOf(paint.width);
-      drawFaults({ ...paint, scale }, report.data.faults, { top: 0, height: paint.height - axisHeight });
-      paint.context.save();
-      draw({ ...paint, scale });
-      paint.context.restore();
+      const timed = { ...paint, scale: scale() };
+      drawFaults(timed, report.data.faults, { top: 0, height: paint.height - axisHeight });
+      draw(timed);
       if (selection) drawSelection(paint, selection);
-      moveCrosshair(canvas, scale);
+      moveCrosshair(canvas, timed.scale);
     },
   });
   const canvas = inner.element;
@@ -58,48 +55,39 @@ export function timeCanvas({ context, height, label, draw, onPoint, onClick }: T
   ).observe(canvas);
   state.watch(['from', 'to'], inner.redraw);
   onHoverTime(() => {
-    if (isNear && !isStale) moveCrosshair(canvas, scaleOf(canvas.clientWidth));
+    if (isNear && !isStale) moveCrosshair(canvas, scale());
   });
-  bindGestures({
-    canvas,
-    state,
-    scale: () => scaleOf(canvas.clientWidth),
-    onPoint: point => onPoint?.(point),
-    onClick: point => onClick?.(point),
+  const surface = { ...inner, state, scale };
+  bindGestures(surface, {
+    onPoint,
+    onClick,
     onSelection: chosen => {
       selection = chosen;
       inner.redraw();
     },
   });
-  return inner;
+  return surface;
 }
 
 /** Draws the time axis at the lower edge of the canvas, and a vertical line for each label. */
-export function drawTimeAxis({ context, colour, scale, height }: TimePaint, hasTimes: boolean): void {
-  const { left, right } = plotRange(scale.width);
+export function drawTimeAxis({ context, fillRect, fillText, scale, height }: TimePaint, hasTimes: boolean): void {
+  const { left, right } = scale;
   const y = height - axisHeight;
   // Labels have more digits when the view is zoomed in, so there is room for fewer of them.
   const widest = context.measureText(tickLabel(scale.to, (scale.to - scale.from) / 10, hasTimes)).width;
   const wanted = Math.floor((right - left) / Math.max(isNarrow ? 60 : 100, widest + 30));
-  context.save();
-  context.textBaseline = 'top';
   for (const { time, label } of timeTicks(scale, { wanted, hasTimes })) {
-    const x = Math.round(scale.x(time)) + 0.5;
-    context.fillStyle = colour('grid');
-    context.fillRect(x - 0.5, 0, 1, y + 4);
-    context.fillStyle = colour('faint');
-    const half = context.measureText(label).width / 2;
-    context.fillText(label, Math.min(Math.max(x - half, left), scale.width - 2 * half), y + 5);
+    const x = Math.round(scale.x(time));
+    fillRect('grid', x, 0, 1, y + 4);
+    const { width } = context.measureText(label);
+    fillText('faint', label, Math.min(Math.max(x + 0.5 - width / 2, left), scale.width - width), y + 5, {
+      baseline: 'top',
+    });
   }
-  context.fillStyle = colour('line');
-  context.fillRect(left, Math.round(y), right - left, 1);
-  context.restore();
+  fillRect('line', left, Math.round(y), right - left, 1);
 }
 
-function drawSelection({ context, colour, height }: Paint, { left, right }: Selection): void {
-  context.fillStyle = colour('selection');
-  context.fillRect(left, 0, right - left, height);
-  context.fillStyle = colour('select');
-  context.fillRect(left, 0, 1, height);
-  context.fillRect(right - 1, 0, 1, height);
+function drawSelection({ fillRect, height }: Paint, { left, right }: Selection): void {
+  fillRect('selection', left, 0, right - left, height);
+  for (const x of [left, right - 1]) fillRect('select', x, 0, 1, height);
 }

@@ -1,7 +1,9 @@
 /**
  * The time axis that all panels share. Their margins are the same, so a moment is at the same place in each of them.
  */
+
 import { eventSpan } from '../../../data.ts';
+import type { Box, Paint } from '../../parts/canvas.ts';
 import type { Span } from '../state.ts';
 
 /** Whether the page was opened on a phone. It is not known outside a browser. */
@@ -14,10 +16,17 @@ export const margin = 14;
 export interface TimeScale extends Span {
   /** Width of the whole canvas. */
   readonly width: number;
+  /** The edges of the plot: the part of the canvas in which time is drawn. */
+  readonly left: number;
+  readonly right: number;
   /** The pixel of a time, which may be outside the canvas. */
   x(time: number): number;
   /** The time of a pixel. */
   time(x: number): number;
+}
+
+export interface TimePaint extends Paint {
+  readonly scale: TimeScale;
 }
 
 export function timeScale({ from, to }: Span, width: number): TimeScale {
@@ -27,13 +36,20 @@ export function timeScale({ from, to }: Span, width: number): TimeScale {
     from,
     to,
     width,
+    left: gutter,
+    right: gutter + room,
     x: time => gutter + ((time - from) / span) * room,
     time: x => from + ((x - gutter) / room) * span,
   };
 }
 
-export function isOnAxis({ width }: TimeScale, x: number): boolean {
-  return x >= gutter && x <= width - margin;
+export function isOnAxis({ left, right }: TimeScale, x: number): boolean {
+  return x >= left && x <= right;
+}
+
+/** The plot down to `height`, with `spare` more pixels on either side for marks that lie on its edge. */
+export function plotBox({ left, right }: TimeScale, height: number, spare = 0): Box {
+  return { x: left - spare, y: 0, width: right - left + 2 * spare, height };
 }
 
 /** Round numbers from `from` to `to`: `wanted` of them, or a few less. */

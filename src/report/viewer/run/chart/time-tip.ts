@@ -1,33 +1,27 @@
 /**
  * Text at the crosshair of a chart: what the chart shows at the moment under the pointer. The pointer may be on another chart.
  */
+
 import type { ReportData } from '../../../data.ts';
 import { showTime } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { faultWords } from './fault-words.ts';
+import type { Surface } from './gestures.ts';
 import { hoverTime, onHoverTime } from './hover.ts';
-import { plotRange } from './plot.ts';
-import type { TimeScale } from './time-scale.ts';
+import { isOnAxis } from './time-scale.ts';
 import { tooltip } from './tooltip.ts';
 
-interface TimeTip {
-  readonly canvas: HTMLCanvasElement;
-  readonly scale: () => TimeScale;
-  /** `isHere` says whether the pointer is on this chart. Null when there is nothing to say. */
-  readonly describe: (time: number, isHere: boolean) => readonly (Node | string)[] | null;
-}
+/** `isHere` says whether the pointer is on this chart. Null when there is nothing to say. */
+type Describe = (time: number, isHere: boolean) => readonly (Node | string)[] | null;
 
 /** Returns the canvas with its tooltip. */
-export function withTimeTip({ canvas, scale, describe }: TimeTip): HTMLElement {
+export function withTimeTip({ element: canvas, scale }: Surface, describe: Describe): HTMLElement {
   const tip = tooltip();
   /** Height of the pointer on this canvas. */
   let pointed: number | null = null;
   const update = (time: number | null): void => {
-    const content = time === null ? null : describe(time, pointed !== null);
     const x = time === null ? -1 : scale().x(time);
-    const { left, right } = plotRange(canvas.clientWidth);
-    if (content === null || x < left || x > right) tip.hide();
-    else tip.show({ x, y: pointed ?? 0 }, content);
+    tip.show({ x, y: pointed ?? 0 }, time !== null && isOnAxis(scale(), x) ? describe(time, pointed !== null) : null);
   };
   canvas.addEventListener('pointermove', ({ offsetY }) => {
     pointed = offsetY;

@@ -4,11 +4,13 @@
  *
  * The chart has a time axis of its own, because the final phase is often a small part of the run.
  */
+
 import type { Divergence } from '../../../../checker/convergence/divergence/divergence.ts';
 import type { ReportData } from '../../../data.ts';
 import { showForeign, showTime } from '../../../format.ts';
-import { createCanvas, type Paint, strokeLine } from '../../parts/canvas.ts';
+import { createCanvas, type Paint } from '../../parts/canvas.ts';
 import { element } from '../../parts/dom.ts';
+import { onKeys } from '../../parts/shortcuts.ts';
 import { nodeColour, nodeDash } from '../chart/node-look.ts';
 import { ticks, timeTicks } from '../chart/time-scale.ts';
 import type { FinalPhase } from './final-phase.ts';
@@ -22,7 +24,6 @@ interface Chart {
 interface Plot {
   readonly left: number;
   readonly right: number;
-  readonly top: number;
   readonly bottom: number;
   readonly x: (time: number) => number;
   readonly y: (distance: number) => number;
@@ -56,12 +57,9 @@ export function distanceChart(chart: Chart): HTMLElement {
     point(at < 0 ? null : at);
   });
   canvas.element.addEventListener('pointerleave', () => point(null));
-  canvas.element.addEventListener('keydown', event => {
-    const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-    if (by === undefined) return;
-    event.preventDefault();
-    point(Math.min(Math.max((pointed ?? -1) + by, 0), points.length - 1));
-  });
+  onKeys(canvas.element, { ArrowLeft: -1, ArrowRight: 1 }, by =>
+    point(Math.min(Math.max((pointed ?? -1) + by, 0), points.length - 1)),
+  );
   return element('div', { class: 'distances' }, canvas.element, readout);
 }
 
@@ -84,7 +82,7 @@ function edges(width: number, nodes: Divergence['nodes']): { readonly left: numb
 }
 
 function draw(paint: Paint, chart: Chart, pointed: number | null): void {
-  const { divergence, phase, phases } = chart;
+  const { divergence, phase } = chart;
   const { nodes, points } = divergence;
   const { left, right } = edges(paint.width, nodes);
   const most = Math.max(1, ...points.flatMap(point => point.distances.map(distance => distance ?? 0)));
@@ -92,55 +90,41 @@ function draw(paint: Paint, chart: Chart, pointed: number | null): void {
   const plot: Plot = {
     left,
     right,
-    top,
     bottom,
     most,
     x: time => left + ((time - phase.from) / Math.max(1, phase.to - phase.from)) * (right - left),
     y: distance => bottom - (distance / most) * (bottom - top - 6) - 3,
   };
   drawGrid(paint, plot, phase);
-  drawPhases(
-    paint,
-    plot,
-    phases.filter(({ name, time }) => time >= phase.from && time <= phase.to && name !== 'stop'),
-  );
+  drawPhases(paint, plot, chart);
   nodes.forEach((_, node) => drawNode(paint, plot, chart, node));
   drawLabels(paint, plot, divergence);
   const point = points[pointed ?? -1];
-  if (point === undefined) return;
-  paint.context.strokeStyle = paint.colour('select');
-  strokeLine(paint.context, [plot.x(point.time), top], [plot.x(point.time), bottom]);
+  if (point) paint.strokeLine('select', [plot.x(point.time), top], [plot.x(point.time), bottom]);
 }
 
-function drawGrid({ context, colour }: Paint, plot: Plot, phase: FinalPhase): void {
-  context.strokeStyle = colour('grid');
-  context.fillStyle = colour('faint');
-  context.textAlign = 'right';
-  context.textBaseline = 'middle';
+function drawGrid({ strokeLine, fillText }: Paint, plot: Plot, phase: FinalPhase): void {
+  const { left, right, bottom, x, y } = plot;
   for (const value of ticks(0, plot.most, 4).filter(tick => Number.isInteger(tick))) {
-    strokeLine(context, [plot.left, plot.y(value)], [plot.right, plot.y(value)]);
-    context.fillText(String(value), plot.left - 8, plot.y(value));
+    strokeLine('grid', [left, y(value)], [right, y(value)]);
+    fillText('faint', String(value), left - 8, y(value), { align: 'right' });
   }
-  context.textAlign = 'center';
-  const wanted = Math.max(2, (plot.right - plot.left) / 110);
+  const wanted = Math.max(2, (right - left) / 110);
   for (const { time, label } of timeTicks(phase, { wanted, hasTimes: phase.hasTimes })) {
-    strokeLine(context, [plot.x(time), plot.bottom], [plot.x(time), plot.bottom + 4]);
-    context.fillText(label, plot.x(time), plot.bottom + 15);
+    strokeLine('grid', [x(time), bottom], [x(time), bottom + 4]);
+    fillText('faint', label, x(time), bottom + 15, { align: 'center' });
   }
-  context.textAlign = 'left';
 }
 
-function drawPhases({ context, colour }: Paint, plot: Plot, phases: ReportData['phases']): void {
-  context.textBaseline = 'middle';
+function drawPhases({ context, strokeLine, fillText }: Paint, plot: Plot, { phase, phases }: Chart): void {
   let free = 0;
   for (const { name, time } of phases) {
+    if (time < phase.from || time > phase.to || name === 'stop') continue;
     const x = plot.x(time);
-    context.strokeStyle = colour('line');
-    strokeLine(context, [x, 6], [x, plot.bottom]);
+    strokeLine('line', [x, 6], [x, plot.bottom]);
     const words = name.replace('-', ' ');
     if (x + 5 < free) continue;
-    context.fillStyle = colour('faint');
-    context.fillText(words, x + 5, 11);
+    fillText('faint', words, x + 5, 11);
     free = x + 5 + context.measureText(words).width + 6;
   }
 }
@@ -150,34 +134,19 @@ function shiftOf(node: number, count: number): number {
   return (node - (count - 1) / 2) * Math.min(lineApart, 12 / count);
 }
 
-function drawNode({ context, colour }: Paint, plot: Plot, { divergence, phase }: Chart, node: number): void {
-  const { points, nodes } = divergence;
-  const shift = shiftOf(node, nodes.length);
-  context.beginPath();
-  let last: number | null = null;
-  for (const { time, distances } of points) {
+function drawNode({ strokePath }: Paint, plot: Plot, { divergence, phase }: Chart, node: number): void {
+  const shift = shiftOf(node, divergence.nodes.length);
+  const [first, ...steps] = divergence.points.flatMap(({ time, distances }) => {
     const distance = distances[node] ?? null;
-    if (distance === null) continue;
-    const x = plot.x(time);
-    if (last === null) context.moveTo(x, plot.y(distance) - shift);
-    else {
-      context.lineTo(x, plot.y(last) - shift);
-      context.lineTo(x, plot.y(distance) - shift);
-    }
-    last = distance;
-  }
-  if (last === null) return;
-  context.lineTo(plot.x(phase.to), plot.y(last) - shift);
-  context.strokeStyle = colour(nodeColour(node));
-  context.lineWidth = 2;
-  context.setLineDash([...nodeDash(node)]);
-  context.stroke();
-  context.setLineDash([]);
-  context.lineWidth = 1;
+    return distance === null ? [] : [{ x: plot.x(time), y: plot.y(distance) - shift }];
+  });
+  if (!first) return;
+  const line = `M${first.x} ${first.y}${steps.map(({ x, y }) => `H${x}V${y}`).join('')}H${plot.x(phase.to)}`;
+  strokePath(nodeColour(node), new Path2D(line), { lineWidth: 2, dash: nodeDash(node) });
 }
 
 /** Names at the ends of the lines, moved apart where they would overlap. */
-function drawLabels({ context, colour }: Paint, plot: Plot, { nodes, points }: Divergence): void {
+function drawLabels({ strokeLine, fillText }: Paint, plot: Plot, { nodes, points }: Divergence): void {
   const ends = points.at(-1)?.distances ?? [];
   const labels = nodes
     .flatMap((name, node) => {
@@ -187,13 +156,10 @@ function drawLabels({ context, colour }: Paint, plot: Plot, { nodes, points }: D
     })
     .toSorted((one, other) => other.line - one.line);
   let free = plot.bottom + 6;
-  context.textBaseline = 'middle';
   for (const { name, node, distance, line } of labels) {
     const y = Math.min(line, free);
     free = y - labelApart;
-    context.strokeStyle = colour(nodeColour(node));
-    strokeLine(context, [plot.right, line], [plot.right + 8, y]);
-    context.fillStyle = colour(nodeColour(node));
-    context.fillText(`${showForeign(name, 13)} ${distance}`, plot.right + 12, y);
+    strokeLine(nodeColour(node), [plot.right, line], [plot.right + 8, y]);
+    fillText(nodeColour(node), `${showForeign(name, 13)} ${distance}`, plot.right + 12, y);
   }
 }

@@ -3,10 +3,12 @@
  *
  * The buttons stay in place while the content changes, so they can be clicked again and again.
  */
+
 import { countOf } from '../../../../base/text.ts';
 import type { Evidence } from '../../../../checker/evidence.ts';
 import { clearestFirst } from '../../../anomalies.ts';
 import { button, element, fill } from '../../parts/dom.ts';
+import { onKeys } from '../../parts/shortcuts.ts';
 import type { State } from '../state.ts';
 import { orderTable, whereItStands } from './order-table.ts';
 import { clamped, stepOf, walked } from './orders.ts';
@@ -35,11 +37,7 @@ export function orderWalk(evidence: Evidence, state: State): OrderWalk {
   const which = element('span', { class: 'which', 'aria-live': 'polite' });
   const stands = element('p', { class: 'stands', 'aria-live': 'polite' });
   const place = element('div', { class: 'steps', tabindex: 0, role: 'group', 'aria-label': 'steps, go with ← and →' });
-  place.addEventListener('keydown', event => {
-    if (event.key !== 'ArrowLeft' && event.key !== 'ArrowRight') return;
-    event.preventDefault();
-    walk(event.key === 'ArrowLeft' ? -1 : 1);
-  });
+  onKeys(place, { ArrowLeft: -1, ArrowRight: 1 }, walk);
   const update = (): void => {
     const { index, order, step } = current();
     const completed = evidence.operations.filter(one => one.completed).length;

@@ -3,10 +3,9 @@
  * the outcomes in them are the same, and nothing but the text in a bar is allocated.
  */
 import type { ReportOperations } from '../../../data.ts';
-import { strokeLine } from '../../parts/canvas.ts';
+import { colour } from '../../parts/canvas.ts';
 import { cutToWidth } from '../chart/cut-text.ts';
-import type { TimePaint } from '../chart/plot.ts';
-import { gutter, margin } from '../chart/time-scale.ts';
+import { gutter, type TimePaint } from '../chart/time-scale.ts';
 import { operationWords } from '../operations/words.ts';
 import type { BarSink } from './bars.ts';
 import { barHeight } from './layout.ts';
@@ -30,7 +29,7 @@ interface BarDrawing extends BarSink {
 }
 
 export function barDrawing(paint: TimePaint, operations: ReportOperations, packing: Packing): BarDrawing {
-  const right = paint.width - margin;
+  const { right } = paint.scale;
   const stretch: Stretch = { from: 0, to: 0, outcomes: 0 };
   let y = 0;
   let merged = false;
@@ -42,7 +41,7 @@ export function barDrawing(paint: TimePaint, operations: ReportOperations, packi
     beginLane: (lane, top) => {
       y = top;
       const info = packing.firstInfo[lane] as number;
-      if (info >= 0) drawOpenEnd(paint, { since: paint.scale.x(operations.returnTime[info] as number), y, right });
+      if (info >= 0) drawOpenEnd(paint, operations.returnTime[info] as number, y);
     },
     endLane: flush,
     hasMerged: () => merged,
@@ -88,22 +87,13 @@ function outcomesOf({ failsBefore, infosBefore }: Packing, first: number, end: n
 }
 
 /** A dashed line after the first `info` of a lane: from there on, the operation may still take effect. */
-function drawOpenEnd(
-  { context, colour }: TimePaint,
-  { since, y, right }: { readonly since: number; readonly y: number; readonly right: number },
-): void {
-  if (!(since < right)) return;
-  const middle = Math.round(y + barHeight / 2) + 0.5;
-  context.save();
-  context.strokeStyle = colour('info');
-  context.globalAlpha = 0.5;
-  context.setLineDash([2, 4]);
-  strokeLine(context, [Math.max(since, gutter), middle], [right, middle]);
-  context.restore();
+function drawOpenEnd({ strokeLine, scale }: TimePaint, since: number, y: number): void {
+  const [x, middle] = [Math.max(scale.x(since), scale.left), Math.round(y + barHeight / 2) + 0.5];
+  if (x < scale.right) strokeLine('info', [x, middle], [scale.right, middle], { dash: [2, 4], alpha: 0.5 });
 }
 
 function drawShape(
-  { context, colour }: TimePaint,
+  { context }: TimePaint,
   outcome: number,
   { left, width, y }: { readonly left: number; readonly width: number; readonly y: number },
 ): void {
@@ -137,36 +127,26 @@ interface Words {
 }
 
 function drawWords(
-  { context, colour }: TimePaint,
+  { context, fillText }: TimePaint,
   operations: ReportOperations,
   { id, outcome, isOpen, left, right, y }: Words,
 ): void {
   const room = right - left - 10 - (outcome === 2 ? jag : 0);
   context.font = wordsFont;
-  context.textBaseline = 'middle';
-  context.fillStyle = colour(isOpen ? 'ink' : outcome === 0 ? 'on-colour' : outcome === 1 ? 'faint' : 'on-info');
+  const ink = isOpen ? 'ink' : outcome === 0 ? 'on-colour' : outcome === 1 ? 'faint' : 'on-info';
   const words = cutToWidth(operationWords(operations, id, 80), room, context);
   // A few letters say nothing.
-  if (words.length > 8 || !words.endsWith('…')) context.fillText(words, left + 5, y + barHeight / 2 + 0.5);
+  if (words.length > 8 || !words.endsWith('…')) fillText(ink, words, left + 5, y + barHeight / 2 + 0.5);
 }
 
 /** Beside `ok`, the others are strips: `fail` below and `info` above, so that neither is hidden by many successes. */
-function drawStretch({ context, colour }: TimePaint, { from, to, outcomes }: Stretch, y: number): void {
+function drawStretch({ fillRect }: TimePaint, { from, to, outcomes }: Stretch, y: number): void {
   const width = to - from;
   const strip =
     outcomes & okBit ? Math.round(barHeight / 3) : outcomes === (failBit | infoBit) ? barHeight / 2 : barHeight;
-  if (outcomes & okBit) {
-    context.fillStyle = colour('ok');
-    context.fillRect(from, y, width, barHeight);
-  }
-  if (outcomes & failBit) {
-    context.fillStyle = colour('fail');
-    context.fillRect(from, y + barHeight - strip, width, strip);
-  }
-  if (outcomes & infoBit) {
-    context.fillStyle = colour('info');
-    context.fillRect(from, y, width, strip);
-  }
+  if (outcomes & okBit) fillRect('ok', from, y, width, barHeight);
+  if (outcomes & failBit) fillRect('fail', from, y + barHeight - strip, width, strip);
+  if (outcomes & infoBit) fillRect('info', from, y, width, strip);
 }
 
 /** Rounded on the left, jagged on the right. */

@@ -3,7 +3,7 @@
  * so a lane never has more bars than pixels, and operations without a bar of their own are not even visited.
  */
 import type { ReportOperations } from '../../../data.ts';
-import { gutter, margin, type TimeScale } from '../chart/time-scale.ts';
+import type { TimeScale } from '../chart/time-scale.ts';
 import { firstAfter } from './search.ts';
 
 export interface BarSink {
@@ -34,17 +34,16 @@ export function visibleBars(
   sink: BarSink,
 ): void {
   const { callTime, returnTime } = operations;
-  const right = scale.width - margin;
   const beginAt = firstAfter(operations, ids, { start, end, time: scale.from });
   let at = Math.max(beginAt - 1, start);
   while (at < end) {
     const id = ids[at] as number;
     const begin = scale.x(callTime[id] as number);
-    if (begin > right) return;
+    if (begin > scale.right) return;
     const next = at + 1 < end ? scale.x(callTime[ids[at + 1] as number] as number) : Infinity;
     const stop = Math.min(scale.x(Math.min(returnTime[id] as number, last)), Math.max(next, begin));
     if (stop - begin >= leastWidth) {
-      if (stop >= gutter) sink.bar(id, begin, stop);
+      if (stop >= scale.left) sink.bar(id, begin, stop);
       at++;
       continue;
     }
@@ -53,7 +52,7 @@ export function visibleBars(
     // The last operation that begins in this pixel may be a wide one.
     if (after - 1 > at && isWide(ids[after - 1] as number)) after--;
     // A bar that begins shortly before the first visible pixel may reach into it.
-    if (pixel >= gutter - 2) sink.dense(pixel, at, after);
+    if (pixel >= scale.left - 2) sink.dense(pixel, at, after);
     at = after;
   }
 

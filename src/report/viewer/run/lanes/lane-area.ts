@@ -2,11 +2,12 @@
  * The window onto the lanes: a canvas that stays in place while the rows scroll, a tooltip, and a line of text that
  * says what is not visible.
  */
+
 import type { Canvas } from '../../parts/canvas.ts';
 import { element } from '../../parts/dom.ts';
 import { virtualScroll } from '../../parts/virtual-scroll.ts';
-import type { TimePaint } from '../chart/plot.ts';
 import { axisHeight, drawTimeAxis, timeCanvas } from '../chart/time-canvas.ts';
+import type { TimePaint } from '../chart/time-scale.ts';
 import { anomaliesOf, citations, operationsOf } from '../operations/anomalies.ts';
 import { filterFields } from '../operations/filter.ts';
 import { selectedOperation } from '../operations/selection.ts';
@@ -35,7 +36,7 @@ export function laneArea(context: Context): readonly HTMLElement[] {
     onClick: point => pointer.onClick(point),
   });
   const scroll = virtualScroll(canvas.element, () => {
-    pointer.forget();
+    pointer.onPoint(null);
     canvas.redraw();
   });
   const fit = fitHeight(scroll.element, canvas);
@@ -68,7 +69,7 @@ export function laneArea(context: Context): readonly HTMLElement[] {
   };
   state.watch([...filterFields, 'group', 'operation', 'anomaly'], () => {
     mustReveal = true;
-    pointer.forget();
+    pointer.onPoint(null);
     canvas.redraw();
   });
   bindLaneKeys(context, lanes);

@@ -2,39 +2,27 @@
  * The keyboard on the lanes: left and right go through a row, up and down from row to row. While the lanes have the
  * focus, these keys do not pan the page.
  */
+import { onKeys } from '../../parts/shortcuts.ts';
 import { selectedOperation, selectOperation } from '../operations/selection.ts';
 import type { Context } from '../panel.ts';
 import type { LaneWindow } from './lane-window.ts';
 import { rowAt } from './layout.ts';
 import { firstInRow, neighbourInRow, neighbourRow } from './search.ts';
 
+type Step = 'operation' | 'row';
+
 export function bindLaneKeys(context: Context, lanes: LaneWindow): void {
   const { canvas, scroll, roomForRows } = lanes;
-  canvas.addEventListener('keydown', event => {
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const pages = { PageUp: -1, PageDown: 1 }[event.key];
-    const move = moves[event.key];
-    if (pages === undefined && move === undefined) return;
-    event.preventDefault();
-    if (pages !== undefined) scroll.scrollTo(scroll.offset() + pages * roomForRows() * 0.9);
-    const next = move ? target(context, lanes, move) : null;
+  const go = (to: Step, by: 1 | -1): void => {
+    const next = target(context, lanes, to, by);
     if (next !== null) selectOperation(context, next);
-  });
+  };
+  onKeys(canvas, { ArrowLeft: -1, ArrowRight: 1 }, by => go('operation', by));
+  onKeys(canvas, { ArrowUp: -1, ArrowDown: 1 }, by => go('row', by));
+  onKeys(canvas, { PageUp: -0.9, PageDown: 0.9 }, pages => scroll.scrollTo(scroll.offset() + pages * roomForRows()));
 }
 
-interface Move {
-  readonly by: 1 | -1;
-  readonly to: 'operation' | 'row';
-}
-
-const moves: Readonly<Record<string, Move | undefined>> = {
-  ArrowLeft: { by: -1, to: 'operation' },
-  ArrowRight: { by: 1, to: 'operation' },
-  ArrowUp: { by: -1, to: 'row' },
-  ArrowDown: { by: 1, to: 'row' },
-};
-
-function target({ report, state }: Context, { layout, scroll }: LaneWindow, { by, to }: Move): number | null {
+function target({ report, state }: Context, { layout, scroll }: LaneWindow, to: Step, by: 1 | -1): number | null {
   const current = layout();
   const { packing } = current;
   if (packing.rows === 0) return null;

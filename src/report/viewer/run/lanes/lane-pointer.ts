@@ -12,10 +12,9 @@ import { operationAt } from './search.ts';
 
 interface LanePointer {
   readonly tip: HTMLElement;
+  /** Null when the pointer has left, or the content under it has moved. */
   readonly onPoint: (point: TimePoint | null) => void;
   readonly onClick: (point: TimePoint) => void;
-  /** Must be called when the content under the pointer has moved. */
-  readonly forget: () => void;
 }
 
 export function lanePointer(
@@ -23,8 +22,6 @@ export function lanePointer(
   { canvas, scroll, layout, roomForRows }: LaneWindow,
 ): LanePointer {
   const tip = tooltip();
-  /** The operation or the label that the tooltip describes. */
-  let shown: number | string | null = null;
   const operationUnder = ({ x, y }: TimePoint): number | null => {
     if (x < gutter || y > roomForRows()) return null;
     const scale = timeScale(state.view, canvas.clientWidth);
@@ -35,25 +32,15 @@ export function lanePointer(
     const below = y + scroll.offset();
     return x < gutter && y < roomForRows() && below < height ? rows.label(rowAt(packing, below)) : null;
   };
-  const forget = (): void => {
-    shown = null;
-    tip.hide();
-    canvas.classList.remove('on-bar');
+  const onPoint = (point: TimePoint | null): void => {
+    const id = point && operationUnder(point);
+    const label = point && labelUnder(point);
+    canvas.classList.toggle('on-bar', id !== null);
+    tip.show(point ?? { x: 0, y: 0 }, id !== null ? operationTip(report, id) : label === null ? null : [label]);
   };
   return {
     tip: tip.element,
-    forget,
-    onPoint: point => {
-      const found = point && (operationUnder(point) ?? labelUnder(point));
-      if (point === null || found === null) {
-        forget();
-        return;
-      }
-      canvas.classList.toggle('on-bar', typeof found === 'number');
-      const content = found === shown ? null : typeof found === 'number' ? operationTip(report, found) : [found];
-      tip.show(point, content);
-      shown = found;
-    },
+    onPoint,
     onClick: point => {
       const id = operationUnder(point);
       if (id !== null) state.set({ operation: id });

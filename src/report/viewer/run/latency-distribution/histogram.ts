@@ -3,7 +3,7 @@
  * the same for every row, so rows can be compared from left to right. The height of each row has a scale of its own.
  */
 import { showRoundDuration } from '../../../format.ts';
-import { type Paint, strokeLine } from '../../parts/canvas.ts';
+import type { Paint } from '../../parts/canvas.ts';
 import { bucketCount, bucketOf, exactBucketOf, type LatencyGroup, lowerBound, quantile } from './groups.ts';
 
 /** The range of buckets between the left and the right edge. */
@@ -25,49 +25,38 @@ export function rangeOf(groups: readonly LatencyGroup[]): BucketRange {
   return { first: Math.max(0, first - space), last: Math.min(bucketCount, last + space) };
 }
 
-export function drawAxis({ context, width, height, colour }: Paint, range: BucketRange): void {
-  context.fillStyle = colour('faint');
-  context.textBaseline = 'bottom';
+export function drawAxis({ context, width, height, fillText }: Paint, range: BucketRange): void {
   let free = 0;
   for (const latency of marks(range)) {
     const text = showRoundDuration(latency);
     const half = context.measureText(text).width / 2;
     const left = Math.min(Math.max(xOf(exactBucketOf(latency), range, width) - half, 0), width - half * 2);
     if (left < free) continue;
-    context.fillText(text, left, height - 3);
+    fillText('faint', text, left, height - 3, { baseline: 'bottom' });
     free = left + half * 2 + 12;
   }
 }
 
-export function drawHistogram(
-  { context, width, height, colour }: Paint,
-  group: LatencyGroup,
-  range: BucketRange,
-): void {
+export function drawHistogram(paint: Paint, group: LatencyGroup, range: BucketRange): void {
+  const { width, height, fillRect } = paint;
   const base = height - 2;
-  const drawLine = (bucket: number): void => {
+  const drawLine = (ink: string, bucket: number, dash: readonly number[] = []): void => {
     const x = Math.round(xOf(bucket, range, width)) + 0.5;
-    strokeLine(context, [x, 0], [x, base]);
+    paint.strokeLine(ink, [x, 0], [x, base], { dash });
   };
-  context.strokeStyle = colour('grid');
-  for (const latency of marks(range)) drawLine(exactBucketOf(latency));
+  for (const latency of marks(range)) drawLine('grid', exactBucketOf(latency));
   const room = width - 2 * side;
   const columns = inColumns(group.buckets, range, Math.max(1, Math.floor(room / leastColumn)));
   const columnWidth = room / columns.length;
   const highest = Math.max(...columns);
-  context.fillStyle = colour('ok');
   columns.forEach((count, at) => {
     if (count === 0) return;
     const tall = Math.max(1.5, (count / highest) * (base - 4));
-    context.fillRect(side + at * columnWidth, base - tall, columnWidth - 0.5, tall);
+    fillRect('ok', side + at * columnWidth, base - tall, columnWidth - 0.5, tall);
   });
-  context.fillStyle = colour('line');
-  context.fillRect(side, base, room, 1);
-  context.strokeStyle = colour('ink');
-  drawLine(bucketOf(quantile(group, 0.5)) + 0.5);
-  context.setLineDash([3, 2]);
-  drawLine(bucketOf(quantile(group, 0.99)) + 0.5);
-  context.setLineDash([]);
+  fillRect('line', side, base, room, 1);
+  drawLine('ink', bucketOf(quantile(group, 0.5)) + 0.5);
+  drawLine('ink', bucketOf(quantile(group, 0.99)) + 0.5, [3, 2]);
 }
 
 /** Joins the buckets into `most` columns, or fewer: more columns than buckets would leave gaps. */

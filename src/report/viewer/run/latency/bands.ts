@@ -2,11 +2,12 @@
  * Latencies of many `ok` operations as quantiles: the median as a line, p50 to p95 as a band, p99 dashed, and the
  * maximum as a thin line. Where no operation ended `ok` there is a gap.
  */
+
 import { countBelow } from '../../../../base/bisect.ts';
 import type { ReportOperations } from '../../../data.ts';
 import type { VerticalScale } from '../chart/axes.ts';
 import { type Bins, type Quantiles, quantilesOf } from '../chart/bins.ts';
-import type { TimePaint } from '../chart/plot.ts';
+import type { TimePaint } from '../chart/time-scale.ts';
 
 /** For each bin, the quantiles of the operations that were invoked in it. */
 export function quantilesInBins(
@@ -19,36 +20,27 @@ export function quantilesInBins(
 }
 
 export function drawLatencyBands(
-  { context, colour, scale }: TimePaint,
+  { fillRect, strokePath, scale }: TimePaint,
   quantiles: readonly (Quantiles | null)[],
   { bins, y }: { readonly bins: Bins; readonly y: VerticalScale },
 ): void {
   const left = (bin: number): number => scale.x(bins.start(bin));
-  context.fillStyle = colour('band');
   quantiles.forEach((here, bin) => {
     if (!here) return;
     const top = y(here.p95);
-    context.fillRect(left(bin), top, left(bin + 1) - left(bin), Math.max(1, y(here.p50) - top));
+    fillRect('band', left(bin), top, left(bin + 1) - left(bin), Math.max(1, y(here.p50) - top));
   });
-  const steps = (value: (quantiles: Quantiles) => number): Path2D => {
+  const steps = (name: keyof Quantiles): Path2D => {
     const path = new Path2D();
     quantiles.forEach((here, bin) => {
       if (!here) return;
-      if (quantiles[bin - 1]) path.lineTo(left(bin), y(value(here)));
-      else path.moveTo(left(bin), y(value(here)));
-      path.lineTo(left(bin + 1), y(value(here)));
+      if (quantiles[bin - 1]) path.lineTo(left(bin), y(here[name]));
+      else path.moveTo(left(bin), y(here[name]));
+      path.lineTo(left(bin + 1), y(here[name]));
     });
     return path;
   };
-  context.strokeStyle = colour('ok');
-  context.globalAlpha = 0.6;
-  context.lineWidth = 0.8;
-  context.stroke(steps(({ max }) => max));
-  context.globalAlpha = 1;
-  context.setLineDash([5, 3]);
-  context.lineWidth = 1.2;
-  context.stroke(steps(({ p99 }) => p99));
-  context.setLineDash([]);
-  context.lineWidth = 2;
-  context.stroke(steps(({ p50 }) => p50));
+  strokePath('ok', steps('max'), { lineWidth: 0.8, alpha: 0.6 });
+  strokePath('ok', steps('p99'), { lineWidth: 1.2, dash: [5, 3] });
+  strokePath('ok', steps('p50'), { lineWidth: 2 });
 }

@@ -4,10 +4,9 @@
  */
 import { countBelow } from '../../../../base/bisect.ts';
 import type { ReportOperations } from '../../../data.ts';
-import type { Point } from '../../parts/canvas.ts';
+import { colour, type Point } from '../../parts/canvas.ts';
 import type { VerticalScale } from '../chart/axes.ts';
-import type { TimePaint } from '../chart/plot.ts';
-import type { TimeScale } from '../chart/time-scale.ts';
+import type { TimePaint, TimeScale } from '../chart/time-scale.ts';
 
 export interface LatencyPlace {
   readonly scale: TimeScale;
@@ -26,7 +25,7 @@ export function latencyY({ callTime, returnTime }: ReportOperations, id: number,
 
 /** Draws the operations from `first` to `end`, exclusive. */
 export function drawLatencyDots(
-  { context, colour }: TimePaint,
+  { context, strokePath }: TimePaint,
   operations: ReportOperations,
   { first, end, ...place }: LatencyPlace & { readonly first: number; readonly end: number },
 ): void {
@@ -50,11 +49,8 @@ export function drawLatencyDots(
     }
   }
   context.globalAlpha = 1;
-  context.lineWidth = 1.4;
-  context.strokeStyle = colour('fail');
-  context.stroke(fails);
-  context.strokeStyle = colour('info');
-  context.stroke(infos);
+  strokePath('fail', fails, { lineWidth: 1.4 });
+  strokePath('info', infos, { lineWidth: 1.4 });
 }
 
 function addCross(path: Path2D, { x, y }: Point, radius: number): void {

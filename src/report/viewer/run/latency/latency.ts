@@ -4,22 +4,22 @@
  * How it can mislead: while the store is down, clients wait and invoke less. The worse the store, the fewer of its slow
  * operations are in this chart.
  */
+
 import { countBelow } from '../../../../base/bisect.ts';
 import { countOf, showCount } from '../../../../base/text.ts';
 import type { ReportOperations } from '../../../data.ts';
 import { showDuration, showRoundDuration } from '../../../format.ts';
-import type { Canvas } from '../../parts/canvas.ts';
 import { element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { remembered } from '../../parts/remembered.ts';
 import { decadesAround, decadeTicks, drawVerticalAxis, logScale } from '../chart/axes.ts';
 import { type Bins, binsOver, latencyBuckets, roundStep } from '../chart/bins.ts';
 import { type LegendEntry, legend } from '../chart/legend.ts';
-import { insidePlot, plotRange, type TimePaint } from '../chart/plot.ts';
 import { axisHeight, drawTimeAxis, timeCanvas } from '../chart/time-canvas.ts';
-import { timeScale } from '../chart/time-scale.ts';
+import { plotBox, type TimePaint } from '../chart/time-scale.ts';
 import { momentWords, withTimeTip } from '../chart/time-tip.ts';
 import { operationTip } from '../operations/operation-tip.ts';
+import { selectedOperation } from '../operations/selection.ts';
 import type { Context } from '../panel.ts';
 import { drawLatencyBands, quantilesInBins } from './bands.ts';
 import { drawLatencyDots, type LatencyPlace, latencyY, noEnd, operationNear } from './dots.ts';
@@ -35,26 +35,21 @@ export function latency(context: Context): HTMLElement | null {
   if (!data.hasTimes || operations.length === 0) return null;
   const legends = element('div');
   const status = element('p', { class: 'chart-status', role: 'status' });
-  const plot = createPlot(context);
   let nearest: number | null = null;
-  let hasDots: boolean | null = null;
-  const describe = (): void => {
-    const { first, end, hasDots: dots } = plot.visible();
-    const count = countOf(end - first, 'operation');
-    status.textContent = dots ? `each of ${count}` : `quantiles of those among ${count} that ended ok`;
-    if (dots !== hasDots) fill(legends, legend(dots ? dotEntries : bandEntries));
-    hasDots = dots;
-  };
-  const canvas: Canvas = timeCanvas({
+  let drawn: Drawn | null = null;
+  const canvas = timeCanvas({
     context,
     height: 230,
     label: 'latency of operations by the time of their invocation',
     draw: paint => {
-      plot.draw(paint, nearest);
-      describe();
+      const hadDots = drawn?.hasDots;
+      drawn = draw(paint, operations, [nearest, selectedOperation(report, state.view)]);
+      const count = countOf(drawn.count, 'operation');
+      status.textContent = drawn.hasDots ? `each of ${count}` : `quantiles of those among ${count} that ended ok`;
+      if (drawn.hasDots !== hadDots) fill(legends, legend(drawn.hasDots ? dotEntries : bandEntries));
     },
     onPoint: point => {
-      const found = point && hasDots ? operationNear(operations, point, plot.place(canvas)) : null;
+      const found = point && drawn?.hasDots ? operationNear(operations, point, drawn) : null;
       canvas.element.style.cursor = found === null ? '' : 'pointer';
       if (found === nearest) return;
       nearest = found;
@@ -65,13 +60,13 @@ export function latency(context: Context): HTMLElement | null {
     },
   });
   state.watch(['operation'], canvas.redraw);
-  const chart = withTimeTip({
-    canvas: canvas.element,
-    scale: () => timeScale(state.view, canvas.element.clientWidth),
-    describe: time => {
-      if (nearest !== null) return operationTip(report, nearest);
-      return hasDots === false ? [...momentWords(data, time), ...plot.quantilesAt(time)] : null;
-    },
+  const chart = withTimeTip(canvas, time => {
+    if (nearest !== null) return operationTip(report, nearest);
+    if (!drawn || drawn.hasDots) return null;
+    return [
+      ...momentWords(data, time),
+      ...quantileWords(operations, binsOver({ from: time, to: time, step: drawn.step })),
+    ];
   });
   return frame(
     {
@@ -97,47 +92,37 @@ const bandEntries: readonly LegendEntry[] = [
   { swatch: 'thin', label: 'maximum' },
 ];
 
-function createPlot({ report, state }: Context) {
-  const { operations } = report;
-  // Not before the first drawing, because it takes a while for a million operations.
-  const measured = remembered(() => ({ buckets: latencyBuckets(operations), ...latencyRange(operations) }));
-  const visible = () => {
-    const first = countBelow(operations.callTime, state.view.from);
-    const end = countBelow(operations.callTime, state.view.to + 1);
-    return { first, end, hasDots: end - first <= mostDots };
-  };
-  const yOf = (height: number) => logScale(measured(), { top, bottom: height - axisHeight - 6 });
-  let step = 1e9;
-  const draw = (paint: TimePaint, nearest: number | null): void => {
-    const y = yOf(paint.height);
-    const place: LatencyPlace = { scale: paint.scale, y };
-    drawVerticalAxis(paint, [...decadeTicks(measured(), y), { y: noEnd, label: 'no end' }], 'latency');
-    drawTimeAxis(paint, report.data.hasTimes);
-    const { hasDots, ...range } = visible();
-    const { from, to } = state.view;
-    const { left, right } = plotRange(paint.width);
-    step = roundStep(((to - from) / (right - left)) * 5);
-    const bins = binsOver({ from, to, step });
-    const drawBands = () => drawLatencyBands(paint, quantilesInBins(operations, measured().buckets, bins), { bins, y });
-    if (!hasDots) insidePlot(paint, drawBands);
-    const drawMarks = (): void => {
-      if (hasDots) drawLatencyDots(paint, operations, { ...range, ...place });
-      for (const id of [nearest, state.view.operation]) {
-        if (id !== null && id < operations.length) circle(paint, operations, id, place);
-      }
-    };
-    insidePlot(paint, drawMarks, 4);
-  };
-  return {
-    visible,
-    draw,
-    place: ({ element: { clientWidth, clientHeight } }: Canvas): LatencyPlace => ({
-      scale: timeScale(state.view, clientWidth),
-      y: yOf(clientHeight),
-    }),
-    quantilesAt: (time: number) =>
-      quantileWords(operations, measured().buckets, binsOver({ from: time, to: time, step })),
-  };
+/** Not before the first drawing, because it takes a while for a million operations. */
+const bucketsOf = remembered(latencyBuckets);
+const rangeOf = remembered(latencyRange);
+
+interface Drawn extends LatencyPlace {
+  /** How many operations are visible. */
+  readonly count: number;
+  readonly hasDots: boolean;
+  /** Length of the bins of the quantiles. */
+  readonly step: number;
+}
+
+function draw(paint: TimePaint, operations: ReportOperations, circled: readonly (number | null)[]): Drawn {
+  const { scale, height } = paint;
+  const y = logScale(rangeOf(operations), { top, bottom: height - axisHeight - 6 });
+  drawVerticalAxis(paint, [...decadeTicks(rangeOf(operations), y), { y: noEnd, label: 'no end' }], 'latency');
+  drawTimeAxis(paint, true);
+  const [first, end] = [countBelow(operations.callTime, scale.from), countBelow(operations.callTime, scale.to + 1)];
+  const hasDots = end - first <= mostDots;
+  const step = roundStep(((scale.to - scale.from) / (scale.right - scale.left)) * 5);
+  const bins = binsOver({ ...scale, step });
+  paint.clipped(plotBox(scale, height, hasDots ? 4 : 0), () => {
+    if (hasDots) drawLatencyDots(paint, operations, { first, end, scale, y });
+    else drawLatencyBands(paint, quantilesInBins(operations, bucketsOf(operations), bins), { bins, y });
+    for (const id of circled.filter(one => one !== null)) {
+      const ring = new Path2D();
+      ring.arc(scale.x(operations.callTime[id] as number), latencyY(operations, id, { scale, y }), 7, 0, 2 * Math.PI);
+      paint.strokePath('select', ring, { lineWidth: 2 });
+    }
+  });
+  return { scale, y, count: end - first, hasDots, step };
 }
 
 function latencyRange({ length, callTime, returnTime }: ReportOperations) {
@@ -151,16 +136,8 @@ function latencyRange({ length, callTime, returnTime }: ReportOperations) {
   return decadesAround(Math.min(Math.max(least, 1e3), 1e9), Math.max(most, 1e3));
 }
 
-function circle({ context, colour }: TimePaint, operations: ReportOperations, id: number, place: LatencyPlace): void {
-  context.strokeStyle = colour('select');
-  context.lineWidth = 2;
-  context.beginPath();
-  context.arc(place.scale.x(operations.callTime[id] as number), latencyY(operations, id, place), 7, 0, 2 * Math.PI);
-  context.stroke();
-}
-
-function quantileWords(operations: ReportOperations, buckets: Uint8Array, bins: Bins): readonly HTMLElement[] {
-  const [quantiles] = quantilesInBins(operations, buckets, bins);
+function quantileWords(operations: ReportOperations, bins: Bins): readonly HTMLElement[] {
+  const [quantiles] = quantilesInBins(operations, bucketsOf(operations), bins);
   if (!quantiles) return [element('p', {}, 'no operation ended ok')];
   const { p50, p95, p99, max, count } = quantiles;
   const values = Object.entries({ p50, p95, p99, maximum: max }).map(

@@ -15,9 +15,8 @@ import { drawVerticalAxis, linearScale, linearTicks, shortNumber } from '../char
 import { binsOver, countInBins, type EndTimes, endTimes, roundStep } from '../chart/bins.ts';
 import { legend } from '../chart/legend.ts';
 import { drawOutcomeStack, outcomeStack } from '../chart/outcome-stack.ts';
-import { insidePlot, plotRange } from '../chart/plot.ts';
 import { axisHeight, drawTimeAxis, timeCanvas } from '../chart/time-canvas.ts';
-import { timeScale } from '../chart/time-scale.ts';
+import { plotBox } from '../chart/time-scale.ts';
 import { momentWords, withTimeTip } from '../chart/time-tip.ts';
 import { outcomeMeanings, outcomes } from '../operations/words.ts';
 import type { Context } from '../panel.ts';
@@ -36,27 +35,20 @@ export function throughput(context: Context): HTMLElement | null {
     label: 'operations that ended per second: ok, fail and info',
     draw: paint => {
       const ends = endTimes(operations);
-      const bottom = paint.height - axisHeight;
-      const { left, right } = plotRange(paint.width);
-      const newStep = binStep(state.view, ends, right - left);
-      if (newStep !== step) {
-        step = newStep;
-        status.textContent = `in steps of ${showRoundDuration(step)}`;
-      }
-      const { from, to } = state.view;
-      const stack = outcomeStack(ends, binsOver({ from, to, step }), state.whole);
-      const y = linearScale(stack.highest * 1.05, { top: 8, bottom });
+      const { scale } = paint;
+      const box = plotBox(scale, paint.height - axisHeight);
+      step = binStep(scale, ends, box.width);
+      status.textContent = `in steps of ${showRoundDuration(step)}`;
+      const stack = outcomeStack(ends, binsOver({ ...scale, step }), state.whole);
+      const y = linearScale(stack.highest * 1.05, { top: 8, bottom: box.height });
       drawVerticalAxis(paint, linearTicks(stack.highest * 1.05, y), 'operations/s');
       drawTimeAxis(paint, data.hasTimes);
-      const box = { x: left, y: 0, width: right - left, height: bottom };
-      insidePlot(paint, () => drawOutcomeStack(paint, stack, { scale: paint.scale, y, box }));
+      drawOutcomeStack(paint, stack, { scale, y, box });
     },
   });
-  const chart = withTimeTip({
-    canvas: canvas.element,
-    scale: () => timeScale(state.view, canvas.element.clientWidth),
-    describe: time => (step === 0 ? null : [...momentWords(data, time), ...ratesAt(endTimes(operations), time, step)]),
-  });
+  const chart = withTimeTip(canvas, time =>
+    step === 0 ? null : [...momentWords(data, time), ...ratesAt(endTimes(operations), time, step)],
+  );
   const entries = outcomes.map(name => ({
     swatch: `${name}-area` as const,
     label: name,

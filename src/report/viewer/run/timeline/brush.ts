@@ -2,31 +2,40 @@
  * Moves the frame in the timeline. Dragging its inside moves it, dragging an edge changes its length, and dragging
  * anywhere else draws a new frame. The arrow keys move it; with Shift they move its end.
  */
-import { bindZoom, type Gestures, hoverAt, leastDrag, pointOf, type TimePoint } from '../chart/gestures.ts';
-import { setHoverTime } from '../chart/hover.ts';
+import { onKeys } from '../../parts/shortcuts.ts';
+import { bindPointer, type Surface, type TimePoint } from '../chart/gestures.ts';
 import { centredOn, isZoomed, showSpan } from '../chart/show-span.ts';
-import type { Span, State } from '../state.ts';
-
-interface Brush extends Pick<Gestures, 'canvas' | 'state' | 'scale'> {
-  /** Returns whether the click had a meaning of its own; otherwise it moves the frame. */
-  readonly onClick: (point: TimePoint) => boolean;
-  /** Whether `onClick` would have a meaning at this point. */
-  readonly isButton: (point: TimePoint) => boolean;
-}
+import type { Span } from '../state.ts';
 
 type Grip = 'from' | 'to' | 'inside' | 'outside';
 
-export function bindBrush(brush: Brush): void {
-  const { canvas, state } = brush;
-  bindZoom(brush);
-  bindDrag(brush);
-  canvas.addEventListener('keydown', event => {
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const next = spanAfterKey(state, event);
-    if (next === null) return;
-    event.preventDefault();
-    showSpan(state, next);
+const cursors = { from: 'ew-resize', to: 'ew-resize', inside: 'grab', outside: 'crosshair' } as const;
+
+/** `spanAt` is the range that a click at a point shows. Where there is none, a click moves the frame. */
+export function bindBrush(surface: Surface, spanAt: (point: TimePoint) => Span | null): void {
+  const { element: canvas, state } = surface;
+  const showCursor = (point: TimePoint | null, isPressed: boolean): void => {
+    if (!point || isPressed) return;
+    const grip = gripOf(surface, point);
+    canvas.style.cursor = grip !== 'from' && grip !== 'to' && spanAt(point) ? 'pointer' : cursors[grip];
+  };
+  bindPointer(surface, showCursor, at => {
+    const [grip, frame] = [gripOf(surface, at), state.view];
+    return {
+      drag: point => showSpan(state, dragged({ grip, at, frame }, point, state.whole)),
+      click: point => {
+        const span = spanAt(point) ?? (grip === 'outside' && isZoomed(state) && centredOn(point.time, frame));
+        if (span) showSpan(state, span);
+      },
+    };
   });
+  onKeys(canvas, { ArrowLeft: -0.1, ArrowDown: -0.1, ArrowRight: 0.1, ArrowUp: 0.1 }, (part, { shiftKey }) => {
+    const { from, to } = state.view;
+    const by = (to - from) * part;
+    showSpan(state, { from: shiftKey ? from : from + by, to: to + by });
+  });
+  // The state keeps the frame inside the run.
+  onKeys(canvas, { Home: state.whole.from, End: state.whole.to }, end => showSpan(state, centredOn(end, state.view)));
 }
 
 interface Held {
@@ -36,58 +45,15 @@ interface Held {
   readonly frame: Span;
 }
 
-function bindDrag(brush: Brush): void {
-  const { canvas, state, scale, onClick } = brush;
-  let held: Held | null = null;
-  let isDragging = false;
-  const end = (): void => {
-    [held, isDragging] = [null, false];
-  };
-  canvas.addEventListener('pointerdown', event => {
-    end();
-    if (event.button !== 0 || !event.isPrimary) return;
-    const at = pointOf(canvas, scale(), event);
-    const { from, to } = state.view;
-    held = { grip: gripOf(brush, at), at, frame: { from, to } };
-    canvas.setPointerCapture(event.pointerId);
-  });
-  canvas.addEventListener('pointermove', event => {
-    const at = hoverAt(canvas, scale(), event);
-    if (!held) {
-      canvas.style.cursor = cursorOf(brush, at);
-      return;
-    }
-    if (!isDragging && Math.abs(at.x - held.at.x) < leastDrag) return;
-    isDragging = true;
-    showSpan(state, dragged(held, at, state.whole));
-  });
-  canvas.addEventListener('pointerup', event => {
-    const [was, dragging] = [held, isDragging];
-    end();
-    if (!was || dragging) return;
-    const at = pointOf(canvas, scale(), event);
-    if (!onClick(at) && was.grip === 'outside' && isZoomed(state)) showSpan(state, centredOn(at.time, was.frame));
-  });
-  canvas.addEventListener('pointercancel', end);
-  canvas.addEventListener('pointerleave', () => setHoverTime(null));
-}
-
 /**
  * An edge can be grabbed a few pixels beside it. As long as nothing was chosen, dragging inside the frame chooses something.
  */
-function gripOf({ state, scale }: Brush, { x }: TimePoint): Grip {
+function gripOf({ state, scale }: Surface, { x }: TimePoint): Grip {
   const [left, right] = [scale().x(state.view.from), scale().x(state.view.to)];
   const inward = Math.min(4, (right - left) / 4);
   if (x >= left - 8 && x <= left + inward) return 'from';
   if (x >= right - inward && x <= right + 8) return 'to';
   return x > left && x < right && isZoomed(state) ? 'inside' : 'outside';
-}
-
-const cursors = { from: 'ew-resize', to: 'ew-resize', inside: 'grab', outside: 'crosshair' } as const;
-
-function cursorOf(brush: Brush, at: TimePoint): string {
-  const grip = gripOf(brush, at);
-  return grip !== 'from' && grip !== 'to' && brush.isButton(at) ? 'pointer' : cursors[grip];
 }
 
 /** An edge stops at the end of the run. A frame that is moved keeps its length, which `showSpan` takes care of. */
@@ -101,13 +67,4 @@ function dragged({ grip, at, frame }: Held, { time }: TimePoint, whole: Span): S
   } as const;
   const [fixed, moved] = ends[grip];
   return { from: Math.max(whole.from, Math.min(fixed, moved)), to: Math.min(whole.to, Math.max(fixed, moved)) };
-}
-
-/** Null for keys that have no meaning here. */
-function spanAfterKey({ view: { from, to }, whole }: State, { key, shiftKey }: KeyboardEvent): Span | null {
-  const step = (to - from) / 10;
-  const by = { ArrowLeft: -step, ArrowDown: -step, ArrowRight: step, ArrowUp: step }[key];
-  if (by !== undefined) return { from: shiftKey ? from : from + by, to: to + by };
-  if (key === 'Home') return { from: whole.from, to: whole.from + to - from };
-  return key === 'End' ? { from: whole.to - to + from, to: whole.to } : null;
 }

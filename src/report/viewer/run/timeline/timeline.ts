@@ -1,6 +1,7 @@
 /**
  * The whole run in a strip that stays at the top, with a frame around the time range that the other panels show.
  */
+
 import type { ReportData } from '../../../data.ts';
 import { showDuration, showForeign, showTime } from '../../../format.ts';
 import { createCanvas } from '../../parts/canvas.ts';
@@ -9,7 +10,8 @@ import { viewLink } from '../../parts/state.ts';
 import { effectWords } from '../chart/fault-words.ts';
 import { moveCrosshair, onHoverTime } from '../chart/hover.ts';
 import { effectSwatch, legend } from '../chart/legend.ts';
-import { isMain, isWhole, resetSpan, showSpan, spanOfFault, zoom } from '../chart/show-span.ts';
+import { isMain, isWhole, resetSpan, spanOfFault, zoom } from '../chart/show-span.ts';
+import { type TimeScale, timeScale } from '../chart/time-scale.ts';
 import { momentWords, withTimeTip } from '../chart/time-tip.ts';
 import { showMicros } from '../operations/facts.ts';
 import type { Context } from '../panel.ts';
@@ -45,11 +47,11 @@ function strip({ report, state }: Context): { readonly chart: HTMLElement; reado
     height: overview.height,
     label: 'the visible part of the run',
     draw: paint => {
-      overview.draw(paint, state.view);
-      moveCrosshair(canvas, overview.scale(paint.width));
+      overview.draw({ ...paint, scale: scale() }, state.view);
+      moveCrosshair(canvas, scale());
     },
   });
-  const scale = () => overview.scale(canvas.clientWidth);
+  const scale = (): TimeScale => timeScale(state.whole, canvas.clientWidth);
   canvas.classList.add('time');
   canvas.setAttribute('role', 'slider');
   canvas.setAttribute('aria-valuemin', '0');
@@ -63,19 +65,13 @@ function strip({ report, state }: Context): { readonly chart: HTMLElement; reado
     redraw();
   });
   onHoverTime(() => moveCrosshair(canvas, scale()));
-  bindBrush({
-    canvas,
-    state,
-    scale,
-    isButton: point => overview.faultAt(point, canvas.clientWidth) !== null,
-    onClick: point => {
-      const fault = overview.faultAt(point, canvas.clientWidth);
-      if (fault) showSpan(state, spanOfFault(fault, state.whole));
-      return fault !== null;
-    },
+  const surface = { element: canvas, state, scale };
+  bindBrush(surface, point => {
+    const fault = overview.faultAt(point, scale());
+    return fault && spanOfFault(fault, state.whole);
   });
   const describe = (time: number, isHere: boolean) => (isHere ? momentWords(report.data, time) : null);
-  return { chart: withTimeTip({ canvas, scale, describe }), label };
+  return { chart: withTimeTip(surface, describe), label };
 }
 
 /** `12.400 s to 15.100 s of 27.0 s` */
