@@ -42,6 +42,15 @@ export function svg<N extends keyof SVGElementTagNameMap>(
   return complete(document.createElementNS('http://www.w3.org/2000/svg', name), attributes, children);
 }
 
+/** A small drawing that screen readers skip. */
+export function icon(
+  kind: string,
+  [width, height]: readonly [number, number],
+  ...shapes: readonly Child[]
+): SVGElement {
+  return svg('svg', { class: kind, width, height, 'aria-hidden': 'true' }, ...shapes);
+}
+
 export function button(
   label: string | readonly Child[],
   onClick: () => void,

@@ -108,6 +108,21 @@ export function viewLink<V>(
   return link;
 }
 
+/** Keeps an input field and a field of the view the same. `shown` is how the input field shows a value. */
+export function boundField<
+  N extends string,
+  V extends Record<N, string>,
+  F extends HTMLInputElement | HTMLSelectElement,
+>(state: SharedState<V>, name: N, field: F, shown = (value: string): string => value): F {
+  state.watch([name], () => {
+    const value = shown(state.view[name]);
+    if (field.value !== value) field.value = value;
+    field.classList.toggle('used', value !== '');
+  });
+  field.addEventListener('input', () => state.set({ [name]: field.value } as Partial<V>));
+  return field;
+}
+
 function hashOf(patch: object): string {
   return `#${new URLSearchParams(Object.entries(patch).map(([name, value]) => [name, String(value)])).toString()}`;
 }
@@ -124,17 +139,24 @@ const written = 'view';
 function addressWriter(hash: () => string): () => void {
   let pause = 0;
   let isWanted = false;
-  const isNewAct = actOfReader(() => {
+  let act = '';
+  let isNewAct = false;
+  onAct(next => {
+    if (next === act) return;
     if (isWanted) write();
+    [act, isNewAct] = [next, true];
   });
+  // What the reader does after Back is new, even if it is the same as before.
+  window.addEventListener('popstate', () => ([act, isNewAct] = ['', false]));
   const write = (): void => {
     isWanted = false;
     delete document.documentElement.dataset['addressIsLate'];
     const next = hash();
     if (next === (location.hash || '#')) return;
     pause = framesBetweenWrites;
-    if (isNewAct()) history.pushState(written, '', next);
+    if (isNewAct) history.pushState(written, '', next);
     else history.replaceState(written, '', next);
+    isNewAct = false;
     requestAnimationFrame(wait);
   };
   const wait = (): void => {
@@ -151,34 +173,11 @@ function addressWriter(hash: () => string): () => void {
   };
 }
 
-/**
- * Returns a function that says whether the reader has begun something new since it was last called. Turning the wheel, typing, and
- * pressing the same key again are one act.
- */
-function actOfReader(beforeNext: () => void): () => boolean {
-  let last = '';
-  let isNew = false;
-  const begin = (act: string): void => {
-    if (act === last) return;
-    beforeNext();
-    last = act;
-    isNew = true;
-  };
+/** Names what the reader begins to do. Turning the wheel, typing, and pressing the same key again keep their name. */
+function onAct(begin: (act: string) => void): void {
   const options = { capture: true, passive: true };
+  const keyAct = ({ key, target }: KeyboardEvent): string => (target instanceof HTMLInputElement ? target.id : key);
   window.addEventListener('wheel', () => begin('wheel'), options);
-  window.addEventListener(
-    'keydown',
-    ({ key, target }) => begin(target instanceof HTMLInputElement ? target.id : key),
-    options,
-  );
+  window.addEventListener('keydown', event => begin(keyAct(event)), options);
   window.addEventListener('pointerdown', ({ timeStamp }) => begin(`pointer ${timeStamp}`), options);
-  // What the reader does after Back is new, even if it is the same as before.
-  window.addEventListener('popstate', () => {
-    [last, isNew] = ['', false];
-  });
-  return () => {
-    const result = isNew;
-    isNew = false;
-    return result;
-  };
 }

@@ -1,12 +1,14 @@
 /**
  * Filters of the runs, for all panels below them. They stay at the top of the window.
  */
+
 import { countOf, showCount } from '../../../../base/text.ts';
 import { showForeign } from '../../../format.ts';
 import type { IndexData } from '../../../many-runs/data.ts';
 import { nightLabel } from '../../../many-runs/night.ts';
 import { gravestFirst } from '../../../verdicts.ts';
 import { button, element, select } from '../../parts/dom.ts';
+import { boundField } from '../../parts/state.ts';
 import type { Context } from '../panel.ts';
 import { findingName } from '../shown.ts';
 import { filters, type State, unfiltered } from '../state.ts';
@@ -23,23 +25,19 @@ export function filterBar(context: Context): HTMLElement | null {
     placeholder: 'seed, path, reason …',
     'aria-label': 'search the runs',
   });
-  text.addEventListener('input', () => state.set({ text: text.value }));
   const clear = button('clear filters', () => state.set(unfiltered));
   const count = element('span', { class: 'filter-count', role: 'status' });
-  const update = (): void => {
+  state.watch(filters, () => {
     const all = countOf(data.runs.length, 'run');
     const isAll = filters.every(name => state.view[name] === '');
     clear.disabled = isAll;
     count.textContent = isAll ? `all ${all}` : `${showCount(context.shown().length)} of ${all}`;
-    if (document.activeElement !== text) text.value = state.view.text;
-  };
-  update();
-  state.subscribe(update);
+  });
   return element(
     'div',
     { id: 'filters', class: 'filter-bar flow screen-only', role: 'search', 'aria-label': 'filter the runs' },
     ...selects,
-    text,
+    boundField(state, 'text', text),
     count,
     clear,
   );
@@ -74,10 +72,5 @@ function selectFor(name: Name, choices: readonly Choice[], state: State): HTMLEl
     ...choices.map(({ value, label = value }) => ({ value, label: showForeign(label, 60) })),
   ]);
   field.setAttribute('aria-label', name);
-  state.watch([name], () => {
-    field.value = state.view[name];
-    field.classList.toggle('set', state.view[name] !== '');
-  });
-  field.addEventListener('change', () => state.set({ [name]: field.value }));
-  return field;
+  return boundField(state, name, field);
 }

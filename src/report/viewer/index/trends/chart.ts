@@ -22,13 +22,6 @@ interface Chart {
 const [width, height] = [300, 92];
 const [left, right, top, bottom] = [4, 4, 16, 16];
 
-interface Scale {
-  /** Left edge of a night. */
-  readonly nightX: (night: number) => number;
-  readonly nightWidth: number;
-  readonly y: (value: number) => number;
-}
-
 export function chart({ data, runs, measure, isOutlier }: Chart): HTMLElement {
   const medians = runs.map(own => medianOf(own, measure));
   const last = medians.at(-1) ?? null;
@@ -70,12 +63,16 @@ function drawing(
   const highest = Math.max(...points.map(({ value }) => value), Number.MIN_VALUE);
   const nightWidth = (width - left - right) / nights.length;
   const base = height - bottom;
-  const scale: Scale = {
-    nightWidth,
-    nightX: night => left + night * nightWidth,
-    y: value => base - (value / highest) * (base - top),
-  };
-  const lastNight = { x: scale.nightX(nights.length - 1), y: top - 4, width: nightWidth, height: base - top + 4 };
+  /** `place` is from 0 at the left edge of the night to 1 at its right edge. */
+  const x = (night: number, place: number): number => left + (night + place) * nightWidth;
+  const y = (value: number): number => base - (value / highest) * (base - top);
+  // A night without runs leaves a gap.
+  const line = medians.map((value, at) =>
+    value === null
+      ? ''
+      : `${(medians[at - 1] ?? null) === null ? 'M' : 'L'}${x(at, 0.5).toFixed(1)} ${y(value).toFixed(1)}`,
+  );
+  const lastNight = { x: x(nights.length - 1, 0), y: top - 4, width: nightWidth, height: base - top + 4 };
   const [first, last] = [nightLabel(nights[0] ?? ''), nightLabel(nights.at(-1) ?? '')];
   const words = medians.flatMap((value, at) =>
     value === null ? [] : [`${nightLabel(nights[at] ?? '')} ${showMeasure(measure.name, value)}`],
@@ -89,29 +86,16 @@ function drawing(
     svg('text', { x: left, y: top - 4 }, showMeasure(measure.name, highest)),
     svg('text', { x: left, y: height - 4 }, first),
     nights.length > 1 ? svg('text', { x: width - right, y: height - 4, 'text-anchor': 'end' }, last) : null,
-    svg('path', { class: 'median', d: medianPath(medians, scale) }),
-    ...points.map(point => mark(point, scale, measure)),
+    svg('path', { class: 'median', d: line.join('') }),
+    ...points.map(point => mark(point, measure, { x: x(point.run.night, 0.1 + point.place * 0.8), y: y(point.value) })),
   );
-}
-
-/** Connects the middles of the nights. A night without runs leaves a gap. */
-function medianPath(medians: readonly (number | null)[], { nightX, nightWidth, y }: Scale): string {
-  return medians
-    .flatMap((value, at) => {
-      if (value === null) return [];
-      const command = (medians[at - 1] ?? null) === null ? 'M' : 'L';
-      return [`${command}${(nightX(at) + nightWidth / 2).toFixed(1)} ${y(value).toFixed(1)}`];
-    })
-    .join('');
 }
 
 /** Radius of the area that reacts to the pointer. */
 const reach = 6;
 
 /** The mark of a run, which links to its report. */
-function mark({ run, value, place }: Point, scale: Scale, measure: Measure): SVGElement {
-  const x = scale.nightX(run.night) + scale.nightWidth * (0.1 + place * 0.8);
-  const y = scale.y(value);
+function mark({ run, value }: Point, measure: Measure, { x, y }: Record<'x' | 'y', number>): SVGElement {
   const words = `${showMeasure(measure.name, value)}, ${run.verdict}, ${showMinute(run.startedAt)}, seed ${run.seed}`;
   const content = [
     svg('title', {}, showForeign(words, 200)),

@@ -3,8 +3,8 @@
  */
 import { showForeign } from '../../../format.ts';
 import { type ByNight, cellsOf } from '../../../many-runs/cells.ts';
-import { type Combination, type IndexData, type IndexRun, undated } from '../../../many-runs/data.ts';
-import { measures, outliers } from '../../../many-runs/trends.ts';
+import { type Combination, type IndexRun, undated } from '../../../many-runs/data.ts';
+import { type Measure, measures, outliers } from '../../../many-runs/trends.ts';
 import { combinationName } from '../../../many-runs/words.ts';
 import { element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
@@ -21,15 +21,26 @@ export function trends(context: Context): HTMLElement | null {
   const { data, state } = context;
   if (data.nights.filter(night => night !== undated).length < 2) return null;
   const unusual = outliers(data);
-  const rows = data.combinations.map((_, at) => {
-    const names = unusual.flatMap(({ combination, measure }) => (combination === at ? [measure.name] : []));
-    return trendRow(data, at, new Set(names));
+  let cells: readonly ByNight[] = [];
+  const rows = data.combinations.map((about, at) => {
+    const charts = element('div', { class: 'charts' });
+    const chartOf = (measure: Measure): HTMLElement => {
+      const isOutlier = unusual.some(one => one.combination === at && one.measure.name === measure.name);
+      return chart({ data, runs: cells[at]!, measure, isOutlier });
+    };
+    const node = element(
+      'div',
+      { class: 'trend', id: placeName('trend', combinationName(about)) },
+      title(about),
+      charts,
+    );
+    return { node, refresh: whenVisible(charts, () => fill(charts, ...measures.map(chartOf))) };
   });
   const list = element('div', { class: 'trends' });
   state.watch(filters, () => {
-    const cells = cellsOf(data, context.shown().filter(isMeasured));
-    fill(list, ...rows.flatMap((row, at) => (cells[at]!.some(runs => runs.length > 0) ? [row.element] : [])));
-    for (const [at, row] of rows.entries()) row.show(cells[at]!);
+    cells = cellsOf(data, context.shown().filter(isMeasured));
+    fill(list, ...rows.map(({ node }, at) => cells[at]!.some(runs => runs.length > 0) && node));
+    for (const { refresh } of rows) refresh();
   });
   return frame({ id: 'trends', title: 'Trends', hint, state }, list);
 }
@@ -38,29 +49,7 @@ function isMeasured(run: IndexRun): boolean {
   return measures.some(({ name }) => run.measures[name] !== null);
 }
 
-/** The charts of a combination. They are drawn when they come near the window. */
-function trendRow(
-  data: IndexData,
-  combination: number,
-  unusual: ReadonlySet<string>,
-): { readonly element: HTMLElement; readonly show: (runs: ByNight) => void } {
-  const about = data.combinations[combination] as Combination;
-  const charts = element('div', { class: 'charts' });
-  let runs: ByNight = [];
-  const refresh = whenVisible(charts, () =>
-    fill(charts, ...measures.map(measure => chart({ data, runs, measure, isOutlier: unusual.has(measure.name) }))),
-  );
-  const title = element(
-    'h3',
-    {},
-    showForeign(about.system, 80),
-    element('span', { class: 'faint' }, ` ${showForeign(`${about.workload}, ${about.nemesis}`, 100)}`),
-  );
-  return {
-    element: element('div', { class: 'trend', id: placeName('trend', combinationName(about)) }, title, charts),
-    show: next => {
-      runs = next;
-      refresh();
-    },
-  };
+function title({ system, workload, nemesis }: Combination): HTMLElement {
+  const rest = element('span', { class: 'faint' }, ` ${showForeign(`${workload}, ${nemesis}`, 100)}`);
+  return element('h3', {}, showForeign(system, 80), rest);
 }

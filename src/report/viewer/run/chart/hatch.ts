@@ -31,7 +31,7 @@ export function hatch({ context, strokePath }: Paint, ink: string, { area, box, 
 /** The same for SVG: the fill of faults that had no effect. The page has one, outside of the panels, which may be hidden. */
 export function hatchPattern(): SVGElement {
   const tile = { width: 8, height: 8, patternUnits: 'userSpaceOnUse', patternTransform: 'rotate(45)' };
-  const line = svg('line', { class: 'fault-hatch', x1: 0, y1: 0, x2: 0, y2: 8 });
+  const line = svg('path', { d: 'M0 0V8', stroke: 'var(--fault)', 'stroke-width': 2, opacity: 0.4 });
   return svg(
     'svg',
     { width: 0, height: 0, display: 'block', 'aria-hidden': 'true' },

@@ -5,19 +5,16 @@
  * How it can mislead: numbers of more than fifteen digits cannot be told apart after parsing. Lists that contain such
  * numbers are not compared.
  */
+
 import { canonicalJson } from '../../../../base/canonical-json.ts';
 import { countEach } from '../../../../base/group-by.ts';
+import { orElse } from '../../../../base/or-else.ts';
 import { enumerate } from '../../../../base/text.ts';
 
 /** The elements of a JSON list, each as canonical JSON; null for any other text. */
 export function elementsOf(text: string): readonly string[] | null {
   if (!text.startsWith('[') || /\d{16}/.test(text)) return null;
-  try {
-    const value: unknown = JSON.parse(text);
-    return Array.isArray(value) ? value.map(canonicalJson) : null;
-  } catch {
-    return null;
-  }
+  return orElse(() => (JSON.parse(text) as unknown[]).map(canonicalJson), null);
 }
 
 /** `lacks 3 and 7; has 9 in addition`. Empty when one of the answers is not a list. */

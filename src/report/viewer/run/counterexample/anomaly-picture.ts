@@ -1,45 +1,36 @@
 /**
  * The picture of an anomaly as the state asks for it: which order, how many of its steps, and which axis.
  */
-import type { Precedence } from '../../../../checker/counterexample/precedence.ts';
-import type { PartialLinearization } from '../../../../checker/evidence.ts';
-import { element, fill } from '../../parts/dom.ts';
-import { textWidth } from '../chart/cut-text.ts';
+import type { Evidence } from '../../../../checker/evidence.ts';
+import { fill } from '../../parts/dom.ts';
 import { gutter } from '../chart/time-scale.ts';
 import type { Context } from '../panel.ts';
 import { attemptOf } from './attempt.ts';
 import { orderAxis, timeAxis } from './axis.ts';
 import type { Bar } from './bars.ts';
-import { clamped, startOf, stepOf } from './orders.ts';
 import { drawPicture } from './picture.ts';
-import { overlappingFaults, sceneOf } from './scene.ts';
-
-interface Shown {
-  readonly bars: readonly Bar[];
-  /** Empty when no orders were tried. */
-  readonly orders: readonly PartialLinearization[];
-  readonly anyStart: boolean;
-  readonly precedence: Precedence;
-}
-
-interface AnomalyPicture {
-  readonly element: HTMLElement;
-  /** Draws the picture again, in the width that is available now. */
-  draw(): void;
-}
+import { overlappingFaults, sceneOf, widthOf } from './scene.ts';
 
 /** More faults are listed below the picture, but not shaded in it. */
 export const mostShades = 5;
 
-export function anomalyPicture(context: Context, shown: Shown): AnomalyPicture {
-  const place = element('div', { class: 'picture' });
-  const draw = (): void => {
-    if (place.clientWidth === 0) return;
-    const before = place.querySelector('.scroll')?.scrollLeft ?? 0;
-    fill(place, drawn(context, { ...shown, room: place.clientWidth - gutter }));
-    revealStep(place, before);
-  };
-  return { element: place, draw };
+/** Fills `place`, in the width that it has now. Without evidence no order is drawn. */
+export function showPicture(
+  { report, state }: Context,
+  place: HTMLElement,
+  bars: readonly Bar[],
+  evidence?: Evidence,
+): void {
+  if (place.clientWidth === 0) return;
+  const { hasTimes, faults } = report.data;
+  const room = place.clientWidth - gutter;
+  const isTimed = state.view.axis === 'time' && hasTimes;
+  const axis = isTimed ? timeAxis({ bars, room, hasTimes }) : orderAxis({ bars, widthOf, room });
+  const scene = sceneOf(axis, bars, overlappingFaults(bars, faults).slice(-mostShades));
+  const attempt = evidence ? attemptOf(scene, evidence, state.view) : null;
+  const before = place.querySelector('.scroll')?.scrollLeft ?? 0;
+  fill(place, drawPicture({ scene, axis, attempt, room }));
+  revealStep(place, before);
 }
 
 /** Scrolls a wide picture to the current step, unless that is already in sight. */
@@ -51,28 +42,4 @@ function revealStep(place: HTMLElement, before: number): void {
   const room = scroll.clientWidth - gutter;
   const isInSight = x > before + 40 && x < before + room - 40;
   scroll.scrollLeft = isInSight || !mark ? before : x - room / 2;
-}
-
-function drawn(
-  { report, state }: Context,
-  { bars, orders, anyStart, precedence, room }: Shown & { readonly room: number },
-): HTMLElement {
-  const { hasTimes, faults } = report.data;
-  const order = orders[clamped(state.view.order, orders.length)];
-  const isTimed = state.view.axis === 'time' && hasTimes;
-  const axis = isTimed ? timeAxis({ bars, room, hasTimes }) : orderAxis({ bars, widthOf, room });
-  const scene = sceneOf({
-    axis,
-    bars,
-    faults: overlappingFaults(bars, faults).slice(-mostShades),
-    widthOf,
-    captionWidthOf: bar => 0.92 * textWidth(bar.caption) + 12,
-  });
-  const start = order ? startOf({ anyStart }, order) : '';
-  const attempt = order ? attemptOf({ scene, order, precedence, start, step: stepOf(state.view.step, order) }) : null;
-  return drawPicture({ scene, axis, attempt, room });
-}
-
-function widthOf(bar: Bar): number {
-  return 1.1 * textWidth(bar.words) + textWidth(`#${bar.id}`) + 30;
 }

@@ -5,9 +5,9 @@ import { countOf } from '../../../../base/text.ts';
 import { clearestFirst, type FoundAnomaly } from '../../../anomalies.ts';
 import { button, element } from '../../parts/dom.ts';
 import type { Context } from '../panel.ts';
-import type { State, View } from '../state.ts';
+import type { State } from '../state.ts';
 import { anomalyName } from './anomaly-list.ts';
-import { anomalyPicture, mostShades } from './anomaly-picture.ts';
+import { mostShades, showPicture } from './anomaly-picture.ts';
 import { barsOf, isWeakened } from './bars.ts';
 import { cyclePicture } from './cycle.ts';
 import { howToRead } from './how-to-read.ts';
@@ -18,7 +18,8 @@ import { surroundings } from './surroundings.ts';
 
 export interface AnomalyView {
   readonly element: HTMLElement;
-  update(changed: ReadonlySet<keyof View>): void;
+  /** Shows the order and the step of the view. */
+  update(): void;
   /** Draws the picture again, in the width that is available now. */
   draw(): void;
 }
@@ -29,44 +30,32 @@ export function anomalyView(context: Context, anomaly: FoundAnomaly): AnomalyVie
   const { bars, notShown } = barsOf(anomaly, report.operations);
   const orders = evidence ? clearestFirst(evidence) : [];
   const walk = evidence && orders.length > 0 ? orderWalk(evidence, state) : null;
-  const precedence = evidence?.precedence ?? 'real-time';
-  const picture = anomalyPicture(context, { bars, orders, anyStart: evidence?.anyStart ?? false, precedence });
-  const toggle = report.data.hasTimes ? axisToggle(state) : null;
+  const picture = element('div', { class: 'picture' });
+  const toggle = report.data.hasTimes && bars.length > 0 ? axisToggle(state) : null;
   const facts = `${anomalyName(anomaly)} · checker ${anomaly.checker} · ${countOf(anomaly.operations.length, 'operation')}`;
   const unshaded = overlappingFaults(bars, report.data.faults).length - mostShades;
   const hints = [
     ...(notShown > 0 ? [`${countOf(notShown, 'more operation')} not drawn.`] : []),
     ...(unshaded > 0 ? [`${countOf(unshaded, 'earlier fault')} not shaded.`] : []),
     ...(bars.some(isWeakened) ? [weakenedHint] : []),
-    ...(precedence === 'process-order' ? [processOrderHint] : []),
+    ...(evidence?.precedence === 'process-order' ? [processOrderHint] : []),
     ...(evidence && orders.length === 0 ? ['There are too many operations to show their orders step by step.'] : []),
   ].map(words => element('p', { class: 'hint' }, words));
   const content = element(
     'div',
     { class: 'anomaly' },
     anomaly.cycle ? cyclePicture(context, anomaly.cycle) : sentence(anomaly.explanation, report.operations.length),
-    element(
-      'div',
-      { class: 'above-picture flow' },
-      element('p', { class: 'facts' }, facts),
-      bars.length === 0 ? null : toggle?.element,
-    ),
+    element('div', { class: 'above-picture flow' }, element('p', { class: 'facts' }, facts), toggle?.element),
     ...(bars.length === 0
       ? []
-      : [picture.element, ...hints, walk?.element, howToRead(orders.length > 0), surroundings(context, anomaly, bars)]),
+      : [picture, ...hints, walk?.element, howToRead(orders.length > 0), surroundings(context, anomaly, bars)]),
   );
-  return {
-    element: content,
-    draw() {
-      picture.draw();
-      walk?.scroll();
-    },
-    update(changed) {
-      toggle?.update();
-      if (changed.has('order') || changed.has('step')) walk?.update();
-      if (changed.has('order') || changed.has('step') || changed.has('axis')) picture.draw();
-    },
+  const draw = (): void => {
+    toggle?.update();
+    showPicture(context, picture, bars, evidence);
+    walk?.scroll();
   };
+  return { element: content, draw, update: () => walk?.update() };
 }
 
 /** Switches the picture between showing only the order of events and the scale of time. */
@@ -77,7 +66,6 @@ function axisToggle(state: State): { readonly element: HTMLElement; readonly upd
     byOrder.setAttribute('aria-pressed', String(state.view.axis === 'order'));
     byTime.setAttribute('aria-pressed', String(state.view.axis === 'time'));
   };
-  update();
   const group = element('div', { class: 'axes', role: 'group', 'aria-label': 'horizontal axis' }, byOrder, byTime);
   return { element: group, update };
 }

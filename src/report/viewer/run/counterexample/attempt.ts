@@ -5,9 +5,12 @@
  * In a very long order, some steps belong to operations without a bar. They have no mark, but the states are still
  * right.
  */
-import type { Precedence } from '../../../../checker/counterexample/precedence.ts';
-import type { PartialLinearization } from '../../../../checker/evidence.ts';
+
+import type { Evidence, PartialLinearization } from '../../../../checker/evidence.ts';
+import { clearestFirst } from '../../../anomalies.ts';
 import { showForeign } from '../../../format.ts';
+import type { View } from '../state.ts';
+import { clamped, startOf, stepOf } from './orders.ts';
 import { pointsOf, type Range } from './points.ts';
 import { barHeight, type Scene, type SceneBar } from './scene.ts';
 
@@ -41,20 +44,15 @@ export interface Attempt {
   readonly stuck: readonly SceneBar[];
 }
 
-interface AttemptSource {
-  readonly scene: Scene;
-  readonly order: PartialLinearization;
-  readonly precedence: Precedence;
-  /** The initial state, in words. */
-  readonly start: string;
-  /** How many steps are shown; null for all. */
-  readonly step: number | null;
-}
-
 const radius = 10;
 
-export function attemptOf({ scene, order, precedence, start, step }: AttemptSource): Attempt {
+/** The order that the view asks for; null when there is none. */
+export function attemptOf(scene: Scene, evidence: Evidence, view: View): Attempt | null {
+  const orders = clearestFirst(evidence);
+  const order = orders[clamped(view.order, orders.length)];
+  if (!order) return null;
   const { steps, earlierSteps } = order;
+  const step = stepOf(view.step, order);
   const barAt = new Map(scene.bars.map(one => [one.bar.position, one]));
   const bars = steps.map(({ operation }) => barAt.get(operation));
   const stuck = refusedBars(scene, order);
@@ -64,11 +62,13 @@ export function attemptOf({ scene, order, precedence, start, step }: AttemptSour
   ];
   const anywhere = { from: radius, until: scene.width - radius };
   const points = pointsOf(
-    precedence === 'real-time' ? ranges : ranges.map(range => ({ ...anywhere, preferred: range.preferred ?? range })),
+    evidence.precedence === 'real-time'
+      ? ranges
+      : ranges.map(range => ({ ...anywhere, preferred: range.preferred ?? range })),
   );
   const marks: Mark[] = [];
   // One more than there are marks: the initial state, and the state after each step.
-  const states = [earlierSteps > 0 ? '…' : showForeign(start, 200)];
+  const states = [earlierSteps > 0 ? '…' : showForeign(startOf(evidence, order), 200)];
   for (const [at, { state }] of steps.slice(0, step ?? steps.length).entries()) {
     const bar = bars[at];
     if (bar) {

@@ -39,21 +39,13 @@ function explorer(context: Context, undecided: readonly HTMLElement[]): HTMLElem
   const place = element('div', {});
   const section = frame({ id: 'counterexample', title: 'Counterexample', state }, list, place, ...undecided);
   let shown: AnomalyView;
-  const show = (): void => {
+  state.watch(['anomaly'], () => {
     shown = anomalyView(context, found[clamped(state.view.anomaly, found.length)]!);
     fill(place, shown.element);
-    shown.draw();
-  };
-  const markSelected = bindOperations(context, section);
-  show();
-  state.subscribe((_, changed) => {
-    if (changed.has('anomaly')) show();
-    else shown.update(changed);
-    markSelected();
   });
-  new ResizeObserver(() => {
-    shown.draw();
-    markSelected();
-  }).observe(section);
+  state.watch(['order', 'step'], () => shown.update());
+  state.watch(['anomaly', 'order', 'step', 'axis'], () => shown.draw());
+  new ResizeObserver(() => shown.draw()).observe(section);
+  bindOperations(context, section);
   return section;
 }

@@ -31,15 +31,8 @@ export function explanationBlocks(explanation: string, operationCount: number): 
 }
 
 function piecesOf(text: string, operationCount: number): readonly Piece[] {
-  const pieces: Piece[] = [];
-  let written = 0;
-  for (const match of text.matchAll(/(?<![\w"'&#]|fault )#(\d{1,9})\b/g)) {
-    const operation = Number(match[1]);
-    if (operation >= operationCount) continue;
-    if (match.index > written) pieces.push({ text: text.slice(written, match.index) });
-    pieces.push({ operation, text: match[0] });
-    written = match.index + match[0].length;
-  }
-  if (written < text.length) pieces.push({ text: text.slice(written) });
-  return pieces;
+  return text.split(/(?<![\w"'&#]|fault )(#\d{1,9})\b/).map((part, at) => {
+    const operation = Number(part.slice(1));
+    return at % 2 === 1 && operation < operationCount ? { operation, text: part } : { text: part };
+  });
 }

@@ -1,7 +1,10 @@
 /**
  * Explains the picture to somebody who sees one for the first time.
  */
-import { element, svg } from '../../parts/dom.ts';
+
+import { element, icon, svg } from '../../parts/dom.ts';
+import { legend } from '../chart/legend.ts';
+import { crossMark, stepMark } from './draw-order.ts';
 
 export function howToRead(hasOrders: boolean): HTMLElement {
   return element(
@@ -9,22 +12,16 @@ export function howToRead(hasOrders: boolean): HTMLElement {
     { class: 'how' },
     element('summary', {}, 'How to read this picture'),
     element('ol', {}, ...(hasOrders ? [...bars, ...orders] : bars).map(words => element('li', {}, words))),
-    element(
-      'ul',
-      { class: 'legend flow plain-list' },
-      item('succeeded', bar('bar ok')),
-      item('failed, and did not happen', bar('bar fail')),
-      item('outcome unknown', openBar()),
-      ...(hasOrders
-        ? [
-            item('may take effect at other times, too', bar('bar ok weakened')),
-            item('a step of the order', circle()),
-            item('no valid position: its answer does not fit the state', cross()),
-          ]
-        : []),
-      item('a fault', shade('shade')),
-      item('a fault without an effect', shade('shade no-effect')),
-    ),
+    legend('picture-legend', [
+      [mark(bar('bar ok')), 'succeeded'],
+      [mark(bar('bar fail')), 'failed, and did not happen'],
+      [mark(openBar()), 'outcome unknown'],
+      hasOrders && [mark(bar('bar ok weakened')), 'may take effect at other times, too'],
+      hasOrders && [mark(stepMark({ ...middle, number: 1 })), 'a step of the order'],
+      hasOrders && [mark(crossMark(middle)), 'no valid position: its answer does not fit the state'],
+      [mark(shade('shade')), 'a fault'],
+      [mark(shade('shade no-effect')), 'a fault without an effect'],
+    ]),
   );
 }
 
@@ -38,9 +35,8 @@ const orders: readonly string[] = [
   'Here no choice is right for all operations. The order shown is valid up to the bar with the cross, whose answer does not fit the state at that point.',
 ];
 
-function item(words: string, drawing: SVGElement): HTMLElement {
-  return element('li', {}, svg('svg', { width: 46, height: 22, 'aria-hidden': 'true' }, drawing), words);
-}
+const middle = { x: 22, y: 11 };
+const mark = (drawing: SVGElement): SVGElement => icon('', [46, 22], drawing);
 
 function bar(kind: string): SVGElement {
   const shape = { x: 2, y: 3, width: 40, height: 16, rx: 4 };
@@ -55,16 +51,6 @@ function openBar(): SVGElement {
     svg('path', { class: 'edge', d: 'M24 3H6a4 4 0 0 0 -4 4v8a4 4 0 0 0 4 4H24' }),
     svg('line', { class: 'open info', x1: 24, x2: 46, y1: 11, y2: 11 }),
   );
-}
-
-function circle(): SVGElement {
-  const number = svg('text', { x: 22, y: 15, 'text-anchor': 'middle' }, '1');
-  return svg('g', { class: 'mark-step' }, svg('circle', { cx: 22, cy: 11, r: 9 }), number);
-}
-
-function cross(): SVGElement {
-  const lines = svg('path', { d: 'M18 7l8 8M26 7l-8 8' });
-  return svg('g', { class: 'mark-cross' }, svg('circle', { cx: 22, cy: 11, r: 9 }), lines);
 }
 
 function shade(kind: string): SVGElement {

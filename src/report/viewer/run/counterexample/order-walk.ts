@@ -46,7 +46,6 @@ export function orderWalk(evidence: Evidence, state: State): OrderWalk {
     stands.textContent = whereItStands(evidence, order, step);
     stands.classList.toggle('end', step === null);
     fill(place, orderTable(evidence, order, step));
-    scroll();
   };
   const scroll = (): void => {
     const row = place.querySelector<HTMLElement>('tr.current');

@@ -3,7 +3,9 @@
  *
  * A lane is a process. Bars of a lane that would overlap, including their text, are put into rows below each other.
  */
+
 import type { ReportFault } from '../../../data.ts';
+import { textWidth } from '../chart/cut-text.ts';
 import type { Span } from '../state.ts';
 import type { Axis } from './axis.ts';
 import type { Bar } from './bars.ts';
@@ -56,25 +58,20 @@ const leastWidth = 5;
 /** More dashed lines would make the picture too high. */
 const mostLines = 8;
 
-interface SceneSource {
-  readonly axis: Axis;
-  readonly bars: readonly Bar[];
-  readonly faults: readonly ReportFault[];
-  /** Width of the text of a bar, with the space around it. */
-  readonly widthOf: (bar: Bar) => number;
-  readonly captionWidthOf: (bar: Bar) => number;
+/** Width of the text of a bar, with the space around it. */
+export function widthOf(bar: Bar): number {
+  return 1.1 * textWidth(bar.words) + textWidth(`#${bar.id}`) + 30;
 }
 
-export function sceneOf(source: SceneSource): Scene {
-  const { axis, bars } = source;
-  const faults = placedFaults(source.faults, axis, 2);
+export function sceneOf(axis: Axis, bars: readonly Bar[], shaded: readonly ReportFault[]): Scene {
+  const faults = placedFaults(shaded, axis, 2);
   const hasLines = bars.filter(({ mayBeEarlier, mayBeLater }) => mayBeEarlier || mayBeLater).length <= mostLines;
   const lanes: SceneLane[] = [];
   const placed: SceneBar[] = [];
   let y = faults.length * faultRow + 6;
   for (const process of new Set(bars.map(bar => bar.process))) {
-    const own = bars.filter(bar => bar.process === process).map(bar => placedBar(bar, source));
-    const rows = rowsOf(own.map(one => occupied(one, source, hasLines)));
+    const own = bars.filter(bar => bar.process === process).map(bar => placedBar(bar, axis));
+    const rows = rowsOf(own.map(one => occupied(one, axis, hasLines)));
     placed.push(...own.map((one, at) => ({ ...one, y: y + (rows[at] as number) * rowHeight + above })));
     lanes.push({ process, node: own[0]?.bar.node ?? '', y });
     y += (Math.max(...rows) + 1) * rowHeight;
@@ -82,7 +79,7 @@ export function sceneOf(source: SceneSource): Scene {
   return { width: axis.width, height: y, lanes, bars: placed, faults, hasLines };
 }
 
-function placedBar(bar: Bar, { axis, widthOf }: SceneSource): Omit<SceneBar, 'y'> {
+function placedBar(bar: Bar, axis: Axis): Omit<SceneBar, 'y'> {
   const x = axis.x(bar.begin);
   const needed = widthOf(bar);
   const end = bar.end ? axis.x(bar.end) : Math.min(axis.width, x + needed);
@@ -98,14 +95,10 @@ function placedBar(bar: Bar, { axis, widthOf }: SceneSource): Omit<SceneBar, 'y'
 /**
  * The range that no other bar of the row may use: bar, text, caption, and the dashed lines if there are not too many.
  */
-function occupied(
-  { bar, x, from, to }: Omit<SceneBar, 'y'>,
-  { axis, captionWidthOf }: SceneSource,
-  hasLines: boolean,
-): Span {
+function occupied({ bar, x, from, to }: Omit<SceneBar, 'y'>, axis: Axis, hasLines: boolean): Span {
   return {
     from: hasLines && bar.mayBeEarlier ? 0 : from,
-    to: hasLines && bar.mayBeLater ? axis.width : Math.max(to, x + captionWidthOf(bar)),
+    to: hasLines && bar.mayBeLater ? axis.width : Math.max(to, x + 0.92 * textWidth(bar.caption) + 12),
   };
 }
 

@@ -9,7 +9,7 @@ import { showDuration, showForeign } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { viewLink } from '../../parts/state.ts';
 import { effectWords, faultTime } from '../chart/fault-words.ts';
-import { effectSwatch, swatchOf } from '../chart/legend.ts';
+import { effectSwatch } from '../chart/legend.ts';
 import { spanOfFault } from '../chart/show-span.ts';
 import type { State } from '../state.ts';
 import { highestRate, servedBars } from './served-bars.ts';
@@ -59,7 +59,7 @@ function nameOf({ kind, targets, description }: ReportFault): readonly Node[] {
 function effectOf(fault: ReportFault): readonly Node[] {
   const { tookEffect, evidence } = fault;
   return [
-    element('span', { class: 'effect' }, swatchOf(effectSwatch(tookEffect)), effectWords(fault)),
+    element('span', { class: 'effect' }, effectSwatch(tookEffect), effectWords(fault)),
     ...(evidence ? [element('div', { class: 'fault-more' }, showForeign(evidence))] : []),
   ];
 }

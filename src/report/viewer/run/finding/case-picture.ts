@@ -5,7 +5,6 @@ import { present } from '../../../../base/assert.ts';
 import { cut } from '../../../../base/text.ts';
 import type { CitedOperation } from '../../../../diagnosis/finding.ts';
 import type { ReportData, ReportFault } from '../../../data.ts';
-import { textWidth } from '../chart/cut-text.ts';
 import { type Bar, barsOf } from '../counterexample/bars.ts';
 import type { Context } from '../panel.ts';
 import type { ListedCase } from './cases.ts';
@@ -63,7 +62,6 @@ export function casePicture(
     nodes: data.header.nodes,
     heal: heal?.index ?? null,
     room: room - nameWidthFor(data.header.nodes),
-    widthOf: textWidth,
   });
   const moment = Math.min(...causes.map(({ end }) => end ?? last), last);
   return findingPicture(scene, {

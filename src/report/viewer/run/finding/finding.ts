@@ -41,26 +41,21 @@ export function finding(context: Context): HTMLElement {
       ...pageButtons(data.markdown),
     ),
   );
-  const markSelected = bindOperations(context, header);
+  bindOperations(context, header);
   let width = 0;
   const show = (): void => {
     width = place.clientWidth;
     const hadFocus = place.querySelector('.others :focus') !== null;
     fill(place, ...contentOf(context, width));
-    markSelected();
     showWrongAnswer(place, '.finding-picture .wrong');
     const current = place.querySelector<HTMLElement>('.others [aria-current="true"]');
     current?.closest('details')?.setAttribute('open', '');
     if (hadFocus) current?.focus();
   };
-  state.subscribe((_, changed) => {
-    if (changed.has('case')) show();
-    else markSelected();
-  });
+  state.watch(['case'], show);
   new ResizeObserver(() => {
     if (place.clientWidth !== width) show();
   }).observe(header);
-  fill(place, ...contentOf(context, width));
   return header;
 }
 

@@ -19,18 +19,7 @@ export function imageButtons(context: Context, place: HTMLElement): readonly HTM
       footer: [title, showStart(header), reproduce].filter(text => text !== null).join(' · '),
     });
   };
-  const copy = button('copy as image', () => {
-    const png = pngOf(image());
-    // A browser that keeps the page from the clipboard can still save the image.
-    void copyImage(png)
-      .then(
-        () => 'copied',
-        async () => save(await png, 'finding.png'),
-      )
-      .then(words => {
-        copy.textContent = words;
-      });
-  });
+  const copy = button('copy as image', () => void copyImage(pngOf(image())).then(words => (copy.textContent = words)));
   const asSvg = button(
     'save as SVG',
     () => void save(new Blob([svgText(image())], { type: 'image/svg+xml' }), 'finding.svg'),
@@ -38,8 +27,14 @@ export function imageButtons(context: Context, place: HTMLElement): readonly HTM
   return [copy, asSvg];
 }
 
-async function copyImage(png: Promise<Blob>): Promise<void> {
-  await navigator.clipboard.write([new ClipboardItem({ 'image/png': png })]);
+/** Says what it did. A browser that keeps the page from the clipboard can still save the image. */
+async function copyImage(png: Promise<Blob>): Promise<string> {
+  try {
+    await navigator.clipboard.write([new ClipboardItem({ 'image/png': png })]);
+    return 'copied';
+  } catch {
+    return save(await png, 'finding.png');
+  }
 }
 
 function save(file: Blob, name: string): string {

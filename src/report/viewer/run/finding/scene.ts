@@ -2,9 +2,11 @@
  * The geometry of the picture of a finding: a row for each node, a bar for each operation that the sentences mention, the faults
  * that made it possible, and lines between nodes that could not talk to each other.
  */
+
 import type { NodeName } from '../../../../base/names.ts';
 import type { CitedOperation } from '../../../../diagnosis/finding.ts';
 import type { ReportFault } from '../../../data.ts';
+import { textWidth } from '../chart/cut-text.ts';
 import { type Axis, orderAxis, type Placed } from '../counterexample/axis.ts';
 import type { Bar } from '../counterexample/bars.ts';
 import { placedFaults, rowsOf, type SceneFault } from '../counterexample/scene.ts';
@@ -33,7 +35,6 @@ export interface SceneSource {
   readonly heal: number | null;
   /** Available width. The picture may be wider. */
   readonly room: number;
-  readonly widthOf: (text: string) => number;
 }
 
 export const barHeight = 30;
@@ -46,7 +47,7 @@ const padding = 20;
 const mostRows = 9;
 
 export function findingScene(source: SceneSource): FindingScene {
-  const { faults, nodes, heal, widthOf } = source;
+  const { faults, nodes, heal } = source;
   const bars = together(source.bars);
   const first = Math.min(...bars.map(({ begin }) => begin.index));
   const last = Math.max(...bars.map(({ begin }) => begin.index));
@@ -61,7 +62,7 @@ export function findingScene(source: SceneSource): FindingScene {
       .filter(bar => nameOf(bar) === node)
       .map(bar => {
         const x = axis.x(bar.begin);
-        const width = Math.max(barWidth(bar, widthOf), (bar.end ? axis.x(bar.end) : x) - x);
+        const width = Math.max(barWidth(bar), (bar.end ? axis.x(bar.end) : x) - x);
         return { bar, x, width };
       });
     const height = rowHeight + (own.some(({ bar }) => bar.remark !== null) ? remarkHeight : 0);
@@ -100,10 +101,10 @@ function together(bars: readonly PartBar[]): readonly PartBar[] {
 }
 
 /** Everything that happened gets a place; the faults as much room as their names need. */
-function axisOf({ bars, faults, room, widthOf }: SceneSource, heal: number | null): Axis {
+function axisOf({ bars, faults, room }: SceneSource, heal: number | null): Axis {
   const latest = Math.max(...bars.map(({ begin, end }) => (end ?? begin).index));
   const placed: readonly (Placed & { readonly width: number })[] = [
-    ...bars.map(bar => ({ ...bar, width: barWidth(bar, widthOf) })),
+    ...bars.map(bar => ({ ...bar, width: barWidth(bar) })),
     ...faults.map(({ begin, end }) => ({
       begin: { index: begin, time: 0 },
       end: { index: Math.min(end ?? latest, latest), time: 0 },
@@ -114,8 +115,8 @@ function axisOf({ bars, faults, room, widthOf }: SceneSource, heal: number | nul
   return orderAxis({ bars: placed, room, widthOf: ({ width }) => width });
 }
 
-function barWidth({ words, id }: PartBar, widthOf: SceneSource['widthOf']): number {
-  return widthOf(`${words} #${id}`) + padding;
+function barWidth({ words, id }: PartBar): number {
+  return textWidth(`${words} #${id}`) + padding;
 }
 
 /** Nodes that could talk to each other during the cut are neighbours. */

@@ -4,20 +4,22 @@
  * There may be many thousands of rows and a million operations, so only what is inside the window is drawn. The line
  * below the window says what the filter hides and which rows are visible.
  */
+
 import { button, element, select } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
+import { boundField } from '../../parts/state.ts';
 import { anomaliesOf, citations, operationsOf } from '../operations/anomalies.ts';
 import { noFilter } from '../operations/filter.ts';
 import { filterBar } from '../operations/filter-bar.ts';
 import { spanAround } from '../operations/selection.ts';
 import type { Context } from '../panel.ts';
-import type { View } from '../state.ts';
 import { laneArea } from './lane-area.ts';
 import { laneLegend } from './lane-legend.ts';
 
 export function lanes(context: Context): HTMLElement | null {
   const { report, state } = context;
   if (report.operations.length === 0) return null;
+  const groups = select('lanes-group', [{ value: 'key' }, { value: 'process' }, { value: 'node' }]);
   return frame(
     {
       id: 'lanes',
@@ -30,7 +32,7 @@ export function lanes(context: Context): HTMLElement | null {
     element(
       'div',
       { class: 'lane-controls flow' },
-      groupField(context),
+      element('label', {}, 'a row for each', boundField(state, 'group', groups)),
       filterBar(context, 'lanes', ['f', 'key', 'outcome']),
       anomaliesOf(report).length === 0
         ? null
@@ -39,15 +41,6 @@ export function lanes(context: Context): HTMLElement | null {
     laneLegend({ hasAnomalies: citations(report).size > 0 }),
     ...laneArea(context),
   );
-}
-
-function groupField({ state }: Context): HTMLElement {
-  const field = select('lanes-group', [{ value: 'key' }, { value: 'process' }, { value: 'node' }]);
-  state.watch(['group'], () => {
-    field.value = state.view.group;
-  });
-  field.addEventListener('input', () => state.set({ group: field.value as View['group'] }));
-  return element('label', {}, 'a row for each', field);
 }
 
 /** Zooms in on the operations of the explained anomaly, and hides other keys if the anomaly has only one. */

@@ -14,7 +14,7 @@ import { frame } from '../../parts/frame.ts';
 import { remembered } from '../../parts/remembered.ts';
 import { decadesAround, decadeTicks, drawVerticalAxis, logScale } from '../chart/axes.ts';
 import { type Bins, binsOver, latencyBuckets, roundStep } from '../chart/bins.ts';
-import { type LegendEntry, legend } from '../chart/legend.ts';
+import { legend, swatchOf } from '../chart/legend.ts';
 import { axisHeight, drawTimeAxis, timeCanvas } from '../chart/time-canvas.ts';
 import { plotBox, type TimePaint } from '../chart/time-scale.ts';
 import { momentWords, withTimeTip } from '../chart/time-tip.ts';
@@ -46,7 +46,7 @@ export function latency(context: Context): HTMLElement | null {
       drawn = draw(paint, operations, [nearest, selectedOperation(report, state.view)]);
       const count = countOf(drawn.count, 'operation');
       status.textContent = drawn.hasDots ? `each of ${count}` : `quantiles of those among ${count} that ended ok`;
-      if (drawn.hasDots !== hadDots) fill(legends, legend(drawn.hasDots ? dotEntries : bandEntries));
+      if (drawn.hasDots !== hadDots) fill(legends, legendOf(drawn));
     },
     onPoint: point => {
       const found = point && drawn?.hasDots ? operationNear(operations, point, drawn) : null;
@@ -80,17 +80,17 @@ export function latency(context: Context): HTMLElement | null {
   );
 }
 
-const dotEntries: readonly LegendEntry[] = [
-  { swatch: 'ok-dot', label: 'ok' },
-  { swatch: 'fail-cross', label: 'fail' },
-  { swatch: 'info-triangle', label: 'info, when the client gave up' },
-];
-const bandEntries: readonly LegendEntry[] = [
-  { swatch: 'line', label: 'p50' },
-  { swatch: 'band', label: 'p50 to p95' },
-  { swatch: 'dashes', label: 'p99' },
-  { swatch: 'thin', label: 'maximum' },
-];
+function legendOf({ hasDots }: Drawn): HTMLElement {
+  return legend('chart-legend', [
+    hasDots && [swatchOf('ok-dot'), 'ok'],
+    hasDots && [swatchOf('fail-cross'), 'fail'],
+    hasDots && [swatchOf('info-triangle'), 'info, when the client gave up'],
+    !hasDots && [swatchOf('line'), 'p50'],
+    !hasDots && [swatchOf('band'), 'p50 to p95'],
+    !hasDots && [swatchOf('dashes'), 'p99'],
+    !hasDots && [swatchOf('thin'), 'maximum'],
+  ]);
+}
 
 /** Not before the first drawing, because it takes a while for a million operations. */
 const bucketsOf = remembered(latencyBuckets);

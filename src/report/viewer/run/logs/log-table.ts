@@ -2,24 +2,28 @@
  * Log lines as a table, with all nodes in one column or a column for each node. Lines that were written while the
  * selected operation ran have a mark at their side.
  */
-import type { ReportData } from '../../../data.ts';
+
+import type { Report } from '../../../data.ts';
 import { showForeign, showTime } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { dataTable } from '../../parts/table.ts';
 import { nodeName } from '../chart/node-look.ts';
+import type { selectedDuring } from '../operations/selection.ts';
+import { operationWords } from '../operations/words.ts';
 import type { LogEntry } from './merge-logs.ts';
 
-export interface LogTable {
+interface LogTable {
   readonly shown: readonly LogEntry[];
   /** Whether each node has a column of its own. */
   readonly columns: boolean;
   /** The selected operation. */
-  readonly during: { readonly from: number; readonly to: number; readonly words: string } | null;
+  readonly during: ReturnType<typeof selectedDuring>;
 }
 
 const longestLine = 2000;
 
-export function logTable({ logs, header, hasTimes }: ReportData, { shown, columns, during }: LogTable): HTMLElement {
+export function logTable({ data, operations }: Report, { shown, columns, during }: LogTable): HTMLElement {
+  const { logs, header, hasTimes } = data;
   const nameOf = (log: number): HTMLElement => {
     const node = logs[log]?.node ?? '';
     return nodeName(node, header.nodes.indexOf(node));
@@ -43,7 +47,8 @@ export function logTable({ logs, header, hasTimes }: ReportData, { shown, column
   // An operation that was invoked before the first line has no place of its own.
   const invoked = during === null ? -1 : shown.findIndex(({ time }) => time >= during.from);
   if (during && invoked >= 0 && during.from >= (shown[0]?.time ?? 0)) {
-    const cell = element('td', { colspan: 1 + heads.length }, `▸ ${during.words}`);
+    const words = `operation #${during.id} ${operationWords(operations, during.id)} is invoked`;
+    const cell = element('td', { colspan: 1 + heads.length }, `▸ ${showTime(during.from, hasTimes)}: ${words}`);
     rows.splice(invoked, 0, element('tr', { class: 'operation' }, cell));
   }
   return dataTable(columns ? 'log-lines by-column' : 'log-lines', ['time', ...heads], rows);

@@ -9,10 +9,9 @@ import { frame } from '../../parts/frame.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
 import { centredOn } from '../chart/show-span.ts';
 import { type Focus, focusOf } from '../operations/focus.ts';
-import { selectedOperation } from '../operations/selection.ts';
-import { operationWords } from '../operations/words.ts';
+import { selectedDuring } from '../operations/selection.ts';
 import type { Context } from '../panel.ts';
-import { type LogTable, logTable } from './log-table.ts';
+import { logTable } from './log-table.ts';
 import { type ChosenLines, chooseLines, type LogEntry, mergeLogs } from './merge-logs.ts';
 
 const mostLines = 500;
@@ -51,24 +50,15 @@ export function logs(context: Context): HTMLElement | null {
     const focus = focusOf(report, state.view);
     const chosen = chooseLines(entries, { from, to, text: text.value, focus: focus.time, most: mostLines });
     const { shown } = chosen;
+    const during = selectedDuring(report, state.view, state.view);
     fill(summary, ...summaryWords(context, chosen, text.value, focus));
     box.hidden = shown.length === 0;
-    fill(box, logTable(report.data, { shown, columns: layout.value === 'columns', during: selected(context) }));
+    fill(box, logTable(report, { shown, columns: layout.value === 'columns', during }));
   });
   text.addEventListener('input', refresh);
   layout.addEventListener('change', refresh);
   state.watch(['from', 'to', 'operation', 'anomaly'], refresh);
   return panel;
-}
-
-function selected({ report, state }: Context): LogTable['during'] {
-  const { operations, data } = report;
-  const id = selectedOperation(report, state.view);
-  if (id === null) return null;
-  const [from, to] = [operations.callTime[id] as number, operations.returnTime[id] as number];
-  if (from > state.view.to || to < state.view.from) return null;
-  const words = `${showTime(from, data.hasTimes)}: operation #${id} ${operationWords(operations, id)} is invoked`;
-  return { from, to, words };
 }
 
 function summaryWords(

@@ -12,23 +12,12 @@ import { frame } from '../../parts/frame.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
 import { centredOn } from '../chart/show-span.ts';
 import { type Focus, focusOf } from '../operations/focus.ts';
-import { selectedOperation } from '../operations/selection.ts';
-import { operationWords } from '../operations/words.ts';
 import type { Context } from '../panel.ts';
 import { citedMessages } from './cited-messages.ts';
-import { drawDiagram, type Flight, type OperationMark } from './diagram.ts';
-import { type Lifelines, lifelinesOf } from './lifelines.ts';
-import { messageDetail, messageFacts, messageSentence } from './message-words.ts';
-import { operationClient } from './operation-client.ts';
+import { drawDiagram } from './diagram.ts';
+import { messageDetail, messageFacts } from './message-words.ts';
 import { bindPointing } from './pointing.ts';
-import {
-  chooseMessages,
-  type Drawn,
-  indexMessages,
-  type MessageIndex,
-  messagesBetween,
-  typeCounts,
-} from './select-messages.ts';
+import { chooseMessages, type Drawn, indexMessages, messagesBetween, typeCounts } from './select-messages.ts';
 import { typeFilter } from './type-filter.ts';
 
 /** More arrows cannot be told apart. */
@@ -69,7 +58,7 @@ export function messages(context: Context): HTMLElement | null {
       ...summaryWords(context, drawn, found.length, focus),
       isMarked ? ' Thick arrows belong to the operations of the anomaly, or to the selected one.' : null,
     );
-    fill(picture, drawn.shown.length === 0 ? null : diagram(context, { index, drawn, width, cited }));
+    fill(picture, drawn.shown.length === 0 ? null : drawDiagram(context, { index, drawn, width, cited }));
   };
   const panel = frame(
     { id: 'messages', title: 'Messages between nodes', hint, state },
@@ -88,53 +77,6 @@ export function messages(context: Context): HTMLElement | null {
   bindPointing(picture, at => fill(detail, ...messageDetail(messageFacts(index, at), report.data.hasTimes)));
   state.watch(['from', 'to', 'operation', 'anomaly'], refresh);
   return panel;
-}
-
-interface Content {
-  readonly index: MessageIndex;
-  readonly drawn: Drawn;
-  readonly width: number;
-  /** See `citedMessages`. */
-  readonly cited: ReadonlyMap<number, number>;
-}
-
-function diagram(context: Context, { index, drawn, width, cited }: Content): SVGElement {
-  const { data, messages: all } = context.report;
-  const lifelines = lifelinesOf(index, drawn.shown);
-  const flights = drawn.shown.map((at): Flight => {
-    const facts = messageFacts(index, at);
-    const operation = cited.get(at);
-    return {
-      id: at,
-      from: lifelines.lineOf.get(all.from[at] as number) ?? 0,
-      to: lifelines.lineOf.get(all.to[at] as number) ?? 0,
-      sent: facts.sent,
-      arrived: facts.arrived,
-      fate: facts.fate,
-      label: operation === undefined ? facts.type : `#${operation} ${facts.type}`,
-      isCited: operation !== undefined,
-      sentence: messageSentence(facts, data.hasTimes),
-    };
-  });
-  const { from, to } = drawn;
-  const operation = operationMark(context, { index, lifelines, drawn });
-  return drawDiagram({ from, to, width, hasTimes: data.hasTimes, lifelines, flights, faults: data.faults, operation });
-}
-
-/** The selected operation, if it ran in the time of the diagram. */
-function operationMark(
-  { report, state }: Context,
-  { index, lifelines, drawn }: { readonly index: MessageIndex; readonly lifelines: Lifelines; readonly drawn: Drawn },
-): OperationMark | null {
-  const { operations } = report;
-  const id = selectedOperation(report, state.view);
-  if (id === null) return null;
-  const call = operations.callTime[id] as number;
-  const end = operations.returnTime[id] as number;
-  if (call > drawn.to || end < drawn.from) return null;
-  const client = operationClient(index, operations, id);
-  const line = client === null ? null : (lifelines.lineOf.get(client) ?? null);
-  return { call, end, words: `#${id} ${operationWords(operations, id, 24)}`, line };
 }
 
 /** `found`: how many messages there are in the visible time, including hidden types. */

@@ -1,10 +1,12 @@
 /**
  * What else happened on the same key around the operations of the finding, in order, with a readable label for each.
  */
-import { element, fill } from '../../parts/dom.ts';
+
+import { element } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
-import { anomalyPicture } from '../counterexample/anomaly-picture.ts';
-import { barsOf } from '../counterexample/bars.ts';
+import { remembered } from '../../parts/remembered.ts';
+import { showPicture } from '../counterexample/anomaly-picture.ts';
+import { type Bar, barsOf } from '../counterexample/bars.ts';
 import { shownCase } from '../finding/cases.ts';
 import { showWrongAnswer } from '../finding/finding.ts';
 import { bindOperations } from '../operations/point.ts';
@@ -12,9 +14,9 @@ import type { Context } from '../panel.ts';
 import { idsAround } from './ids-around.ts';
 
 export function neighbours(context: Context): HTMLElement | null {
-  const { report, state } = context;
+  const { state } = context;
   if (!shownCase(context)?.operations.length) return null;
-  const place = element('div', {});
+  const place = element('div', { class: 'picture' });
   const section = frame(
     {
       id: 'neighbours',
@@ -24,32 +26,25 @@ export function neighbours(context: Context): HTMLElement | null {
     },
     place,
   );
-  const markSelected = bindOperations(context, section);
-  const pictureNow = () => {
-    const cited = new Map(shownCase(context)?.operations.map(one => [one.id, one]));
-    const around = idsAround(report.operations, [...cited.keys()], shownCase(context)?.key ?? null);
-    const { bars } = barsOf({ operations: around }, report.operations);
-    const remarked = bars.map(bar => ({ ...bar, caption: cited.get(bar.id)?.remark ?? bar.caption }));
-    return anomalyPicture(context, { bars: remarked, orders: [], anyStart: false, precedence: 'real-time' });
-  };
-  let picture = pictureNow();
-  fill(place, picture.element);
+  bindOperations(context, section);
+  const barsNow = remembered(
+    () => barsAround(context),
+    () => [state.view.case],
+  );
   const draw = (): void => {
-    picture.draw();
+    showPicture(context, place, barsNow());
     const wrong = shownCase(context)?.operations.find(({ part }) => part === 'wrong');
     if (wrong) showWrongAnswer(place, `[data-operation="${wrong.id}"]`);
   };
-  state.subscribe((_, changed) => {
-    if (changed.has('case')) {
-      picture = pictureNow();
-      fill(place, picture.element);
-    }
-    if (changed.has('case') || changed.has('axis')) draw();
-    markSelected();
-  });
-  new ResizeObserver(() => {
-    draw();
-    markSelected();
-  }).observe(section);
+  state.watch(['case', 'axis'], draw);
+  new ResizeObserver(draw).observe(section);
   return section;
+}
+
+function barsAround(context: Context): readonly Bar[] {
+  const { operations } = context.report;
+  const shown = shownCase(context);
+  const remarks = new Map(shown?.operations.map(({ id, remark }) => [id, remark]));
+  const { bars } = barsOf({ operations: idsAround(operations, [...remarks.keys()], shown?.key ?? null) }, operations);
+  return bars.map(bar => ({ ...bar, caption: remarks.get(bar.id) ?? bar.caption }));
 }

@@ -1,9 +1,11 @@
 /**
  * Input fields that filter the operations. The lanes and the table have some each; all of them show the same state.
  */
+
 import type { ReportOperations } from '../../../data.ts';
 import { showForeign } from '../../../format.ts';
 import { button, element, select } from '../../parts/dom.ts';
+import { boundField } from '../../parts/state.ts';
 import type { Context } from '../panel.ts';
 import { type Filter, filterFields, isFiltered, keyName, noFilter } from './filter.ts';
 import { outcomeMarks, outcomeMeanings, outcomes } from './words.ts';
@@ -13,23 +15,13 @@ type Field = keyof Filter;
 /** `name` is the prefix of the ids of the fields. */
 export function filterBar(context: Context, name: string, fields: readonly Field[]): HTMLElement {
   const { state } = context;
-  const inputs = fields.map(field => ({ field, input: createField[field](context, name) }));
-  const clear = button('clear filters', () => state.set(noFilter));
-  state.watch(filterFields, () => {
-    for (const { field, input } of inputs) {
-      const value = field === 'key' ? keyName(state.view.key) : state.view[field];
-      if (input.value !== value) input.value = value;
-      input.classList.toggle('used', value !== '');
-    }
-    clear.disabled = !isFiltered(state.view);
+  const labels = fields.map(field => {
+    const input = boundField(state, field, createField[field](context, name), field === 'key' ? keyName : undefined);
+    return element('label', {}, labelOf(field), input);
   });
-  for (const { field, input } of inputs) input.addEventListener('input', () => state.set({ [field]: input.value }));
-  return element(
-    'div',
-    { class: 'filters flow', role: 'search' },
-    ...inputs.map(({ field, input }) => element('label', {}, labelOf(field), input)),
-    clear,
-  );
+  const clear = button('clear filters', () => state.set(noFilter));
+  state.watch(filterFields, () => (clear.disabled = !isFiltered(state.view)));
+  return element('div', { class: 'filters flow', role: 'search' }, ...labels, clear);
 }
 
 /** The filters that are set: `function read, text timeout`. */

@@ -4,8 +4,7 @@
  */
 import type { Context } from '../panel.ts';
 
-/** Returns what marks the selected operation again, for when the content has changed. */
-export function bindOperations({ state }: Context, section: HTMLElement): () => void {
+export function bindOperations({ state }: Context, section: HTMLElement): void {
   const select = (event: Event): void => {
     const id = operationOf(event.target);
     if (id === null) return;
@@ -24,10 +23,9 @@ export function bindOperations({ state }: Context, section: HTMLElement): () => 
     section.addEventListener(name, event => mark(section, 'pointed', operationOf(event.target)));
   }
   for (const name of ['pointerleave', 'focusout']) section.addEventListener(name, () => mark(section, 'pointed', null));
-  return () => {
-    const { operation } = state.view;
-    mark(section, 'selected', operation === null ? null : String(operation));
-  };
+  const markSelected = (): void => mark(section, 'selected', state.view.operation?.toString() ?? null);
+  state.watch(['operation'], markSelected);
+  new MutationObserver(markSelected).observe(section, { childList: true, subtree: true });
 }
 
 function operationOf(target: EventTarget | null): string | null {

@@ -11,6 +11,14 @@ export function selectedOperation({ operations }: Report, { operation }: Pick<Vi
   return exists ? operation : null;
 }
 
+/** The selected operation with the time in which it ran; null unless that overlaps this range. */
+export function selectedDuring(report: Report, view: View, span: Span): (Span & { readonly id: number }) | null {
+  const id = selectedOperation(report, view);
+  if (id === null) return null;
+  const [from, to] = [report.operations.callTime[id] as number, report.operations.returnTime[id] as number];
+  return from > span.to || to < span.from ? null : { id, from, to };
+}
+
 /** Selects an operation. The visible time only moves if the operation is outside it, and keeps its length. */
 export function selectOperation({ report, state }: Context, id: number): void {
   state.set({ operation: id, ...spanWith(report, state, id) });

@@ -1,6 +1,7 @@
 /**
  * Operations as JSON Lines, for other tools. A value that was cut in the report is a string.
  */
+import { orElse } from '../../../../base/or-else.ts';
 import type { Report } from '../../../data.ts';
 import { outcomeOf } from '../operations/words.ts';
 
@@ -28,10 +29,6 @@ export function jsonLines({ operations, data }: Report, ids: Int32Array): string
   return lines.map(line => `${line}\n`).join('');
 }
 
-function parsed(text: string | undefined): unknown {
-  try {
-    return text === undefined ? null : (JSON.parse(text) as unknown);
-  } catch {
-    return text;
-  }
+function parsed(text = 'null'): unknown {
+  return orElse<unknown, string>(() => JSON.parse(text), text);
 }

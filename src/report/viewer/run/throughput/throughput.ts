@@ -13,7 +13,7 @@ import { element } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { drawVerticalAxis, linearScale, linearTicks, shortNumber } from '../chart/axes.ts';
 import { binsOver, countInBins, type EndTimes, endTimes, roundStep } from '../chart/bins.ts';
-import { legend } from '../chart/legend.ts';
+import { legend, swatchOf } from '../chart/legend.ts';
 import { drawOutcomeStack, outcomeStack } from '../chart/outcome-stack.ts';
 import { axisHeight, drawTimeAxis, timeCanvas } from '../chart/time-canvas.ts';
 import { plotBox } from '../chart/time-scale.ts';
@@ -49,11 +49,7 @@ export function throughput(context: Context): HTMLElement | null {
   const chart = withTimeTip(canvas, time =>
     step === 0 ? null : [...momentWords(data, time), ...ratesAt(endTimes(operations), time, step)],
   );
-  const entries = outcomes.map(name => ({
-    swatch: `${name}-area` as const,
-    label: name,
-    title: outcomeMeanings[name],
-  }));
+  const entries = outcomes.map(name => [swatchOf(`${name}-area`), name, outcomeMeanings[name]] as const);
   return frame(
     {
       id: 'throughput',
@@ -61,7 +57,7 @@ export function throughput(context: Context): HTMLElement | null {
       hint: 'Operations that ended per second. ok: it happened; fail: it did not happen; info: the outcome is unknown.',
       state,
     },
-    element('div', { class: 'chart-words flow' }, legend(entries), status),
+    element('div', { class: 'chart-words flow' }, legend('chart-legend', entries), status),
     chart,
   );
 }

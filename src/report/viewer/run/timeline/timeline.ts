@@ -102,6 +102,9 @@ function faultLinks({ report, state }: Context): HTMLElement | null {
     'faults',
     ...links,
     more > 0 ? viewLink(state, { at: 'faults' }, `${more} more`) : null,
-    legend(effects.map(tookEffect => ({ swatch: effectSwatch(tookEffect), label: effectWords({ tookEffect }) }))),
+    legend(
+      'chart-legend',
+      effects.map(tookEffect => [effectSwatch(tookEffect), effectWords({ tookEffect })]),
+    ),
   );
 }
