@@ -17,7 +17,6 @@ export type Attributes = {
   readonly inputmode?: 'numeric';
   readonly role?: string;
   readonly tabindex?: number;
-  readonly for?: string;
   readonly colspan?: number;
   readonly scope?: 'col' | 'row';
   readonly [aria: `aria-${string}`]: string | undefined;

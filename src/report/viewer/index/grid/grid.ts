@@ -65,7 +65,7 @@ function gridTable(context: Context): HTMLElement {
   return element(
     'table',
     { class: 'grid' },
-    tableHead(element('th', { scope: 'col', class: 'about' }, 'workload, nemesis'), ...nights),
+    tableHead(element('th', { scope: 'col', class: 'about faint' }, 'workload, nemesis'), ...nights),
     ...Array.from(groupBy(rows, at => data.combinations[at]?.system).values(), group =>
       element('tbody', {}, systemRow(group, data), ...group.flatMap(at => gridRow(at, cells[at]!, context))),
     ),
@@ -105,7 +105,7 @@ function gridRow(at: number, row: ByNight, context: Context): readonly HTMLEleme
 
 function gridCell(runs: readonly IndexRun[], about: Combination, night: number, { data, state }: Context): HTMLElement {
   const kind = nightClass(data, night);
-  if (runs.length === 0) return element('td', { class: `${kind} none`, 'aria-label': 'no run' }, '·');
+  if (runs.length === 0) return element('td', { class: `${kind} faint`, 'aria-label': 'no run' }, '·');
   const counts = countVerdicts(runs);
   const name = cellName(data.nights[night] ?? '', about);
   const isOpen = state.view.cell === name;

@@ -18,7 +18,7 @@ const rowsAtFirst = 100;
 export function table(context: Context): HTMLElement {
   const { data, state } = context;
   const whole = element('table', { class: 'all-runs' });
-  const rest = element('p', { class: 'rest' });
+  const rest = element('p', { class: 'rest faint' });
   let limit = rowsAtFirst;
   const draw = (): void => {
     const sorted = sortRuns(context.shown(), data, state.view.sort);

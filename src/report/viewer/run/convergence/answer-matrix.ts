@@ -82,7 +82,7 @@ function subjectWords({ f, key }: Subject): string {
 
 /** A node that was not asked at the end of a set of copies is not blamed for its silence. */
 function silentCell(isMissed: boolean): HTMLElement {
-  return element('td', { class: isMissed ? 'lacking' : 'silent', title: 'no answer' }, isMissed ? 'no answer' : '–');
+  return element('td', { class: isMissed ? 'lacking' : 'faint', title: 'no answer' }, isMissed ? 'no answer' : '–');
 }
 
 function setCell(answer: string, lack: Lack | null): HTMLElement {

@@ -39,7 +39,7 @@ export function distanceChart(chart: Chart): HTMLElement {
   const { divergence, phase } = chart;
   const { nodes, points } = divergence;
   let pointed: number | null = null;
-  const readout = element('p', { class: 'readout', 'aria-live': 'polite' }, prompt);
+  const readout = element('p', { class: 'readout aside', 'aria-live': 'polite' }, prompt);
   const canvas = createCanvas({
     height: Math.max(leastHeight, nodes.length * labelApart + 60),
     label: `Number of subjects on which each of ${nodes.join(', ')} differs, from ${showTime(phase.from, phase.hasTimes)} to the end`,

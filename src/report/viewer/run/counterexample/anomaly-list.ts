@@ -15,8 +15,8 @@ export function anomalyList({ report, state }: Context, found: readonly FoundAno
   const items = found.map((anomaly, index) => {
     const label = [
       element('strong', {}, anomalyName(anomaly)),
-      element('span', { class: 'by' }, ` ${anomaly.checker}, ${countOf(anomaly.operations.length, 'operation')}`),
-      element('span', { class: 'beginning' }, showForeign(anomaly.explanation.split('\n')[0] ?? '', 120)),
+      element('span', { class: 'faint' }, ` ${anomaly.checker}, ${countOf(anomaly.operations.length, 'operation')}`),
+      element('span', { class: 'beginning faint' }, showForeign(anomaly.explanation.split('\n')[0] ?? '', 120)),
     ];
     return button(label, () => show(index));
   });
@@ -33,7 +33,7 @@ export function anomalyList({ report, state }: Context, found: readonly FoundAno
   return element(
     'nav',
     { class: 'anomalies', 'aria-label': 'anomalies' },
-    element('div', { class: 'turns flow' }, which, ...turns),
+    element('div', { class: 'turns flow' }, which, element('span', { class: 'group flow screen-only' }, ...turns)),
     list,
     leftOut > 0 ? element('p', { class: 'hint' }, `${showCount(leftOut)} more in verdict.json.`) : null,
   );

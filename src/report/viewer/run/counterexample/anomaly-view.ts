@@ -66,7 +66,12 @@ function axisToggle(state: State): { readonly element: HTMLElement; readonly upd
     byOrder.setAttribute('aria-pressed', String(state.view.axis === 'order'));
     byTime.setAttribute('aria-pressed', String(state.view.axis === 'time'));
   };
-  const group = element('div', { class: 'axes', role: 'group', 'aria-label': 'horizontal axis' }, byOrder, byTime);
+  const group = element(
+    'div',
+    { class: 'axes screen-only', role: 'group', 'aria-label': 'horizontal axis' },
+    byOrder,
+    byTime,
+  );
   return { element: group, update };
 }
 

@@ -19,7 +19,7 @@ export function cyclePicture({ report }: Context, cycle: readonly Dependency[]):
       { type: 'button', class: 'transaction', 'data-operation': String(from) },
       element('span', { class: 'id' }, `#${from}`),
       operationWords(operations, from, longestTransaction),
-      element('span', { class: 'by' }, showProcess(operations.process[from]!, nodeText(operations, from))),
+      element('span', { class: 'by faint' }, showProcess(operations.process[from]!, nodeText(operations, from))),
     ),
     element('div', { class: 'because' }, sentence(words, operations.length)),
   ]);

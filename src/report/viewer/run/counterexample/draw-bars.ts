@@ -1,8 +1,10 @@
 /**
  * Draws the bars of the picture. Every bar is a button that selects its operation.
  */
+
 import { showProcess } from '../../../format.ts';
 import { svg } from '../../parts/dom.ts';
+import { operationButton } from '../operations/point.ts';
 import { isWeakened } from './bars.ts';
 import { barHeight, type Scene, type SceneBar } from './scene.ts';
 
@@ -28,13 +30,7 @@ export function barButton({ bar, x, y, width, words }: SceneBar, isBlocked: bool
   const shape = { x, y, width, height: barHeight, rx: Math.min(5, width / 2) };
   return svg(
     'g',
-    {
-      class: kinds.filter(kind => kind !== '').join(' '),
-      'data-operation': bar.id,
-      tabindex: 0,
-      role: 'button',
-      'aria-label': `#${bar.id} ${bar.words}${caption === '' ? '' : `, ${caption}`}`,
-    },
+    { class: kinds.join(' '), ...operationButton(bar.id, caption === '' ? bar.words : `${bar.words}, ${caption}`) },
     svg('title', {}, `#${bar.id} ${showProcess(bar.process, bar.node)}: ${bar.whole}`),
     svg('rect', { class: 'base', ...shape }),
     svg('rect', { class: 'tint', ...shape }),

@@ -43,7 +43,7 @@ export function orderTable(evidence: Evidence, order: PartialLinearization, step
       earlierSteps > 0 ? row('', '', `… ${countOf(earlierSteps, 'earlier step')} not shown`, '…') : null,
       ...stepRows,
       ...refusedRows,
-      ...idleRows(evidence, idle).map(cells => row(`idle${later}`, '–', ...cells)),
+      ...idleRows(evidence, idle).map(cells => row(`faint${later}`, '–', ...cells)),
     ],
   );
 }
@@ -88,7 +88,7 @@ function operationWords(evidence: Evidence, position: number): HTMLElement {
     {},
     operationLink(operation.id),
     ` ${showForeign(showArrows(operation.words), 120)}`,
-    remark === '' ? null : element('span', { class: 'when' }, remark),
+    remark === '' ? null : element('span', { class: 'faint' }, remark),
   );
 }
 

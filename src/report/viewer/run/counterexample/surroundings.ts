@@ -24,7 +24,7 @@ export function surroundings({ report, state }: Context, anomaly: Anomaly, bars:
     ...faultList(overlappingFaults(bars, data.faults), data.hasTimes),
     element(
       'p',
-      { class: 'actions' },
+      { class: 'actions screen-only' },
       button('show in lanes', () => state.set({ ...span, key, at: 'lanes' })),
       data.logs.length === 0 ? null : button('show node logs', () => state.set({ ...span, at: 'logs' })),
     ),

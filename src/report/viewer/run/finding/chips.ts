@@ -11,7 +11,7 @@ import { element } from '../../parts/dom.ts';
 export function chips(data: ReportData): HTMLElement {
   return element(
     'ul',
-    { class: 'chips plain-list' },
+    { class: 'chips flow plain-list' },
     ...data.results.filter(({ isMeasure }) => !isMeasure).map(resultChip),
     ...measured(data).map(text => element('li', {}, text)),
   );

@@ -1,10 +1,12 @@
 /**
  * Draws the picture of a finding.
  */
+
 import { showForeign, showTime } from '../../../format.ts';
 import { svg } from '../../parts/dom.ts';
 import { textWidth } from '../chart/cut-text.ts';
 import { faultTime, faultWords } from '../chart/fault-words.ts';
+import { operationButton } from '../operations/point.ts';
 import { barHeight, type FindingScene, labelRow } from './scene.ts';
 
 export interface Labels {
@@ -74,13 +76,7 @@ function nameOf({ node, y, height }: FindingScene['rows'][number], role: string)
 function operation({ bar, x, y, width }: FindingScene['bars'][number]): SVGElement {
   return svg(
     'g',
-    {
-      class: `cited ${bar.part}`,
-      'data-operation': bar.id,
-      tabindex: 0,
-      role: 'button',
-      'aria-label': `#${bar.id} ${bar.words}`,
-    },
+    { class: `cited ${bar.part}`, ...operationButton(bar.id, bar.words) },
     svg('rect', { x, y, width, height: barHeight, rx: 5 }),
     svg('text', { x: x + 10, y: y + 20 }, bar.words, svg('tspan', { class: 'id', dx: 6 }, `#${bar.id}`)),
     bar.remark === null ? null : svg('text', { class: 'remark', x: x + 2, y: y + barHeight + 14 }, bar.remark),

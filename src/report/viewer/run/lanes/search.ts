@@ -56,14 +56,8 @@ export function firstInRow(
   packing: Packing,
   { row, time }: { readonly row: number; readonly time: number },
 ): number | null {
-  let [after, first] = [Infinity, Infinity];
-  for (const [start, end] of lanesOf(packing, row)) {
-    const at = firstAfter(operations, packing.ids, { start, end, time: time - 1 });
-    if (at < end) after = Math.min(after, packing.ids[at] as number);
-    first = Math.min(first, packing.ids[start] as number);
-  }
-  const found = Number.isFinite(after) ? after : first;
-  return Number.isFinite(found) ? found : null;
+  const id = countBelow(operations.callTime, time) - 1;
+  return nearestInRow(packing, row, { id, by: 1 }) ?? nearestInRow(packing, row, { id: -1, by: 1 });
 }
 
 /** The next or the previous operation of the same row, in order of invocation. */
@@ -89,23 +83,15 @@ export function neighbourRow(
 
 /** The nearest operation of a row before or after this id. Ids ascend within a lane. */
 function nearestInRow(
-  packing: Packing,
+  { ids, laneIds, rowLanes }: Packing,
   row: number,
   { id, by }: { readonly id: number; readonly by: 1 | -1 },
 ): number | null {
-  const candidates = lanesOf(packing, row).flatMap(([start, end]) => {
-    const lane = packing.ids.subarray(start, end);
+  const bounds = [...laneIds.subarray(rowLanes[row], (rowLanes[row + 1] as number) + 1)];
+  const candidates = bounds.slice(1).flatMap((end, at) => {
+    const lane = ids.subarray(bounds[at], end);
     return lane[by > 0 ? countBelow(lane, id + 1) : countBelow(lane, id) - 1] ?? [];
   });
   if (candidates.length === 0) return null;
   return by > 0 ? Math.min(...candidates) : Math.max(...candidates);
-}
-
-/** For each lane of a row, the range of its operations in `packing.ids`. */
-function lanesOf({ rowLanes, laneIds }: Packing, row: number): readonly (readonly [start: number, end: number])[] {
-  const [first, end] = [rowLanes[row] as number, rowLanes[row + 1] as number];
-  return Array.from({ length: end - first }, (_, at) => [
-    laneIds[first + at] as number,
-    laneIds[first + at + 1] as number,
-  ]);
 }

@@ -34,7 +34,7 @@ export function latency(context: Context): HTMLElement | null {
   const { data, operations } = report;
   if (!data.hasTimes || operations.length === 0) return null;
   const legends = element('div');
-  const status = element('p', { class: 'chart-status', role: 'status' });
+  const status = element('span', { class: 'chart-status faint', role: 'status' });
   let nearest: number | null = null;
   let drawn: Drawn | null = null;
   const canvas = timeCanvas({

@@ -27,7 +27,7 @@ export function throughput(context: Context): HTMLElement | null {
   const { report, state } = context;
   const { data, operations } = report;
   if (!data.hasTimes || operations.length === 0) return null;
-  const status = element('p', { class: 'chart-status' });
+  const status = element('span', { class: 'chart-status faint' });
   let step = 0;
   const canvas = timeCanvas({
     context,
