@@ -82,7 +82,7 @@ describe('a system by its image', () => {
   const text = `system:
   image: example.org/my-store:1.2
   command: [serve, --name, '{node}', --peers, '{nodes:{node}=http://{peer}:7000,;}']
-  environment: {ID: '{index}', TOKEN: }
+  environment: {ID: '{index}', TOKEN: , CLUSTER: 9007199254740993}
   files: {/etc/store.conf: 'name={node}'}
   volumes: [./conf:/conf:ro, ./data:/data]
   nodes: 3
@@ -109,7 +109,7 @@ ${client}`;
           pod: {
             image: { name: 'example.org/my-store:1.2' },
             command: ['serve', '--name', '{node}', '--peers', '{nodes:{node}=http://{peer}:7000,;}'],
-            environment: { ID: '{index}', TOKEN: '${TOKEN}' },
+            environment: { ID: '{index}', TOKEN: '${TOKEN}', CLUSTER: '9007199254740993' },
             files: { '/etc/store.conf': 'name={node}' },
             volumes: [`${join(directory, 'conf')}:/conf:ro`],
             data: { path: '/data' },

@@ -130,7 +130,9 @@ function drawFaultBar(paint: Paint, fault: ReportFault, bar: Box, room: number):
   drawFault(paint, fault, bar);
   if (fault.tookEffect !== null) paint.strokePath('fault', outline(bar));
   const kind = showForeign(fault.kind, 30);
-  const names = [`${fault.id} ${kind} ${showForeign(fault.description, 60)}`, `${fault.id} ${kind}`, `${fault.id}`];
+  const description = showForeign(fault.description, 60);
+  const whole = description.startsWith(kind) ? description : `${kind} ${description}`;
+  const names = [`${fault.id} ${whole}`, `${fault.id} ${kind}`, `${fault.id}`];
   const widthOf = (text: string): number => context.measureText(text).width + 8;
   const inside = names.find(name => widthOf(name) <= bar.width);
   // A name that is longer than its bar would be crossed by its edge, so it stands beside it.
