@@ -1,8 +1,9 @@
 /**
  * Cassandra 5.0: equal nodes, each with a copy of everything as long as there are three. README.md says what passes and what fails.
  */
+import { packageFile } from '../../base/package-files.ts';
 import { cassandraPort, cassandraProtocol, replicasMissing } from '../../client/cassandra/cassandra.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 
 export const cassandra = {
   ...cassandraProtocol,
@@ -33,7 +34,7 @@ function pod({ node, nodes }: PodContext<unknown>): NodeSpec {
   const number = nodes.findIndex(({ name }) => name === node.name);
   const { peerAddress } = node;
   return {
-    image: ownImage('cassandra'),
+    image: { name: 'cassandra', build: { directory: packageFile('src/system/cassandra/image') } },
     entrypoint: ['java', `-XX:SharedArchiveFile=${folder}/classes.jsa`, `@${folder}/java.options`],
     command: [`-Dcassandra.config=file://${file}`, 'org.apache.cassandra.service.CassandraDaemon'],
     files: {

@@ -2,8 +2,9 @@
  * Consul: servers with a key-value store that is replicated by Raft. README.md says what passes and what fails.
  */
 import type { z } from 'zod';
+import { packageFile } from '../../base/package-files.ts';
 import { consulProtocol, leaderMissing } from '../../client/consul/consul.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { chosenImage, imageSetting } from '../docker/version.ts';
 
 const settings = consulProtocol.settings.extend({
@@ -43,7 +44,7 @@ function pod({ node, nodes, settings: { image } }: PodContext<Settings>): NodeSp
   };
   const file = '/ordeal/consul.json';
   return {
-    image: chosenImage(image, ownImage('consul')),
+    image: chosenImage(image, { name: 'consul', build: { directory: packageFile('src/system/consul/image') } }),
     entrypoint: ['consul', 'agent', `-config-file=${file}`],
     command: [],
     files: { [file]: JSON.stringify(configuration) },

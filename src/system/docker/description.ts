@@ -7,11 +7,10 @@
  */
 import type { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
-import { packageFile } from '../../base/package-files.ts';
 import type { Random } from '../../base/random.ts';
 import type { ClusterContext, NodeContext, Protocol } from '../../client/protocol.ts';
 import type { Capability } from '../../runtime/cluster.ts';
-import type { ImageSpec, NetworkWishes, NodeAddress, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
+import type { NetworkWishes, NodeAddress, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { SystemDefaults } from '../system.ts';
 
 /** The settings are those of the protocol and of the cluster. */
@@ -93,11 +92,6 @@ export interface PodContext<S> {
   readonly settings: S;
   readonly workload: string;
   readonly random: Random;
-}
-
-/** The image that is built from the folder `image` of a built-in store. */
-export function ownImage(store: string, build: Omit<NonNullable<ImageSpec['build']>, 'directory'> = {}): ImageSpec {
-  return { name: store, build: { directory: packageFile(`src/system/${store}/image`), ...build } };
 }
 
 /** For `pod` to throw when the store cannot have so many nodes. */

@@ -6,10 +6,11 @@
  */
 import type { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';
+import { packageFile } from '../../base/package-files.ts';
 import { etcdPorts, etcdProtocol, health } from '../../client/etcd/etcd.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import type { BackupCommands, NodeAddress } from '../../runtime/docker/spec.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { goImages, goSettings, imageSetting } from '../docker/version.ts';
 import type { SystemDefaults } from '../system.ts';
 import { members, peerUrl } from './members.ts';
@@ -42,7 +43,8 @@ function defaults(_settings: Settings, workload: string = 'lin-kv'): SystemDefau
 const configFile = '/ordeal/etcd.json';
 
 function pod(context: PodContext<Settings>): NodeSpec {
-  const images = goImages(context.settings, ownImage('etcd'), { name: 'etcd', path: 'go.etcd.io/etcd/server/v3' });
+  const builtIn = { name: 'etcd', build: { directory: packageFile('src/system/etcd/image') } };
+  const images = goImages(context.settings, builtIn, { name: 'etcd', path: 'go.etcd.io/etcd/server/v3' });
   return {
     ...images,
     entrypoint: ['etcd'],

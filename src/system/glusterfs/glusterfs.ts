@@ -3,10 +3,11 @@
  * README.md says what passes and what fails.
  */
 import { z } from 'zod';
-import { agentPort, filesMissing, filesProtocol } from '../../client/files/files.ts';
+import { packageFile } from '../../base/package-files.ts';
+import { agentPort, filesProtocol, filesMissing } from '../../client/files/files.ts';
 import { portOf } from '../../client/protocol.ts';
 import { connectTo } from '../../client/socket.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 
 const settings = z.strictObject({
   'quorum-type': z
@@ -68,7 +69,7 @@ const uncachedVolume = [
 ];
 
 function pod(context: PodContext<Settings>): NodeSpec {
-  const image = ownImage('glusterfs');
+  const image = { name: 'glusterfs', build: { directory: packageFile('src/system/glusterfs/image') } };
   return {
     image,
     command: ['glusterd', '--no-daemon', '--log-file=-'],

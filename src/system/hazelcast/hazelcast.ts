@@ -4,8 +4,9 @@
  */
 import { stringify } from 'yaml';
 import type { z } from 'zod';
+import { packageFile } from '../../base/package-files.ts';
 import { clusterMisses, hazelcastPort, hazelcastProtocol } from '../../client/hazelcast/hazelcast.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 
 const { settings } = hazelcastProtocol;
 type Settings = z.output<typeof settings>;
@@ -36,7 +37,7 @@ const file = '/ordeal/hazelcast.yaml';
 
 function pod(context: PodContext<Settings>): NodeSpec {
   return {
-    image: ownImage('hazelcast'),
+    image: { name: 'hazelcast', build: { directory: packageFile('src/system/hazelcast/image') } },
     entrypoint: ['java', `-XX:SharedArchiveFile=${folder}/classes.jsa`, `@${folder}/java.options`],
     command: [`-Dhazelcast.config=${file}`, 'com.hazelcast.core.server.HazelcastMemberStarter'],
     files: { [file]: stringify({ hazelcast: configuration(context) }) },

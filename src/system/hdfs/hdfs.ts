@@ -4,8 +4,9 @@
  */
 import { z } from 'zod';
 import { present } from '../../base/assert.ts';
+import { packageFile } from '../../base/package-files.ts';
 import { dataNodesMissing, webHdfsProtocol } from '../../client/webhdfs/webhdfs.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 
 const settings = webHdfsProtocol.settings.extend({
   sync: z
@@ -43,7 +44,7 @@ function pod(context: PodContext<Settings>): NodeSpec {
   const { node, nodes } = context;
   const format = `[ -d name ] || { cp -rT ${folder}/formatted new && mv new name && sync -f name; }`;
   return {
-    image: ownImage('hdfs'),
+    image: { name: 'hdfs', build: { directory: packageFile('src/system/hdfs/image') } },
     entrypoint: ['sh', '-ec'],
     command: [node.name === nodes[0]?.name ? `cd ${dataPath}; ${format}; ${start('NameNode')}` : start('DataNode')],
     files: { '/etc/hdfs/hdfs-site.xml': xmlOf(properties(context)) },

@@ -3,9 +3,10 @@
  * chooses the leaders of partitions. README.md says what passes and what fails.
  */
 import { z } from 'zod';
+import { packageFile } from '../../base/package-files.ts';
 import { kafkaPort, kafkaProtocol, topicMisses } from '../../client/kafka/kafka.ts';
 import type { ContainerSpec, ImageSpec, SupportSpec } from '../../runtime/docker/spec.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { noUpgrade, upgradeOf } from '../docker/version.ts';
 import { members } from './members.ts';
 
@@ -66,6 +67,7 @@ const controllerListener = `CONTROLLER://0.0.0.0:${controllerPort}`;
 const dedicated = { name: 'controller', number: 0 };
 const dedicatedVoter = `${dedicated.number}@${dedicated.name}:${controllerPort}`;
 const dataPath = '/data';
+const images = packageFile('src/system/kafka/image');
 
 function pod({
   node,
@@ -91,8 +93,8 @@ function pod({
 }
 
 function imageOf({ version }: { readonly version: string }): ImageSpec {
-  if (version === builtIn) return ownImage('kafka');
-  return { ...ownImage('kafka', { dockerfile: `${version}.Dockerfile` }), name: `kafka-${version}` };
+  if (version === builtIn) return { name: 'kafka', build: { directory: images } };
+  return { name: `kafka-${version}`, build: { directory: images, dockerfile: `${version}.Dockerfile` } };
 }
 
 function support({ controllers, version }: Settings): SupportSpec {

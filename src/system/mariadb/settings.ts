@@ -2,8 +2,9 @@
  * What a single MariaDB and a cluster with Galera have in common: the image, the settings, and how a server is started.
  */
 import { z } from 'zod';
+import { packageFile } from '../../base/package-files.ts';
 import { mysqlProtocol } from '../../client/mysql/mysql.ts';
-import { type NodeSpec, ownImage } from '../docker/description.ts';
+import type { NodeSpec } from '../docker/description.ts';
 
 export const mariadbSettings = mysqlProtocol.settings.extend({
   'snapshot-isolation': z
@@ -54,7 +55,7 @@ export function server(
     ...options,
   };
   return {
-    image: ownImage('mariadb'),
+    image: { name: 'mariadb', build: { directory: packageFile('src/system/mariadb/image') } },
     user: 'mysql',
     entrypoint: ['sh', '-c', start, 'sh'],
     command: Object.entries(all).map(([name, value]) => `--${name}=${value}`),

@@ -3,8 +3,9 @@
  * long as it runs. It keeps everything in memory: a server that was killed comes back empty.
  */
 import { z } from 'zod';
+import { packageFile } from '../../base/package-files.ts';
 import { memcachedPort, memcachedProtocol } from '../../client/memcached/memcached.ts';
-import { type DockerDescription, type NodeSpec, ownImage, requireSingleNode } from '../docker/description.ts';
+import { type DockerDescription, type NodeSpec, requireSingleNode } from '../docker/description.ts';
 
 export const imageSetting = z
   .string()
@@ -31,7 +32,10 @@ export const memcached = {
 
 export function server(image: string): NodeSpec {
   return {
-    image: image === '' ? ownImage('memcached') : { name: image },
+    image:
+      image === ''
+        ? { name: 'memcached', build: { directory: packageFile('src/system/memcached/image') } }
+        : { name: image },
     entrypoint: ['memcached'],
     // When the memory is full it refuses writes. Otherwise it would forget old values without a fault.
     command: [`--port=${memcachedPort}`, '--disable-evictions'],

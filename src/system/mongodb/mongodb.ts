@@ -2,9 +2,10 @@
  * MongoDB as a replica set: a primary that is elected, and secondaries that follow it. README.md says what passes and what fails.
  */
 import type { z } from 'zod';
+import { packageFile } from '../../base/package-files.ts';
 import { ask, helloOf, mongodbPort, mongodbProtocol } from '../../client/mongodb/mongodb.ts';
 import { atFirstNode, type ClusterContext } from '../../client/protocol.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { chosenImage, imageSetting } from '../docker/version.ts';
 
 const settings = mongodbProtocol.settings.extend({
@@ -46,7 +47,7 @@ function pod({ settings: { image } }: PodContext<Settings>): NodeSpec {
     wiredTigerEngineConfigString: 'log=(file_max=16MB)',
   };
   return {
-    image: chosenImage(image, ownImage('mongodb')),
+    image: chosenImage(image, { name: 'mongodb', build: { directory: packageFile('src/system/mongodb/image') } }),
     entrypoint: ['mongod'],
     command: Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]),
     data: { path: dataPath, sizeBytes: 384 * 1024 * 1024 },

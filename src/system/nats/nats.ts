@@ -3,8 +3,9 @@
  * and to fail.
  */
 import { z } from 'zod';
+import { packageFile } from '../../base/package-files.ts';
 import { natsPorts, natsProtocol, streamMisses } from '../../client/nats/nats.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { goImages, goSettings, imageSetting } from '../docker/version.ts';
 import { members, operator, serverName } from './members.ts';
 
@@ -40,8 +41,9 @@ const file = '/ordeal/nats.conf';
 const dataPath = '/data';
 
 function pod(context: PodContext<Settings>): NodeSpec {
+  const builtIn = { name: 'nats', build: { directory: packageFile('src/system/nats/image') } };
   return {
-    ...goImages(context.settings, ownImage('nats'), { name: 'nats-server', path: 'github.com/nats-io/nats-server/v2' }),
+    ...goImages(context.settings, builtIn, { name: 'nats-server', path: 'github.com/nats-io/nats-server/v2' }),
     entrypoint: ['nats-server', '--config', file],
     command: [],
     files: files(context, 0),

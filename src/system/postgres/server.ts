@@ -2,7 +2,8 @@
  * How a PostgreSQL server is started. A new one copies the database of its primary, or else the empty one of our image. In another image it
  * creates one.
  */
-import { type NodeSpec, ownImage } from '../docker/description.ts';
+import { packageFile } from '../../base/package-files.ts';
+import type { NodeSpec } from '../docker/description.ts';
 import { builtInImage } from '../docker/version.ts';
 
 const folder = '/data/postgres';
@@ -23,7 +24,7 @@ const start = [
 ].join(' ');
 
 const builtIn = {
-  image: ownImage('postgres'),
+  image: { name: 'postgres', build: { directory: packageFile('src/system/postgres/image') } },
   faketimeLibrary: '/usr/local/lib/libfaketimeMT.so.1',
 };
 

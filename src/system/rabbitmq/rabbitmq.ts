@@ -5,10 +5,11 @@
  * passes and what fails.
  */
 import { z } from 'zod';
+import { packageFile } from '../../base/package-files.ts';
 import { amqpPort, amqpProtocol, findQueue } from '../../client/amqp/amqp.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import type { ImageSpec, NodeAddress } from '../../runtime/docker/spec.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { anyVersion, chosenImage, imageSetting, imageVersion, noUpgrade, upgradeOf } from '../docker/version.ts';
 import { members, nameOf } from './members.ts';
 
@@ -102,9 +103,13 @@ function pod({ node, nodes, settings: { queue, partitions, ...chosen } }: PodCon
 }
 
 function imageOf({ image, version }: Pick<Settings, 'image' | 'version'>): ImageSpec {
-  if (version === imageVersion) return chosenImage(image, ownImage('rabbitmq'));
-  const ofConda = ownImage('rabbitmq', { dockerfile: 'conda.Dockerfile', arguments: { VERSION: version } });
-  return { ...ofConda, name: `rabbitmq-${version}` };
+  const directory = packageFile('src/system/rabbitmq/image');
+  if (version !== imageVersion)
+    return {
+      name: `rabbitmq-${version}`,
+      build: { directory, dockerfile: 'conda.Dockerfile', arguments: { VERSION: version } },
+    };
+  return chosenImage(image, { name: 'rabbitmq', build: { directory } });
 }
 
 /** A node without data joins one of the `seeds`. */

@@ -2,9 +2,9 @@
  * Settings that `redis` and `redis-sentinel` share: the image, and how data is persisted.
  */
 import { z } from 'zod';
+import { packageFile } from '../../base/package-files.ts';
 import { redisPort } from '../../client/redis/redis.ts';
 import type { ImageSpec } from '../../runtime/docker/spec.ts';
-import { ownImage } from '../docker/description.ts';
 
 export const imageSetting = z
   .string()
@@ -23,7 +23,7 @@ export type Persistence = z.output<typeof persistenceSetting>;
 export const dataPath = '/data';
 
 export function image(name: string): ImageSpec {
-  return name === '' ? ownImage('redis') : { name };
+  return name === '' ? { name: 'redis', build: { directory: packageFile('src/system/redis/image') } } : { name };
 }
 
 /** Lines of `redis.conf`. */

@@ -5,10 +5,11 @@
  */
 import { z } from 'zod';
 import type { NodeName } from '../../base/names.ts';
+import { packageFile } from '../../base/package-files.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import { askMember, modeIn, zooKeeperPort, zooKeeperProtocol } from '../../client/zookeeper/zookeeper.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
-import { type DockerDescription, type NodeSpec, ownImage, type PodContext } from '../docker/description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 
 const ports = { client: zooKeeperPort, peers: 2888, election: 3888 };
 const dataPath = '/data';
@@ -50,7 +51,10 @@ const classPath = [
 
 function pod({ node, nodes, settings: { version } }: PodContext<Settings>): NodeSpec {
   return {
-    image: ownImage('zookeeper', { arguments: { VERSION: version } }),
+    image: {
+      name: 'zookeeper',
+      build: { directory: packageFile('src/system/zookeeper/image'), arguments: { VERSION: version } },
+    },
     entrypoint: ['sh', '-c', start],
     environment: {
       ZOOKEEPER_ID: String(nodes.findIndex(({ name }) => name === node.name) + 1),
