@@ -60,6 +60,8 @@ function filesNamedInSource() {
     .filter(path => path.endsWith('.ts'))
     .map(path => readFileSync(join('src', path), 'utf8'))
     .join('\n');
+  const [computed] = /(?<!function )\b(compiledFile|packageFile)\((?!'[^']+'\)).*/.exec(text) ?? [];
+  if (computed) throw new Error(`the file would be missing from the bundle; name it with a literal: ${computed}`);
   const argumentsOf = name => [...text.matchAll(new RegExp(`\\b${name}\\('([^']+)'\\)`, 'g'))].map(([, path]) => path);
   return {
     modules: argumentsOf('compiledFile').filter(path => path.endsWith('.js')),
