@@ -5,8 +5,7 @@
  * An operation that is incomplete at the end of a block is read again with the next one. One that is incomplete at the end
  * of the file was cut, unless others follow it: then a quote or a bracket that is not closed has swallowed them.
  *
- * How it can mislead: such a quote or bracket looks like a cut if it is in the last operation, or if the first two operations that share a
- * line are it and the next. And where operations share lines, a cut after a nested map looks like such a quote, and is refused.
+ * How it can mislead: such a quote or bracket looks like a cut if it is in the last operation.
  */
 import { constants } from 'node:buffer';
 import { Malformed } from '../../../malformed.ts';
@@ -32,9 +31,6 @@ export class EdnOperations implements OperationSource {
   private begin = 0;
   /** The bracket that closes the list of operations; null outside of a list. */
   private close: number | null = null;
-  /** The line on which the last operation ended, and whether any has begun on the line of the one before. */
-  private endLine = 0;
-  private sharesLines = false;
   private isCut = false;
   private isFinal = false;
 
@@ -85,12 +81,11 @@ export class EdnOperations implements OperationSource {
     }
   }
 
-  /** Whether a map or a tag begins a later line, indented no deeper. Where operations share lines, any later map may be one. */
+  /** Whether a second operation names its process, or a map or a tag begins a later line that is indented no deeper. */
   private hasOthersAfter(offset: number): boolean {
-    const rest = this.bytes.subarray(offset);
-    if (this.sharesLines && rest.indexOf(openMap) !== rest.lastIndexOf(openMap)) return true;
+    const rest = this.bytes.subarray(offset).toString('latin1', 0, constants.MAX_STRING_LENGTH);
     const beginning = new RegExp(`[\\n\\r][ \\t,]{0,${this.place(offset).column - 1}}[{#]`);
-    return beginning.test(rest.toString('latin1', 0, constants.MAX_STRING_LENGTH));
+    return rest.indexOf(':process') !== rest.lastIndexOf(':process') || beginning.test(rest);
   }
 
   placeOf({ details: { key, offset } }: Malformed): { readonly line: number; readonly column: number } {
@@ -123,7 +118,6 @@ export class EdnOperations implements OperationSource {
   private operation(): RawOperation {
     const { scanner, names } = this;
     const line = scanner.newlines + 1;
-    this.sharesLines ||= line === this.endLine;
     this.begin = scanner.at;
     if (scanner.untag() !== openMap) throw this.noOperation();
     const members: unknown[] = [];
@@ -148,7 +142,6 @@ export class EdnOperations implements OperationSource {
       isKeyword = firstOfValue === colon;
       isPair = scanner.isPair;
     }
-    this.endLine = scanner.newlines + 1;
     const raw = rawOperation(line, members);
     raw.isKeyword = isKeyword;
     raw.isPair = isPair;

@@ -23,7 +23,7 @@ import { EndOfBytes, notEdn, tooDeep } from './errors.ts';
 import { asPair, characterNamed, inNamespace, inOneOrder, numberIn, pairTag, unescaped } from './meanings.ts';
 import { mostWords, shortString, unlisted, WordTable } from './words.ts';
 
-const [newline, quote, backslash, colon, semicolon, numberSign] = [10, 34, 92, 58, 59, 35];
+const [newline, carriageReturn, quote, backslash, colon, semicolon, numberSign] = [10, 13, 34, 92, 58, 59, 35];
 const [openList, closeList, openVector, closeVector, openMap, closeMap] = [40, 41, 91, 93, 123, 125];
 
 /** 1 for white space, which includes commas; 2 for other characters that end a token. */
@@ -268,8 +268,8 @@ export class EdnScanner {
   }
 
   private comment(): void {
-    const end = this.bytes.indexOf(newline, this.at);
-    this.at = end < 0 ? this.bytes.length : end;
+    const { bytes } = this;
+    while (this.at < bytes.length && bytes[this.at] !== newline && bytes[this.at] !== carriageReturn) this.at++;
   }
 
   private discard(depth: number): void {

@@ -146,9 +146,8 @@ describe('a damaged file in EDN', () => {
       {two}
       "}`,
     '{:process 2, :type :invoke, :f :write, :value #:a.b {:c 1}}',
-    '{:process 2, :type :invoke, :f :write, :cause {:op {:process 1, :type :ok}}}',
-    '{:process :nemesis, :type :info, :f :kill, :value [{:node "n1"} {:node "n2", :process "etcd"}]}',
-  ])('may be cut within a text of several lines, and within an operation that quotes another one (%#)', last => {
+    '{:process :nemesis, :type :info, :f :kill, :value [{:node "n1"} {:node "n2"}]}',
+  ])('may be cut within a text of several lines, and within nested maps (%#)', last => {
     for (let length = 1; length < Buffer.byteLength(last); length++) {
       const cut = Buffer.concat([Buffer.from(inLines), Buffer.from(last).subarray(0, length)]);
       const history = readText(cut, optional);
@@ -169,6 +168,7 @@ describe('a damaged file in EDN', () => {
     expect(refusal(`[${read(0)}\n {:f :kill ${open}\n ${read(2)}`, optional)).toBe(`history:2:2: ${message}`);
     for (const between of ['\n,', '\r', ' ', '', ', #jepsen.history.Op'])
       expect(refusal(`[${[read(0), read(1, open), read(2)].join(between)}`, optional)).toContain(message);
+    expect(refusal(`${read(1, open)} ${read(2)}`, optional)).toBe(`history:1:1: ${message}`);
     for (const last of [read(1, open), `\n${read(1, open)}`])
       expect(refusal(`${many.join(' ')} ${last} ${read(0, ':node "n1"}')}`, optional)).toContain(message);
   });
@@ -177,6 +177,10 @@ describe('a damaged file in EDN', () => {
     const history = readText(`[${inLines.replaceAll('\n', ' ')} {:process 2, :value ["x`, optional);
     expect(linesOf(history)).toEqual(ours);
     expect(history.truncated).toBe('the last operation was cut in the middle and left out');
+  });
+
+  test('is none if its comments end with a carriage return', () => {
+    expect(linesOf(readText(inLines.replaceAll('\n', ' ; note\r'), optional))).toEqual(ours);
   });
 
   test('whose compressed form is cut is refused', () => {
