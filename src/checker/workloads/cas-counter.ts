@@ -75,7 +75,7 @@ function check(history: History): CheckResult {
     if (before === null || numberOf(before) <= numberOf(read)) continue;
     flaws.add('old-number', () => older(before, read));
   }
-  const { stuck, note } = standstillOf(history, asked, 'increment');
+  const { stuck, note } = standstillOf(history, asked, { noun: 'increment' });
   return flaws.result({
     stats: { increments: increments.length, reads: reads.length },
     summary: `${countOf(increments.length, 'increment')}, each with a greater number than all before${note}`,

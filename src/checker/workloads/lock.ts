@@ -58,7 +58,12 @@ function check(history: History): CheckResult {
   }
   const acquired = holds.flat().length;
   const released = holds.flat().filter(({ end }) => end?.f === 'release').length;
-  const { stuck, note } = standstillOf(history, tellingAcquires(history), 'acquire');
+  const acquires = [...history.operations].filter(({ f }) => f === 'acquire');
+  const free = freeFrom(acquires, holds.flat());
+  const { stuck, note } = standstillOf(history, acquires, {
+    noun: 'acquire',
+    isExcused: ({ key, call, output }) => output === 'refused' && call < (free.get(key) ?? 0),
+  });
   return flaws.result({
     stats: { locks: holds.length, acquired, released },
     summary: `${countOf(holds.length, 'lock')}, held ${times(acquired)} by one client at a time, with tokens that grow${note}`,
@@ -66,11 +71,15 @@ function check(history: History): CheckResult {
   });
 }
 
-/** A lock that anybody may have got may stay held for ever, so its refusals say nothing. */
-function tellingAcquires({ operations }: History): readonly Operation[] {
-  const acquires = [...operations].filter(({ f }) => f === 'acquire');
-  const taken = new Set(acquires.filter(({ outcome }) => outcome !== 'fail').map(({ key }) => key));
-  return acquires.filter(({ key, output }) => output !== 'refused' || !taken.has(key));
+/** By lock: the index from which nobody can hold it any more. One that was not certainly released may be held for ever. */
+function freeFrom(acquires: readonly Operation[], holds: readonly Hold[]): ReadonlyMap<Operation['key'], number> {
+  const releases = new Map(holds.map(({ acquire, end }) => [acquire.id, end]));
+  const free = new Map<Operation['key'], number>();
+  for (const { id, key } of acquires.filter(({ outcome }) => outcome !== 'fail')) {
+    const end = releases.get(id);
+    free.set(key, Math.max(free.get(key) ?? 0, end?.f === 'release' ? end.return : Infinity));
+  }
+  return free;
 }
 
 function holdsIn(operations: readonly Operation[]): readonly Hold[] {

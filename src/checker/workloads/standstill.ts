@@ -18,14 +18,27 @@ export interface Standstill {
 /** So many changes may fail by chance. */
 const few = 10;
 
-/** `noun` is what one of the changes is called. If at most `scant` succeeded, any other ending counts as a refusal. */
-export function standstillOf({ faults }: History, changes: readonly Operation[], noun: string, scant = 0): Standstill {
+export interface Changes {
+  /** What one of them is called. */
+  readonly noun: string;
+  /** If at most so many succeeded, any other ending counts as a refusal. */
+  readonly scant?: number;
+  /** Whether a change had to be refused. */
+  readonly isExcused?: (change: Operation) => boolean;
+}
+
+export function standstillOf(
+  { faults }: History,
+  changes: readonly Operation[],
+  { noun, scant = 0, isExcused }: Changes,
+): Standstill {
   const done = changes.filter(({ outcome }) => outcome === 'ok');
   const last = done.reduce((latest, change) => Math.max(latest, change.return), -1);
   const later = changes.filter(({ call }) => call > last);
+  const unexcused = later.filter(change => !isExcused?.(change));
   // Faults make changes fail as well, so as a rule only refusals count.
-  const telling = done.length <= scant ? later : later.filter(({ output }) => output === 'refused');
-  const calm = later.filter(({ call }) => !faults.some(({ begin, end }) => begin < call && call < end)).length;
+  const telling = done.length <= scant ? unexcused : unexcused.filter(({ output }) => output === 'refused');
+  const calm = unexcused.filter(({ call }) => !faults.some(({ begin, end }) => begin < call && call < end)).length;
   return {
     stuck:
       done.length > 0 && telling.length > Math.max(few, done.length)

@@ -58,6 +58,13 @@ test.each(['ok', 'info'] as const)('a lock may be refused for ever after an acqu
   });
 });
 
+test('a lock that was released must not be refused for ever, and the sentence counts all acquires', () => {
+  const story = begun('lock', 'acquire').run('n1', 'acquire', { key: 'held', output: 21 });
+  for (const _ of upTo(30)) story.run('n2', 'acquire', refused).run('n2', 'acquire', { ...refused, key: 'held' });
+  const { validity, summary } = verdictOf(checkerByName('lock'), story.history());
+  expect(`${validity}: ${summary}`).toContain('unknown: after 21 acquires, none of the next 60 was acknowledged');
+});
+
 test('a short run in which a fault makes most increments fail passes', () => {
   const story = new Story('cas-counter').run('n1', 'increment', { output: 1 });
   story.beginFault('partition', ['n1']);

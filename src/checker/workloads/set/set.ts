@@ -59,7 +59,7 @@ function check(history: History): CheckResult {
   // In `append`, a store or a client that cannot compare lists turns down every addition from some length on.
   const isAppend = (history.header.operationsOf ?? history.header.workload) === 'append';
   const additions = isAppend ? [...history.operations].filter(({ f }) => f === 'add') : [];
-  const { stuck, note } = standstillOf(history, additions, 'addition', 2);
+  const { stuck, note } = standstillOf(history, additions, { noun: 'addition', scant: 2 });
   return flaws.result({
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}${note}`,
