@@ -13,7 +13,7 @@ import { OrdealError, withHintInMessage } from './base/errors.ts';
 import { sum } from './base/sum.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
 import { conclude } from './gate/verdict.ts';
-import type { History } from './history/history.ts';
+import { type History, phaseStart } from './history/history.ts';
 import { judgeInMemory } from './judge/judge.ts';
 import type { Judgement } from './judge/judging.ts';
 import type { Model } from './model/model.ts';
@@ -43,18 +43,19 @@ declare module 'vitest' {
 const width = 100;
 
 type Recorded = History | Iterable<SimpleEvent>;
+type Asked = { readonly checkers: readonly string[]; readonly model: string | Model | undefined };
 
 expect.extend({
   toBeLinearizable(recorded: Recorded, model: string | Model, more?: unknown) {
     if (more !== undefined) throw new TypeError('toBeLinearizable takes only a model');
-    return result(judgementOfRecorded(recorded, ['linearizable'], model), this.isNot);
+    return result(recorded, { checkers: ['linearizable'], model }, this.isNot);
   },
   toPassCheckers(recorded: Recorded, ...asked: readonly (string | WithModel)[]) {
     const checkers = asked.filter(each => typeof each === 'string');
     const others = asked.filter(each => typeof each !== 'string');
     if (checkers.length === 0 || others.some((other, at) => at > 0 || Object.keys({ ...other }).join() !== 'model'))
       throw new TypeError('name a checker (npx ordeal list checkers), or several, and perhaps a { model } after them');
-    return result(judgementOfRecorded(recorded, checkers, others[0]?.model), this.isNot);
+    return result(recorded, { checkers, model: others[0]?.model }, this.isNot);
   },
 });
 
@@ -62,15 +63,24 @@ expect.extend({
  * A history that shows nothing, or that nobody could judge, fulfils neither the expectation nor its opposite. In a property of
  * fast-check, one that shows nothing is left out instead, as by `fc.pre`: it does not count, and another case is drawn.
  */
-function result(judgement: Judgement, isNot: boolean) {
+function result(recorded: Recorded, asked: Asked, isNot: boolean) {
+  const { history, judgement } = judged(recorded, asked);
   const verdict = conclude(judgement, null);
   const explained = explanation(judgement, verdict, width);
   const message = [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n');
-  if (verdict.verdict === 'vacuous') throw testedNothing(message);
+  if (verdict.verdict === 'vacuous' && !hadSomethingToShow(history)) throw testedNothing(message);
   const { functions, finalReads } = judgement.coverage;
   if (verdict.verdict === 'pass' && sum(Object.values(functions).map(({ ok }) => ok)) === finalReads.answered)
     throw testedNothing('Nothing was tested: no operation succeeded before the final reads');
   return { pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass', message: () => message };
+}
+
+/** Whether final reads follow an acknowledged change. If they show nothing, the store is to blame: a node stays silent, a queue never ends. */
+function hadSomethingToShow(history: History): boolean {
+  const begin = phaseStart(history, 'final-reads')?.index ?? Infinity;
+  const operations = [...history.operations];
+  const reads = new Set(operations.filter(({ call }) => call > begin).map(({ f }) => f));
+  return reads.size > 0 && operations.some(({ f, outcome }) => outcome === 'ok' && !reads.has(f));
 }
 
 /** fast-check knows a failed precondition by this mark. It is not imported, because it need not be installed. */
@@ -78,10 +88,11 @@ function testedNothing(message: string): Error {
   return Object.assign(new Error(message), { footprint: Symbol.for('fast-check/PreconditionFailure') });
 }
 
-function judgementOfRecorded(recorded: Recorded, checkers: readonly string[], model?: string | Model): Judgement {
+function judged(recorded: Recorded, asked: Asked): { readonly history: History; readonly judgement: Judgement } {
   if (!recorded || recorded instanceof Promise) throw new TypeError('this is not a history: write await simulate(...)');
   try {
-    return judgeInMemory(wholeHistory(recorded), asUserMeans({ file: 'the history', checkers, model }));
+    const history = wholeHistory(recorded);
+    return { history, judgement: judgeInMemory(history, asUserMeans({ file: 'the history', ...asked })) };
   } catch (error) {
     const lacksModel = error instanceof OrdealError && error.code === 'NO_MODEL';
     const hint = "name one: toBeLinearizable('register'), or toPassCheckers('causal', { model: 'register' })";

@@ -198,7 +198,7 @@ function requireJson(value: unknown, what: () => string): void {
   if (hindrance === null) return;
   throw new OrdealError(`${what()} is not JSON: ${hindrance.trim().replace(/^is /, 'it is ')}`, {
     code: 'NOT_JSON',
-    hint: 'send, store and answer what JSON can hold: null instead of undefined, [...map] instead of a Map',
+    hint: 'send, store and answer what JSON can hold: null instead of undefined, [...map] instead of a Map, a text for a huge number',
   });
 }
 
@@ -210,9 +210,10 @@ function noSuchPeer(id: NodeName, to: NodeName, peers: readonly NodeName[]): Ord
 }
 
 function requireCompletion(answer: Completion | undefined, what: () => string): void {
-  if (answer && ['ok', 'fail', 'info'].includes(answer.type)) return requireJson(answer.value ?? null, what);
-  throw new OrdealError(`${what()} has no type ok, fail or info`, {
+  const hasType = answer && ['ok', 'fail', 'info'].includes(answer.type);
+  if (hasType && typeof (answer.error ?? '') === 'string') return requireJson(answer.value ?? null, what);
+  throw new OrdealError(`${what()} has ${hasType ? 'an error that is no text' : 'no type ok, fail or info'}`, {
     code: 'NOT_AN_ANSWER',
-    hint: "return {type: 'ok'}, or {type: 'ok', value} for a read",
+    hint: "return {type: 'ok'}, {type: 'ok', value} for a read, or {type: 'fail', error: 'why'}",
   });
 }

@@ -256,10 +256,13 @@ test('a fault that is misspelt is refused, because it would do nothing', async (
   );
 });
 
-test('an answer without a type is refused with the node and the operation', async () => {
-  const start = (): SimulatedNode => ({ request: () => ({ ok: true }) as never, receive: () => undefined });
+test.each([
+  ['no type ok, fail or info', { ok: true }],
+  ['an error that is no text', { type: 'fail', error: 11 }],
+])('an answer with %s is refused with the node and the operation', async (what, answer) => {
+  const start = (): SimulatedNode => ({ request: () => answer as never, receive: () => undefined });
   await expect(simulate(episode({ operations: [write(0, 'n1', 1)] }), start)).rejects.toThrow(
-    'the answer of n1 to write has no type ok, fail or info',
+    `the answer of n1 to write has ${what}`,
   );
 });
 
