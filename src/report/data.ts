@@ -124,6 +124,7 @@ export interface ReportOperations extends Omit<OperationColumns, 'nodes' | 'func
   readonly functions: readonly string[];
   /** "" for operations without a key. */
   readonly keys: readonly string[];
+  readonly keysAsJson: readonly string[];
   /** As JSON. */
   readonly values: readonly string[];
   readonly errors: readonly string[];

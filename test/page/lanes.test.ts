@@ -127,13 +127,13 @@ test('there is a row for each key, process or node', async () => {
   await using opened = await openReport(manyOperations(2000, { keys: 30, processes: 12 }));
   const { page } = opened;
   await show(page);
-  expect(await status(page)).toMatch(/^keys \d+ to \d+ of 30 keys, scroll for more/);
+  expect(await status(page)).toMatch(/^rows \d+ to \d+ of 30 keys, scroll for more/);
   await page.selectOption('#lanes-group', 'node');
   await settled(page);
-  expect(await status(page)).toMatch(/^(nodes \d to \d of|all) 5 nodes/);
+  expect(await status(page)).toMatch(/^(rows \d to \d of|all) 5 nodes/);
   await page.selectOption('#lanes-group', 'process');
   await settled(page);
-  expect(await status(page)).toMatch(/^processes \d+ to \d+ of \d+ processes/);
+  expect(await status(page)).toMatch(/^rows \d+ to \d+ of \d+ processes/);
   expect(new URL(page.url()).hash).toContain('group=process');
 });
 
@@ -166,7 +166,7 @@ test('with 10,000 keys, the selected operation is visible and every row can be r
   await settled(page);
   await settled(page);
   const words = (await status(page)) ?? '';
-  const [, last, all] = /^keys [\d,]+ to ([\d,]+) of ([\d,]+) keys/.exec(words) ?? [];
+  const [, last, all] = /^rows [\d,]+ to ([\d,]+) of ([\d,]+) keys/.exec(words) ?? [];
   expect(last).toBe(all);
   await page.locator('#lanes canvas').focus();
   await page.keyboard.press('PageUp');

@@ -187,7 +187,11 @@ test('at most 10,000 rows are copied as JSON Lines, and the button says so', asy
   expect(Object.keys(JSON.parse(line) as object)).toEqual(
     expect.arrayContaining(['id', 'process', 'node', 'f', 'key', 'input', 'outcome', 'call', 'completion']),
   );
-  expect(JSON.parse(line)).toMatchObject({ id: 17, process: expect.any(Number) as number });
+  expect(JSON.parse(line)).toMatchObject({
+    id: 17,
+    process: expect.any(Number) as number,
+    key: expect.stringMatching(/^k\d+$/) as string,
+  });
 });
 
 test('values do not change the height or width of a row', async () => {

@@ -310,6 +310,6 @@ test('a run without faults has no panel of faults, and a history without times n
   const { data, ...rest } = reportOfStory(staleRead);
   await using untimed = await openReport({ data: { ...data, hasTimes: false }, ...rest });
   expect(await untimed.page.locator('#throughput, #latency').count()).toBe(0);
-  expect(await untimed.page.textContent('.timeline-shown')).toMatch(/^all \d+ events$/);
+  expect(await untimed.page.textContent('.timeline-shown')).toBe(`all ${data.eventCount} events`);
   expect(await untimed.page.textContent('.faults thead')).not.toContain('ok/s');
 });

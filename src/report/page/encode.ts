@@ -12,10 +12,10 @@ import { messageColumns, operationColumns, type PayloadHead, type Way } from './
 import { ByteWriter } from './varint.ts';
 
 export function encodeReport({ data, operations, messages }: Report): string {
-  const { length, nodes, functions, keys, values, errors } = operations;
+  const { length, nodes, functions, keys, keysAsJson, values, errors } = operations;
   const head: PayloadHead = {
     data,
-    operations: { length, nodes, functions, keys, values, errors },
+    operations: { length, nodes, functions, keys, keysAsJson, values, errors },
     messages: { length: messages.length, names: messages.names, bodies: messages.bodies },
   };
   const text = Buffer.from(JSON.stringify(head));

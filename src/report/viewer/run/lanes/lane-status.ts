@@ -33,5 +33,5 @@ function rowWords(group: View['group'], rows: number, { firstRow, lastRow, isWho
   const all = `${showCount(rows)} ${many}`;
   return isWhole
     ? `all ${all}`
-    : `${many} ${showCount(firstRow + 1)} to ${showCount(lastRow + 1)} of ${all}, scroll for more`;
+    : `rows ${showCount(firstRow + 1)} to ${showCount(lastRow + 1)} of ${all}, scroll for more`;
 }

@@ -16,7 +16,7 @@ export function jsonLines({ operations, data }: Report, ids: Int32Array): string
       process: operations.process[id],
       node: operations.nodes[operations.node[id] as number] || null,
       f: operations.functions[operations.f[id] as number],
-      key: operations.keys[operations.key[id] as number] || null,
+      key: parsed(operations.keysAsJson[operations.key[id] as number]),
       input: parsed(operations.values[input]),
       ...(output < 0 ? {} : { output: parsed(operations.values[output]) }),
       outcome: outcomeOf(operations, id),

@@ -2,6 +2,7 @@
  * The whole run in a strip that stays at the top, with a frame around the time range that the other panels show.
  */
 
+import { countOf } from '../../../../base/text.ts';
 import type { ReportData } from '../../../data.ts';
 import { showDuration, showForeign, showTime } from '../../../format.ts';
 import { createCanvas } from '../../parts/canvas.ts';
@@ -75,10 +76,10 @@ function strip({ report, state }: Context): { readonly chart: HTMLElement; reado
 }
 
 /** `12.400 s to 15.100 s of 27.0 s` */
-function visibleWords(state: State, { hasTimes }: ReportData): string {
+function visibleWords(state: State, { hasTimes, eventCount }: ReportData): string {
   const { view, whole } = state;
-  const all = hasTimes ? showDuration(whole.to - whole.from) : showTime(whole.to, false).replace('event ', '');
-  if (isWhole(state)) return hasTimes ? `the whole run, ${all}` : `all ${all} events`;
+  const all = hasTimes ? showDuration(whole.to - whole.from) : countOf(eventCount, 'event');
+  if (isWhole(state)) return hasTimes ? `the whole run, ${all}` : `all ${all}`;
   if (isMain(state) && hasTimes) return `main phase, ${showDuration(view.to - view.from)} of ${all}`;
   const show = view.to - view.from < 1e7 ? showMicros : showTime;
   return `${show(view.from, hasTimes)} to ${show(view.to, hasTimes)} of ${all}`;
