@@ -91,9 +91,9 @@ interface Counted {
 /** A service loses nothing, so its links show by their delays that they are cut. */
 function effectOf({ rules, effect, context }: NetworkFaultOptions, counted: readonly Counted[]): Effect {
   const { services } = context.cluster;
-  // Where there are services, nodes may be right without ever talking to each other, and then no cut can carry anything.
+  // Maelstrom nodes may be right without ever talking, as those that generate ids, and then no cut can carry anything.
   if (services && rules.some(rule => rule.cut) && counted.every(({ after }) => after.sent === 0)) {
-    return { tookEffect: true, evidence: `cut ${countOf(rules.length, 'link')} that the nodes never use` };
+    return { tookEffect: true, evidence: `cut ${countOf(rules.length, 'link')} that no node has used so far` };
   }
   const isOfService = ({ from, to }: Link): boolean => services?.some(name => name === from || name === to) ?? false;
   const groups = groupBy(counted, ({ link }) => isOfService(link));
