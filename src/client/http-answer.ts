@@ -113,8 +113,8 @@ export function completionOf(
   const value = matched.value && valueIn(matched.value, answer, jsonOf(answer, parseWithMarks));
   const notKept = (source: HttpSource): boolean => (valueIn(source, answer, json) ?? null) === null;
   const lacking = value === undefined ? (matched.value ?? Object.values(keep).find(notKept)) : undefined;
-  // No word in the text excuses what is lacking: a damaged answer may contain any.
-  if (lacking) return { type: 'info', error: reported ? `${unlisted}${said}` : missing(lacking, answer) };
+  // Only an error in JSON excuses what is lacking: a damaged answer may contain any word.
+  if (lacking && !reported) return { type: 'info', error: missing(lacking, answer) };
   if (reported || (isTimeout && !looksAtBody(matched))) return { type: 'info', error: `${reportsAnError}${said}` };
   return value === undefined ? { type: 'ok' } : { type: 'ok', value: asWritten(value) };
 }
