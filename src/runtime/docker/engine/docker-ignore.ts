@@ -33,7 +33,7 @@ function ruleOf(line: string): { readonly ignores: boolean; readonly pattern: Re
   const whole = glob.replace(/^\*\*(?!\/)(?=[^*?[\\]+$)/, '**/*');
   const source = whole.replaceAll(/\*\*\/?|\\.|[*?.+()|{}$]|(?<!\[)\^/g, (sign, at: number) => {
     if (sign.startsWith('**')) return at + sign.length === whole.length ? '.*' : '(.*/)?';
-    return { '*': '[^/]*', '?': '[^/]' }[sign] ?? `\\${sign.at(-1)}`;
+    return { '*': '[^/]*', '?': '([\\uD800-\\uDBFF].|[^/\\uD800-\\uDFFF])' }[sign] ?? `\\${sign.at(-1)}`;
   });
   try {
     return { ignores: !line.startsWith('!'), pattern: new RegExp(`^${source}$`, 's') };

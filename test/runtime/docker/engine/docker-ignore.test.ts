@@ -23,6 +23,10 @@ test.each([
   expect(paths.filter(ignoredBy(rules)).join(' ')).toBe(expected);
 });
 
+test('a question mark stands for one character, however long its code is', () => {
+  expect(['?', '??'].map(rule => ignoredBy(rule)('😀'))).toEqual([true, false]);
+});
+
 test('a rule that cannot be read is refused, because it may guard a secret', () => {
   expect(() => ignoredBy('[a')).toThrow('"[a"');
 });
