@@ -6,6 +6,7 @@
  */
 import { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
+import { countOf } from '../../base/text.ts';
 import { postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { imageSetting } from '../docker/version.ts';
@@ -59,9 +60,7 @@ function pod({
   const [first] = nodes;
   const expected = standby === 'on' ? 2 : 1;
   if (first === undefined || nodes.length !== expected) {
-    throw unsupportedNodes(
-      `postgres with standby=${standby} has ${expected} nodes, and ${nodes.length} were asked for`,
-    );
+    throw unsupportedNodes(`postgres with standby=${standby} has ${countOf(expected, 'node')}, not ${nodes.length}`);
   }
   if (standby === 'on' && lock !== 'none') {
     throw new OrdealError('a standby cannot lock rows', {

@@ -82,7 +82,7 @@ function isBroker({ node, nodes }: NodeContext<Settings>): boolean {
 function pod({ node, nodes, settings: { consumer, publish }, ...others }: PodContext<Settings>): NodeSpec {
   const [orders, stock, broker] = nodes;
   if (!orders || !stock || !broker || nodes.length > 3) {
-    throw unsupportedNodes(`services has two services and a broker, but ${nodes.length} nodes were asked for`);
+    throw unsupportedNodes(`services has two services and a broker, so 3 nodes, not ${nodes.length}`);
   }
   if (node.name === broker.name) {
     return rabbitmq.pod({ ...others, node, nodes: [node], settings: rabbitmq.settings.parse({ queue: 'classic' }) });
