@@ -108,6 +108,16 @@ describe('copies that nodes show of themselves', () => {
     ]);
   });
 
+  test('are not added to the reads, which show the same data', () => {
+    const set = healed('g-set')
+      .run('n1', 'read', { output: [1] })
+      .run('n2', 'read', { output: [1, 2, 3] });
+    set.replica('n1', { 1: true }).replica('n2', { 1: true, 2: true, 3: true });
+    expect(divergenceOf(set.history())?.points.at(-1)?.distances).toEqual([0, 2, null]);
+    const map = round(healed(), 5, 6).replica('n1', { x: 5 }).replica('n2', { x: 6 });
+    expect(divergenceOf(map.history())?.points.at(-1)?.distances).toEqual([0, 1, null]);
+  });
+
   test('of an earlier round are no evidence in the end', () => {
     const story = round(healed(), 5, 5, 5).replica('n1', { x: 4 }).replica('n2', { x: 5 });
     expect(divergenceOf(story.history())?.agreedAt).toBeNull();
@@ -135,8 +145,10 @@ describe('agrees with its definition, and with the convergence checker', () => {
       expect(verdict.stats['convergedMs']).toBe(lastSplit === null ? 0 : Math.round((lastSplit - healing) / 1e6));
       const stillOpen = found.subjects.filter(({ agreedAt }) => agreedAt === null);
       expect(stillOpen.map(({ f, key }) => `${f} ${key}`).toSorted()).toEqual([...open.keys()].toSorted());
-      // In the end each node differs on as many subjects as it does not say what most say.
-      const distances = nodes.map(node => [...open.values()].filter(answers => isOutlier(answers, node)).length);
+      // In the end each node differs on as many reads, or keys of its copy, as it does not say what most say.
+      const count = (node: string, f: string): number =>
+        [...open].filter(([name, answers]) => name.startsWith(f) && isOutlier(answers, node)).length;
+      const distances = nodes.map(node => Math.max(count(node, 'get'), count(node, 'replica')));
       const last = found.points.at(-1)?.distances ?? [];
       expect(last).toEqual(distances.map((distance, at) => (last[at] === null ? null : distance)));
       expect(found.points.every(({ time }, at) => time >= (found.points[at - 1]?.time ?? 0))).toBe(true);

@@ -2,8 +2,8 @@
  * How far the replicas were from agreement after healing, and on what: the picture behind `convergence`. It reports and
  * never judges. The rules are those of `standings.ts`.
  *
- * The distance of a node is the number of subjects on which it differs from most nodes. Copies count when their round is
- * over.
+ * The distance of a node is the number of subjects on which it differs from most nodes. Reads and own copies show the
+ * same data, so only the greater of their two numbers counts. Copies count when their round is over.
  *
  * How it can mislead: most nodes may be wrong. A node that is silent about a subject does not differ on it. And between two
  * rounds nobody looks: a difference stays in the picture until the answer that ends it, which may come long after it was
@@ -77,10 +77,11 @@ export function divergenceOf(history: History): Divergence | null {
   const nodes = [...new Set([...history.header.nodes, ...speakers])];
   const kind = answersOf(history);
   const standings = createStandings(kind);
-  const distances = new Map<NodeName, number>();
+  const [inReads, inCopies] = [new Map<NodeName, number>(), new Map<NodeName, number>()];
   const outliers = new Map<Standing, readonly NodeName[]>();
   const points: DivergencePoint[] = [];
   for (const statement of statements) {
+    const distances = 'copies' in statement ? inCopies : inReads;
     for (const standing of standings.take(statement)) {
       for (const node of standing.said.keys()) if (!distances.has(node)) distances.set(node, 0);
       for (const node of outliers.get(standing) ?? []) distances.set(node, (distances.get(node) ?? 0) - 1);
@@ -88,7 +89,7 @@ export function divergenceOf(history: History): Divergence | null {
       for (const node of outliers.get(standing) ?? []) distances.set(node, (distances.get(node) ?? 0) + 1);
     }
     const before = points.at(-1)?.distances;
-    const after = nodes.map(node => distances.get(node) ?? null);
+    const after = nodes.map(node => greaterOf(inReads.get(node), inCopies.get(node)));
     if (after.some((distance, at) => distance !== before?.[at]))
       points.push({ time: statement.time, distances: after });
   }
@@ -106,6 +107,10 @@ export function divergenceOf(history: History): Divergence | null {
     subjects: [...open, ...closed].slice(0, mostSubjects).map(standing => shown(standing, nodes, kind)),
     leftOut: Math.max(0, differed.length - mostSubjects),
   };
+}
+
+function greaterOf(one: number | undefined, other: number | undefined): number | null {
+  return one === undefined ? (other ?? null) : Math.max(one, other ?? 0);
 }
 
 /** The nodes that differ from most. */

@@ -11,7 +11,7 @@ import { convergenceSentence, finalPhaseOf, silentSentence } from './final-phase
 
 const hint =
   'After healing, every node is asked about every subject: the value of a key, or its own copy of the data. A line shows on ' +
-  'how many subjects a node differs from most nodes, which may be the wrong ones.';
+  'how many subjects a node differs from most nodes, which may be the wrong ones. Of reads and own copy, the greater number counts.';
 
 export function convergence({ report, state }: Context): HTMLElement | null {
   const { divergence, phases } = report.data;
