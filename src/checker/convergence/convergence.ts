@@ -108,7 +108,8 @@ function check(history: History): CheckResult {
 function elementsOrKeys(differing: readonly Standing[], kind: AnswerKind): string | null {
   const answers = differing.map(({ said }) => Array.from(said.values(), ({ value }) => value));
   const lacking = answers.map(values => lackingElements(values, kind)).find(found => found !== null);
-  const count = new Set(lacking?.flat().map(canonicalJson) ?? differing.flatMap(({ key }) => key ?? [])).size;
+  const count = new Set(lacking?.flat().map(canonicalJson) ?? differing.flatMap(({ key }) => key?.toString() ?? []))
+    .size;
   return count === 0 ? null : countOf(count, kind === 'set' || kind === 'messages' ? 'element' : 'key');
 }
 

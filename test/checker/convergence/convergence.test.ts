@@ -325,3 +325,9 @@ test('the replicas of a set disagree on its elements, however their own copies a
   story.run('n1', 'read', { output: [1, 2, 3] }).run('n2', 'read', { output: [4, 1] });
   expect(verdictOf(convergence, story.history()).summary).toBe('the replicas disagree on 3 elements');
 });
+
+test('a key that is a number counts once, although own copies name it by a text', () => {
+  const story = healed().run('n1', 'get', { key: 1, output: 5 }).run('n2', 'get', { key: 1, output: 6 });
+  story.replica('n1', { 1: 5 }).replica('n2', { 1: 6 });
+  expect(verdictOf(convergence, story.history()).summary).toBe('the replicas disagree on 1 key');
+});
