@@ -49,6 +49,7 @@ describe('a stale read', () => {
     expect(await page.textContent('#counterexample .sentence')).toContain(
       'read → 1 (#3, 2.100 s to 2.110 s). That is impossible',
     );
+    expect(await texts(page, '.facts')).toEqual(['not-linearizable on key "x" · checker linearizable']);
     expect(await texts(page, '.bar .words')).toEqual(['write 1#0', 'write 2#1', 'read → 1#3']);
     expect(await texts(page, '.bar.blocked .caption')).toEqual(['no valid position']);
     expect(await texts(page, '.picture .name')).toEqual(['process 0', 'process 2', 'state']);

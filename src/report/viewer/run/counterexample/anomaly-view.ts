@@ -32,7 +32,7 @@ export function anomalyView(context: Context, anomaly: FoundAnomaly): AnomalyVie
   const walk = evidence && orders.length > 0 ? orderWalk(evidence, state) : null;
   const picture = element('div', { class: 'picture' });
   const toggle = report.data.hasTimes && bars.length > 0 ? axisToggle(state) : null;
-  const facts = `${anomalyName(anomaly)} · checker ${anomaly.checker} · ${countOf(anomaly.operations.length, 'operation')}`;
+  const facts = `${anomalyName(anomaly)} · checker ${anomaly.checker}`;
   const unshaded = overlappingFaults(bars, report.data.faults).length - mostShades;
   const hints = [
     ...(notShown > 0 ? [`${countOf(notShown, 'more operation')} not drawn.`] : []),
