@@ -109,6 +109,30 @@ test('the operations around it open where the wrong one is', async () => {
   expect(wrong && wrong.x + wrong.width).toBeLessThan(600);
 });
 
+test.each([
+  [
+    'an element that a final read lacks',
+    'add - 1',
+    'read -\np1 ok [1]',
+    'phase final-reads\np2@n1 invoke read -\np2 ok []',
+    'set',
+  ],
+  [
+    'a lost write',
+    'write x 1',
+    'read x\np1 ok 1',
+    'phase final-reads\np2@n1 invoke read x\np2 ok null',
+    'linearizable',
+  ],
+])('the operations around it open on %s', async (_, write, read, end, checker) => {
+  const reads = `p1@n1 invoke ${read}\n`.repeat(20);
+  const report = reportOfStory(`p0@n1 invoke ${write}\np0 ok\n${reads}${end}`, { checkers: [checker] });
+  await using opened = await openReport(report, { width: 600 });
+  const lost = await opened.page.locator('#neighbours .bar[data-operation="0"]').boundingBox();
+  expect(lost?.x).toBeGreaterThan(132);
+  expect(lost && lost.x + lost.width).toBeLessThan(600);
+});
+
 test('the operations around it show the whole name of a fault that began long before, or just at the end', async () => {
   const reads = 'p1@n1 invoke read x\np1 ok 1\n'.repeat(20);
   const wrong = 'p1@n1 invoke read x\nfault begin 2 partition n1,n2|n3\np1 ok 7';

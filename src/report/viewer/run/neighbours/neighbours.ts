@@ -33,12 +33,20 @@ export function neighbours(context: Context): HTMLElement | null {
   );
   const draw = (): void => {
     showPicture(context, place, barsNow());
-    const wrong = shownCase(context)?.operations.find(({ part }) => part === 'wrong');
-    if (wrong) showWrongAnswer(place, `[data-operation="${wrong.id}"]`);
+    showWrongAnswer(place, `[data-operation="${openingId(context)}"]`);
   };
   state.watch(['case', 'axis'], draw);
   new ResizeObserver(draw).observe(section);
   return section;
+}
+
+/** Where a wide picture opens. Not on a final read: around it are only other final reads, and the harm was done earlier. */
+function openingId(context: Context): number | undefined {
+  const { data, operations } = context.report;
+  const end = data.phases.find(({ name }) => name === 'final-reads')?.time ?? Infinity;
+  const cited = shownCase(context)?.operations ?? [];
+  const wrong = cited.find(({ id, part }) => part === 'wrong' && operations.callTime[id]! < end);
+  return (cited.find(({ part }) => part === 'lost') ?? wrong ?? cited[0])?.id;
 }
 
 function barsAround(context: Context): readonly Bar[] {
