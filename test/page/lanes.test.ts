@@ -127,13 +127,13 @@ test('there is a row for each key, process or node', async () => {
   await using opened = await openReport(manyOperations(2000, { keys: 30, processes: 12 }));
   const { page } = opened;
   await show(page);
-  expect(await status(page)).toMatch(/^rows \d+ to \d+ of 30 keys, scroll for more/);
+  expect(await status(page)).toMatch(/^rows \d+ to \d+ of 30, scroll for more/);
   await page.selectOption('#lanes-group', 'node');
   await settled(page);
-  expect(await status(page)).toMatch(/^(rows \d to \d of|all) 5 nodes/);
+  expect(await status(page)).toMatch(/^(rows \d to \d of 5,|all 5 rows)/);
   await page.selectOption('#lanes-group', 'process');
   await settled(page);
-  expect(await status(page)).toMatch(/^rows \d+ to \d+ of \d+ processes/);
+  expect(await status(page)).toMatch(/^rows \d+ to \d+ of \d+,/);
   expect(new URL(page.url()).hash).toContain('group=process');
 });
 
@@ -142,17 +142,23 @@ test('operations that the filter hides are counted, and a button clears the filt
   const { page } = opened;
   await show(page);
   expect(await status(page)).toBe(
-    '1 key; 2 operations hidden by the filter (function read); the selected #1 is one of them',
+    '1 row; 2 operations hidden by the filter (function read); the selected #1 is one of them',
   );
   expect(await page.inputValue('#lanes-f')).toBe('read');
   await page.locator('#lanes').getByText('clear filters').click();
   await settled(page);
-  expect(await status(page)).toBe('1 key');
+  expect(await status(page)).toBe('1 row');
   await page.fill('#lanes-key', 'nothing');
   await settled(page);
   expect(await status(page)).toBe(
     'no operation passes the filter; 4 operations hidden by the filter (key nothing); the selected #1 is one of them',
   );
+});
+
+test('the row of operations without a key is not counted as a key', async () => {
+  await using opened = await openReport(reportOfStory('p0 invoke add - 1\np0 ok', { checkers: ['set'] }));
+  await show(opened.page);
+  expect(await status(opened.page)).toBe('1 row');
 });
 
 test('with 10,000 keys, the selected operation is visible and every row can be reached', async () => {
@@ -166,7 +172,7 @@ test('with 10,000 keys, the selected operation is visible and every row can be r
   await settled(page);
   await settled(page);
   const words = (await status(page)) ?? '';
-  const [, last, all] = /^rows [\d,]+ to ([\d,]+) of ([\d,]+) keys/.exec(words) ?? [];
+  const [, last, all] = /^rows [\d,]+ to ([\d,]+) of ([\d,]+), scroll/.exec(words) ?? [];
   expect(last).toBe(all);
   await page.locator('#lanes canvas').focus();
   await page.keyboard.press('PageUp');
@@ -179,10 +185,10 @@ test('"show the operations of the anomaly" zooms in on them and filters by their
   await using opened = await openReport(reportOfStory(`${staleRead}\n3000ms p1 invoke write y 1\n9000ms p1 ok`));
   const { page } = opened;
   await show(page);
-  expect(await status(page)).toBe('all 2 keys');
+  expect(await status(page)).toBe('all 2 rows');
   await page.getByText('show the operations of the anomaly').click();
   await settled(page);
-  expect(await status(page)).toBe('1 key; 1 operation hidden by the filter (key x)');
+  expect(await status(page)).toBe('1 row; 1 operation hidden by the filter (key x)');
   const { from, to } = Object.fromEntries(new URLSearchParams(new URL(page.url()).hash.slice(1)));
   // The anomaly lasts from 1000 ms to 2110 ms.
   expect([Number(from) / 1e6, Number(to) / 1e6].map(Math.round)).toEqual([834, 2277]);

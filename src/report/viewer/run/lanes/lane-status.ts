@@ -14,7 +14,7 @@ export function laneStatus(report: Report, view: View, { packing, shown }: Layou
   const selected = selectedOperation(report, view);
   const isSelectedHidden = selected !== null && (packing.laneOf[selected] as number) < 0;
   return [
-    rowWords(view.group, packing.rows, drawn),
+    rowWords(packing.rows, drawn),
     ...(hidden > 0 ? [`${countOf(hidden, 'operation')} hidden by the filter (${filterWords(view)})`] : []),
     ...(isSelectedHidden ? [`the selected #${selected} is one of them`] : []),
     ...(drawn.merged ? ['operations narrower than a pixel are merged: zoom in to tell them apart'] : []),
@@ -24,14 +24,11 @@ export function laneStatus(report: Report, view: View, { packing, shown }: Layou
   ].join('; ');
 }
 
-const nouns = { key: ['key', 'keys'], process: ['process', 'processes'], node: ['node', 'nodes'] } as const;
-
-function rowWords(group: View['group'], rows: number, { firstRow, lastRow, isWhole }: Drawn): string {
-  const [one, many] = nouns[group];
+/** Rows are not counted as keys or nodes, because one of them may hold the operations that have none. */
+function rowWords(rows: number, { firstRow, lastRow, isWhole }: Drawn): string {
   if (rows === 0) return 'no operation passes the filter';
-  if (rows === 1) return `1 ${one}`;
-  const all = `${showCount(rows)} ${many}`;
+  if (rows === 1) return '1 row';
   return isWhole
-    ? `all ${all}`
-    : `rows ${showCount(firstRow + 1)} to ${showCount(lastRow + 1)} of ${all}, scroll for more`;
+    ? `all ${showCount(rows)} rows`
+    : `rows ${showCount(firstRow + 1)} to ${showCount(lastRow + 1)} of ${showCount(rows)}, scroll for more`;
 }
