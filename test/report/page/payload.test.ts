@@ -75,6 +75,7 @@ const operations: fc.Arbitrary<ReportOperations> = fc
     nodes,
     functions,
     keys,
+    keysAsJson: keys,
     values,
     errors,
   }));
