@@ -70,6 +70,8 @@ export function isHttpRead(f: string): boolean {
 
 /** Before an answer that the description does not list. */
 export const unlisted = 'no declared outcome matches: ';
+/** Before an answer that is `ok` by its status alone. */
+export const errorForValue = 'the answer has an error in place of its value: ';
 
 export interface Reading {
   /** What a read returns that finds nothing. @default null */
@@ -114,7 +116,7 @@ export function completionOf(
   const notKept = (source: HttpSource): boolean => (valueIn(source, answer, json) ?? null) === null;
   const lacking = value === undefined ? (matched.value ?? Object.values(keep).find(notKept)) : undefined;
   // Only an error in JSON excuses what is lacking: a damaged answer may contain any word.
-  if (lacking && !reported) return { type: 'info', error: missing(lacking, answer) };
+  if (lacking) return { type: 'info', error: reported ? `${errorForValue}${said}` : missing(lacking, answer) };
   if (reported || (isTimeout && !looksAtBody(matched))) return { type: 'info', error: `${reportsAnError}${said}` };
   return value === undefined ? { type: 'ok' } : { type: 'ok', value: asWritten(value) };
 }

@@ -3,7 +3,7 @@
  * what the answer means: after a timeout, or an error of the server. Any other is a gap in the description, and a run finds less.
  */
 import { enumerate, showCount } from '../base/text.ts';
-import { speaksOfTimeout, unlisted } from '../client/http-answer.ts';
+import { errorForValue, speaksOfTimeout, unlisted } from '../client/http-answer.ts';
 import { workloads } from '../generator/workloads/catalogue.ts';
 import { reportsAnError } from '../history/malformed-answer.ts';
 import type { Judgement } from '../judge/judging.ts';
@@ -16,12 +16,12 @@ export function unlistedAnswers(
   // Its operations may be done by requests of other names.
   const isIndirect = workloads.some(({ name, through }) => name === workload && through !== undefined);
   return diagnosis.errors.flatMap(({ text, count, functions }) => {
-    const prefix = [unlisted, reportsAnError].find(each => text.startsWith(each));
+    const prefix = [unlisted, reportsAnError, errorForValue].find(each => text.startsWith(each));
     if (prefix === undefined) return [];
     const answer = text.slice(prefix.length);
     const asked = functions.reduce((sum, name) => sum + (coverage.functions[name]?.asked ?? 0), 0);
     const some = `${showCount(count)} of ${showCount(asked)} ${enumerate(functions)} operations had an answer that`;
-    if (prefix === reportsAnError) {
+    if (prefix !== unlisted) {
       return `${some} is ok by its status but speaks of an error or a timeout, which can hide bugs: ${answer}. Declare with json or body which answers are ok`;
     }
     const [status = ''] = /\d+/.exec(answer) ?? [];

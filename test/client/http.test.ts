@@ -373,7 +373,6 @@ describe('outcomes', () => {
     for (const body of ['{"error":"timeout"}', '{"ok":false}', 'ERR timeout']) {
       const { type, error = '' } = completionOf(rules, 'read', { status: 200, headers: {}, body });
       expect([type, whyUnjudged(error)], body).toEqual(['info', null]);
-      expect(error.startsWith('the answer reports an error'), body).toBe(body.startsWith('{'));
     }
   });
 

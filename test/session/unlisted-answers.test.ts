@@ -65,6 +65,11 @@ test('where the status is that of a success, the body must tell', () => {
   `);
 });
 
+test('a success that speaks of a timeout in place of its value gets a note', () => {
+  const outcomes: HttpOutcome[] = [{ outcome: 'ok', status: [200], value: '$.v' }];
+  expect(said('read', [[200, '{"error":"timeout"}']], outcomes)[0]).toContain('is ok by its status but speaks of');
+});
+
 test('after an error of the server or a timeout nobody knows, so no line is missing', () => {
   expect(
     said('write', [
