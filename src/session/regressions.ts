@@ -8,6 +8,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
 import { exitOf, reasonOf } from '../base/host-error.ts';
+import { orElse } from '../base/or-else.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { wallTime } from '../base/time.ts';
 import { loadPlan, portable } from '../config/plan/load-plan.ts';
@@ -128,11 +129,17 @@ export function keepPlan(folder: string, failing: FailingPlan): string {
 }
 
 /** A plan that is fixed keeps its file, since it guards against its own bug. The same finding may have another cause now. */
-function fileOf(folder: string, plan: FailingPlan, number = 1): string {
-  const words = `${describeSystem(plan).slice(-100)} ${plan.failure.signature.slice(0, 100)} ${number > 1 ? number : ''}`;
-  const file = join(folder, `${words.match(/[\w=.]+/g)?.join('-')}.json`.replace(/^\.+/, ''));
-  const kept = failureIn(file);
-  return kept && isFixed(kept) ? fileOf(folder, plan, number + 1) : file;
+function fileOf(folder: string, plan: FailingPlan): string {
+  const words = `${describeSystem(plan).slice(-100)} ${plan.failure.signature.slice(0, 100)}`;
+  const stem = `${words.match(/[\w=.]+/g)?.join('-')}`.replace(/^\.+/, '');
+  const numbered = (number: number): string => join(folder, `${stem}${number > 1 ? `-${number}` : ''}.json`);
+  const taken = orElse(() => readdirSync(folder), [])
+    .map(name => join(folder, name))
+    .filter(file => file === numbered(1) || file === numbered(Number(/-(\d+)\.json$/.exec(file)?.[1])));
+  const open = taken.find(file => !isFixed(failureIn(file) ?? plan.failure));
+  let free = 1;
+  while (taken.includes(numbered(free))) free++;
+  return open ?? numbered(free);
 }
 
 function failureIn(file: string): KnownFailure | undefined {

@@ -1,7 +1,7 @@
 /**
  * The life of a regression plan: found, still there, fixed, and back again.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
@@ -71,6 +71,8 @@ test('a plan that is fixed stays, and a later failure with its signature gets a 
   // As `ordeal minimise` does.
   expect(keepPlan(workplace.out, { ...outcome.plan, failure: { ...fixed, clean: 0 } })).toBe(second);
   expect(loadPlan({ plan: first }).failure).toEqual(fixed);
+  rmSync(first);
+  expect(keepFailure(workplace.out, outcome)).toBeNull();
 });
 
 test('a folder that cannot be written hides no failure', async () => {

@@ -58,7 +58,8 @@ export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): r
     ...bold.flatMap(step => withMoreChances(step, planned)),
     ...stepsTo(schedule.map(fault => schedule.filter(other => other !== fault))),
   ];
-  const none = { words: 'no faults', plan: { ...plan, schedule: [], nemesis: [] } };
+  // The names of the nemeses stay, because a quarantine goes by them.
+  const none = { words: 'no faults', plan: { ...plan, schedule: [] } };
   return suspects.length === 0 ? [none, ...steps] : [...steps, none];
 }
 
