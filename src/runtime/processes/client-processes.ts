@@ -5,15 +5,16 @@
  * What a client writes to standard error is in a log of its own, `client-3.log`. There is none for a client that wrote
  * nothing.
  */
+import { on } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { decodeUtf8 } from '../../base/text.ts';
 import type { Clock } from '../../base/time.ts';
 import type { ClientProcesses, ProcessState } from '../cluster.ts';
 import { describeEnding, endChild, startChild } from './child.ts';
+import { LineSplitter, maxLineBytes } from './lines.ts';
 import { processState, signalGroup } from './process-group.ts';
 import { ProcessLog } from './process-log.ts';
 import type { Program } from './program.ts';
@@ -119,9 +120,16 @@ async function* linesOf(child: ReturnType<typeof startChild>, program: Program):
     const message = `the client program ${program.command[0]} cannot be started: ${reason}`;
     throw new OrdealError(message, { code: 'CLIENT_NOT_STARTED', hint, cause });
   }
-  // Lines are split as bytes: text would be split at some characters that JSON may contain.
-  child.stdout.setEncoding('latin1');
-  for await (const line of createInterface({ input: child.stdout, crlfDelay: Infinity })) {
-    yield decodeUtf8(Buffer.from(line, 'latin1'));
+  const lines: Buffer[] = [];
+  const take = (line: Buffer): void => void lines.push(line);
+  // The beginning of a line that is too long is no answer, and shows what went wrong.
+  const splitter = new LineSplitter({ maxBytes: maxLineBytes, onLine: take, onOverlong: take });
+  const textOf = (line: Buffer): string => decodeUtf8(line).replace(/\r?\n$/, '');
+  // The stream flows on while nobody takes lines, so that the process can end.
+  for await (const [chunk] of on(child.stdout, 'data', { close: ['end', 'close'], highWaterMark: 1024 })) {
+    splitter.push(chunk as Buffer);
+    for (const line of lines.splice(0)) yield textOf(line);
   }
+  const rest = splitter.end();
+  if (rest) yield textOf(rest);
 }

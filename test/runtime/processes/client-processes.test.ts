@@ -36,6 +36,11 @@ async function outcomeOf(...command: readonly string[]) {
   return { lines, story: pipe.story?.(), files };
 }
 
+test('of a line without end only the beginning is kept', async () => {
+  const { lines } = await outcomeOf('head', '--bytes=70M', '/dev/zero');
+  expect(lines?.map(line => line.length)).toEqual([1024]);
+});
+
 test('a client program runs in the given folder, and what it writes to standard error is kept', async () => {
   program('noisy.sh', '#!/bin/sh\necho "{}"\necho one >&2\necho two >&2\nexit 3\n');
   expect(await outcomeOf('./noisy.sh')).toEqual({

@@ -11,7 +11,7 @@ import { type Clock, nanosPerMs, repeatUntil, withDeadline } from '../../../base
 import { startChild } from '../../processes/child.ts';
 import { isGroupGone, signalGroup } from '../../processes/process-group.ts';
 import type { ReaperLink } from '../../processes/reaper-link.ts';
-import { LineSplitter, type LineSplitterOptions } from './lines.ts';
+import { LineSplitter, type LineSplitterOptions, maxLineBytes } from '../../processes/lines.ts';
 
 export interface NodeProcessOptions extends Pick<LineSplitterOptions, 'onLine' | 'onOverlong'> {
   readonly node: NodeName;
@@ -40,7 +40,6 @@ export interface Ending {
   readonly wentToBackground: boolean;
 }
 
-const maxLineBytes = 64 << 20;
 /** How much may wait for a node that does not read, like a paused one, before messages to it are dropped. */
 const maxInboxBytes = 64 << 20;
 /** How long to wait, after the process has exited, for the rest of its output. */

@@ -6,6 +6,7 @@
  */
 
 const newline = 10;
+export const maxLineBytes = 64 << 20;
 
 export interface LineSplitterOptions {
   /** Longer lines are dropped. */
