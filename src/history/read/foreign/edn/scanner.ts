@@ -246,7 +246,8 @@ export class EdnScanner {
   /** Reads the name after the number sign at `begin`, and moves to the tagged form. */
   private tag(begin: number, depth: number): string {
     const tag = this.text(this.at, this.token());
-    if (!/^(?:[A-Za-z]|:[^:/]+$)/.test(tag)) throw notEdn(begin, `there is no tag #${tag}`);
+    // A namespace is repeated in every key of its map, so a long one could fill the memory.
+    if (!/^(?:[A-Za-z]|:[^:/]{1,200}$)/.test(tag)) throw notEdn(begin, `there is no tag #${tag}`);
     if (depth > maximumDepth) throw tooDeep(begin, 'tags');
     this.formAfter(`the tag #${tag}`, begin, depth);
     return tag;

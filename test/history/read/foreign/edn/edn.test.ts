@@ -146,7 +146,7 @@ describe('a damaged file in EDN', () => {
       {two}
       "}`,
     '{:process 2, :type :invoke, :f :write, :value #:a.b {:c 1}}',
-    '{:process :nemesis, :type :info, :f :kill, :value [{:node "n1"} {:node "n2"}]}',
+    '{:process :nemesis, :type :info, :f :kill, :value [{:node "n1"} {:node "n2", :process-id 7}]}',
   ])('may be cut within a text of several lines, and within nested maps (%#)', last => {
     for (let length = 1; length < Buffer.byteLength(last); length++) {
       const cut = Buffer.concat([Buffer.from(inLines), Buffer.from(last).subarray(0, length)]);
