@@ -91,6 +91,10 @@ consistency: sequential
     );
   });
 
+  test.each(['03517264', '123e4567', '123456e1', '12345678'])('the seed %s is taken as it is written', seed => {
+    expect(read(`seed: ${seed}\nnodes: 010`).request).toMatchObject({ seed, nodes: 10 });
+  });
+
   test('a plan of it holds every choice, and every setting', () => {
     const request = read(
       'system: store\nworkload: g-set\nnetwork: overlay\nseed: 1\nsettings: {image: "store:2"}\n',

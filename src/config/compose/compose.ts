@@ -81,7 +81,7 @@ export function loadCompose({ file, environment, namedAt = { file } }: ComposeFi
   const directory = dirname(resolve(file));
   const defaults = join(directory, '.env');
   const lookup = lookupWith(defaults, environment);
-  const top = fieldOf(parseYaml(text, file, { merge: true }), code);
+  const top = fieldOf(parseYaml(text, file, { merge: true, isCompose: true }), code);
   const given = optional(entriesOf(top), 'name', field => someTextOf(interpolated(field, lookup)));
   const name = given === undefined || hide(given) !== given ? basename(directory) : given;
   const project = name.toLowerCase().replaceAll(/^[^a-z0-9]+|[^\w-]/g, '');

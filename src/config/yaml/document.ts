@@ -42,10 +42,17 @@ export function readText(file: string, what: string, failure: OrdealErrorOptions
   }
 }
 
-/** As Docker Compose reads it: `1_000`, and `022` for 18. One that would lose digits, such as the id of a cluster, stays text. */
-const wholeNumber: ScalarTag = {
+/** Digits that would not survive as a number stay text: `0123`, the long id of a cluster, a seed such as `123e4567`. */
+const exactDigits: ScalarTag = {
   tag: 'tag:yaml.org,2002:int',
   default: true,
+  test: /^(-?\d+|(?=\w{8}$)\d+e\d+)$/,
+  resolve: text => (String(Number(text)) === text ? Number(text) : text),
+};
+
+/** As Docker Compose reads them: `1_000`, and `022` for 18. */
+const wholeNumberOfGo: ScalarTag = {
+  ...exactDigits,
   test: /^-?\d[\d_]*$/,
   resolve(text) {
     const value = Number(text.replaceAll('_', '').replace(/^0(?=[0-7]+$)/, '0o'));
@@ -54,14 +61,14 @@ const wholeNumber: ScalarTag = {
 };
 
 /** Throws `INVALID_YAML`. `file` is the name for the places of errors. `merge` allows merge keys: `<<: *defaults`. */
-export function parseYaml(text: string, file: string, { merge = false } = {}): YamlDocument {
+export function parseYaml(text: string, file: string, { merge = false, isCompose = false } = {}): YamlDocument {
   const lines = new LineCounter();
   const document = parseDocument(text, {
     lineCounter: lines,
     prettyErrors: false,
     logLevel: 'error',
     merge,
-    customTags: usual => [wholeNumber, ...usual],
+    customTags: usual => [isCompose ? wholeNumberOfGo : exactDigits, ...usual],
   });
   const nodeAt = (path: DocumentPath) => findNode(document, path);
   const at = (offset: number, path: DocumentPath): Place => {
