@@ -81,6 +81,18 @@ const folders: readonly (readonly [string, Readonly<Record<string, string>>, Exp
     },
   ],
   [
+    'a compose file in which one of the nodes builds the image of all',
+    { 'compose.yml': 'services:\n  a: {build: ., image: x}\n  b: {image: x}\n  c: {image: "x:latest"}\n' },
+    { found: 'compose.yml with 3 nodes: a, b, c', system: {}, nodes: ['a', 'b', 'c'] },
+  ],
+  [
+    'a compose file in which a job builds the image of the nodes',
+    {
+      'compose.yml': `services:\n  job: {build: ., image: x}\n${members('image: x', ', depends_on: {job: {condition: service_completed_successfully}}')}`,
+    },
+    { found: 'compose.yml with 3 nodes: a, b, c, supported by job', system: {}, nodes: ['a', 'b', 'c'] },
+  ],
+  [
     'a Dockerfile',
     { Dockerfile: 'FROM a AS build\nEXPOSE 1\nFROM b\nEXPOSE 53/udp 8700/tcp 8600\n' },
     {

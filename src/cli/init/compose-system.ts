@@ -38,9 +38,10 @@ ${client.system}`,
 
 type Named = readonly [string, Service];
 
-/** Services that cannot be run are nodes only if there is no other one; then the error says why. */
+/** Services that cannot be run are nodes only if there is no other one; then the error says why. A job may share the nodes' image. */
 function likelyNodes(services: readonly Named[]): readonly Named[] {
-  const usable = services.filter(([, { refusal, onDemand }]) => refusal === null && !onDemand);
+  const isJob = (name: string) => services.some(([, { container }]) => container.dependsOn?.[name] === 'completed');
+  const usable = services.filter(([name, { refusal, onDemand }]) => refusal === null && !onDemand && !isJob(name));
   const groups = groupBy(usable.length > 0 ? usable : services, ([, { container }]) => JSON.stringify(container.image));
   const [nodes = []] = [...groups.values()].toSorted(
     (left, right) =>

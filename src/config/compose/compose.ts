@@ -38,6 +38,7 @@ import { oneFileHint, withInherited } from './inherited.ts';
 import { declaredNetworks, fixedAddressesIn } from './networks.ts';
 import { type Dependencies, linksOf } from './relations.ts';
 import { replicasOf, type Service, type ServiceContext, serviceOf } from './service.ts';
+import { withSharedBuild } from './shared-build.ts';
 import type { WithoutEffect } from './without-effect.ts';
 
 export interface Compose {
@@ -84,8 +85,8 @@ export function loadCompose({ file, environment, namedAt = { file } }: ComposeFi
   const top = fieldOf(parseYaml(text, file, { merge: true, isCompose: true }), code);
   const given = optional(entriesOf(top), 'name', field => someTextOf(interpolated(field, lookup)));
   const name = given === undefined || hide(given) !== given ? basename(directory) : given;
-  const project = name.toLowerCase().replaceAll(/^[^a-z0-9]+|[^\w-]/g, '');
-  const withProject: Lookup = key => lookup(key) ?? (key === 'COMPOSE_PROJECT_NAME' ? project : undefined);
+  const withProject: Lookup = key => lookup(key) ?? (key === 'COMPOSE_PROJECT_NAME' ? projectOf(name) : undefined);
+  const isProject = (word: string) => word === projectOf(given ?? name) || word === withProject('COMPOSE_PROJECT_NAME');
   const members = new Map<string, Field>();
   for (const [key, member] of entriesOf(top)) {
     if (key.startsWith('x-')) continue;
@@ -109,7 +110,7 @@ export function loadCompose({ file, environment, namedAt = { file } }: ComposeFi
   };
   const fields = entriesOf(withInherited(required(members, top, 'services')));
   const replicas = new Map(Array.from(fields, ([service, field]) => [service, replicaNames(service, field)]));
-  const services = servicesOf(fields, replicas, context);
+  const services = servicesOf(fields, replicas, context, isProject);
   const fixedAddresses = fixedAddressesIn(fields, networks);
   const ofNetworks = networks.withoutEffect.filter(({ key }) => !(fixedAddresses && key === 'networks: ipam'));
   return {
@@ -121,6 +122,10 @@ export function loadCompose({ file, environment, namedAt = { file } }: ComposeFi
     ipv6: networks.ipv6,
     withoutEffect: [...optionsWithoutEffect(volumes), ...ofNetworks],
   };
+}
+
+function projectOf(name: string): string {
+  return name.toLowerCase().replaceAll(/^[^a-z0-9]+|[^\w-]/g, '');
 }
 
 function replicaNames(name: string, field: Field): readonly string[] {
@@ -173,6 +178,7 @@ function servicesOf(
   fields: Members,
   replicas: Compose['replicas'],
   context: Omit<ServiceContext, 'service'>,
+  isProject: (name: string) => boolean,
 ): Compose['services'] {
   const read = [...replicas].flatMap(([name, names]) => {
     const field = present(fields.get(name));
@@ -193,7 +199,9 @@ function servicesOf(
       }),
     );
   const services = new Map<string, Service>();
-  for (const { name, replica, field, own } of read) {
+  for (const one of read) {
+    const { name, replica, field } = one;
+    const own = withSharedBuild(one, read, isProject);
     const linked = links.filter(link => link.service === name && link.alias !== name).map(({ alias }) => alias);
     const aliases = [...new Set([...(replica === name ? [] : [name]), ...(own.container.aliases ?? []), ...linked])];
     const dependsOn = own.container.dependsOn && withReplicas(own.container.dependsOn, field);

@@ -169,7 +169,7 @@ services:
     tty: true
     mem_limit: 1g
     deploy: {replicas: 1, resources: {limits: {cpus: "1"}}}
-  cache: {image: a, restart: unless-stopped, logging: {driver: none}, build: {context: ., network: host}}
+  cache: {image: b, restart: unless-stopped, logging: {driver: none}, build: {context: ., network: host}}
   once: {image: a, restart: "no"}
 volumes: {data: {external: true}}
 networks: {net: {ipam: {config: [{subnet: 10.0.0.0/24}]}}}
@@ -390,6 +390,52 @@ services:
       { name, build },
       { name, build: { ...build, target: 'x' } },
     ]);
+  });
+
+  describe('in which a service names an image that another one builds', () => {
+    const pair = (a: string, image: string) => `name: shop\nservices: {b: {image: "${image}"}, a: {${a}}}\n`;
+
+    test.each([
+      ['build: ., image: x', 'x'],
+      ['build: ., image: x, profiles: [build]', 'x:latest'],
+      ['build: ., image: "x:latest", network_mode: host', 'docker.io/library/x'],
+      ['build: ., image: "docker.io/we/x:1", scale: 2', 'we/x:1'],
+      ['build: {context: ., tags: ["x:1"]}', 'x:1'],
+      ['build: .', 'shop-a'],
+      ['build: ., scale: 0', 'shop_a:latest'],
+      ['build: ., scale: 2', '${COMPOSE_PROJECT_NAME}-a'],
+    ])('gives it that build, and not an old image: %s and %s', (a, image) => {
+      const { services } = start(pair(a, image), ['b']);
+      expect(services.get('b')?.container.image).toEqual({ name: 'shop', build: { directory } });
+    });
+
+    test.each([
+      ['build: ., image: x', 'x:1'],
+      ['build: ., image: x', 'we/x'],
+      ['build: ., image: x', 'shop-a'],
+      ['build: .', 'other-a'],
+      ['build: .', 'shop-a:1'],
+    ])('leaves other images alone: %s and %s', (a, name) => {
+      expect(load(pair(a, name)).services.get('b')?.container.image).toEqual({ name });
+    });
+
+    test.each([
+      ['', 'COMPOSE_PROJECT_NAME'],
+      ['name: ${PROJECT}', 'PROJECT'],
+    ])('knows the name of the project from a variable: %s %s', (name, variable) => {
+      const text = `${name}\nservices: {a: {build: .}, b: {image: "\${${variable}}-a"}}\n`;
+      expect(load(text, { [variable]: 'warehouse' }).services.get('b')?.container.image.build).toEqual({ directory });
+    });
+
+    test('refuses to choose between different builds, if the service is started', () => {
+      const text = (c: string) =>
+        `services: {b: {image: x, profiles: [b]}, a: {build: ., image: x}, c: {build: ${c}, image: x}}\n`;
+      expect(complaint(() => start(text('./'), ['b']))).toBe('accepted');
+      expect(complaint(() => start(text('./c'), ['a']))).toBe('accepted');
+      expect(complaint(() => start(text('./c'), ['b']))).toMatch(
+        /image: a and c build this image in different ways at .*:1:23 .*; give b the build that it needs$/,
+      );
+    });
   });
 
   test('an env_file that is not required may be missing', () => {
