@@ -311,6 +311,12 @@ describe.each(['BuildKit', 'classic'])('an image that is built (%s)', builder =>
       }
     });
 
+    test.each(['Ab ovo ä', 'A'.repeat(120)])('may have a first file that is named %s', async name => {
+      given({ [name]: 'text' });
+      const lines = [`FROM ${await holder()}`, 'COPY . /x', `RUN test -s '/x/${name}'`];
+      await expect(build(lines)).resolves.toContain('engine-test');
+    });
+
     test('may have a file that grows while it is sent', async () => {
       given({ log: 'x'.repeat(5_000_000) });
       const writing = setInterval(() => appendFileSync(join(folder, 'log'), 'x'), 1);

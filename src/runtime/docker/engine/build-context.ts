@@ -5,8 +5,9 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
-import { PassThrough, type Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { createGzip } from 'node:zlib';
 import { type Headers, pack } from 'tar-stream';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import type { ImageSpec } from '../spec.ts';
@@ -56,8 +57,9 @@ export function contextOf(build: Build): BuildContext {
 /** Reads the files as fast as the builder takes them. */
 export function archiveOf({ directory, entries }: BuildContext): Readable {
   const tar = pack();
-  // The stream of the library loses errors, and execa refuses it.
-  const archive = tar.pipe(new PassThrough());
+  // Not to compress: `docker build` takes a bare archive for a Dockerfile if its first name is long or not ASCII.
+  // Besides, the stream of the library loses errors, and execa refuses it.
+  const archive = tar.pipe(createGzip({ level: 0 }));
   async function fill(): Promise<void> {
     for (const { content, ...entry } of entries) {
       if (entry.size) {
