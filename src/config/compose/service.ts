@@ -15,6 +15,7 @@ import {
   elementsOf,
   entriesOf,
   type Field,
+  invalidKey,
   invalidValue,
   type Members,
   memberOf,
@@ -238,6 +239,9 @@ function imageOf(members: Members, owner: Field, context: ImageContext): ImageSp
 
 function buildOf(field: Field, { directory, lookup }: ImageContext): NonNullable<ImageSpec['build']> {
   if (!isJsonObject(field.value)) return { directory: contextOf(field, directory) };
+  const lacking = ['secrets', 'ssh', 'additional_contexts', 'dockerfile_inline'].find(key => entriesOf(field).has(key));
+  const hint = 'build the image yourself, and write image: NAME in place of build';
+  if (lacking) throw invalidKey(memberOf(field, lacking), `build.${lacking} is not supported`, hint);
   const known = ['context', 'dockerfile', 'target', 'args'];
   const members = withoutEmpty(membersOf(field, [...known, ...Object.keys(buildKeysWithoutEffect)]));
   const [context, dockerfile, target, args] = known.map(key => members.get(key));

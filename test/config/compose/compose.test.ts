@@ -489,6 +489,13 @@ services:
     ['services: {s: {image: a, env_file: gone.env}}', 'env_file: cannot be read: ENOENT'],
     ['services: {s: {build: https://example.org/x.git}}', 'build: must be a folder on this machine, not an address'],
     [
+      'services: {s: {build: {ssh: [default]}}}',
+      'build.ssh is not supported at docker-compose.yml:1:24 (key services.s.build.ssh); build the image yourself, and write image: NAME in place of build',
+    ],
+    ['services: {s: {build: {secrets: [a]}}}', 'build.secrets is not supported'],
+    ['services: {s: {build: {additional_contexts: {a: ./a}}}}', 'build.additional_contexts is not supported'],
+    ['services: {s: {build: {dockerfile_inline: FROM a}}}', 'build.dockerfile_inline is not supported'],
+    [
       'services: {s: {image: a, secrets: [x]}}\nsecrets: {x: {external: true}}',
       'secrets: the content is not in this file at docker-compose.yml:1:36 (key services.s.secrets[0]); describe it at the top: secrets: {x: {file: ./FILE}}',
     ],
