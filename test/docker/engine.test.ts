@@ -233,6 +233,24 @@ describe('a Dockerfile that needs BuildKit', () => {
     await expect(build(await lines())).resolves.toContain('engine-test');
   });
 
+  test('gets secrets that others on the machine cannot see, unless their names would change the command', async () => {
+    const [hidden, other] = [`${token()} ${token()}`, `/${token()}/${token()}`];
+    using _ = keepSecret('HIDDEN', hidden);
+    using __ = keepSecret('OTHER', other);
+    const calls = join(folder, '.ordeal');
+    const script = `#!/bin/sh\necho "$* home=$HOME" >>${calls}\nexec ${withBuildKit}/docker "$@"\n`;
+    writeFileSync(join(folder, 'docker'), script, { mode: 0o755 });
+    environment({ PATH: `${folder}${delimiter}${process.env['PATH']}`, DOCKER_BUILDKIT: '' });
+    const given = { KEY: `a=${hidden}`, HOME: other, DOCKER_HOST: other, https_proxy: other };
+    const checks = Object.entries(given).flatMap(([key, value]) => [`ARG ${key}`, `RUN test "$${key}" = '${value}'`]);
+    writeFileSync(join(folder, 'Dockerfile'), [`FROM ${await holder()}`, ...checks].join('\n'));
+    const image = { ...ours(), build: { directory: folder, arguments: given } };
+    await ensureImage(image, { docker: plain, onProgress: () => undefined, signal: never });
+    expect(readFileSync(calls, 'utf8')).toContain(
+      `=KEY --build-arg=HOME=${other} --build-arg=DOCKER_HOST=${other} --build-arg=https_proxy=${other} - home=${process.env['HOME']}\n`,
+    );
+  });
+
   test('is refused with what to do if there is no docker command', async () => {
     environment({ PATH: folder });
     await expect(build(await lines())).rejects.toMatchObject(advice);

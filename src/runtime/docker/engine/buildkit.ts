@@ -4,6 +4,7 @@
  */
 import type Docker from 'dockerode';
 import { execa } from 'execa';
+import { hide } from '../../../base/secrets/secrets.ts';
 import { archiveOf, type BuildContext } from './build-context.ts';
 
 /** Returns null if it has built the image; otherwise why not, and what the step that failed has written. Throws the signal's reason. */
@@ -14,6 +15,10 @@ export type Builder = (order: {
   /** The groups are the number of the step, the number of steps, and the instruction. */
   readonly onStep: (step: RegExpExecArray) => void;
 }) => Promise<{ readonly reason: string; readonly output: string } | null>;
+
+/** Variables that change what the `docker` command does, or which one is run. */
+const ofCommand =
+  /^((DOCKER|BUILDX|BUILDKIT|LD|DYLD|XDG|OTEL|SSL_CERT)_.*|(HTTPS?|ALL|NO)_PROXY|PATH|HOME|TMPDIR|SSH_AUTH_SOCK|GODEBUG)$/i;
 
 /** Null if there is no `docker` command, or it has no BuildKit, or it talks to another engine. */
 export async function buildKitOf(docker: Docker, signal: AbortSignal): Promise<Builder | null> {
@@ -29,6 +34,10 @@ export async function buildKitOf(docker: Docker, signal: AbortSignal): Promise<B
   if ((await command('docker', ['info', '--format', '{{.ID}}'])).stdout !== ID) return null;
 
   return async ({ name, context, labels, onStep }) => {
+    const given = Object.entries(context.arguments ?? {});
+    // Others on this machine can read the flags. An argument without a value is taken from the environment.
+    const env = Object.fromEntries(given.filter(([key, value]) => hide(value) !== value && !ofCommand.test(key)));
+    const seenByCommand = { ...process.env, ...env };
     const flags = [
       `--tag=${name}`,
       `--file=${context.sentDockerfile}`,
@@ -37,13 +46,10 @@ export async function buildKitOf(docker: Docker, signal: AbortSignal): Promise<B
       ...(help.includes('--load') ? ['--load'] : []),
       ...(context.target ? [`--target=${context.target}`] : []),
       ...Object.entries(labels).map(([key, value]) => `--label=${key}=${value}`),
-      // Others on this machine can read the flags. Without a value, it is taken from the environment.
-      ...Object.entries(context.arguments ?? {}).map(
-        ([key, value]) => `--build-arg=${key}${process.env[key] === value ? '' : `=${value}`}`,
-      ),
+      ...given.map(([key, value]) => `--build-arg=${key}${seenByCommand[key] === value ? '' : `=${value}`}`),
     ];
     const input = archiveOf(context);
-    const building = command('docker', ['build', ...flags, '-'], { input });
+    const building = command('docker', ['build', ...flags, '-'], { input, env });
     // No image must be built from a part of the folder.
     input.on('error', error => building.kill(error));
     const seen = new Set<string>();
