@@ -1,18 +1,21 @@
 /**
  * Fills the placeholders in a declared request: `{key}`, `{value}`, `{from}` and `{to}` stand for parts of the operation,
- * other names for what earlier steps have kept. `{value:base64}` is the same in base64.
+ * other names for what earlier steps have kept, `{env.NAME}` for a variable. `{value:base64}` is the same in base64.
  *
  * Whatever looks like a placeholder and has no such name stays as it is, because JSON and query languages have braces, too.
  */
+import { isJsonObject, mapValues } from '../base/json-object.ts';
 import type { Invocation } from '../history/event.ts';
 import { DefiniteError } from './client.ts';
 import type { HttpRequest } from './http-connection.ts';
+
+type Texts = Readonly<Record<string, string>>;
 
 /** The path gets its placeholders URL-encoded. */
 export interface DeclaredRequest {
   readonly method: string;
   readonly path: string;
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly headers?: Texts;
   /**
    * A text is sent as it is. Anything else is sent as JSON, in which a text that is only a placeholder becomes a JSON
    * value.
@@ -33,41 +36,62 @@ export function partsOf({ key, value }: Invocation): Record<(typeof placeholders
 /** Throws a `DefiniteError` when the operation has no value for a placeholder. */
 export function requestFor(
   declared: DeclaredRequest,
-  common: Readonly<Record<string, string>>,
-  parts: Parts,
+  { headers: common, variables = {} }: { readonly headers: Texts; readonly variables?: Texts },
+  ofOperation: Parts,
 ): HttpRequest {
   const { method, path, body } = declared;
   const isText = typeof body === 'string';
   const headers = { ...common, ...declared.headers };
-  const typed = Object.keys(headers).some(name => name.toLowerCase() === 'content-type');
+  const parts = { ...variables, ...ofOperation };
+  const inBody = { ...mapValues(variables, encodingOfBody(body, headers)), ...ofOperation };
+  const typed = contentType(headers) !== undefined;
   return {
     method,
     path: filledText(path, parts, encodeURIComponent),
     headers: {
       ...(body === undefined || isText || typed ? {} : { 'content-type': 'application/json' }),
-      ...Object.fromEntries(Object.entries(headers).map(([name, text]) => [name, filledText(text, parts)])),
+      ...mapValues(headers, text => filledText(text, parts)),
     },
-    body: body === undefined ? null : isText ? filledText(body, parts) : JSON.stringify(filledJson(body, parts)),
+    body: body === undefined ? null : isText ? filledText(body, inBody) : JSON.stringify(filledJson(body, inBody)),
   };
 }
 
-const placeholder = /\{(\w+)(:base64)?\}/g;
+export function contentType(headers: Texts): string | undefined {
+  return Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1];
+}
+
+export type Encode = (text: string) => string;
+export const asItIs: Encode = text => text;
+export const inForm: Encode = text => new URLSearchParams({ '': text }).toString().slice(1);
+export const inJsonText: Encode = text => JSON.stringify(text).slice(1, -1);
+
+/** How the value of a variable is written into this body. */
+export function encodingOfBody(body: unknown, headers: Texts): Encode {
+  const type = (typeof body === 'string' && contentType(headers)) || '';
+  return /urlencoded/i.test(type) ? encodeURIComponent : /json/i.test(type) ? inJsonText : asItIs;
+}
+
+const placeholder = /\{([\w.]+)(:base64)?\}/g;
 const onlyPlaceholder = new RegExp(`^${placeholder.source}$`);
 
-export function filledText(text: string, parts: Parts, encode = (value: string) => value): string {
+export function filledText(text: string, parts: Parts, encode = asItIs): string {
   return text.replace(placeholder, (written, name: string, base64?: string) =>
     Object.hasOwn(parts, name) ? encode(textOf(part(parts, name, base64))) : written,
   );
 }
 
 export function filledJson(json: unknown, parts: Parts): unknown {
-  if (typeof json === 'string') {
-    const [, name = '', base64] = onlyPlaceholder.exec(json) ?? [];
-    return Object.hasOwn(parts, name) ? part(parts, name, base64) : filledText(json, parts);
-  }
-  if (Array.isArray(json)) return json.map(element => filledJson(element, parts));
-  if (typeof json !== 'object' || json === null) return json;
-  return Object.fromEntries(Object.entries(json).map(([name, value]) => [name, filledJson(value, parts)]));
+  return withStrings(json, text => {
+    const [, name = '', base64] = onlyPlaceholder.exec(text) ?? [];
+    return Object.hasOwn(parts, name) ? part(parts, name, base64) : filledText(text, parts);
+  });
+}
+
+/** Changes every text in a JSON value, but no key. */
+export function withStrings(json: unknown, change: (text: string) => unknown): unknown {
+  if (typeof json === 'string') return change(json);
+  if (Array.isArray(json)) return json.map(element => withStrings(element, change));
+  return isJsonObject(json) ? mapValues(json, value => withStrings(value, change)) : json;
 }
 
 function part(parts: Parts, name: string, base64: string | undefined): unknown {

@@ -9,6 +9,7 @@
  * How it can mislead: a node may send a request on to another node. The operation stays with the node that was asked, although
  * the other one has answered.
  */
+import { hide } from '../base/secrets/secrets.ts';
 import { cut } from '../base/text.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 import type { Endpoint } from '../runtime/docker/spec.ts';
@@ -24,7 +25,7 @@ import {
   outcomesFor,
 } from './http-answer.ts';
 import { type HttpAnswer, HttpConnection, type HttpOptions, type HttpRequest } from './http-connection.ts';
-import { type DeclaredRequest, type Parts, partsOf, requestFor } from './http-request.ts';
+import { contentType, type DeclaredRequest, type Parts, partsOf, requestFor } from './http-request.ts';
 import type { TlsSpec } from './tls.ts';
 
 /** Plain JSON, because it is part of a plan. */
@@ -34,6 +35,8 @@ export interface HttpClientSpec {
   readonly tls?: TlsSpec;
   /** Sent with every request. */
   readonly headers: Readonly<Record<string, string>>;
+  /** What the requests take from the environment, by the names of the placeholders: `env.TOKEN`. */
+  readonly variables?: Readonly<Record<string, string>>;
   /** The steps of each operation: `read`, `write`, `cas`, `add`; and those of `create`, which does a `cas` from null. */
   readonly functions: Readonly<Record<string, readonly HttpStep[]>>;
 }
@@ -61,7 +64,7 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
 
   async function carryOut(step: HttpStep, f: string, parts: Parts, signal: AbortSignal): Promise<Ended> {
     last = null;
-    const request = requestFor(step, spec.headers, parts);
+    const request = requestFor(step, spec, parts);
     const outcomes = outcomesFor(step.outcomes, parts);
     const answering: Answering = { request, answer: null };
     last = answering;
@@ -149,7 +152,7 @@ interface Answering {
 
 /** Of the headers only the type of the body is shown: others may be secret. */
 function transcriptOf({ request: { method, path, headers, body }, answer }: Answering): Transcript {
-  const type = Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1];
-  const content = body === null ? '' : ` ${cut(body, longestQuote)} (${type ?? 'without a content-type'})`;
+  const type = contentType(headers);
+  const content = body === null ? '' : ` ${cut(hide(body), longestQuote)} (${type ?? 'without a content-type'})`;
   return { request: `${method} ${path}${content}`, answer: answer && inWords(answer) };
 }

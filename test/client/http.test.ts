@@ -268,7 +268,7 @@ describe('a connection that breaks', () => {
 
 describe('placeholders', () => {
   const sent = (invocation: Invocation, body: unknown, path = '/') =>
-    requestFor({ method: 'POST', path, body }, { 'x-key': 'k-{key}' }, partsOf(invocation));
+    requestFor({ method: 'POST', path, body }, { headers: { 'x-key': 'k-{key}' } }, partsOf(invocation));
 
   test.each([
     ['a whole text becomes the JSON value', { a: ['{from}', '{to}'] }, cas, '{"a":[7,8]}'],

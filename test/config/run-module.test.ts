@@ -88,7 +88,7 @@ export default { system: { image: 'mine', client: { port: 80, headers, functions
     );
     delete process.env['RUN_MODULE_TOKEN'];
     const text = JSON.stringify(found?.request.described?.choice);
-    expect(text).toContain('Bearer ${RUN_MODULE_TOKEN}');
+    expect(text).toContain('"env.RUN_MODULE_TOKEN":"${RUN_MODULE_TOKEN}"');
     expect(text).not.toContain('secret\\"');
   });
 });

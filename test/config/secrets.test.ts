@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { hide, keepSecret, replaceSecrets } from '../../src/base/secrets/secrets.ts';
+import { requestFor } from '../../src/client/http-request.ts';
 import { imageName } from '../../src/config/compose/compose.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
@@ -35,7 +36,7 @@ function planned(text: string, environment: Variables): DescribedChoice {
 const textsOf = ({ described: { pods, client: talking } }: DescribedChoice) => ({
   environments: pods.form === 'each' ? Object.values(pods.pods).map(({ environment }) => environment) : [],
   command: pods.form === 'each' ? pods.pods['a']?.command : [],
-  headers: talking.type === 'http' ? talking.http.headers : {},
+  headers: talking.type === 'http' ? requestFor({ method: 'GET', path: '/' }, talking.http, {}).headers : {},
 });
 
 describe('a plan', () => {

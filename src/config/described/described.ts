@@ -4,12 +4,9 @@
 
 import { mapValues, withoutUndefined } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
-import type { HttpClientSpec } from '../../client/http.ts';
 import type { PodSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedChoice, DescribedSystem } from '../../system/described/described.ts';
-import { inHeaders } from '../../system/described/texts.ts';
 import { containerKeys } from '../compose/service.ts';
-import { interpolate, VariableError } from '../environment/variables.ts';
 import type { FileContext } from '../forms.ts';
 import {
   entriesOf,
@@ -26,6 +23,7 @@ import {
 import { clientHint, clientOf, readyDeadlineOf, readyOf, workloadsOf } from './client.ts';
 import { composeNodes, imageNodes, runningNodes } from './nodes.ts';
 import { primaryOf } from './primary.ts';
+import { withVariables } from './request-variables.ts';
 
 export interface Described {
   readonly choice: DescribedChoice;
@@ -59,6 +57,7 @@ export type DescribedInput = { readonly [K in (typeof describedKeys)[number]]?: 
 
 /** Reads the map at `system:`. Throws an error with the place of the first mistake. */
 export function describedOf(field: Field, context: FileContext): Described {
+  const { environment } = context;
   const members = entriesOf(field);
   const byCompose = members.has('compose');
   const isRunning = !byCompose && !members.has('image') && !members.has('build');
@@ -76,13 +75,13 @@ export function describedOf(field: Field, context: FileContext): Described {
   const clientField = required(present, field, 'client', clientHint);
   const written = clientOf(clientField, nodes.ports, context);
   const client =
-    written.type === 'http' ? { ...written, http: withVariables(written.http, clientField, context) } : written;
+    written.type === 'http' ? { ...written, http: withVariables(written.http, clientField, environment) } : written;
   const setup = optional(present, 'setup', oneOrMore)?.map(someTextOf);
   const ready = optional(present, 'ready', each => readyOf(each, client, nodes.ports));
   const readyDeadlineMs = optional(present, 'ready', readyDeadlineOf);
   const primary = optional(present, 'primary', each => {
     const asked = primaryOf(each, written, nodes.ports);
-    return asked === 'client' ? asked : withVariables(asked, each, context);
+    return asked === 'client' ? asked : withVariables(asked, each, environment);
   });
   if (!isRunning && client.type === 'command' && nodes.ports.length === 0 && !ready) {
     const hint = byCompose ? 'add expose: [7000] to each of its services' : 'add ports: [7000] beside client';
@@ -100,18 +99,8 @@ export function describedOf(field: Field, context: FileContext): Described {
     ...withoutUndefined({ ready, primary, setup, readyDeadlineMs }),
     workloads: workloadsOf(present.get('workloads'), client, field),
   };
-  const choice = context.environment.storedByName({ name: nodes.name, bugs: [], described });
+  const choice = environment.storedByName({ name: nodes.name, bugs: [], described });
   return { choice, nodes: nodes.names, notices: nodes.notices, ...(isRunning && { isRunning }) };
-}
-
-/** Headers may take variables from the environment, as texts of a compose file do. A variable that is not set is an error. */
-function withVariables(http: HttpClientSpec, field: Field, { environment }: FileContext): HttpClientSpec {
-  try {
-    return inHeaders(http, text => interpolate(text, environment.lookup, { required: true }));
-  } catch (error) {
-    if (error instanceof VariableError) throw invalidValue(field, error.message, error.hint);
-    throw error;
-  }
 }
 
 function withPorts(pods: DescribedSystem['pods'], ports: readonly number[]): DescribedSystem['pods'] {

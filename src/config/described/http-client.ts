@@ -21,6 +21,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { nearest } from '../../base/by-name.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
+import { hide } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
 import { type HttpOutcome, type HttpSource, isHttpRead, looksAtBody } from '../../client/http-answer.ts';
 import { type DeclaredRequest, placeholders } from '../../client/http-request.ts';
@@ -117,7 +118,7 @@ function stepsOf(field: Field, name: string): readonly HttpStep[] {
 
 function stepOf(field: Field, known: readonly string[]): HttpStep {
   const members = membersOf(field, ['request', ...outcomes, 'keep', 'only-reads']);
-  refuseMisspelt(field, text => misspeltIn(text, known));
+  refuseMisspelt(field, text => misspeltIn(hide(text), known));
   const request = requestOf(required(members, field, 'request', 'request: GET /kv/{key}'));
   required(entriesOf(field), field, 'ok', 'write which answers mean success, such as ok: 200');
   const [keep, onlyReads] = [members.get('keep'), members.get('only-reads')];

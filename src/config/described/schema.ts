@@ -84,6 +84,7 @@ const http = z.strictObject({
   port,
   tls: z.strictObject({ ca: z.string().exactOptional(), insecure: z.boolean().exactOptional() }).exactOptional(),
   headers: texts,
+  variables: texts.exactOptional(),
   functions: z.record(
     z.string(),
     z.array(

@@ -8,13 +8,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
 import { orElse } from '../../base/or-else.ts';
-import { shortestSecret } from '../../base/secrets/search.ts';
+import { type Secret, shortestSecret } from '../../base/secrets/search.ts';
 import { hide, keepSecret } from '../../base/secrets/secrets.ts';
 import { showCount } from '../../base/text.ts';
 import type { DescribedChoice, StoredSecret } from '../../system/described/described.ts';
 import { withTexts } from '../../system/described/texts.ts';
 import { type Part, parseEnvironmentFile } from './env-file.ts';
-import { interpolate, type Lookup } from './variables.ts';
+import { anyOf, interpolate, type Lookup } from './variables.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -40,6 +40,10 @@ export class UserEnvironment {
   }
 
   readonly lookup: Lookup = name => this.take(name, this.variables[name]);
+
+  get secrets(): readonly Secret[] {
+    return this.taken;
+  }
 
   /** What stands in this text anybody may see, so it is no secret. */
   show(text: string): void {
@@ -126,11 +130,13 @@ export class UserEnvironment {
     const hidden = { ...choice, name: hide(choice.name) };
     if (used.length === 0) return hidden;
     const names = new Map(used.map(({ name, value }) => [value, `\${${name}}`]));
-    const longestFirst = [...names.keys()].toSorted((left, right) => right.length - left.length);
-    const pattern = RegExp([...longestFirst, '$'].map(text => text.replaceAll(/[^A-Za-z0-9]/g, '\\$&')).join('|'), 'g');
+    const pattern = anyOf([...names.keys(), '$']);
+    // A path into JSON keeps its single dollar sign, which begins no variable.
+    const named = (text: string) =>
+      text.replace(pattern, found => names.get(found) ?? '$$').replace(/^\$(?=\$[.[])/, '');
     return {
       ...hidden,
-      described: withTexts(choice.described, text => text.replace(pattern, found => names.get(found) ?? '$$')),
+      described: withTexts(choice.described, named),
       secrets: used.map(({ name, from }) => ({ name, ...(from ? { from } : {}) })),
     };
   }

@@ -1,37 +1,27 @@
 /**
- * The texts of a described system that may contain what a configuration takes from the environment: those of its containers
- * and the headers of HTTP requests.
+ * The texts of a described system that may contain what a configuration takes from the environment: all of them, except the names
+ * by which a plan is understood before it has its secrets.
  */
 import { mapValues } from '../../base/json-object.ts';
 import { mapTexts } from '../../base/secrets/secrets.ts';
-import type { HttpClientSpec } from '../../client/http.ts';
 import type { ContainerSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedSystem } from './described.ts';
 
-type Change = (text: string) => string;
-
-export function withTexts(described: DescribedSystem, change: Change): DescribedSystem {
-  const { pods, support, client, primary } = described;
+export function withTexts(described: DescribedSystem, change: (text: string) => string): DescribedSystem {
+  const { pods, support, client, workloads, ...others } = described;
   /** Names and conditions of other containers stay. */
   const inContainer = <C extends ContainerSpec>(container: C): C => {
     const { dependsOn } = container;
     return { ...mapTexts(container, change), ...(dependsOn ? { dependsOn } : {}) };
   };
   return {
-    ...described,
     pods:
       pods.form === 'alike'
         ? { ...pods, pod: inContainer(pods.pod) }
         : { ...pods, pods: mapValues(pods.pods, inContainer) },
     ...(support ? { support: mapValues(support, inContainer) } : {}),
-    ...(typeof primary === 'object' ? { primary: inHeaders(primary, change) } : {}),
-    client: client.type === 'http' ? { ...client, http: inHeaders(client.http, change) } : client,
+    client: client.type === 'built-in' ? client : Object.assign(mapTexts(client, change), { type: client.type }),
+    ...mapTexts(others, change),
+    workloads,
   };
-}
-
-export function inHeaders(http: HttpClientSpec, change: Change): HttpClientSpec {
-  const functions = mapValues(http.functions, steps =>
-    steps.map(({ headers, ...others }) => ({ ...others, ...(headers ? { headers: mapTexts(headers, change) } : {}) })),
-  );
-  return { ...http, headers: mapTexts(http.headers, change), functions };
 }

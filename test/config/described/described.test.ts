@@ -156,7 +156,12 @@ ${client}`;
                   keep: { version: '$.v', tag: { header: 'ETag' } },
                   onlyReads: true,
                 },
-                { method: 'PUT', path: '/{version}', headers: { 'if-match': '{tag}', a: '${TOKEN}' }, outcomes: [ok] },
+                {
+                  method: 'PUT',
+                  path: '/{version}',
+                  headers: { 'if-match': '{tag}', a: '{env.TOKEN}' },
+                  outcomes: [ok],
+                },
               ],
             },
           },
@@ -199,7 +204,8 @@ describe('who leads', () => {
       described: {
         primary: {
           port: 8080,
-          headers: { authorization: 'Bearer ${TOKEN}' },
+          headers: { authorization: 'Bearer {env.TOKEN}' },
+          variables: { 'env.TOKEN': '${TOKEN}' },
           functions: {
             role: [
               {

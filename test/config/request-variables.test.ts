@@ -1,0 +1,129 @@
+/**
+ * Variables in the requests of an HTTP client: the store gets the value, also from a saved plan, and nobody else sees it.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text as textOf } from 'node:stream/consumers';
+import { afterAll, describe, expect, test } from 'vitest';
+import { assert } from '../../src/base/assert.ts';
+import { hideIn, hideInOwnWords } from '../../src/base/secrets/secrets.ts';
+import { systemClock } from '../../src/base/time.ts';
+import { httpClient } from '../../src/client/http.ts';
+import { type Variables, withValues } from '../../src/config/environment/user-environment.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
+import { planSchema } from '../../src/config/plan/schema.ts';
+import { readRunFile } from '../../src/config/run-file.ts';
+import type { DescribedChoice } from '../../src/system/described/described.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ordeal-variables-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** As it stands in `plan.json`, of a module that exports this system. */
+function saved(system: object, environment: Variables): DescribedChoice {
+  const [file, value] = [join(folder, 'run.js'), { system }];
+  const document = { file, value, placeOfValue: () => ({ file }), placeOfKey: () => ({ file }) };
+  const { request } = readRunFile(document, { environment, content: '', computed: JSON.stringify(value) });
+  return planSchema.parse(JSON.parse(JSON.stringify(hideInOwnWords(makePlan(request, []))))).system as DescribedChoice;
+}
+
+const read = { request: 'GET /', ok: { status: 200, value: '$.v' } };
+const clientWith = (request: object) => ({ port: 80, functions: { read, write: { request, ok: 200 } } });
+
+/** What the store gets for a write with this request, and what people may see of it. */
+async function sent(request: object, environment: Variables) {
+  const plan = saved({ image: 'a', client: clientWith({ method: 'PUT', path: '/', ...request }) }, environment);
+  const heard = { path: '', header: '', body: '' };
+  await using server = createServer((message, response) => {
+    heard.path = message.url ?? '';
+    heard.header = Buffer.from(String(message.headers['x-password']), 'latin1').toString();
+    void textOf(message).then(body => response.end(void (heard.body = body)));
+  });
+  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
+  const { client: described } = withValues(plan, environment).described;
+  assert(described.type === 'http', 'it was declared so');
+  const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port, proxied: false };
+  await using client = await httpClient(described.http, { endpoint, clock: systemClock() });
+  await client.invoke({ f: 'write', key: 3, value: 7 }, { signal: new AbortController().signal });
+  return { ...heard, shown: JSON.stringify([plan, hideIn(client.transcript?.())]) };
+}
+
+const form = { 'Content-Type': 'application/x-www-form-urlencoded' };
+const json = { 'content-type': 'application/json' };
+const inQuery = (text: string) => new URLSearchParams(text.replace('/?', '')).get('p');
+const inJson = (text: string) => (JSON.parse(text) as { p: string }).p;
+
+describe.each(['Zq9"a\'\\ &=+%41#/{key}{kye}$x${y}$$ü😀Zq9', '{Zq9Zq9}'])('the password %s', password => {
+  const name = '${PASSWORD}';
+  const encoded = encodeURIComponent(password);
+  type Heard = Awaited<ReturnType<typeof sent>>;
+
+  test.each<[string, object, (heard: Heard) => unknown]>([
+    ['by name in a header', { headers: { 'x-password': name } }, ({ header }) => header],
+    ['by name in a query', { path: `/?p=${name}` }, ({ path }) => inQuery(path)],
+    ['by name in JSON', { body: { p: name } }, ({ body }) => inJson(body)],
+    ['by name in a text', { body: name }, ({ body }) => body],
+    ['by name in a text of JSON', { headers: json, body: `{"p":"${name}"}` }, ({ body }) => inJson(body)],
+    ['by name in a form', { headers: form, body: `p=${name}&v={value}` }, ({ body }) => inQuery(body)],
+    ['by name where a quote is cut', { body: { a: 'a'.repeat(100), p: name } }, ({ body }) => inJson(body)],
+    ['by value in a header', { headers: { 'x-password': password } }, ({ header }) => header],
+    ['by value in a query', { path: `/?p=${encoded}` }, ({ path }) => inQuery(path)],
+    ['by value in JSON', { body: { p: password } }, ({ body }) => inJson(body)],
+    [
+      'by value in a text of JSON',
+      { headers: json, body: JSON.stringify({ p: password }) },
+      ({ body }) => inJson(body),
+    ],
+    [
+      'by value in a form',
+      { headers: form, body: new URLSearchParams({ p: password }).toString() },
+      ({ body }) => inQuery(body),
+    ],
+  ])('arrives and does not show: %s', async (_, request, found) => {
+    const heard = await sent(request, { PASSWORD: password });
+    expect(found(heard)).toBe(password);
+    expect(heard.shown).not.toContain('Zq9');
+  });
+});
+
+test('a value that is no secret is encoded as well', async () => {
+  expect(await sent({ path: '/{key}?p=${SHORT}&q=${NONE:-1}' }, { SHORT: '{to}&' })).toMatchObject({
+    path: '/3?p=%7Bto%7D%26&q=1',
+  });
+});
+
+test('a path and a body keep their other dollar signs, and what a module has put there', async () => {
+  const request = { path: '/api/v1/{key}?$top=1', body: { $set: '$1 $$ $name $${TOKEN}', v: '{value}' } };
+  expect(await sent(request, { PREFIX: '/api/v1', TOKEN: 'Zq9Zq9' })).toMatchObject({
+    path: '/api/v1/3?$top=1',
+    body: '{"$set":"$1 $$ $name ${TOKEN}","v":7}',
+  });
+});
+
+test('a variable that is not set is refused in a body, too', async () => {
+  await expect(sent({ body: { p: '${PASSWORD}' } }, {})).rejects.toThrow('the variable PASSWORD is not set');
+});
+
+test('every text of a system gets its secret back from a saved plan', () => {
+  writeFileSync(
+    join(folder, 'c.yml'),
+    `services: {a: {image: a, expose: [80], networks: {n: {ipv4_address: '\${NET}.5'}}}}
+networks: {n: {ipam: {config: [{subnet: '\${NET}.0/24'}]}}}`,
+  );
+  const environment = { TOKEN: 'Zq9-$x', NET: '10.77.1', WORKLOAD: 'lin-kv' };
+  const { TOKEN: token } = environment;
+  const [command, setup] = [['client', token], [`init ${token} $HOME`]];
+  const primary = { request: 'GET /', json: { '$.leader': token } };
+  const system = { compose: 'c.yml', nodes: ['a'], client: { command }, setup, ready: `/${token}`, primary };
+  const plan = saved({ ...system, workloads: ['lin-kv'] }, environment);
+  expect(plan.secrets).toEqual([{ name: 'TOKEN' }, { name: 'NET' }]);
+  expect(withValues(plan, environment).described).toMatchObject({
+    client: { command },
+    setup,
+    ready: { path: `/${token}` },
+    primary: { functions: { role: [{ outcomes: [{ json: primary.json }] }] } },
+    fixedAddresses: { subnet: '10.77.1.0/24', of: { a: '10.77.1.5' } },
+  });
+});
