@@ -35,7 +35,8 @@ export function noValueAt(place: string, said: string): string {
 }
 
 /** Before an answer that is `ok` by its status, and not by its body. */
-export const reportsAnError = 'the answer reports an error (declare with json or body which answers are ok): ';
+export const reportsAnError =
+  'the answer reports an error, or just speaks of a timeout (declare with json or body which answers are ok): ';
 /** Before the answer to a read that is declared as `not-found`. */
 export const mayNotBeMissing = 'an answer that speaks of a timeout does not prove that the key is missing: ';
 
