@@ -11,15 +11,17 @@ import {
   rmSync,
   symlinkSync,
   truncateSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { globalAgent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import Docker from 'dockerode';
-import { execaSync } from 'execa';
+import { execa, execaSync } from 'execa';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
+import { packageFile } from '../../src/base/package-files.ts';
 import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { everyClient, type Link } from '../../src/runtime/cluster.ts';
@@ -329,8 +331,9 @@ describe.each(['BuildKit', 'classic'])('an image that is built (%s)', builder =>
       }
     });
 
-    test.each(['Ab ovo ä', 'A'.repeat(120)])('may have a first file that is named %s', async name => {
+    test.each(['Ab ovo ä', 'A'.repeat(120)])('may have a first file from 1969 that is named %s', async name => {
       given({ [name]: 'text' });
+      utimesSync(join(folder, name), new Date(-1e9), new Date(-1e9));
       const lines = [`FROM ${await holder()}`, 'COPY . /x', `RUN test -s '/x/${name}'`];
       await expect(build(lines)).resolves.toContain('engine-test');
     });
@@ -430,6 +433,22 @@ describe.each(['BuildKit', 'classic'])('an image that is built (%s)', builder =>
     await expect(
       ensureImage(ours(), { docker, onProgress: () => undefined, signal: controller.signal }),
     ).rejects.toThrow('enough');
+  });
+
+  test('ends when the harness is killed', async () => {
+    const text = token();
+    writeFileSync(join(folder, 'Dockerfile'), `FROM ${await holder()}\nRUN sleep 600; echo ${text}\n`);
+    const script = `import Docker from 'dockerode';
+      import { ensureImage } from './build/runtime/docker/engine/image.js';
+      await ensureImage(${JSON.stringify(ours())}, { docker: new Docker(), onProgress() {}, signal: new AbortController().signal });`;
+    const harness = execa(process.execPath, ['--input-type=module'], {
+      input: script,
+      cwd: packageFile('.'),
+      reject: false,
+    });
+    await expect.poll(() => steps(text), patience).not.toEqual([]);
+    harness.kill('SIGKILL');
+    await expect.poll(() => steps(text), patience).toEqual([]);
   });
 });
 

@@ -29,7 +29,7 @@ export function dockerfileOf({ directory, dockerfile = 'Dockerfile' }: Build): s
   return resolve(directory, dockerfile);
 }
 
-export function contextOf(build: Build): BuildContext {
+export async function contextOf(build: Build): Promise<BuildContext> {
   const { directory, ...rest } = build;
   const hash = createHash('sha256').update(JSON.stringify(rest));
   try {
@@ -41,7 +41,8 @@ export function contextOf(build: Build): BuildContext {
     if (!own) entries.push({ name: sentDockerfile, content: readFileSync(dockerfile, 'utf8') });
     for (const { mtime: _, ...entry } of entries) {
       hash.update(JSON.stringify(entry));
-      if (entry.size) hash.update(readFileSync(join(directory, entry.name)));
+      if (entry.size)
+        for await (const chunk of createReadStream(join(directory, entry.name))) hash.update(chunk as Buffer);
     }
     return { ...build, entries, sentDockerfile, digest: hash.digest('hex').slice(0, 12) };
   } catch (error) {
@@ -92,6 +93,8 @@ function entriesOf(build: Build): Iterable<Entry> {
       if (child === recordings || !(isSent || hasInnerException)) continue;
       const path = join(directory, name);
       const stats = lstatSync(path);
+      // The library cannot write a time before 1970, or after 2038.
+      stats.mtime.setTime(Math.min(Math.max(stats.mtimeMs, 0), 2 ** 31 * 1000 - 1));
       const entry = { name, mode: stats.mode & 0o7777, mtime: stats.mtime };
       if (isSent && stats.isFile()) yield { ...entry, type: 'file', size: stats.size };
       if (isSent && stats.isSymbolicLink()) yield { ...entry, type: 'symlink', linkname: readlinkSync(path) };

@@ -5,6 +5,8 @@
 import type Docker from 'dockerode';
 import { execa } from 'execa';
 import { hide } from '../../../base/secrets/secrets.ts';
+import { systemClock } from '../../../base/time.ts';
+import { ReaperLink } from '../../processes/reaper-link.ts';
 import { archiveOf, type BuildContext } from './build-context.ts';
 
 /** Returns null if it has built the image; otherwise why not, and what the step that failed has written. Throws the signal's reason. */
@@ -49,7 +51,10 @@ export async function buildKitOf(docker: Docker, signal: AbortSignal): Promise<B
       ...given.map(([key, value]) => `--build-arg=${key}${seenByCommand[key] === value ? '' : `=${value}`}`),
     ];
     const input = archiveOf(context);
-    const building = command('docker', ['build', ...flags, '-'], { input, env });
+    // The build would go on if this process were killed.
+    await using reaper = new ReaperLink(systemClock());
+    const building = command('docker', ['build', ...flags, '-'], { input, env, detached: true });
+    if (building.pid !== undefined) reaper.watch(building.pid);
     // No image must be built from a part of the folder.
     input.on('error', error => building.kill(error));
     const seen = new Set<string>();

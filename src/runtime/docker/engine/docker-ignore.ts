@@ -27,16 +27,19 @@ export function ignoredBy(text: string): (path: string) => boolean {
   };
 }
 
+/** Wildcards, escapes, and what only a regular expression takes for a sign, such as a `]` that closes nothing. */
+const signs = /\*\*\/?|\\.|[*?.+()|{}$]|(?<!\[)\^|(?<!(?<!\\)\[(?:\\.|[^\]\\])*)\]/gu;
+
 function ruleOf(line: string): { readonly ignores: boolean; readonly pattern: RegExp } {
   const glob = posix.normalize(line.replace(/^!\s*/, '')).replaceAll(/^\/|\/$/g, '');
   // `**` stands for whole folders, except at the end, and before a plain ending such as `**.key`.
   const whole = glob.replace(/^\*\*(?!\/)(?=[^*?[\\]+$)/, '**/*');
-  const source = whole.replaceAll(/\*\*\/?|\\.|[*?.+()|{}$]|(?<!\[)\^/g, (sign, at: number) => {
+  const source = whole.replaceAll(signs, (sign, at: number) => {
     if (sign.startsWith('**')) return at + sign.length === whole.length ? '.*' : '(.*/)?';
-    return { '*': '[^/]*', '?': '([\\uD800-\\uDBFF].|[^/\\uD800-\\uDFFF])' }[sign] ?? `\\${sign.at(-1)}`;
+    return { '*': '[^/]*', '?': '[^/]' }[sign] ?? `\\u{${sign.codePointAt(sign.length > 1 ? 1 : 0)?.toString(16)}}`;
   });
   try {
-    return { ignores: !line.startsWith('!'), pattern: new RegExp(`^${source}$`, 's') };
+    return { ignores: !line.startsWith('!'), pattern: new RegExp(`^${source}$`, 'su') };
   } catch {
     throw new Error(`the rule "${line}" of .dockerignore is malformed`);
   }

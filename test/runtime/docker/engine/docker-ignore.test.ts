@@ -23,8 +23,18 @@ test.each([
   expect(paths.filter(ignoredBy(rules)).join(' ')).toBe(expected);
 });
 
-test('a question mark stands for one character, however long its code is', () => {
-  expect(['?', '??'].map(rule => ignoredBy(rule)('😀'))).toEqual([true, false]);
+test('a question mark or a class stands for one character, however long its code is', () => {
+  expect(['?', '??', '[^a]', '[é😀]', '\\😀'].map(rule => ignoredBy(rule)('😀'))).toEqual([
+    true,
+    false,
+    true,
+    true,
+    true,
+  ]);
+});
+
+test.each(['a]', '\\[a]', 'a[\\]]', '[a]]'])('the rule %s has a bracket that stands for itself', rule => {
+  expect(['a]', '[a]'].some(ignoredBy(rule))).toBe(true);
 });
 
 test('a rule that cannot be read is refused, because it may guard a secret', () => {
