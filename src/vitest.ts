@@ -13,12 +13,13 @@ import { OrdealError, withHintInMessage } from './base/errors.ts';
 import { sum } from './base/sum.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
 import { conclude } from './gate/verdict.ts';
-import { type History, phaseStart } from './history/history.ts';
+import type { History } from './history/history.ts';
 import { judgeInMemory } from './judge/judge.ts';
 import type { Judgement } from './judge/judging.ts';
 import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
 import { asUserMeans } from './session/judge-file.ts';
+import { hasUnfinishedReads } from './simulation/final-reads.ts';
 
 interface WithModel {
   readonly model: string | Model;
@@ -68,19 +69,13 @@ function result(recorded: Recorded, asked: Asked, isNot: boolean) {
   const verdict = conclude(judgement, null);
   const explained = explanation(judgement, verdict, width);
   const message = [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n');
-  if (verdict.verdict === 'vacuous' && !hadSomethingToShow(history)) throw testedNothing(message);
   const { functions, finalReads } = judgement.coverage;
-  if (verdict.verdict === 'pass' && sum(Object.values(functions).map(({ ok }) => ok)) === finalReads.answered)
+  const isIdle = sum(Object.values(functions).map(({ ok }) => ok)) === finalReads.answered;
+  // A store that has worked, and then does not answer its final reads, is itself to blame.
+  if (verdict.verdict === 'vacuous' && (isIdle || !hasUnfinishedReads(history))) throw testedNothing(message);
+  if (verdict.verdict === 'pass' && isIdle)
     throw testedNothing('Nothing was tested: no operation succeeded before the final reads');
   return { pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass', message: () => message };
-}
-
-/** Whether final reads follow an acknowledged change. If they show nothing, the store is to blame: a node stays silent, a queue never ends. */
-function hadSomethingToShow(history: History): boolean {
-  const begin = phaseStart(history, 'final-reads')?.index ?? Infinity;
-  const operations = [...history.operations];
-  const reads = new Set(operations.filter(({ call }) => call > begin).map(({ f }) => f));
-  return reads.size > 0 && operations.some(({ f, outcome }) => outcome === 'ok' && !reads.has(f));
 }
 
 /** fast-check knows a failed precondition by this mark. It is not imported, because it need not be installed. */

@@ -6,6 +6,7 @@
  * (`readOn`: a queue is drained, a log is polled to its end), and what the answers must show (`accounts`).
  */
 import { OrdealError } from '../base/errors.ts';
+import { groupBy } from '../base/group-by.ts';
 import type { NodeName } from '../base/names.ts';
 import { finalStatements } from '../checker/convergence/final-reads.ts';
 import { createStandings, haveAgreed } from '../checker/convergence/standings.ts';
@@ -13,7 +14,7 @@ import type { Workload } from '../generator/workload.ts';
 import { answersOf, workloadWith } from '../generator/workloads/catalogue.ts';
 import { pnCounter } from '../generator/workloads/counters.ts';
 import type { Invocation } from '../history/event.ts';
-import type { History } from '../history/history.ts';
+import { type History, phaseStart } from '../history/history.ts';
 import type { Clients } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClientRequest } from './episode.ts';
@@ -52,6 +53,17 @@ export async function readFinally(cluster: Cluster, clients: Clients, reads: rea
   throw new OrdealError(`no read has succeeded since everything was healed ${deadlineMs / 1000} s ago`, {
     code: 'NOTHING_ANSWERED',
     hint: 'if the nodes did not refuse: a simulated node may wait only for what its machine gives it: not for a timer of its own, a file or a socket',
+  });
+}
+
+/** Whether a node has never answered one of its final reads, or still had more to give in its last answer. */
+export function hasUnfinishedReads(history: History): boolean {
+  const begin = phaseStart(history, 'final-reads')?.index ?? Infinity;
+  const workload = workloadWith(history.operations.functions);
+  const finals = [...history.operations].filter(({ call }) => call > begin);
+  return [...groupBy(finals, ({ node, f, key }) => JSON.stringify([node, f, key])).values()].some(reads => {
+    const last = reads.findLast(({ outcome }) => outcome === 'ok');
+    return !last || Boolean(workload?.readOn?.({ f: last.f, key: last.key, value: last.input }, last.output));
   });
 }
 

@@ -50,6 +50,28 @@ test('an episode is not left out because a node refuses its final reads', async 
   expect((errorInstance as Error).message).toContain('n2 never answered a final dequeue');
 });
 
+test('a healthy queue passes, although a dequeue without an answer may have taken a message', async () => {
+  const operations = [
+    { atMs: 0, node: 'n1', f: 'enqueue', value: 1 },
+    { atMs: 1, node: 'n1', ...dequeue },
+  ];
+  const start = (machine: Machine): SimulatedNode => {
+    const node = store(queue)(machine);
+    let count = 0;
+    const request: SimulatedNode['request'] = async asked => {
+      const answer = await node.request(asked);
+      return ++count === 2 ? { type: 'info' } : answer;
+    };
+    return { ...node, request };
+  };
+  const history = await simulate({ seed: 1, nodes: 1, operations, faults: [], finalReads: [dequeue] }, start);
+  const property = fc.property(fc.boolean(), isChecked => {
+    if (isChecked) expect(history).toPassCheckers('at-least-once');
+  });
+  expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('without an answer may have');
+  fc.assert(property, { numRuns: 10, examples: [[true]] });
+});
+
 const refusing = (): SimulatedNode => ({
   request: ({ f }) => (f === 'dequeue' ? { type: 'ok', value: null } : { type: 'fail' }),
   receive: () => undefined,
