@@ -61,6 +61,6 @@ export function whyUnjudged(error: string): string | null {
     return `${error}. If the store may answer so, declare what that means, with not-found or fail`;
   }
   const isMalformed =
-    /^the store holds a damaged value: |^the value is not text in base64: |^the client said "|^the client program cannot be heard: .* UTF-8$|^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/;
+    /^the store holds a damaged value: |^the value is not text in base64: |^the client said "|^the client program cannot be heard: .* (UTF-8|MiB)$|^malformed \w+_ok of |^\S+ answered with .* instead of "\w+_ok"$/;
   return isMalformed.test(error) ? error : whyUnrecorded(error);
 }

@@ -121,9 +121,13 @@ async function* linesOf(child: ReturnType<typeof startChild>, program: Program):
     throw new OrdealError(message, { code: 'CLIENT_NOT_STARTED', hint, cause });
   }
   const lines: Buffer[] = [];
-  const take = (line: Buffer): void => void lines.push(line);
-  // The beginning of a line that is too long is no answer, and shows what went wrong.
-  const splitter = new LineSplitter({ maxBytes: maxLineBytes, onLine: take, onOverlong: take });
+  const splitter = new LineSplitter({
+    maxBytes: maxLineBytes,
+    onLine: line => lines.push(line),
+    onOverlong() {
+      throw new Error(`a line is longer than ${maxLineBytes >> 20} MiB`);
+    },
+  });
   const textOf = (line: Buffer): string => decodeUtf8(line).replace(/\r?\n$/, '');
   // The stream flows on while nobody takes lines, so that the process can end.
   for await (const [chunk] of on(child.stdout, 'data', { close: ['end', 'close'], highWaterMark: 1024 })) {

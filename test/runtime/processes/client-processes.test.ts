@@ -36,9 +36,9 @@ async function outcomeOf(...command: readonly string[]) {
   return { lines, story: pipe.story?.(), files };
 }
 
-test('of a line without end only the beginning is kept', async () => {
-  const { lines } = await outcomeOf('head', '--bytes=70M', '/dev/zero');
-  expect(lines?.map(line => line.length)).toEqual([1024]);
+test('a line without end is an error', async () => {
+  const outcome = await outcomeOf('head', '--bytes=70M', '/dev/zero');
+  expect(outcome).toEqual({ lines: [], error: 'a line is longer than 64 MiB' });
 });
 
 test('a client program runs in the given folder, and what it writes to standard error is kept', async () => {

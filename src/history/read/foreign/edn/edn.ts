@@ -85,7 +85,7 @@ export class EdnOperations implements OperationSource {
   private hasOthersAfter(offset: number): boolean {
     const rest = this.bytes.subarray(offset).toString('latin1', 0, constants.MAX_STRING_LENGTH);
     const beginning = new RegExp(`[\\n\\r][ \\t,]{0,${this.place(offset).column - 1}}[{#]`);
-    return rest.split(/:process[\s,]/, 3).length === 3 || beginning.test(rest);
+    return rest.split(/:process[\s,";([{#\\]/, 3).length === 3 || beginning.test(rest);
   }
 
   placeOf({ details: { key, offset } }: Malformed): { readonly line: number; readonly column: number } {

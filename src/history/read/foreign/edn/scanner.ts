@@ -247,7 +247,8 @@ export class EdnScanner {
   private tag(begin: number, depth: number): string {
     const tag = this.text(this.at, this.token());
     // A namespace is repeated in every key of its map, so a long one could fill the memory.
-    if (!/^(?:[A-Za-z]|:[^:/]{1,200}$)/.test(tag)) throw notEdn(begin, `there is no tag #${tag}`);
+    if (/^:.{201}/.test(tag)) throw new Malformed('a namespace has more than 200 characters', { offset: begin });
+    if (!/^(?:[A-Za-z]|:[^:/]+$)/.test(tag)) throw notEdn(begin, `there is no tag #${tag}`);
     if (depth > maximumDepth) throw tooDeep(begin, 'tags');
     this.formAfter(`the tag #${tag}`, begin, depth);
     return tag;

@@ -169,6 +169,7 @@ describe('a damaged file in EDN', () => {
     for (const between of ['\n,', '\r', ' ', '', ', #jepsen.history.Op'])
       expect(refusal(`[${[read(0), read(1, open), read(2)].join(between)}`, optional)).toContain(message);
     expect(refusal(`${read(1, open)} ${read(2)}`, optional)).toBe(`history:1:1: ${message}`);
+    expect(refusal(`${read(1, open)} {:process["a"] :f :read}`, optional)).toContain(message);
     for (const last of [read(1, open), `\n${read(1, open)}`])
       expect(refusal(`${many.join(' ')} ${last} ${read(0, ':node "n1"}')}`, optional)).toContain(message);
   });
