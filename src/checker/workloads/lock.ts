@@ -73,12 +73,9 @@ function check(history: History): CheckResult {
 
 /** By lock: the index from which nobody can hold it any more. One that was not certainly released may be held for ever. */
 function freeFrom(acquires: readonly Operation[], holds: readonly Hold[]): ReadonlyMap<Operation['key'], number> {
-  const releases = new Map(holds.map(({ acquire, end }) => [acquire.id, end]));
-  const free = new Map<Operation['key'], number>();
-  for (const { id, key } of acquires.filter(({ outcome }) => outcome !== 'fail')) {
-    const end = releases.get(id);
-    free.set(key, Math.max(free.get(key) ?? 0, end?.f === 'release' ? end.return : Infinity));
-  }
+  const inOrder = holds.toSorted((left, right) => left.acquire.return - right.acquire.return);
+  const free = new Map(inOrder.map(({ acquire, end }) => [acquire.key, end?.f === 'release' ? end.return : Infinity]));
+  for (const { key, outcome } of acquires) if (outcome !== 'ok' && outcome !== 'fail') free.set(key, Infinity);
   return free;
 }
 

@@ -65,6 +65,13 @@ test('a lock that was released must not be refused for ever, and the sentence co
   expect(`${validity}: ${summary}`).toContain('unknown: after 21 acquires, none of the next 60 was acknowledged');
 });
 
+test('a hold that ran out does not excuse refusals after a later one was released', () => {
+  const story = new Story('lock').run('n1', 'acquire', { process: 1, output: 1 });
+  story.run('n1', 'acquire', { process: 2, output: 2 }).run('n1', 'release', { process: 2 });
+  for (const _ of upTo(30)) story.run('n2', 'acquire', refused);
+  expect(verdictOf(checkerByName('lock'), story.history()).validity).toBe('unknown');
+});
+
 test('a short run in which a fault makes most increments fail passes', () => {
   const story = new Story('cas-counter').run('n1', 'increment', { output: 1 });
   story.beginFault('partition', ['n1']);
