@@ -2,7 +2,8 @@
  * Quarantine: findings that are known, and do not fail a run until a certain day. They are still looked for, reported and counted,
  * and a run in which they do not show is as good.
  *
- * An entry is for one system with its settings and one set of nemeses: the same finding elsewhere is new.
+ * An entry is for one system with its settings and one set of nemeses: the same finding elsewhere is new. A plan that was
+ * minimised to no faults has lost the names of its nemeses, so every entry for its system holds for it.
  */
 import type { Diagnosis } from '../diagnosis/diagnosis.ts';
 import type { Finding, KnownFinding } from '../diagnosis/finding.ts';
@@ -22,7 +23,7 @@ export function withQuarantine(
   const named = (names: readonly string[]): string => names.toSorted().join(' ');
   // Of two entries for one finding, the one that lasts longer holds.
   const here = known
-    .filter(entry => entry.system === system && named(entry.nemesis) === named(nemesis))
+    .filter(entry => entry.system === system && (nemesis.length === 0 || named(entry.nemesis) === named(nemesis)))
     .toSorted((one, other) => other.expires.localeCompare(one.expires));
   const findings = diagnosis.findings.map((finding): Finding => {
     const entry = here.find(({ signature }) => signature === finding.signature);

@@ -78,6 +78,9 @@ a: wrong
 not quarantined here: stale-read:lin-kv, only for store reads=local with kill-one, partition-one`;
   expect(verdictOf({ nemesis: ['kill-one'] })).toBe(elsewhere);
   expect(verdictOf({ system: 'store' })).toBe(elsewhere);
+  // A plan that was minimised to no faults.
+  expect(verdictOf({ nemesis: [] })).toBe(verdictOf({}));
+  expect(verdictOf({ nemesis: ['none'] })).toBe(elsewhere);
 });
 
 test('after its last day it fails, and the message says whom to ask', () => {

@@ -76,8 +76,6 @@ describe('a plan', () => {
     });
     for (const { plan, words } of steps) {
       expect(planSchema.parse(plan), words).toEqual(plan);
-      // A quarantine goes by these.
-      expect(plan.nemesis, words).toEqual(['kill-one']);
       expect(
         plan.schedule.filter(fault => fault.beginMs >= fault.endMs || fault.endMs > plan.timeLimitMs),
         words,

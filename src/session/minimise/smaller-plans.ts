@@ -58,8 +58,7 @@ export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): r
     ...bold.flatMap(step => withMoreChances(step, planned)),
     ...stepsTo(schedule.map(fault => schedule.filter(other => other !== fault))),
   ];
-  // The names of the nemeses stay, because a quarantine goes by them.
-  const none = { words: 'no faults', plan: { ...plan, schedule: [] } };
+  const none = { words: 'no faults', plan: { ...plan, schedule: [], nemesis: [] } };
   return suspects.length === 0 ? [none, ...steps] : [...steps, none];
 }
 
