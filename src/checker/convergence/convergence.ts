@@ -126,13 +126,16 @@ const shownSubjects = 5;
 
 /** Says what differs where, the shortest answers first, and cites one read of each side of the first. */
 function disagreement(differing: readonly Standing[], nodes: readonly NodeName[], kind: AnswerKind): Flaw {
-  const shown = differing
+  const read = new Set(differing.filter(each => !isCopy(each)).map(({ key }) => key?.toString()));
+  // The own copy of a key that was read says the same again.
+  const distinct = differing.filter(each => !isCopy(each) || each.key === null || !read.has(each.key.toString()));
+  const shown = distinct
     .map(standing => ({ standing, sides: sidesOf(standing, nodes).map(side => withoutAccess(standing, side)) }))
     .map(each => ({ ...each, size: JSON.stringify(each.sides.map(({ value }) => value)).length }))
     // Own copies come last, because no operation shows them.
     .toSorted((one, other) => Number(isCopy(one.standing)) - Number(isCopy(other.standing)) || one.size - other.size)
     .slice(0, shownSubjects);
-  const more = differing.length - shown.length;
+  const more = distinct.length - shown.length;
   return {
     key: differing.length === 1 ? (differing[0]?.key ?? null) : null,
     explanation: [

@@ -100,7 +100,7 @@ function standstills({ longestGap, recovery }: Availability): readonly string[] 
   if (recovery !== null && recovery.time >= longest) return [`no ok for ${recoveryInWords(recovery)}`];
   return [
     ...(longestGap === null ? [] : [`at most ${formatNanos(longest)} without an ok`]),
-    ...(recovery === null ? [] : [`and after faults at most ${recoveryInWords(recovery)}`]),
+    ...(recovery === null ? [] : [`and in the slowest recovery ${recoveryInWords(recovery)}`]),
   ];
 }
 

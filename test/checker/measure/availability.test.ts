@@ -65,7 +65,7 @@ describe('availability', () => {
       validity: 'valid',
       isMeasure: true,
       summary:
-        '55.5 % of 9 operations answered, 1.9 ok a second, at most 1.200 s without an ok, and after faults at most 0.400 s from 1.400 s on, after fault #1 (kill n1) was lifted at 1.400 s',
+        '55.5 % of 9 operations answered, 1.9 ok a second, at most 1.200 s without an ok, and in the slowest recovery 0.400 s from 1.400 s on, after fault #1 (kill n1) was lifted at 1.400 s',
       stats: {
         operations: 9,
         ok: 5,

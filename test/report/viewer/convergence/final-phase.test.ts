@@ -17,7 +17,7 @@ test.each<[string, Partial<Divergence>, string]>([
   [
     'converged later',
     { agreedAt: 6.3e9, subjects: [{ ...subject, agreedAt: 6.3e9 }], leftOut: 2 },
-    'All replicas converged 1.30 s after healing. Before that they differed on 3 subjects.',
+    'All replicas converged 1.30 s after healing.',
   ],
   [
     'still differ',

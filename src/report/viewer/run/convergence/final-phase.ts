@@ -1,7 +1,6 @@
 /**
  * The final phase of a run, from healing to the end, and the sentence that says whether the replicas converged in it.
  */
-import { countOf } from '../../../../base/text.ts';
 import type { Divergence } from '../../../../checker/convergence/divergence/divergence.ts';
 import type { ReportData } from '../../../data.ts';
 import { showElapsed } from '../../../format.ts';
@@ -37,10 +36,9 @@ export function showSince({ from, hasTimes }: FinalPhase, time: number): string 
 }
 
 export function convergenceSentence({ subjects, agreedAt, leftOut }: Divergence, phase: FinalPhase): string {
-  const ever = subjects.length + leftOut;
   if (agreedAt === null) return 'The replicas did not converge: at the end of the run they still differ.';
-  if (ever === 0) return `All replicas agreed from ${phase.since} on.`;
-  return `All replicas converged ${showSince(phase, agreedAt)} after ${phase.since}. Before that they differed on ${countOf(ever, 'subject')}.`;
+  if (subjects.length + leftOut === 0) return `All replicas agreed from ${phase.since} on.`;
+  return `All replicas converged ${showSince(phase, agreedAt)} after ${phase.since}.`;
 }
 
 /** Names the nodes without an answer; null when every node answered. */

@@ -28,7 +28,7 @@ export function laneStatus(report: Report, view: View, { packing, shown }: Layou
 function rowWords(rows: number, { firstRow, lastRow, isWhole }: Drawn): string {
   if (rows === 0) return 'no operation passes the filter';
   if (rows === 1) return '1 row';
-  return isWhole
+  return isWhole || lastRow - firstRow + 1 === rows
     ? `all ${showCount(rows)} rows`
     : `rows ${showCount(firstRow + 1)} to ${showCount(lastRow + 1)} of ${showCount(rows)}, scroll for more`;
 }

@@ -46,7 +46,7 @@ function openingId(context: Context): number | undefined {
   const end = data.phases.find(({ name }) => name === 'final-reads')?.time ?? Infinity;
   const cited = shownCase(context)?.operations ?? [];
   const wrong = cited.find(({ id, part }) => part === 'wrong' && operations.callTime[id]! < end);
-  return (cited.find(({ part }) => part === 'lost') ?? wrong ?? cited[0])?.id;
+  return (wrong ?? cited.find(({ part }) => part === 'lost') ?? cited[0])?.id;
 }
 
 function barsAround(context: Context): readonly Bar[] {
