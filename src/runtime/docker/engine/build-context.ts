@@ -29,7 +29,7 @@ export function dockerfileOf({ directory, dockerfile = 'Dockerfile' }: Build): s
   return resolve(directory, dockerfile);
 }
 
-export async function contextOf(build: Build): Promise<BuildContext> {
+export async function contextOf(build: Build, signal: AbortSignal): Promise<BuildContext> {
   const { directory, ...rest } = build;
   const hash = createHash('sha256').update(JSON.stringify(rest));
   try {
@@ -42,10 +42,12 @@ export async function contextOf(build: Build): Promise<BuildContext> {
     for (const { mtime: _, ...entry } of entries) {
       hash.update(JSON.stringify(entry));
       if (entry.size)
-        for await (const chunk of createReadStream(join(directory, entry.name))) hash.update(chunk as Buffer);
+        for await (const chunk of createReadStream(join(directory, entry.name), { signal }))
+          hash.update(chunk as Buffer);
     }
     return { ...build, entries, sentDockerfile, digest: hash.digest('hex').slice(0, 12) };
   } catch (error) {
+    signal.throwIfAborted();
     throw new OrdealError(`no image can be built from this folder: ${(error as Error).message}`, {
       code: 'IMAGE_BUILD_FAILED',
       place: { file: directory },

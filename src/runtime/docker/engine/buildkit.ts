@@ -28,6 +28,8 @@ export async function buildKitOf(docker: Docker, signal: AbortSignal): Promise<B
     // Before version 23 it must be asked for. A builder other than the engine's own would not know the engine's images.
     env: { DOCKER_BUILDKIT: process.env['DOCKER_BUILDKIT'] || '1', BUILDX_BUILDER: undefined },
     cancelSignal: signal,
+    // The engine ends a build when its client is gone.
+    killSignal: 'SIGKILL',
     reject: false,
   });
   const { stdout: help } = await command('docker', ['build', '--help']);

@@ -27,8 +27,8 @@ export function ignoredBy(text: string): (path: string) => boolean {
   };
 }
 
-/** Wildcards, escapes, and what only a regular expression takes for a sign, such as a `]` that closes nothing. */
-const signs = /\*\*\/?|\\.|[*?.+()|{}$]|(?<!\[)\^|(?<!(?<!\\)\[(?:\\.|[^\]\\])*)\]/gu;
+/** Wildcards, escapes, and what only a regular expression takes for a sign. */
+const signs = /\*\*\/?|\\.|[*?.+()|{}$]|(?<!\[)\^/gu;
 
 function ruleOf(line: string): { readonly ignores: boolean; readonly pattern: RegExp } {
   const glob = posix.normalize(line.replace(/^!\s*/, '')).replaceAll(/^\/|\/$/g, '');
@@ -38,8 +38,9 @@ function ruleOf(line: string): { readonly ignores: boolean; readonly pattern: Re
     if (sign.startsWith('**')) return at + sign.length === whole.length ? '.*' : '(.*/)?';
     return { '*': '[^/]*', '?': '[^/]' }[sign] ?? `\\u{${sign.codePointAt(sign.length > 1 ? 1 : 0)?.toString(16)}}`;
   });
+  const closed = source.replaceAll(/\[[^\]]*\]|\]/g, part => (part === ']' ? '\\]' : part));
   try {
-    return { ignores: !line.startsWith('!'), pattern: new RegExp(`^${source}$`, 'su') };
+    return { ignores: !line.startsWith('!'), pattern: new RegExp(`^${closed}$`, 'su') };
   } catch {
     throw new Error(`the rule "${line}" of .dockerignore is malformed`);
   }

@@ -34,7 +34,7 @@ export interface ImageOptions {
 export async function ensureImage(spec: ImageSpec, options: ImageOptions): Promise<string> {
   options.signal.throwIfAborted();
   const { go } = spec;
-  const context = spec.build && (await contextOf(spec.build));
+  const context = spec.build && (await contextOf(spec.build, options.signal));
   const tag = go?.version ?? context?.digest;
   const name = tag === undefined ? spec.name : `ordeal/${spec.name}:${tag}`;
   if (await exists(options.docker, name)) return name;
@@ -51,7 +51,7 @@ async function compile(name: string, program: GoProgram, options: ImageOptions):
   try {
     const { Arch: architecture } = await docker.version();
     await compileGo(program, { folder, architecture, signal });
-    await build(name, await contextOf({ directory: folder }), options);
+    await build(name, await contextOf({ directory: folder }, signal), options);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
