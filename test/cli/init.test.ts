@@ -93,6 +93,16 @@ const folders: readonly (readonly [string, Readonly<Record<string, string>>, Exp
     { found: 'compose.yml with 3 nodes: a, b, c, supported by job', system: {}, nodes: ['a', 'b', 'c'] },
   ],
   [
+    'a compose file with one build in two spellings, and a service that only builds',
+    {
+      'compose.yml': `services:
+  base: {build: {args: {X: 1, Y: 2}}, image: x, command: "true"}
+  a: {build: {dockerfile: Dockerfile, args: {Y: 2, X: 1}}, image: x}
+  b: {image: x, depends_on: [base]}`,
+    },
+    { found: 'compose.yml with 2 nodes: a, b, supported by base', system: {}, nodes: ['a', 'b'] },
+  ],
+  [
     'a Dockerfile',
     { Dockerfile: 'FROM a AS build\nEXPOSE 1\nFROM b\nEXPOSE 53/udp 8700/tcp 8600\n' },
     {

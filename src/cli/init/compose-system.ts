@@ -29,7 +29,7 @@ export function composeSystem(folder: string): FoundSystem | null {
     found: `${file} with ${countOf(own.length, 'node')}: ${own.join(', ')}${support}${client.found}`,
     system: `system:
   compose: ${file}
-  nodes: ${inYaml(own)}  # faults never touch other services
+  nodes: ${inYaml(own)}  # those that keep running; faults never touch other services
   # data: {${own[0]}: /data}  # what a node keeps on its disk, if the compose file has no volume for it
 ${client.system}`,
     todo: client.todo,
@@ -40,8 +40,10 @@ type Named = readonly [string, Service];
 
 /** Services that cannot be run are nodes only if there is no other one; then the error says why. A job may share the nodes' image. */
 function likelyNodes(services: readonly Named[]): readonly Named[] {
-  const isJob = (name: string) => services.some(([, { container }]) => container.dependsOn?.[name] === 'completed');
-  const usable = services.filter(([name, { refusal, onDemand }]) => refusal === null && !onDemand && !isJob(name));
+  const isJob = ([name, { container: own }]: Named): boolean =>
+    /^(\S*\/)?(true|echo)( |$)/.test([own.entrypoint ?? [], own.command ?? []].flat().join(' ')) ||
+    services.some(([, { container }]) => container.dependsOn?.[name] === 'completed');
+  const usable = services.filter(each => each[1].refusal === null && !each[1].onDemand && !isJob(each));
   const groups = groupBy(usable.length > 0 ? usable : services, ([, { container }]) => JSON.stringify(container.image));
   const [nodes = []] = [...groups.values()].toSorted(
     (left, right) =>

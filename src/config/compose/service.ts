@@ -247,9 +247,14 @@ function buildOf(field: Field, { directory, lookup }: ImageContext): NonNullable
   const [context, dockerfile, target, args] = known.map(key => members.get(key));
   return {
     directory: context ? contextOf(context, directory) : directory,
-    ...(dockerfile ? { dockerfile: someTextOf(dockerfile) } : {}),
+    // Equal builds look equal, however they are written.
+    ...(dockerfile && !/^(\.\/)?Dockerfile$/.test(someTextOf(dockerfile)) && { dockerfile: someTextOf(dockerfile) }),
     ...(target ? { target: someTextOf(target) } : {}),
-    ...(args ? { arguments: pairsOf(args, lookup) } : {}),
+    ...(args
+      ? {
+          arguments: Object.fromEntries(Object.entries(pairsOf(args, lookup)).toSorted(([a], [b]) => (a < b ? -1 : 1))),
+        }
+      : {}),
   };
 }
 

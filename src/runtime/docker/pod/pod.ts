@@ -211,7 +211,8 @@ export class Pod implements Disposable {
         const { log, onTrouble, spec } = this.options;
         await log.ended();
         log.mark(`ended, exit code ${StatusCode}`);
-        const advice = StatusCode === 0 ? ' (a program that goes into the background ends its container)' : '';
+        const advice =
+          StatusCode === 0 ? ' (a program that goes into the background ends its container; a job is no node)' : '';
         const sentence = `${this.name} exited with code ${StatusCode}${advice}: ${log.lastWords()}`;
         const isOver = spec.mayEnd === true && StatusCode === 0;
         if (!this.killed && this.excuses.size === 0 && !isOver) onTrouble(sentence);
