@@ -41,8 +41,8 @@ export function requestFor(
 ): HttpRequest {
   const { method, path, body } = declared;
   const isText = typeof body === 'string';
-  const headers = { ...common, ...declared.headers };
   const parts = { ...variables, ...ofOperation };
+  const headers = mapValues({ ...common, ...declared.headers }, text => filledText(text, parts));
   const inBody = { ...mapValues(variables, encodingOfBody(body, headers)), ...ofOperation };
   const typed = contentType(headers) !== undefined;
   return {
@@ -50,9 +50,14 @@ export function requestFor(
     path: filledText(path, parts, encodeURIComponent),
     headers: {
       ...(body === undefined || isText || typed ? {} : { 'content-type': 'application/json' }),
-      ...mapValues(headers, text => filledText(text, parts)),
+      ...headers,
     },
-    body: body === undefined ? null : isText ? filledText(body, inBody) : JSON.stringify(filledJson(body, inBody)),
+    body:
+      body === undefined
+        ? null
+        : isText
+          ? filledText(body, inBody)
+          : JSON.stringify(filledJson(body, inBody, variables)),
   };
 }
 
@@ -71,7 +76,7 @@ export function encodingOfBody(body: unknown, headers: Texts): Encode {
   return /urlencoded/i.test(type) ? encodeURIComponent : /json/i.test(type) ? inJsonText : asItIs;
 }
 
-const placeholder = /\{([\w.]+)(:base64)?\}/g;
+const placeholder = /\{([^{}]+?)(:base64)?\}/g;
 const onlyPlaceholder = new RegExp(`^${placeholder.source}$`);
 
 export function filledText(text: string, parts: Parts, encode = asItIs): string {
@@ -80,18 +85,15 @@ export function filledText(text: string, parts: Parts, encode = asItIs): string 
   );
 }
 
-export function filledJson(json: unknown, parts: Parts): unknown {
-  return withStrings(json, text => {
-    const [, name = '', base64] = onlyPlaceholder.exec(text) ?? [];
-    return Object.hasOwn(parts, name) ? part(parts, name, base64) : filledText(text, parts);
-  });
-}
-
-/** Changes every text in a JSON value, but no key. */
-export function withStrings(json: unknown, change: (text: string) => unknown): unknown {
-  if (typeof json === 'string') return change(json);
-  if (Array.isArray(json)) return json.map(element => withStrings(element, change));
-  return isJsonObject(json) ? mapValues(json, value => withStrings(value, change)) : json;
+/** Keys have only the placeholders of `inKeys`. */
+export function filledJson(json: unknown, parts: Parts, inKeys: Parts = {}): unknown {
+  const filled = (inner: unknown) => filledJson(inner, parts, inKeys);
+  if (Array.isArray(json)) return json.map(filled);
+  if (isJsonObject(json))
+    return Object.fromEntries(Object.entries(json).map(([key, value]) => [filledText(key, inKeys), filled(value)]));
+  if (typeof json !== 'string') return json;
+  const [, name = '', base64] = onlyPlaceholder.exec(json) ?? [];
+  return Object.hasOwn(parts, name) ? part(parts, name, base64) : filledText(json, parts);
 }
 
 function part(parts: Parts, name: string, base64: string | undefined): unknown {

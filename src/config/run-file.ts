@@ -22,8 +22,8 @@ import { basename, dirname, resolve } from 'node:path';
 import { unknownName } from '../base/by-name.ts';
 import { OrdealError } from '../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../base/json-object.ts';
-import { asItIs, inForm, inJsonText } from '../client/http-request.ts';
-import { UserEnvironment } from './environment/user-environment.ts';
+import { inJsonText } from '../client/http-request.ts';
+import { spellingsOf, UserEnvironment } from './environment/user-environment.ts';
 import { override, type RunRequest } from './request.ts';
 import { type FileContext, objectSchema, some, text } from './forms.ts';
 import { type CaseChoices, caseSchema, casesOf, type RunCase } from './run-cases.ts';
@@ -92,8 +92,6 @@ export interface RunFileOptions {
 }
 
 const code = 'INVALID_CONFIGURATION';
-/** In these forms a value of the environment is recognised in what a program has made. */
-const encodings = [asItIs, encodeURIComponent, inForm, inJsonText];
 
 /** Throws `CANNOT_READ_CONFIGURATION`, `INVALID_YAML`, `INVALID_CONFIGURATION`, or an error about a compose file. */
 export function loadRunFile(file: string, options: RunFileOptions): RunFile {
@@ -127,7 +125,8 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   // The path contains what HOME and PWD do.
   environment.show(`${resolve(file)}\n${content}`);
   for (const [name, value] of Object.entries(options.environment)) {
-    if (value && encodings.some(encode => computed.includes(inJsonText(encode(value))))) environment.lookup(name);
+    if (value && spellingsOf({ name, value }).some(([form]) => computed.includes(inJsonText(form))))
+      environment.lookup(name);
   }
   const context: FileContext = { directory: dirname(resolve(file)), environment };
   const profile = profileOf(top, options.profile, context);

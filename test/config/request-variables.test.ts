@@ -67,6 +67,12 @@ describe.each(['Zq9"a\'\\ &=+%41#/{key}{kye}$x${y}$$ü😀Zq9', '{Zq9Zq9}'])('th
     ['by name in a text', { body: name }, ({ body }) => body],
     ['by name in a text of JSON', { headers: json, body: `{"p":"${name}"}` }, ({ body }) => inJson(body)],
     ['by name in a form', { headers: form, body: `p=${name}&v={value}` }, ({ body }) => inQuery(body)],
+    [
+      'by name where the type is a variable',
+      { headers: { 'content-type': '${TYPE}' }, body: `{"p":"${name}"}` },
+      ({ body }) => inJson(body),
+    ],
+    ['by name as a key', { body: { [name]: 1 } }, ({ body }) => Object.keys(JSON.parse(body) as object)[0]],
     ['by name where a quote is cut', { body: { a: 'a'.repeat(100), p: name } }, ({ body }) => inJson(body)],
     ['by value in a header', { headers: { 'x-password': password } }, ({ header }) => header],
     ['by value in a query', { path: `/?p=${encoded}` }, ({ path }) => inQuery(path)],
@@ -82,10 +88,47 @@ describe.each(['Zq9"a\'\\ &=+%41#/{key}{kye}$x${y}$$ü😀Zq9', '{Zq9Zq9}'])('th
       ({ body }) => inQuery(body),
     ],
   ])('arrives and does not show: %s', async (_, request, found) => {
-    const heard = await sent(request, { PASSWORD: password });
+    const heard = await sent(request, { PASSWORD: password, TYPE: json['content-type'] });
     expect(found(heard)).toBe(password);
     expect(heard.shown).not.toContain('Zq9');
   });
+
+  test.each(['api-token', 'Db:Password'])('arrives from a variable that is called %s', async variable => {
+    const heard = await sent({ headers: { 'x-password': password } }, { [variable]: password });
+    expect(heard.header).toBe(password);
+  });
+
+  test.each([name, encoded])('is encoded in the path that tells whether a node is ready: %s', written => {
+    const environment = { PASSWORD: password };
+    const plan = saved(
+      { image: 'a', client: clientWith({ method: 'PUT', path: '/' }), ready: `/?$p=${written}` },
+      environment,
+    );
+    expect(JSON.stringify(plan)).not.toContain('Zq9');
+    expect(withValues(plan, environment).described.ready).toMatchObject({ path: `/?$p=${encoded}` });
+  });
+
+  test('comes back from a saved plan as a module has encoded it', () => {
+    const forms = [
+      password,
+      `db://u:${encoded}@db`,
+      new URLSearchParams({ password }).toString(),
+      JSON.stringify({ password }),
+    ];
+    for (const setup of [forms, ...forms.map(each => [each])]) {
+      const plan = saved(
+        { image: 'a', client: clientWith({ method: 'PUT', path: '/' }), setup },
+        { PASSWORD: password },
+      );
+      expect(JSON.stringify(plan)).not.toContain('Zq9');
+      expect(withValues(plan, { PASSWORD: password }).described.setup).toEqual(setup);
+    }
+  });
+});
+
+test('digits in a text are a port that tells whether a node is ready', () => {
+  const plan = saved({ image: 'a', client: clientWith({ method: 'PUT', path: '/' }), ready: '08080' }, {});
+  expect(plan.described.ready).toEqual({ type: 'tcp', port: 8080 });
 });
 
 test('a value that is no secret is encoded as well', async () => {

@@ -60,7 +60,7 @@ export function readyOf(field: Field, client: DescribedClient, ports: readonly n
     if (usual === undefined) throw invalidValue(field, 'needs a port', '{http: /health, port: 8080}');
     return usual;
   };
-  if (typeof field.value === 'number') return { type: 'tcp', port: portOf(field) };
+  if (typeof field.value === 'number' || /^\d+$/.test(String(field.value))) return { type: 'tcp', port: portOf(field) };
   if (typeof field.value === 'string') {
     return { type: 'http', port: portFor(undefined), path: urlPath(field), status: [200] };
   }

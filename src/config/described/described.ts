@@ -23,7 +23,7 @@ import {
 import { clientHint, clientOf, readyDeadlineOf, readyOf, workloadsOf } from './client.ts';
 import { composeNodes, imageNodes, runningNodes } from './nodes.ts';
 import { primaryOf } from './primary.ts';
-import { withVariables } from './request-variables.ts';
+import { pathWithVariables, withVariables } from './request-variables.ts';
 
 export interface Described {
   readonly choice: DescribedChoice;
@@ -77,7 +77,10 @@ export function describedOf(field: Field, context: FileContext): Described {
   const client =
     written.type === 'http' ? { ...written, http: withVariables(written.http, clientField, environment) } : written;
   const setup = optional(present, 'setup', oneOrMore)?.map(someTextOf);
-  const ready = optional(present, 'ready', each => readyOf(each, client, nodes.ports));
+  const ready = optional(present, 'ready', each => {
+    const asked = readyOf(each, client, nodes.ports);
+    return asked?.type === 'http' ? { ...asked, path: pathWithVariables(asked.path, each, environment) } : asked;
+  });
   const readyDeadlineMs = optional(present, 'ready', readyDeadlineOf);
   const primary = optional(present, 'primary', each => {
     const asked = primaryOf(each, written, nodes.ports);

@@ -6,10 +6,11 @@
  * dollar signs of their own.
  */
 import { mapValues } from '../../base/json-object.ts';
+import { mapTexts } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
-import { asItIs, type Encode, encodingOfBody, inForm, withStrings } from '../../client/http-request.ts';
+import { asItIs, type Encode, encodingOfBody, filledText, inForm } from '../../client/http-request.ts';
 import type { UserEnvironment } from '../environment/user-environment.ts';
-import { anyOf, interpolate, VariableError } from '../environment/variables.ts';
+import { anyOf, interpolate, type Lookup, VariableError } from '../environment/variables.ts';
 import { type Field, invalidValue } from '../yaml/field.ts';
 
 /** A variable that is not set is an error. */
@@ -19,14 +20,12 @@ export function withVariables(http: HttpClientSpec, field: Field, environment: U
     variables[`env.${name}`] = value;
     return `{env.${name}}`;
   };
-  const inHeader = (text: string): string => {
-    const lookup = (name: string) => {
-      const value = environment.lookup(name);
-      return value && placeholderFor(name, value);
-    };
-    return interpolate(text, lookup, { required: true });
+  const lookup: Lookup = name => {
+    const value = environment.lookup(name);
+    return value && placeholderFor(name, value);
   };
-  const inOther = (text: string): string => inHeader(text.replaceAll(/\$(?!\$?\{)/g, '$$$$'));
+  const inHeader = (text: string): string => substituted(text, lookup, field);
+  const inOther = (text: string): string => inHeader(onlyInBraces(text));
 
   /** A module has put the secret itself into the text. Where that is not encoded as we would, it stays as it is. */
   const changed = (text: string, change: (text: string) => string, encode: Encode): string => {
@@ -43,18 +42,36 @@ export function withVariables(http: HttpClientSpec, field: Field, environment: U
   const inHeaders = (headers: HttpClientSpec['headers']) => mapValues(headers, text => changed(text, inHeader, asItIs));
   const inStep = (step: HttpStep): HttpStep => {
     const { path, headers, body } = step;
-    const encode = encodingOfBody(body, { ...http.headers, ...headers });
+    const sent = mapValues(inHeaders({ ...http.headers, ...headers }), text => filledText(text, variables));
+    const encode = encodingOfBody(body, sent);
     return {
       ...step,
       path: changed(path, inOther, encodeURIComponent),
       ...(headers && { headers: inHeaders(headers) }),
-      ...(body !== undefined && { body: withStrings(body, text => changed(text, inOther, encode)) }),
+      ...(body !== undefined && { body: mapTexts(body, text => changed(text, inOther, encode)) }),
     };
   };
 
+  const [headers, functions] = [inHeaders(http.headers), mapValues(http.functions, steps => steps.map(inStep))];
+  return { ...http, headers, functions, ...(Object.keys(variables).length > 0 && { variables }) };
+}
+
+/** For a path that has no placeholders, so that the values can stand in it at once. */
+export function pathWithVariables(path: string, field: Field, environment: UserEnvironment): string {
+  const lookup: Lookup = name => {
+    const value = environment.lookup(name);
+    return value && encodeURIComponent(value);
+  };
+  return substituted(onlyInBraces(path), lookup, field);
+}
+
+function onlyInBraces(text: string): string {
+  return text.replaceAll(/\$(?!\$?\{)/g, '$$$$');
+}
+
+function substituted(text: string, lookup: Lookup, field: Field): string {
   try {
-    const [headers, functions] = [inHeaders(http.headers), mapValues(http.functions, steps => steps.map(inStep))];
-    return { ...http, headers, functions, ...(Object.keys(variables).length > 0 && { variables }) };
+    return interpolate(text, lookup, { required: true });
   } catch (error) {
     if (error instanceof VariableError) throw invalidValue(field, error.message, error.hint);
     throw error;

@@ -11,10 +11,11 @@ import { orElse } from '../../base/or-else.ts';
 import { type Secret, shortestSecret } from '../../base/secrets/search.ts';
 import { hide, keepSecret } from '../../base/secrets/secrets.ts';
 import { showCount } from '../../base/text.ts';
+import { asItIs, inForm, inJsonText } from '../../client/http-request.ts';
 import type { DescribedChoice, StoredSecret } from '../../system/described/described.ts';
 import { withTexts } from '../../system/described/texts.ts';
 import { type Part, parseEnvironmentFile } from './env-file.ts';
-import { anyOf, interpolate, type Lookup } from './variables.ts';
+import { anyOf, type Lookup } from './variables.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -26,6 +27,13 @@ interface Taken extends StoredSecret {
 
 /** Of all secrets together, so that searching for them stays affordable. */
 const mostBytes = 32_000;
+
+const encodings = Object.entries({ ':json': inJsonText, ':form': inForm, ':url': encodeURIComponent, '': asItIs });
+
+/** The forms in which a value is recognised, each with what a plan has in its place. Of equal ones the last counts. */
+export function spellingsOf({ name, value }: Secret): readonly (readonly [text: string, mark: string])[] {
+  return encodings.map(([suffix, encode]) => [encode(value), `\${${name}${suffix}}`]);
+}
 
 export class UserEnvironment {
   private readonly variables: Variables;
@@ -126,10 +134,12 @@ export class UserEnvironment {
       texts.push(text);
       return text;
     });
-    const used = this.taken.filter(({ value }) => texts.some(text => text.includes(value)));
+    const used = this.taken.filter(secret =>
+      spellingsOf(secret).some(([form]) => texts.some(text => text.includes(form))),
+    );
     const hidden = { ...choice, name: hide(choice.name) };
     if (used.length === 0) return hidden;
-    const names = new Map(used.map(({ name, value }) => [value, `\${${name}}`]));
+    const names = new Map(used.flatMap(spellingsOf));
     const pattern = anyOf([...names.keys(), '$']);
     // A path into JSON keeps its single dollar sign, which begins no variable.
     const named = (text: string) =>
@@ -148,8 +158,11 @@ export function withValues(choice: DescribedChoice, variables: Variables): Descr
   if (!secrets) return choice;
   const environment = new UserEnvironment(variables);
   environment.show(JSON.stringify(choice));
-  const values = new Map(secrets.map(secret => [secret.name, valueOf(secret, environment)]));
-  return { ...others, described: withTexts(choice.described, text => interpolate(text, name => values.get(name))) };
+  const spellings = secrets.flatMap(secret => spellingsOf({ ...secret, value: valueOf(secret, environment) }));
+  const values = new Map(spellings.map(([text, mark]) => [mark, text]));
+  const pattern = anyOf([...values.keys(), '$$']);
+  const filled = (text: string) => text.replace(pattern, found => values.get(found) ?? '$');
+  return { ...others, described: withTexts(choice.described, filled) };
 }
 
 function valueOf({ name, from }: StoredSecret, environment: UserEnvironment): string {
