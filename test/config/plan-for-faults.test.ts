@@ -21,6 +21,10 @@ describe('the schedule of the faults', () => {
     );
   });
 
+  test('is that of "none" for an empty list, which in a plan would match every quarantine', () => {
+    expect(makePlan({ nemesis: [], seed: '7' })).toEqual(makePlan({ nemesis: ['none'], seed: '7' }));
+  });
+
   test('waits for a state of a slower system for as much longer, and a saved plan says so', () => {
     const plan = makePlan({ nemesis: ['kill-new-primary'], seed: '7', slower: 3 });
     const [usual] = makePlan({ nemesis: ['kill-new-primary'], seed: '7' }).schedule;

@@ -40,7 +40,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
   const nodes = atPlace(request, 'nodes', () => chooseNodes(request, defaults));
   const named = request.workload ?? defaults.workload;
   const workload = atPlace(request, 'workload', () => (typeof named === 'object' ? named : workloadByName(named)));
-  const nemesis = request.nemesis ?? defaults.nemesis;
+  const nemesis = request.nemesis?.length === 0 ? ['none'] : (request.nemesis ?? defaults.nemesis);
   const ownKinds = (request.faults ?? []).filter(fault => typeof fault === 'object');
   const { slower = defaults.slower ?? 1, overlap } = request;
   const timeLimitMs = duration(request, 'timeLimit', 15_000 * slower);
