@@ -19,7 +19,7 @@ import type { Judgement } from './judge/judging.ts';
 import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
 import { asUserMeans } from './session/judge-file.ts';
-import { hasUnfinishedReads } from './simulation/final-reads.ts';
+import { isStuckInFinalReads } from './simulation/final-reads.ts';
 
 interface WithModel {
   readonly model: string | Model;
@@ -72,7 +72,7 @@ function result(recorded: Recorded, asked: Asked, isNot: boolean) {
   const { functions, finalReads } = judgement.coverage;
   const isIdle = sum(Object.values(functions).map(({ ok }) => ok)) === finalReads.answered;
   // A store that has worked, and then does not answer its final reads, is itself to blame.
-  if (verdict.verdict === 'vacuous' && (isIdle || !hasUnfinishedReads(history))) throw testedNothing(message);
+  if (verdict.verdict === 'vacuous' && !isStuckInFinalReads(history)) throw testedNothing(message);
   if (verdict.verdict === 'pass' && isIdle)
     throw testedNothing('Nothing was tested: no operation succeeded before the final reads');
   return { pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass', message: () => message };

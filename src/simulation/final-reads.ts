@@ -56,11 +56,14 @@ export async function readFinally(cluster: Cluster, clients: Clients, reads: rea
   });
 }
 
-/** Whether a node has never answered one of its final reads, or still had more to give in its last answer. */
-export function hasUnfinishedReads(history: History): boolean {
+/** Whether something was changed, and then a node has never answered one of its final reads, or still had more to give in its last answer. */
+export function isStuckInFinalReads(history: History): boolean {
   const begin = phaseStart(history, 'final-reads')?.index ?? Infinity;
   const workload = workloadWith(history.operations.functions);
-  const finals = [...history.operations].filter(({ call }) => call > begin);
+  const all = [...history.operations];
+  const finals = all.filter(({ call }) => call > begin);
+  const reading = new Set(finals.map(({ f, input }) => JSON.stringify([f, input])));
+  if (all.every(({ f, input, outcome }) => outcome !== 'ok' || reading.has(JSON.stringify([f, input])))) return false;
   return [...groupBy(finals, ({ node, f, key }) => JSON.stringify([node, f, key])).values()].some(reads => {
     const last = reads.findLast(({ outcome }) => outcome === 'ok');
     return !last || Boolean(workload?.readOn?.({ f: last.f, key: last.key, value: last.input }, last.output));

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ClientRequest, episodes, type Machine, type SimulatedNode, simulate } from '../../src/fast-check.ts';
 import '../../src/vitest.ts';
-import { queue, store } from './stores.ts';
+import { list, queue, store } from './stores.ts';
 
 const dequeue = { f: 'dequeue' };
 const enqueue = fc.record({ f: fc.constant('enqueue'), value: fc.nat() });
@@ -48,6 +48,16 @@ test('an episode is not left out because a node refuses its final reads', async 
   };
   const { errorInstance } = await check({ start });
   expect((errorInstance as Error).message).toContain('n2 never answered a final dequeue');
+});
+
+test('an episode is left out if nothing was changed, although only the leader answers', async () => {
+  const start = (machine: Machine): SimulatedNode =>
+    machine.id === 'n1' ? store(list)(machine) : { request: () => ({ type: 'fail' }), receive: () => undefined };
+  const read = { f: 'read' };
+  const operations = [{ atMs: 0, node: 'n1', ...read }];
+  const history = await simulate({ seed: 1, nodes: 2, operations, faults: [], finalReads: [read] }, start);
+  const property = fc.property(fc.constant(history), each => expect(each).toPassCheckers('set'));
+  expect(fc.check(property, { numRuns: 1, maxSkipsPerRun: 1 })).toMatchObject({ counterexample: null, numRuns: 0 });
 });
 
 test('a healthy queue passes, although a dequeue without an answer may have taken a message', async () => {
