@@ -247,7 +247,7 @@ export class EdnScanner {
   private tag(begin: number, depth: number): string {
     const tag = this.text(this.at, this.token());
     // A namespace is repeated in every key of its map, so a long one could fill the memory.
-    if (/^:.{201}/.test(tag)) throw new Malformed('a namespace has more than 200 characters', { offset: begin });
+    if (/^:.{201}/s.test(tag)) throw new Malformed('a namespace has more than 200 characters', { offset: begin });
     if (!/^(?:[A-Za-z]|:[^:/]+$)/.test(tag)) throw notEdn(begin, `there is no tag #${tag}`);
     if (depth > maximumDepth) throw tooDeep(begin, 'tags');
     this.formAfter(`the tag #${tag}`, begin, depth);

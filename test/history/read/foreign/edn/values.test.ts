@@ -76,7 +76,8 @@ describe('a value in EDN', () => {
       '1: not EDN: there is no tag #::n',
       '1: not EDN: there is no tag #:n/s',
     ]);
-    expect(refused(`#:${'n'.repeat(201)}{:a 1}`)).toContain('more than 200 characters');
+    for (const letter of ['n', '\u2028'])
+      expect(refused(`#:${letter.repeat(201)}{:a 1}`)).toContain('more than 200 characters');
   });
 
   test('may have a member called __proto__, and no character called constructor', () => {
