@@ -258,6 +258,19 @@ describe('a Dockerfile that needs BuildKit', () => {
     await expect(build(await lines())).rejects.toMatchObject(advice);
   });
 
+  test('is given up at once, although a plugin of the docker command holds its output open', async () => {
+    const building = `case "$*" in *--tag*) (echo '#1 [1/2] FROM' >&2; exec sleep 3601) & wait ;; esac`;
+    writeFileSync(join(folder, 'docker'), `#!/bin/sh\n${building}\nexec ${withBuildKit}/docker "$@"\n`, {
+      mode: 0o755,
+    });
+    environment({ PATH: `${folder}${delimiter}${process.env['PATH']}`, DOCKER_BUILDKIT: '' });
+    writeFileSync(join(folder, 'Dockerfile'), `FROM ${token()}`);
+    const stop = new AbortController();
+    const onProgress = (sentence: string) => void (sentence.includes('step 1') && stop.abort(new Error('stopped')));
+    await expect(ensureImage(ours(), { docker: plain, onProgress, signal: stop.signal })).rejects.toThrow('stopped');
+    expect(await steps('sleep 3601')).toEqual([]);
+  });
+
   test('is not built on another engine that the docker command talks to', async () => {
     const script = `#!/bin/sh\ncase "$*" in *--help) echo --progress ;; info*) echo another ;; esac\n`;
     writeFileSync(join(folder, 'docker'), script, { mode: 0o755 });

@@ -31,6 +31,8 @@ export function ignoredBy(text: string): (path: string) => boolean {
 const signs = /\*\*\/?|\\.|[*?.+()|{}$]|(?<!\[)\^/gu;
 
 function ruleOf(line: string): { readonly ignores: boolean; readonly pattern: RegExp } {
+  if (/\[:\^?\w+:\]/.test(line))
+    throw new Error(`the rule "${line}" of .dockerignore has a named class: write a range, such as [0-9]`);
   const glob = posix.normalize(line.replace(/^!\s*/, '')).replaceAll(/^\/|\/$/g, '');
   // `**` stands for whole folders, except at the end, and before a plain ending such as `**.key`.
   const whole = glob.replace(/^\*\*(?!\/)(?=[^*?[\\]+$)/, '**/*');

@@ -40,4 +40,5 @@ test.each(['a]', '\\[a]', 'a[\\]]', '[a]]'])('the rule %s has a bracket that sta
 
 test('a rule that cannot be read is refused, because it may guard a secret', () => {
   expect(() => ignoredBy('[a')).toThrow('"[a"');
+  expect(() => ignoredBy('[[:digit:]].key')).toThrow('write a range');
 });
