@@ -96,9 +96,9 @@ const folders: readonly (readonly [string, Readonly<Record<string, string>>, Exp
     'a compose file with one build in two spellings, and a service that only builds',
     {
       'compose.yml': `services:
-  base: {build: {args: {X: 1, Y: 2}}, image: x, command: "true"}
-  a: {build: {dockerfile: Dockerfile, args: {Y: 2, X: 1}}, image: x}
-  b: {image: x, depends_on: [base]}`,
+  base: {build: {args: {X: 1, Y: 2}}, image: x, command: sh -c "exit 0"}
+  a: {build: {dockerfile: Dockerfile, args: {Y: 2, X: 1}}, image: x, command: /app/echo}
+  b: {image: x, depends_on: [base], command: sh -c "echo up && serve"}`,
     },
     { found: 'compose.yml with 2 nodes: a, b, supported by base', system: {}, nodes: ['a', 'b'] },
   ],

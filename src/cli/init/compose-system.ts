@@ -38,10 +38,12 @@ ${client.system}`,
 
 type Named = readonly [string, Service];
 
+const endsAtOnce = /^((\/usr)?\/bin\/)?((ba)?sh -c )?(true|echo|exit)( [^;&|\n]*)?$/;
+
 /** Services that cannot be run are nodes only if there is no other one; then the error says why. A job may share the nodes' image. */
 function likelyNodes(services: readonly Named[]): readonly Named[] {
   const isJob = ([name, { container: own }]: Named): boolean =>
-    /^(\S*\/)?(true|echo)( |$)/.test([own.entrypoint ?? [], own.command ?? []].flat().join(' ')) ||
+    endsAtOnce.test([own.entrypoint ?? [], own.command ?? []].flat().join(' ')) ||
     services.some(([, { container }]) => container.dependsOn?.[name] === 'completed');
   const usable = services.filter(each => each[1].refusal === null && !each[1].onDemand && !isJob(each));
   const groups = groupBy(usable.length > 0 ? usable : services, ([, { container }]) => JSON.stringify(container.image));

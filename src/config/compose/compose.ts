@@ -191,6 +191,7 @@ function servicesOf(
         const place = memberOf(field, 'depends_on', other);
         const names = replicas.get(other);
         if (!names) throw invalidValue(place, 'there is no such service', suggestion(other, [...replicas.keys()]));
+        if (replicasOf(present(fields.get(other))) === 0) return [];
         if (condition === 'healthy' && read.some(({ name, own }) => name === other && own.healthy === null)) {
           const hint = `give ${other} a healthcheck, or wait for service_started`;
           throw invalidValue(place, 'has no healthcheck in this file, so it never becomes healthy', hint);

@@ -427,6 +427,19 @@ services:
       expect(load(text, { [variable]: 'warehouse' }).services.get('b')?.container.image.build).toEqual({ directory });
     });
 
+    test.each([
+      ['{dockerfile: ./d/Dockerfile}', '{dockerfile: d/Dockerfile}'],
+      ['{args: {}}', '.'],
+    ])('takes %s for the same build as %s', (a, c) => {
+      const text = `services: {b: {image: x}, a: {build: ${a}, image: x}, c: {build: ${c}, image: x}}\n`;
+      expect(complaint(() => start(text, ['b']))).toBe('accepted');
+    });
+
+    test('does not start the service that builds if it has no replicas', () => {
+      const text = 'services: {b: {image: x, depends_on: [a]}, a: {build: ., image: x, deploy: {replicas: 0}}}\n';
+      expect([...start(text, ['b']).services.keys()]).toEqual(['b']);
+    });
+
     test('refuses to choose between different builds, if the service is started', () => {
       const text = (c: string) =>
         `services: {b: {image: x, profiles: [b]}, a: {build: ., image: x}, c: {build: ${c}, image: x}}\n`;
