@@ -53,11 +53,7 @@ export function requestFor(
       ...headers,
     },
     body:
-      body === undefined
-        ? null
-        : isText
-          ? filledText(body, inBody)
-          : JSON.stringify(filledJson(body, inBody, variables)),
+      body === undefined ? null : isText ? filledText(body, inBody) : JSON.stringify(filledJson(body, inBody, inBody)),
   };
 }
 

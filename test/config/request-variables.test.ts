@@ -2,21 +2,23 @@
  * Variables in the requests of an HTTP client: the store gets the value, also from a saved plan, and nobody else sees it.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { afterAll, describe, expect, test } from 'vitest';
-import { assert } from '../../src/base/assert.ts';
+import { assert, present } from '../../src/base/assert.ts';
 import { hideIn, hideInOwnWords } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { httpClient } from '../../src/client/http.ts';
+import type { NodeContext } from '../../src/client/protocol.ts';
 import { type Variables, withValues } from '../../src/config/environment/user-environment.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { readRunFile } from '../../src/config/run-file.ts';
 import type { DescribedChoice } from '../../src/system/described/described.ts';
+import { isReady } from '../../src/system/described/ready.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-variables-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -41,13 +43,27 @@ async function sent(request: object, environment: Variables) {
     heard.header = Buffer.from(String(message.headers['x-password']), 'latin1').toString();
     void textOf(message).then(body => response.end(void (heard.body = body)));
   });
-  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
   const { client: described } = withValues(plan, environment).described;
   assert(described.type === 'http', 'it was declared so');
-  const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port, proxied: false };
+  const endpoint = await endpointOf(server);
   await using client = await httpClient(described.http, { endpoint, clock: systemClock() });
   await client.invoke({ f: 'write', key: 3, value: 7 }, { signal: new AbortController().signal });
   return { ...heard, shown: JSON.stringify([plan, hideIn(client.transcript?.())]) };
+}
+
+/** The path at which a node is asked. */
+async function askedIfReady({ described: { ready } }: DescribedChoice): Promise<string> {
+  let path = '';
+  await using server = createServer((message, response) => response.end(void (path = message.url ?? '')));
+  const endpoint = await endpointOf(server);
+  const context = { endpoint: () => endpoint, clock: systemClock() } as unknown as NodeContext<unknown>;
+  expect(await isReady(present(ready), context)).toBeNull();
+  return path;
+}
+
+async function endpointOf(server: Server) {
+  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
+  return { host: '127.0.0.1', port: (server.address() as AddressInfo).port, proxied: false };
 }
 
 const form = { 'Content-Type': 'application/x-www-form-urlencoded' };
@@ -58,6 +74,7 @@ const inJson = (text: string) => (JSON.parse(text) as { p: string }).p;
 describe.each(['Zq9"a\'\\ &=+%41#/{key}{kye}$x${y}$$ü😀Zq9', '{Zq9Zq9}'])('the password %s', password => {
   const name = '${PASSWORD}';
   const encoded = encodeURIComponent(password);
+  const asJson = JSON.stringify({ p: password });
   type Heard = Awaited<ReturnType<typeof sent>>;
 
   test.each<[string, object, (heard: Heard) => unknown]>([
@@ -75,6 +92,8 @@ describe.each(['Zq9"a\'\\ &=+%41#/{key}{kye}$x${y}$$ü😀Zq9', '{Zq9Zq9}'])('th
     ['by name as a key', { body: { [name]: 1 } }, ({ body }) => Object.keys(JSON.parse(body) as object)[0]],
     ['by name where a quote is cut', { body: { a: 'a'.repeat(100), p: name } }, ({ body }) => inJson(body)],
     ['by value in a header', { headers: { 'x-password': password } }, ({ header }) => header],
+    ['by value in JSON in a header', { headers: { 'x-password': asJson } }, ({ header }) => inJson(header)],
+    ['by value in JSON in JSON', { body: { p: asJson } }, ({ body }) => inJson(inJson(body))],
     ['by value in a query', { path: `/?p=${encoded}` }, ({ path }) => inQuery(path)],
     ['by value in JSON', { body: { p: password } }, ({ body }) => inJson(body)],
     [
@@ -98,14 +117,14 @@ describe.each(['Zq9"a\'\\ &=+%41#/{key}{kye}$x${y}$$ü😀Zq9', '{Zq9Zq9}'])('th
     expect(heard.header).toBe(password);
   });
 
-  test.each([name, encoded])('is encoded in the path that tells whether a node is ready: %s', written => {
+  test.each([name, encoded])('is encoded in the path that tells whether a node is ready: %s', async written => {
     const environment = { PASSWORD: password };
     const plan = saved(
       { image: 'a', client: clientWith({ method: 'PUT', path: '/' }), ready: `/?$p=${written}` },
       environment,
     );
     expect(JSON.stringify(plan)).not.toContain('Zq9');
-    expect(withValues(plan, environment).described.ready).toMatchObject({ path: `/?$p=${encoded}` });
+    expect(await askedIfReady(withValues(plan, environment))).toBe(`/?$p=${encoded}`);
   });
 
   test('comes back from a saved plan as a module has encoded it', () => {
@@ -124,6 +143,16 @@ describe.each(['Zq9"a\'\\ &=+%41#/{key}{kye}$x${y}$$ü😀Zq9', '{Zq9Zq9}'])('th
       expect(withValues(plan, { PASSWORD: password }).described.setup).toEqual(setup);
     }
   });
+});
+
+test('a secret that has changed since the plan was saved is encoded as it now needs', async () => {
+  const system = { image: 'a', client: clientWith({ method: 'PUT', path: '/' }), ready: '/?p=${PASSWORD}' };
+  const plan = saved(system, { PASSWORD: 'Zq9Zq9' });
+  expect(await askedIfReady(withValues(plan, { PASSWORD: 'Zq9&Zq9' }))).toBe('/?p=Zq9%26Zq9');
+});
+
+test('a placeholder is filled in the key of an object', async () => {
+  expect(await sent({ body: { '{key}': '{value}' } }, {})).toMatchObject({ body: '{"3":7}' });
 });
 
 test('digits in a text are a port that tells whether a node is ready', () => {

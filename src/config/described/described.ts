@@ -23,7 +23,7 @@ import {
 import { clientHint, clientOf, readyDeadlineOf, readyOf, workloadsOf } from './client.ts';
 import { composeNodes, imageNodes, runningNodes } from './nodes.ts';
 import { primaryOf } from './primary.ts';
-import { pathWithVariables, withVariables } from './request-variables.ts';
+import { readyWithVariables, withVariables } from './request-variables.ts';
 
 export interface Described {
   readonly choice: DescribedChoice;
@@ -79,7 +79,7 @@ export function describedOf(field: Field, context: FileContext): Described {
   const setup = optional(present, 'setup', oneOrMore)?.map(someTextOf);
   const ready = optional(present, 'ready', each => {
     const asked = readyOf(each, client, nodes.ports);
-    return asked?.type === 'http' ? { ...asked, path: pathWithVariables(asked.path, each, environment) } : asked;
+    return asked && readyWithVariables(asked, each, environment);
   });
   const readyDeadlineMs = optional(present, 'ready', readyDeadlineOf);
   const primary = optional(present, 'primary', each => {

@@ -5,11 +5,13 @@
  * Headers have variables as a compose file has. In a path or a body only those in braces count, because query languages have
  * dollar signs of their own.
  */
+import { present } from '../../base/assert.ts';
 import { mapValues } from '../../base/json-object.ts';
 import { mapTexts } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
 import { asItIs, type Encode, encodingOfBody, filledText, inForm } from '../../client/http-request.ts';
-import type { UserEnvironment } from '../environment/user-environment.ts';
+import type { DescribedReady } from '../../system/described/ready.ts';
+import { spellingsOf, type UserEnvironment } from '../environment/user-environment.ts';
 import { anyOf, interpolate, type Lookup, VariableError } from '../environment/variables.ts';
 import { type Field, invalidValue } from '../yaml/field.ts';
 
@@ -30,9 +32,13 @@ export function withVariables(http: HttpClientSpec, field: Field, environment: U
   /** A module has put the secret itself into the text. Where that is not encoded as we would, it stays as it is. */
   const changed = (text: string, change: (text: string) => string, encode: Encode): string => {
     const secrets = environment.secrets.filter(({ value }) => /\W/.test(value));
+    // Where we encode nothing, each form of a secret is a value of its own, such as `PASSWORD:json`.
+    const forms = secrets.flatMap(spellingsOf).map(([value, mark]) => ({ name: mark.slice(2, -1), value }));
     const encodings = encode === encodeURIComponent ? [encode, inForm] : [encode];
-    const encoded = new Map(secrets.flatMap(secret => encodings.map(each => [each(secret.value), secret])));
-    const pieces = text.split(anyOf([...encoded.keys(), ...secrets.map(({ value }) => value)]));
+    const encoded = new Map(
+      (encode === asItIs ? forms : secrets).flatMap(secret => encodings.map(each => [each(secret.value), secret])),
+    );
+    const pieces = text.split(anyOf([...encoded.keys(), ...forms.map(({ value }) => value)]));
     const changedPiece = (piece: string, index: number): string => {
       const secret = encoded.get(piece);
       return secret ? placeholderFor(secret.name, secret.value) : index % 2 === 0 ? change(piece) : piece;
@@ -56,13 +62,15 @@ export function withVariables(http: HttpClientSpec, field: Field, environment: U
   return { ...http, headers, functions, ...(Object.keys(variables).length > 0 && { variables }) };
 }
 
-/** For a path that has no placeholders, so that the values can stand in it at once. */
-export function pathWithVariables(path: string, field: Field, environment: UserEnvironment): string {
-  const lookup: Lookup = name => {
-    const value = environment.lookup(name);
-    return value && encodeURIComponent(value);
-  };
-  return substituted(onlyInBraces(path), lookup, field);
+export function readyWithVariables(ready: DescribedReady, field: Field, environment: UserEnvironment): DescribedReady {
+  if (ready.type !== 'http') return ready;
+  const steps = [{ method: 'GET', path: ready.path, outcomes: [] }];
+  const { functions, variables } = withVariables(
+    { port: ready.port, headers: {}, functions: { steps } },
+    field,
+    environment,
+  );
+  return { ...ready, path: present(functions['steps']?.[0]).path, ...(variables && { variables }) };
 }
 
 function onlyInBraces(text: string): string {

@@ -118,7 +118,7 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
   ready: z
     .union([
       z.strictObject({ type: z.literal('tcp'), port }),
-      z.strictObject({ type: z.literal('http'), port, path: z.string(), status }),
+      z.strictObject({ type: z.literal('http'), port, path: z.string(), status, variables: texts.exactOptional() }),
     ])
     .exactOptional(),
   primary: z.union([z.literal('client'), http]).exactOptional(),

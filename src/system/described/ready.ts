@@ -6,13 +6,17 @@
  */
 import type { HttpClientSpec } from '../../client/http.ts';
 import { getOnce } from '../../client/http-connection.ts';
+import { filledText } from '../../client/http-request.ts';
 import { type NodeContext, portOf } from '../../client/protocol.ts';
 import { connectTo } from '../../client/socket.ts';
 
 export type DescribedReady =
   | { readonly type: 'tcp'; readonly port: number }
   /** Ready when the answer has one of these statuses; with an empty list, when there is any answer. */
-  | { readonly type: 'http'; readonly port: number; readonly path: string; readonly status: readonly number[] };
+  | ({ readonly type: 'http'; readonly path: string; readonly status: readonly number[] } & Pick<
+      HttpClientSpec,
+      'port' | 'variables'
+    >);
 
 /** Null, or a sentence that says what is missing. The port of the client `http` is encrypted as that says. */
 export async function isReady(
@@ -29,7 +33,10 @@ export async function isReady(
   const tls = http?.port === ready.port ? http.tls : undefined;
   const url = `${tls ? 'https' : 'http'}://${address}${ready.path}`;
   try {
-    const { status } = await getOnce({ ...options, tls }, ready.path);
+    const { status } = await getOnce(
+      { ...options, tls },
+      filledText(ready.path, ready.variables ?? {}, encodeURIComponent),
+    );
     if (ready.status.length === 0 || ready.status.includes(status)) return null;
     return `${url} answers with status ${status}, not ${ready.status.join(' or ')}`;
   } catch (error) {
