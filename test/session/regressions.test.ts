@@ -160,3 +160,11 @@ test.each([
   const runs = verdicts.map(verdict => ({ verdict, reasons: ['no read'] }));
   expect(stateInWords({ file: 'kept.json', name: 'kept', planned, failure }, failure, runs)).toBe(words);
 });
+
+test.each([
+  ['fail', '✗ still there: '],
+  ['pass', '· still there, in quarantine: '],
+] as const)('a failure that shows again in a run with the verdict %s is marked accordingly', async (verdict, words) => {
+  const regression = { file: 'kept.json', name: 'kept', planned: (await new MemoryStore().planned()).planned, failure: known };
+  expect(stateInWords(regression, { ...known, failed: 19 }, [{ verdict, reasons: [] }])).toContain(words);
+});

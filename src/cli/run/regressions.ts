@@ -86,9 +86,10 @@ export function stateInWords(
     return `? not tested: ${what}; ${verdict}${verdict === 'vacuous' ? `: ${reasons[0]}` : ''} (${shownPath(file)})`;
   }
   const rate = `${now.failed} of ${countOf(now.runs, 'run')}`;
+  const found = isFixed(before) ? 'back again' : 'still there';
   const state =
     now.failed > before.failed
-      ? `✗ ${isFixed(before) ? 'back again' : 'still there'}: ${what}, in ${rate} so far`
+      ? `${runs.some(({ verdict }) => verdict === 'fail') ? `✗ ${found}` : `· ${found}, in quarantine`}: ${what}, in ${rate} so far`
       : isFixed(now)
         ? `✓ ${isFixed(before) ? 'still fixed' : 'fixed'}: ${what}, after ${countOf(now.clean, 'clean run')}; it had been found in ${rate}`
         : `? not seen: ${what}; ${now.clean} of the ${cleanRunsNeeded(now)} clean runs after which it is called fixed`;
