@@ -12,6 +12,7 @@ import { expect } from 'vitest';
 import { OrdealError, withHintInMessage } from './base/errors.ts';
 import { sum } from './base/sum.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
+import { nothingToLose } from './checker/workloads/ending.ts';
 import { conclude } from './gate/verdict.ts';
 import type { History } from './history/history.ts';
 import { judgeInMemory } from './judge/judge.ts';
@@ -71,8 +72,9 @@ function result(recorded: Recorded, asked: Asked, isNot: boolean) {
   const message = [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n');
   const { functions, finalReads } = judgement.coverage;
   const isIdle = sum(Object.values(functions).map(({ ok }) => ok)) === finalReads.answered;
+  const isEmpty = verdict.reasons.some(reason => reason.endsWith(nothingToLose));
   // A store that has worked, and then does not answer its final reads, is itself to blame.
-  if (verdict.verdict === 'vacuous' && !isStuckInFinalReads(history)) throw testedNothing(message);
+  if (verdict.verdict === 'vacuous' && (isEmpty || !isStuckInFinalReads(history))) throw testedNothing(message);
   if (verdict.verdict === 'pass' && isIdle)
     throw testedNothing('Nothing was tested: no operation succeeded before the final reads');
   return { pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass', message: () => message };

@@ -56,7 +56,7 @@ export async function readFinally(cluster: Cluster, clients: Clients, reads: rea
   });
 }
 
-/** Whether something was changed, and then a node has never answered one of its final reads, or still had more to give in its last answer. */
+/** Whether other operations have succeeded, but a node has never answered one of its final reads, or still had more to give. */
 export function isStuckInFinalReads(history: History): boolean {
   const begin = phaseStart(history, 'final-reads')?.index ?? Infinity;
   const workload = workloadWith(history.operations.functions);

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ClientRequest, episodes, type Machine, type SimulatedNode, simulate } from '../../src/fast-check.ts';
 import '../../src/vitest.ts';
-import { list, queue, store } from './stores.ts';
+import { type Data, list, log, queue, store } from './stores.ts';
 
 const dequeue = { f: 'dequeue' };
 const enqueue = fc.record({ f: fc.constant('enqueue'), value: fc.nat() });
@@ -50,15 +50,21 @@ test('an episode is not left out because a node refuses its final reads', async 
   expect((errorInstance as Error).message).toContain('n2 never answered a final dequeue');
 });
 
-test('an episode is left out if nothing was changed, although only the leader answers', async () => {
-  const start = (machine: Machine): SimulatedNode =>
-    machine.id === 'n1' ? store(list)(machine) : { request: () => ({ type: 'fail' }), receive: () => undefined };
-  const read = { f: 'read' };
-  const operations = [{ atMs: 0, node: 'n1', ...read }];
-  const history = await simulate({ seed: 1, nodes: 2, operations, faults: [], finalReads: [read] }, start);
-  const property = fc.property(fc.constant(history), each => expect(each).toPassCheckers('set'));
-  expect(fc.check(property, { numRuns: 1, maxSkipsPerRun: 1 })).toMatchObject({ counterexample: null, numRuns: 0 });
-});
+test.each<[string, Data, ClientRequest, ClientRequest]>([
+  ['set', list, { f: 'read' }, { f: 'read' }],
+  ['kafka', log, { f: 'poll', value: { a: 1 } }, { f: 'poll', value: { a: 0 } }],
+  ['at-least-once', queue, { ...dequeue, value: 1 }, dequeue],
+])(
+  'an episode without a write is left out, although only the leader answers: %s',
+  async (checker, data, read, last) => {
+    const start = (machine: Machine): SimulatedNode =>
+      machine.id === 'n1' ? store(data)(machine) : { request: () => ({ type: 'fail' }), receive: () => undefined };
+    const operations = [{ atMs: 0, node: 'n1', ...read }];
+    const history = await simulate({ seed: 1, nodes: 2, operations, faults: [], finalReads: [last] }, start);
+    const property = fc.property(fc.constant(history), each => expect(each).toPassCheckers(checker));
+    expect(fc.check(property, { numRuns: 1, maxSkipsPerRun: 1 })).toMatchObject({ counterexample: null, numRuns: 0 });
+  },
+);
 
 test('a healthy queue passes, although a dequeue without an answer may have taken a message', async () => {
   const operations = [

@@ -41,9 +41,11 @@ export function silentNodes({ header }: History, answers: readonly Operation[]):
   return header.nodes.filter(name => answers.every(({ node }) => node !== null && node !== name));
 }
 
+export const nothingToLose = 'nothing was written with success, so nothing could be lost';
+
 /** Why final reads prove nothing without an acknowledged change; otherwise null. */
 export function nothingWritten(acknowledged: number): string | null {
-  return acknowledged === 0 ? 'nothing was written with success, so nothing could be lost' : null;
+  return acknowledged === 0 ? nothingToLose : null;
 }
 
 /** Adds to a sentence about missing final reads what the history of another tool needs to have one. */

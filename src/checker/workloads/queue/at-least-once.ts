@@ -51,7 +51,7 @@ function check(history: History): CheckResult {
   return flaws.result({
     stats: { messages: promised.length, 'delivered again': again, 'unanswered dequeues': unanswered.length },
     summary: `${countOf(promised.length, 'acknowledged message')}, all of them delivered${again === 0 ? '' : `, ${again} more than once`}`,
-    missing: missing ?? (absent.length > 0 ? open : nothingWritten(promised.length)),
+    missing: nothingWritten(promised.length) ?? missing ?? (absent.length > 0 ? open : null),
   });
 }
 
