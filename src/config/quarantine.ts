@@ -44,10 +44,11 @@ const keys = ['signature', 'system', 'nemesis', 'reason', 'issue', 'owner', 'exp
 function entryOf(field: Field): KnownFinding {
   const members = membersOf(field, keys);
   const fieldAt = (key: (typeof keys)[number]): Field => required(members, field, key);
+  const nemesis = oneOrMore(fieldAt('nemesis')).map(nemesisOf);
   return {
     signature: signatureOf(fieldAt('signature')),
     system: systemOf(fieldAt('system')),
-    nemesis: oneOrMore(fieldAt('nemesis')).map(nemesisOf),
+    nemesis: nemesis.length > 0 ? nemesis : ['none'],
     reason: someTextOf(fieldAt('reason')),
     issue: someTextOf(fieldAt('issue')),
     owner: someTextOf(fieldAt('owner')),

@@ -83,6 +83,12 @@ not quarantined here: stale-read:lin-kv, only for store reads=local with kill-on
   expect(verdictOf({ nemesis: ['none'] })).toBe(elsewhere);
 });
 
+test('an empty list of nemeses in an entry means "none", as in a configuration', () => {
+  const text =
+    '- {signature: stale-read:lin-kv, system: a, nemesis: [], reason: r, issue: i, owner: o, expires: 2999-01-01}';
+  expect(loaded(text)[0]?.nemesis).toEqual(['none']);
+});
+
 test('after its last day it fails, and the message says whom to ask', () => {
   expect(verdictOf({ today: '2026-12-31' })).toMatch(/^pass/);
   expect(verdictOf({ today: '2027-01-01' })).toMatchInlineSnapshot(`

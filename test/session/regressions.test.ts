@@ -11,7 +11,7 @@ import { makePlan } from '../../src/config/plan/plan.ts';
 import { cleanRunsNeeded, isFixed } from '../../src/gate/fixed.ts';
 import type { KnownFailure } from '../../src/run/plan.ts';
 import { Pool } from '../../src/session/pool/pool.ts';
-import { failuresIn } from '../../src/session/pool/repeat.ts';
+import { failuresIn, shows } from '../../src/session/pool/repeat.ts';
 import { keepAndTell, keepFailure, keepPlan, loadRegressions, retry } from '../../src/session/regressions.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
@@ -123,6 +123,9 @@ test('a finding that is quarantined, so that its runs pass, is not fixed', async
     { pool, atMost: Infinity, timeIsUp: signal, onOutcome: ({ got }) => verdicts.push(got) },
   );
   expect([verdicts, after]).toEqual([['pass'], { ...failure, failed: 19, runs: 21 }]);
+  // Another finding may fail the same run.
+  const outcome = present(await pool.run({ name: 'kept', planned, expect: null, sameHistoryAs: null }, signal));
+  expect(shows({ ...outcome, got: 'fail' }, failure.signature)).toBe(true);
 });
 
 test('plans that fail run first, then quick ones, then old ones', async () => {
@@ -157,14 +160,18 @@ test.each([
   ],
 ] as const)('a fixed plan is called so only if a run has tested it: %j', async (verdicts, words) => {
   const [{ planned }, failure] = [await new MemoryStore().planned(), { ...known, clean: 2 }];
-  const runs = verdicts.map(verdict => ({ verdict, reasons: ['no read'] }));
+  const runs = verdicts.map(verdict => ({ verdict, reasons: ['no read'], findings: [] }));
   expect(stateInWords({ file: 'kept.json', name: 'kept', planned, failure }, failure, runs)).toBe(words);
 });
 
 test.each([
-  ['fail', '✗ still there: '],
-  ['pass', '· still there, in quarantine: '],
-] as const)('a failure that shows again in a run with the verdict %s is marked accordingly', async (verdict, words) => {
-  const regression = { file: 'kept.json', name: 'kept', planned: (await new MemoryStore().planned()).planned, failure: known };
-  expect(stateInWords(regression, { ...known, failed: 19 }, [{ verdict, reasons: [] }])).toContain(words);
+  [{}, '✗ still there: '],
+  [{ quarantinedUntil: '2999-01-01' }, '· still there, in quarantine: '],
+])('a failure that shows again is marked by its own quarantine: %j', async (quarantine, words) => {
+  const { planned } = await new MemoryStore().planned();
+  const findings = [{ ...known, cases: 1, sentences: [], ...quarantine }];
+  const regression = { file: 'kept.json', name: 'kept', planned, failure: known };
+  expect(stateInWords(regression, { ...known, failed: 19 }, [{ verdict: 'fail', reasons: [], findings }])).toContain(
+    words,
+  );
 });

@@ -78,7 +78,7 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
 export function stateInWords(
   { file, planned, failure: before }: Regression,
   now: KnownFailure,
-  runs: readonly Pick<CallRun, 'verdict' | 'reasons'>[],
+  runs: readonly Pick<CallRun, 'verdict' | 'reasons' | 'findings'>[],
 ): string {
   const what = `${now.title} on ${describeSystem(planned.plan)}`;
   if (!runs.some(({ verdict }) => ['pass', 'fail', 'limit'].includes(verdict))) {
@@ -86,10 +86,11 @@ export function stateInWords(
     return `? not tested: ${what}; ${verdict}${verdict === 'vacuous' ? `: ${reasons[0]}` : ''} (${shownPath(file)})`;
   }
   const rate = `${now.failed} of ${countOf(now.runs, 'run')}`;
+  const isKnown = runs.some(run => run.findings.some(one => one.signature === now.signature && one.quarantinedUntil));
   const found = isFixed(before) ? 'back again' : 'still there';
   const state =
     now.failed > before.failed
-      ? `${runs.some(({ verdict }) => verdict === 'fail') ? `✗ ${found}` : `· ${found}, in quarantine`}: ${what}, in ${rate} so far`
+      ? `${isKnown ? `· ${found}, in quarantine` : `✗ ${found}`}: ${what}, in ${rate} so far`
       : isFixed(now)
         ? `✓ ${isFixed(before) ? 'still fixed' : 'fixed'}: ${what}, after ${countOf(now.clean, 'clean run')}; it had been found in ${rate}`
         : `? not seen: ${what}; ${now.clean} of the ${cleanRunsNeeded(now)} clean runs after which it is called fixed`;

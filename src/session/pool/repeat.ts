@@ -46,9 +46,9 @@ export async function repeat(each: PlannedCase, options: RepeatOptions): Promise
   return counts;
 }
 
-/** Also when the finding is quarantined, and the run has passed. */
+/** Also when the finding is quarantined, so that it does not fail the run. */
 export function shows(outcome: CaseOutcome, signature: string): boolean {
-  const known = outcome.got === 'pass' ? (outcome.run?.judgement.diagnosis.findings ?? []) : [];
+  const known = outcome.run?.judgement.diagnosis.findings.filter(finding => !isNew(finding)) ?? [];
   return [...failuresIn(outcome), ...known].some(found => found.signature === signature);
 }
 
