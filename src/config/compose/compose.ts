@@ -191,8 +191,12 @@ function servicesOf(
         const place = memberOf(field, 'depends_on', other);
         const names = replicas.get(other);
         if (!names) throw invalidValue(place, 'there is no such service', suggestion(other, [...replicas.keys()]));
-        if (replicasOf(present(fields.get(other))) === 0) return [];
-        if (condition === 'healthy' && read.some(({ name, own }) => name === other && own.healthy === null)) {
+        const awaited = present(read.find(({ name }) => name === other));
+        if (replicasOf(awaited.field) === 0) {
+          if (Object.keys({ ...awaited.own.container.dependsOn, ...awaited.own.wishes }).length === 0) return [];
+          throw invalidValue(place, 'has no replicas, but waits for others', `depend on what ${other} depends on`);
+        }
+        if (condition === 'healthy' && awaited.own.healthy === null) {
           const hint = `give ${other} a healthcheck, or wait for service_started`;
           throw invalidValue(place, 'has no healthcheck in this file, so it never becomes healthy', hint);
         }

@@ -4,7 +4,7 @@
  * Of a published port, only the port of the container matters, because clients connect to the address of the container.
  */
 
-import { normalize, resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { splitSecret } from '../../base/secrets/secrets.ts';
@@ -246,10 +246,11 @@ function buildOf(field: Field, { directory, lookup }: ImageContext): NonNullable
   const members = withoutEmpty(membersOf(field, [...known, ...Object.keys(buildKeysWithoutEffect)]));
   const [context, dockerfile, target, args] = known.map(key => members.get(key));
   // Equal builds look equal, however they are written.
-  const file = dockerfile ? normalize(someTextOf(dockerfile)) : 'Dockerfile';
+  const folder = context ? contextOf(context, directory) : directory;
+  const file = dockerfile ? relative(folder, resolve(folder, someTextOf(dockerfile))) : 'Dockerfile';
   const pairs = Object.entries(args ? pairsOf(args, lookup) : {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
   return {
-    directory: context ? contextOf(context, directory) : directory,
+    directory: folder,
     ...(file !== 'Dockerfile' && { dockerfile: file }),
     ...(target && { target: someTextOf(target) }),
     ...(pairs.length > 0 && { arguments: Object.fromEntries(pairs) }),

@@ -430,6 +430,7 @@ services:
     test.each([
       ['{dockerfile: ./d/Dockerfile}', '{dockerfile: d/Dockerfile}'],
       ['{args: {}}', '.'],
+      ['{context: d, dockerfile: ../d/Dockerfile}', 'd'],
     ])('takes %s for the same build as %s', (a, c) => {
       const text = `services: {b: {image: x}, a: {build: ${a}, image: x}, c: {build: ${c}, image: x}}\n`;
       expect(complaint(() => start(text, ['b']))).toBe('accepted');
@@ -438,6 +439,12 @@ services:
     test('does not start the service that builds if it has no replicas', () => {
       const text = 'services: {b: {image: x, depends_on: [a]}, a: {build: ., image: x, deploy: {replicas: 0}}}\n';
       expect([...start(text, ['b']).services.keys()]).toEqual(['b']);
+    });
+
+    test('refuses to wait for other services through one without replicas', () => {
+      const text =
+        'services: {b: {image: x, depends_on: [a]}, a: {image: x, scale: 0, depends_on: [c]}, c: {image: x}}\n';
+      expect(complaint(() => start(text, ['b']))).toContain('depend on what a depends on');
     });
 
     test('refuses to choose between different builds, if the service is started', () => {

@@ -27,8 +27,8 @@ export function ignoredBy(text: string): (path: string) => boolean {
   };
 }
 
-/** Wildcards, escapes, and what only a regular expression takes for a sign. */
-const signs = /\*\*\/?|\\.|[*?.+()|{}$]|(?<!\[)\^/gu;
+/** Wildcards, escapes, and what only a regular expression takes for a sign. Docker leaves classes such as `\d` to the regular expression. */
+const signs = /\*\*\/?|\\[^dDsSwW]|[*?.+()|{}$]|(?<!\[)\^/gu;
 
 function ruleOf(line: string): { readonly ignores: boolean; readonly pattern: RegExp } {
   if (/\[:\^?\w+:\]/.test(line))

@@ -16,6 +16,7 @@ test.each([
   ['a/**/x', 'a/x'],
   ['a?\n(c)+\n\\*', 'ab (c)+ *'],
   ['a/[^a-c]', 'a/x'],
+  ['\\w.key\na/[\\dx]', 'a/x c.key'],
   ['[?]\n[*]\n\\\\[a]', ''],
   ['a\n! a/b\n**/c.key', 'a a/b/c.key a/x c.key'],
   ['a/b/c.key\n!a', 'a/b/c.key'],
