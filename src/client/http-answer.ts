@@ -14,7 +14,7 @@ import { isUtf8 } from 'node:buffer';
 import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject } from '../base/json-object.ts';
 import { orElse } from '../base/or-else.ts';
-import { hide, hideIn } from '../base/secrets/secrets.ts';
+import { hide, hideIn, mapTexts } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
 import { maximumDepth } from '../history/json/intern.ts';
 import { mayNotBeMissing, notBase64, noValueAt, reportsAnError } from '../history/malformed-answer.ts';
@@ -54,7 +54,13 @@ export function outcomesFor(outcomes: readonly HttpOutcome[], parts: Parts): rea
     ...others,
     ...(json ? { json: filledJson(json, parts) as NonNullable<HttpOutcome['json']> } : {}),
     ...(body === undefined ? {} : { body: filledText(body, parts, escaped) }),
+    ...(others.value && { value: sourceFor(others.value, parts) }),
   }));
+}
+
+function sourceFor(source: HttpSource, parts: Parts): HttpSource {
+  if (typeof source === 'object' && 'body' in source) return { body: filledText(source.body, parts, escaped) };
+  return mapTexts(source, text => filledText(text, parts));
 }
 
 function escaped(text: string): string {

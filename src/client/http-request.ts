@@ -52,8 +52,7 @@ export function requestFor(
       ...(body === undefined || isText || typed ? {} : { 'content-type': 'application/json' }),
       ...headers,
     },
-    body:
-      body === undefined ? null : isText ? filledText(body, inBody) : JSON.stringify(filledJson(body, inBody, inBody)),
+    body: body === undefined ? null : isText ? filledText(body, inBody) : JSON.stringify(filledJson(body, inBody)),
   };
 }
 
@@ -81,12 +80,11 @@ export function filledText(text: string, parts: Parts, encode = asItIs): string 
   );
 }
 
-/** Keys have only the placeholders of `inKeys`. */
-export function filledJson(json: unknown, parts: Parts, inKeys: Parts = {}): unknown {
-  const filled = (inner: unknown) => filledJson(inner, parts, inKeys);
+export function filledJson(json: unknown, parts: Parts): unknown {
+  const filled = (inner: unknown) => filledJson(inner, parts);
   if (Array.isArray(json)) return json.map(filled);
   if (isJsonObject(json))
-    return Object.fromEntries(Object.entries(json).map(([key, value]) => [filledText(key, inKeys), filled(value)]));
+    return Object.fromEntries(Object.entries(json).map(([key, value]) => [filledText(key, parts), filled(value)]));
   if (typeof json !== 'string') return json;
   const [, name = '', base64] = onlyPlaceholder.exec(json) ?? [];
   return Object.hasOwn(parts, name) ? part(parts, name, base64) : filledText(json, parts);

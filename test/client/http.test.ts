@@ -9,7 +9,7 @@ import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { DefiniteError } from '../../src/client/client.ts';
 import { type HttpClientSpec, httpClient } from '../../src/client/http.ts';
-import { completionOf, type HttpOutcome } from '../../src/client/http-answer.ts';
+import { completionOf, outcomesFor, type HttpOutcome } from '../../src/client/http-answer.ts';
 import { partsOf, requestFor } from '../../src/client/http-request.ts';
 import { atJsonPath, parseJsonPath } from '../../src/client/json-path.ts';
 import type { Invocation } from '../../src/history/event.ts';
@@ -286,6 +286,14 @@ describe('placeholders', () => {
       path: '/a/x%2Fy%20z',
       headers: { 'content-type': 'application/json', 'x-key': 'k-x/y z' },
       body: '{}',
+    });
+  });
+
+  test.each(["$['{key}']", { body: '"{key}":(\\d+)' }])('say where the value is: %j', value => {
+    const outcomes = outcomesFor([{ outcome: 'ok', status: [], json: { "$['{key}']": 7 }, value }], partsOf(write));
+    expect(completionOf(outcomes, 'read', { status: 200, headers: {}, body: '{"2":1,"3":7}' })).toEqual({
+      type: 'ok',
+      value: 7,
     });
   });
 

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { afterAll, describe, expect, test } from 'vitest';
-import { assert, present } from '../../src/base/assert.ts';
+import { assert } from '../../src/base/assert.ts';
 import { hideIn, hideInOwnWords } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { httpClient } from '../../src/client/http.ts';
@@ -53,11 +53,12 @@ async function sent(request: object, environment: Variables) {
 
 /** The path at which a node is asked. */
 async function askedIfReady({ described: { ready } }: DescribedChoice): Promise<string> {
+  assert(ready?.type === 'http', 'it was declared so');
   let path = '';
   await using server = createServer((message, response) => response.end(void (path = message.url ?? '')));
   const endpoint = await endpointOf(server);
   const context = { endpoint: () => endpoint, clock: systemClock() } as unknown as NodeContext<unknown>;
-  expect(await isReady(present(ready), context)).toBeNull();
+  expect(await isReady({ ...ready, status: [204] }, context)).toContain(`${path} answers with status 200`);
   return path;
 }
 
@@ -153,6 +154,10 @@ test('a secret that has changed since the plan was saved is encoded as it now ne
 
 test('a placeholder is filled in the key of an object', async () => {
   expect(await sent({ body: { '{key}': '{value}' } }, {})).toMatchObject({ body: '{"3":7}' });
+});
+
+test('a misspelt placeholder in the key of an object is refused', async () => {
+  await expect(sent({ body: { a: [{ '{kye}': 1 }] } }, {})).rejects.toThrow('there is no placeholder {kye}');
 });
 
 test('digits in a text are a port that tells whether a node is ready', () => {

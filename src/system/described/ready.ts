@@ -31,12 +31,10 @@ export async function isReady(
     return await listening.catch((error: Error) => `nothing listens on ${address} yet: ${error.message}`);
   }
   const tls = http?.port === ready.port ? http.tls : undefined;
-  const url = `${tls ? 'https' : 'http'}://${address}${ready.path}`;
+  const path = filledText(ready.path, ready.variables ?? {}, encodeURIComponent);
+  const url = `${tls ? 'https' : 'http'}://${address}${path}`;
   try {
-    const { status } = await getOnce(
-      { ...options, tls },
-      filledText(ready.path, ready.variables ?? {}, encodeURIComponent),
-    );
+    const { status } = await getOnce({ ...options, tls }, path);
     if (ready.status.length === 0 || ready.status.includes(status)) return null;
     return `${url} answers with status ${status}, not ${ready.status.join(' or ')}`;
   } catch (error) {
