@@ -191,12 +191,8 @@ function servicesOf(
         const place = memberOf(field, 'depends_on', other);
         const names = replicas.get(other);
         if (!names) throw invalidValue(place, 'there is no such service', suggestion(other, [...replicas.keys()]));
-        const awaited = present(read.find(({ name }) => name === other));
-        if (replicasOf(awaited.field) === 0) {
-          if (Object.keys({ ...awaited.own.container.dependsOn, ...awaited.own.wishes }).length === 0) return [];
-          throw invalidValue(place, 'has no replicas, but waits for others', `depend on what ${other} depends on`);
-        }
-        if (condition === 'healthy' && awaited.own.healthy === null) {
+        const { healthy, hasReplicas } = present(read.find(({ name }) => name === other)).own;
+        if (condition === 'healthy' && healthy === null && hasReplicas) {
           const hint = `give ${other} a healthcheck, or wait for service_started`;
           throw invalidValue(place, 'has no healthcheck in this file, so it never becomes healthy', hint);
         }

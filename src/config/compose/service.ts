@@ -65,6 +65,8 @@ export interface Service {
   readonly imageError: OrdealError | null;
   /** Docker Compose starts it only when somebody asks for it, or another service needs it. */
   readonly onDemand: boolean;
+  /** Without any, it is not started for others either. They wait for what it would wait for. */
+  readonly hasReplicas: boolean;
   readonly labels: Readonly<Record<string, string>>;
   /** Its keys that have no effect. */
   readonly withoutEffect: readonly WithoutEffect[];
@@ -141,6 +143,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
     refusal: refusalOf(present, all, context.networks),
     imageError: container.image.build ? null : invalidImage(present.get('image')),
     onDemand: Boolean(optional(present, 'profiles', oneOrMore)?.length) || replicasOf(field) === 0,
+    hasReplicas: replicasOf(field) > 0,
     labels: optional(present, 'labels', labels => pairsOf(labels, () => '')) ?? {},
     withoutEffect: withoutEffectIn(present),
   };

@@ -2,13 +2,17 @@
  * Which services of a compose file a run starts: all that Docker Compose would start, except those that ordeal cannot run and no
  * node needs, such as a user interface with the engine's socket.
  */
+import { present } from '../../base/assert.ts';
 import { shownPath } from '../../base/shown-path.ts';
+import type { DependencyCondition } from '../../runtime/docker/spec.ts';
 import type { Compose } from './compose.ts';
 import type { Service } from './service.ts';
 import { formatWithoutEffect } from './without-effect.ts';
 
+type Services = Compose['services'];
+
 export interface Started {
-  readonly services: ReadonlyMap<string, Service>;
+  readonly services: Services;
   /** What stands in the file and has no effect, in sentences. */
   readonly notices: readonly string[];
 }
@@ -20,9 +24,9 @@ export function startedWith(nodes: readonly string[], { file, services, withoutE
   const left = new Map<string, string>();
   // Each service comes after those on which it depends.
   for (const [name, service] of services) {
-    const why = needed.has(name) ? null : whyLeft(service, left);
+    const why = needed.has(name) ? null : whyLeft(service, left, services);
     if (why === null && service.imageError) throw service.imageError;
-    if (why === null) started.set(name, withWishes(service, started));
+    if (why === null) started.set(name, withOrder(service, started, services));
     else left.set(name, why);
   }
   const keys = [...withoutEffect, ...[...started.values()].flatMap(service => service.withoutEffect)];
@@ -36,30 +40,40 @@ export function startedWith(nodes: readonly string[], { file, services, withoutE
   };
 }
 
-function neededBy(nodes: readonly string[], services: ReadonlyMap<string, Service>): ReadonlySet<string> {
+function neededBy(nodes: readonly string[], services: Services): ReadonlySet<string> {
   const needed = new Set<string>();
   const add = (name: string): void => {
     const service = services.get(name);
     if (!service || needed.has(name)) return;
     if (service.refusal) throw service.refusal;
     needed.add(name);
-    for (const other of Object.keys(service.container.dependsOn ?? {})) add(other);
+    for (const other of needsOf(service, services)) add(other);
   };
   for (const node of nodes) add(node);
   return needed;
 }
 
-function whyLeft({ refusal, onDemand, container }: Service, left: ReadonlyMap<string, string>): string | null {
-  if (refusal) return refusal.message;
-  if (onDemand) return 'only on demand';
-  const missing = Object.keys(container.dependsOn ?? {}).find(other => left.has(other));
+function needsOf({ container }: Service, services: Services): readonly string[] {
+  return Object.keys(container.dependsOn ?? {}).filter(name => services.get(name)?.hasReplicas);
+}
+
+function whyLeft(service: Service, left: ReadonlyMap<string, string>, services: Services): string | null {
+  if (service.refusal) return service.refusal.message;
+  if (service.onDemand) return 'only on demand';
+  const missing = needsOf(service, services).find(other => left.has(other));
   return missing === undefined ? null : `needs ${missing}`;
 }
 
-/** The service also waits for those that it does not need, if they are started. */
-function withWishes(service: Service, started: ReadonlyMap<string, Service>): Service {
-  const wishes = Object.entries(service.wishes).filter(([name]) => started.has(name));
-  if (wishes.length === 0) return service;
-  const dependsOn = { ...service.container.dependsOn, ...Object.fromEntries(wishes) };
-  return { ...service, container: { ...service.container, dependsOn } };
+/** The service waits for those that are started, whether it needs them or not. */
+function withOrder(service: Service, started: Services, services: Services): Service {
+  const awaitedBy = ({ wishes, container }: Service): readonly [string, DependencyCondition][] =>
+    Object.entries({ ...container.dependsOn, ...wishes }).flatMap(([name, condition]) => {
+      const other = present(services.get(name));
+      return started.has(name) ? [[name, condition]] : other.hasReplicas ? [] : awaitedBy(other);
+    });
+  const awaited = awaitedBy(service);
+  // Of two conditions for one service, the stronger holds.
+  const dependsOn = Object.fromEntries([...awaited, ...awaited.filter(([, condition]) => condition !== 'started')]);
+  const { dependsOn: _, ...container } = service.container;
+  return { ...service, container: { ...container, ...(awaited.length > 0 && { dependsOn }) } };
 }

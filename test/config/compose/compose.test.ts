@@ -110,6 +110,7 @@ networks: {back: {driver: bridge}}
       imageError: null,
       refusal: null,
       onDemand: false,
+      hasReplicas: true,
       labels: {},
       withoutEffect: [],
     });
@@ -136,6 +137,7 @@ networks: {back: {driver: bridge}}
       imageError: null,
       refusal: null,
       onDemand: false,
+      hasReplicas: true,
       labels: {},
       withoutEffect: [],
     });
@@ -441,10 +443,15 @@ services:
       expect([...start(text, ['b']).services.keys()]).toEqual(['b']);
     });
 
-    test('refuses to wait for other services through one without replicas', () => {
-      const text =
-        'services: {b: {image: x, depends_on: [a]}, a: {image: x, scale: 0, depends_on: [c]}, c: {image: x}}\n';
-      expect(complaint(() => start(text, ['b']))).toContain('depend on what a depends on');
+    test('waits for what a service without replicas waits for', () => {
+      const text = `services:
+  b: {image: x, depends_on: [a, c]}
+  a: {image: x, scale: 0, depends_on: [z]}
+  z: {image: x, scale: 0, depends_on: {c: {condition: service_completed_successfully}}}
+  c: {image: x}`;
+      const { services } = start(text, ['b']);
+      expect([...services.keys()]).toEqual(['c', 'b']);
+      expect(services.get('b')?.container.dependsOn).toEqual({ c: 'completed' });
     });
 
     test('refuses to choose between different builds, if the service is started', () => {
