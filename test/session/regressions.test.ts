@@ -126,6 +126,7 @@ test('a finding that is quarantined, so that its runs pass, is not fixed', async
   // Another finding may fail the same run.
   const outcome = present(await pool.run({ name: 'kept', planned, expect: null, sameHistoryAs: null }, signal));
   expect(shows({ ...outcome, got: 'fail' }, failure.signature)).toBe(true);
+  expect(shows({ ...outcome, got: 'vacuous' }, failure.signature)).toBe(false);
 });
 
 test('plans that fail run first, then quick ones, then old ones', async () => {
