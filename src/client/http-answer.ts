@@ -58,7 +58,7 @@ export function outcomesFor(outcomes: readonly HttpOutcome[], parts: Parts): rea
   }));
 }
 
-function sourceFor(source: HttpSource, parts: Parts): HttpSource {
+export function sourceFor(source: HttpSource, parts: Parts): HttpSource {
   if (typeof source === 'object' && 'body' in source) return { body: filledText(source.body, parts, escaped) };
   return mapTexts(source, text => filledText(text, parts));
 }

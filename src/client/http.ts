@@ -9,6 +9,7 @@
  * How it can mislead: a node may send a request on to another node. The operation stays with the node that was asked, although
  * the other one has answered.
  */
+import { mapValues } from '../base/json-object.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import { cut } from '../base/text.ts';
 import type { Completion, Invocation } from '../history/event.ts';
@@ -23,6 +24,7 @@ import {
   keptFrom,
   longestQuote,
   outcomesFor,
+  sourceFor,
 } from './http-answer.ts';
 import { type HttpAnswer, HttpConnection, type HttpOptions, type HttpRequest } from './http-connection.ts';
 import { contentType, type DeclaredRequest, type Parts, partsOf, requestFor } from './http-request.ts';
@@ -66,6 +68,7 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
     last = null;
     const request = requestFor(step, spec, parts);
     const outcomes = outcomesFor(step.outcomes, parts);
+    const keep = mapValues(step.keep ?? {}, source => sourceFor(source, parts));
     const answering: Answering = { request, answer: null };
     last = answering;
     let answer = (answering.answer = await connection.exchange(request, signal));
@@ -76,9 +79,9 @@ export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientO
       await using other = new HttpConnection({ ...secured, endpoint: next.endpoint });
       answer = answering.answer = await other.exchange({ ...request, path: next.path }, signal);
     }
-    const completion = completionOf(outcomes, f, answer, { empty: options.empty, keep: step.keep });
+    const completion = completionOf(outcomes, f, answer, { empty: options.empty, keep });
     const goesOn = completion.type === 'ok' && completion.value === undefined;
-    return { completion, kept: goesOn ? keptFrom(step.keep ?? {}, answer) : null };
+    return { completion, kept: goesOn ? keptFrom(keep, answer) : null };
   }
 
   return {

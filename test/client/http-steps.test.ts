@@ -315,6 +315,14 @@ describe('an operation of several steps', () => {
     expect(await ending(client, read)).toEqual({ type: 'ok', value: expected });
   });
 
+  test('keeps what an answer has under the key of the operation', async () => {
+    const port = await listening(({ url }, response) => response.end(url === '/' ? '{"1":"a","2":"b"}' : url));
+    const first = `{request: GET /, ok: 200, keep: {version: "$['{key}']"}}`;
+    const second = "{request: 'GET /{version}', ok: {status: 200, value: body}}";
+    await using client = await clientFor(`\n  read: [${first}, ${second}]`, port);
+    expect(await ending(client, { f: 'read', key: 2, value: null })).toEqual({ type: 'ok', value: '/b' });
+  });
+
   test('of which one finds nothing ends a read', async () => {
     const port = await listening((_, response) => response.writeHead(404).end());
     const twoSteps =

@@ -258,7 +258,7 @@ function notPath(field: Field, path: string): Error {
   return invalidValue(
     field,
     `${JSON.stringify(path)} is not a path into JSON`,
-    "$.node.value, $.items[0], $.items[*].id, $['a.b']",
+    "$.node.value, $.items[0], $.items[*].id, $['a.b'], $['{key}']",
   );
 }
 
