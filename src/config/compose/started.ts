@@ -54,15 +54,21 @@ function neededBy(nodes: readonly string[], services: Services): ReadonlySet<str
 }
 
 function needsOf({ container }: Service, services: Services): readonly string[] {
-  return Object.keys(container.dependsOn ?? {}).filter(name => services.get(name)?.hasReplicas);
+  return Object.keys(container.dependsOn ?? {}).flatMap(name => {
+    const other = present(services.get(name));
+    return other.hasReplicas ? [name] : needsOf(other, services);
+  });
 }
 
 function whyLeft(service: Service, left: ReadonlyMap<string, string>, services: Services): string | null {
   if (service.refusal) return service.refusal.message;
+  if (!service.hasReplicas) return 'no replicas';
   if (service.onDemand) return 'only on demand';
   const missing = needsOf(service, services).find(other => left.has(other));
   return missing === undefined ? null : `needs ${missing}`;
 }
+
+const strength = { started: 0, healthy: 1, completed: 2 };
 
 /** The service waits for those that are started, whether it needs them or not. */
 function withOrder(service: Service, started: Services, services: Services): Service {
@@ -73,7 +79,7 @@ function withOrder(service: Service, started: Services, services: Services): Ser
     });
   const awaited = awaitedBy(service);
   // Of two conditions for one service, the stronger holds.
-  const dependsOn = Object.fromEntries([...awaited, ...awaited.filter(([, condition]) => condition !== 'started')]);
+  const dependsOn = Object.fromEntries(awaited.toSorted(([, a], [, b]) => strength[a] - strength[b]));
   const { dependsOn: _, ...container } = service.container;
   return { ...service, container: { ...container, ...(awaited.length > 0 && { dependsOn }) } };
 }

@@ -445,10 +445,11 @@ services:
 
     test('waits for what a service without replicas waits for', () => {
       const text = `services:
-  b: {image: x, depends_on: [a, c]}
+  b: {image: x, depends_on: [a, y]}
   a: {image: x, scale: 0, depends_on: [z]}
   z: {image: x, scale: 0, depends_on: {c: {condition: service_completed_successfully}}}
-  c: {image: x}`;
+  y: {image: x, scale: 0, depends_on: {c: {condition: service_healthy}}}
+  c: {image: x, profiles: [c], healthcheck: {test: 'true'}}`;
       const { services } = start(text, ['b']);
       expect([...services.keys()]).toEqual(['c', 'b']);
       expect(services.get('b')?.container.dependsOn).toEqual({ c: 'completed' });
