@@ -126,7 +126,7 @@ test('a finding that is quarantined, so that its runs pass, is not fixed', async
   // Another finding may fail the same run.
   const outcome = present(await pool.run({ name: 'kept', planned, expect: null, sameHistoryAs: null }, signal));
   expect(shows({ ...outcome, got: 'fail' }, failure.signature)).toBe(true);
-  expect(shows({ ...outcome, got: 'vacuous' }, failure.signature)).toBe(false);
+  expect(shows({ ...outcome, got: 'vacuous' }, failure.signature)).toBe(true);
 });
 
 test('plans that fail run first, then quick ones, then old ones', async () => {
@@ -166,13 +166,12 @@ test.each([
 });
 
 test.each([
-  [{}, '✗ still there: '],
-  [{ quarantinedUntil: '2999-01-01' }, '· still there, in quarantine: '],
-])('a failure that shows again is marked by its own quarantine: %j', async (quarantine, words) => {
+  ['fail', {}, /^✗ still there: .* so far \(/],
+  ['fail', { quarantinedUntil: '2999-01-01' }, /^· still there, in quarantine: .* so far \(/],
+  ['vacuous', { quarantinedUntil: '2999-01-01' }, /^· still there, in quarantine: .* so far; vacuous: no read \(/],
+] as const)('a failure that shows again is marked by its own quarantine: %s %j', async (verdict, quarantine, words) => {
   const { planned } = await new MemoryStore().planned();
-  const findings = [{ ...known, cases: 1, sentences: [], ...quarantine }];
+  const runs = [{ verdict, reasons: ['no read'], findings: [{ ...known, cases: 1, sentences: [], ...quarantine }] }];
   const regression = { file: 'kept.json', name: 'kept', planned, failure: known };
-  expect(stateInWords(regression, { ...known, failed: 19 }, [{ verdict: 'fail', reasons: [], findings }])).toContain(
-    words,
-  );
+  expect(stateInWords(regression, { ...known, failed: 19 }, runs)).toMatch(words);
 });

@@ -81,10 +81,10 @@ export function stateInWords(
   runs: readonly Pick<CallRun, 'verdict' | 'reasons' | 'findings'>[],
 ): string {
   const what = `${now.title} on ${describeSystem(planned.plan)}`;
-  if (!runs.some(({ verdict }) => ['pass', 'fail', 'limit'].includes(verdict))) {
-    const { verdict, reasons } = present(runs[0]);
-    return `? not tested: ${what}; ${verdict}${verdict === 'vacuous' ? `: ${reasons[0]}` : ''} (${shownPath(file)})`;
-  }
+  const { verdict, reasons } = present(runs[0]);
+  const isJudged = runs.some(run => ['pass', 'fail', 'limit'].includes(run.verdict));
+  const lack = isJudged ? '' : `; ${verdict}${verdict === 'vacuous' ? `: ${reasons[0]}` : ''}`;
+  if (!isJudged && now.failed === before.failed) return `? not tested: ${what}${lack} (${shownPath(file)})`;
   const rate = `${now.failed} of ${countOf(now.runs, 'run')}`;
   const isKnown = runs.some(run => run.findings.some(one => one.signature === now.signature && one.quarantinedUntil));
   const found = isFixed(before) ? 'back again' : 'still there';
@@ -94,5 +94,5 @@ export function stateInWords(
       : isFixed(now)
         ? `✓ ${isFixed(before) ? 'still fixed' : 'fixed'}: ${what}, after ${countOf(now.clean, 'clean run')}; it had been found in ${rate}`
         : `? not seen: ${what}; ${now.clean} of the ${cleanRunsNeeded(now)} clean runs after which it is called fixed`;
-  return `${state} (${shownPath(file)})`;
+  return `${state}${lack} (${shownPath(file)})`;
 }

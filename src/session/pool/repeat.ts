@@ -46,9 +46,8 @@ export async function repeat(each: PlannedCase, options: RepeatOptions): Promise
   return counts;
 }
 
-/** Also when the finding is quarantined, so that it does not fail the run; but not in a run that has come to no verdict on the store. */
+/** Also when the finding is quarantined, so that it does not fail the run. */
 export function shows(outcome: CaseOutcome, signature: string): boolean {
-  if (!['pass', 'fail', 'limit'].includes(outcome.got)) return false;
   const known = outcome.run?.judgement.diagnosis.findings.filter(finding => !isNew(finding)) ?? [];
   return [...failuresIn(outcome), ...known].some(found => found.signature === signature);
 }
