@@ -118,7 +118,7 @@ export function completionOf(
     return { type: 'fail', value: 'refused', error: `refused: ${said}` };
   }
   if (matched.outcome !== 'ok') return { type: 'fail', error: said };
-  const value = matched.value && valueIn(matched.value, answer, jsonOf(answer, parseWithMarks));
+  const value = matched.value && valueIn(matched.value, answer, json);
   const notKept = (source: HttpSource): boolean => (valueIn(source, answer, json) ?? null) === null;
   const lacking = value === undefined ? (matched.value ?? Object.values(keep).find(notKept)) : undefined;
   // Only an error in JSON excuses what is lacking: a damaged answer may contain any word.
@@ -171,6 +171,8 @@ function matches(
     // An answer that is not JSON proves nothing, not even that a value is missing.
     if (document === undefined) return false;
     const found = atJsonPath(document, pathOf(path)) ?? null;
+    // A large number in a configuration has been rounded.
+    if (typeof wanted === 'number' && found !== withoutMark(found)) return Number(withoutMark(found)) === wanted;
     return found === wanted || isDeepStrictEqual(asWritten(found), wanted);
   });
 }
@@ -222,14 +224,14 @@ function pathOf(text: string): JsonPath {
 }
 
 /** Parses the body on the first call. Returns undefined when it is not JSON. */
-function jsonOf({ body }: Pick<HttpAnswer, 'body'>, parse: (text: string) => unknown = JSON.parse): () => unknown {
+function jsonOf({ body }: Pick<HttpAnswer, 'body'>): () => unknown {
   let parsed: { readonly value: unknown } | null = null;
-  return () => (parsed ??= { value: orElse(() => parse(body), undefined) }).value;
+  return () => (parsed ??= { value: orElse(() => parseWithMarks(body), undefined) }).value;
 }
 
 /** A store that keeps text answers `"101"` for a number, and `"[1,2]"` for a list. */
 function asWritten(value: unknown): unknown {
-  const list = typeof value === 'string' && value.startsWith('[') ? jsonOf({ body: value }, parseWithMarks)() : null;
+  const list = typeof value === 'string' && value.startsWith('[') ? jsonOf({ body: value })() : null;
   return mapElements(list ?? value, each =>
     typeof each === 'string' && /^-?\d{1,15}$/.test(each) ? Number(each) : withoutMark(each),
   );

@@ -6,6 +6,7 @@
  */
 import { isJsonObject, mapValues } from '../base/json-object.ts';
 import type { Invocation } from '../history/event.ts';
+import { toJson, withoutMark } from '../runtime/stdio/message.ts';
 import { DefiniteError } from './client.ts';
 import type { HttpRequest } from './http-connection.ts';
 
@@ -52,7 +53,7 @@ export function requestFor(
       ...(body === undefined || isText || typed ? {} : { 'content-type': 'application/json' }),
       ...headers,
     },
-    body: body === undefined ? null : isText ? filledText(body, inBody) : JSON.stringify(filledJson(body, inBody)),
+    body: body === undefined ? null : isText ? filledText(body, inBody) : toJson(filledJson(body, inBody)),
   };
 }
 
@@ -97,5 +98,5 @@ function part(parts: Parts, name: string, base64: string | undefined): unknown {
 }
 
 function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : JSON.stringify(value);
+  return typeof value === 'string' ? String(withoutMark(value)) : toJson(value);
 }

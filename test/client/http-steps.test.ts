@@ -323,6 +323,20 @@ describe('an operation of several steps', () => {
     expect(await ending(client, { f: 'read', key: 2, value: null })).toEqual({ type: 'ok', value: '/b' });
   });
 
+  test('sends a kept number back with all its digits', async () => {
+    const version = '1700000000000000010';
+    const heard: string[] = [];
+    const port = await listening((request, response) => {
+      request.on('data', (body: Buffer) => heard.push(`${request.url} ${body.toString()}`));
+      request.on('end', () => response.end(`{"n":${version},"all":[${version}]}`));
+    });
+    const second =
+      "{request: {method: PUT, path: '/{n}', body: ['{n}', 'v{n}', '{all}', 'v{all}']}, ok: {json: {$.n: '{n}', '$.all[0]': 1700000000000000010}}}";
+    await using client = await clientFor(steps('{request: GET /, ok: 200, keep: {n: $.n, all: $.all}}', second), port);
+    expect(await ending(client, write)).toEqual({ type: 'ok' });
+    expect(heard).toEqual(['/N [N,"vN",[N],"v[N]"]'.replaceAll('N', version)]);
+  });
+
   test('of which one finds nothing ends a read', async () => {
     const port = await listening((_, response) => response.writeHead(404).end());
     const twoSteps =
