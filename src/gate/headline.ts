@@ -6,6 +6,7 @@ import { showCount } from '../base/text.ts';
 import { showError } from '../checker/measure/frequent-error.ts';
 import { nodeDied } from '../checker/violations.ts';
 import type { Judgement } from '../judge/judging.ts';
+import { isAllKnown } from './quarantine.ts';
 import type { RunVerdict } from './run-verdict.ts';
 
 const longestError = 80;
@@ -16,7 +17,8 @@ export function headlineOf(
 ): string {
   switch (verdict) {
     case 'fail':
-      if (!judgement.results.some(({ validity }) => validity === 'invalid')) return nodeDied.title;
+      if (isAllKnown(judgement.diagnosis) || !judgement.results.some(({ validity }) => validity === 'invalid'))
+        return nodeDied.title;
       return judgement.diagnosis.findings[0]?.title ?? 'Something went wrong that cannot happen';
     case 'error':
       return 'The test itself failed';

@@ -43,6 +43,11 @@ export function isNew({ quarantine }: Finding): boolean {
   return quarantine === undefined || quarantine.isOver;
 }
 
+/** Whether something was found, and all of it is in quarantine. */
+export function isAllKnown({ findings, unexplained }: Diagnosis): boolean {
+  return findings.length > 0 && unexplained === 0 && !findings.some(isNew);
+}
+
 /**
  * A sentence for each that has an entry: `quarantined until 2027-01-31: Stale reads (7 keys), serializable reads (@storage, https://…)`,
  * or has one for another system or nemesis.

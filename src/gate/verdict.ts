@@ -11,7 +11,7 @@ import type { Judgement } from '../judge/judging.ts';
 import type { RunFacts } from '../run/run.ts';
 import { headlineOf } from './headline.ts';
 import { crossedThresholds, type Threshold } from './thresholds.ts';
-import { isNew, quarantineInWords } from './quarantine.ts';
+import { isAllKnown, isNew, quarantineInWords } from './quarantine.ts';
 import { exitOf, type RunVerdict, runVerdicts } from './run-verdict.ts';
 
 export interface Verdict {
@@ -25,11 +25,10 @@ export interface Verdict {
 
 /** `facts` is null when a history is judged on its own. */
 export function conclude(judgement: Judgement, facts: RunFacts | null, thresholds: readonly Threshold[] = []): Verdict {
-  const { findings, unexplained } = judgement.diagnosis;
-  const isKnown = findings.length > 0 && unexplained === 0 && !findings.some(isNew);
+  const { findings } = judgement.diagnosis;
   const reasons: Record<RunVerdict, readonly string[]> = {
     fail: [
-      ...(isKnown ? [] : summaries(judgement, 'invalid')),
+      ...(isAllKnown(judgement.diagnosis) ? [] : summaries(judgement, 'invalid')),
       ...quarantineInWords(findings.filter(isNew)),
       ...(facts?.crashed ? [facts.crashed] : []),
     ],

@@ -10,6 +10,8 @@ import type { Finding, KnownFinding } from '../../src/diagnosis/finding.ts';
 import { withQuarantine } from '../../src/gate/quarantine.ts';
 import { conclude } from '../../src/gate/verdict.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
+import { explanation } from '../../src/report/terminal/terminal.ts';
+import type { RunFacts } from '../../src/run/run.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-quarantine-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -33,12 +35,13 @@ interface Found {
   readonly signatures?: readonly string[];
   readonly unexplained?: number;
   readonly today?: string;
+  readonly crashed?: string;
   readonly system?: string;
   readonly nemesis?: readonly string[];
 }
 
 function verdictOf(found: Found): string {
-  const { signatures = ['stale-read:lin-kv'], unexplained = 0, ...judged } = found;
+  const { signatures = ['stale-read:lin-kv'], unexplained = 0, crashed, ...judged } = found;
   const usual = { system: 'store reads=local', nemesis: ['partition-one', 'kill-one'], today: '2026-12-24' };
   const findings = signatures.map(signature => {
     const [violation = ''] = signature.split(':');
@@ -53,10 +56,10 @@ function verdictOf(found: Found): string {
   });
   const diagnosis = withQuarantine({ findings, unexplained, errors: [] }, loaded(entry), { ...usual, ...judged });
   const results = [{ checker: 'a', validity: 'invalid', summary: 'wrong', stats: {}, anomalies: [{}] }];
-  const { verdict, title, reasons } = conclude(
-    { results, diagnosis, coverage: { functions: {} } } as unknown as Judgement,
-    null,
-  );
+  const judgement = { results, diagnosis, coverage: { functions: {} } } as unknown as Judgement;
+  const concluded = conclude(judgement, crashed ? ({ crashed } as RunFacts) : null);
+  const { verdict, title, reasons } = concluded;
+  if (crashed) return `${title}\n${explanation(judgement, concluded, 200)}`;
   return [`${verdict}: ${title}`, ...reasons].join('\n');
 }
 
@@ -70,6 +73,10 @@ test('a known finding passes, and is named with its owner and its last day', () 
 test('a new finding beside it fails, and is the headline', () => {
   expect(verdictOf({ signatures: ['stale-read:lin-kv', 'wrong-answer:lin-kv'] })).toBe('fail: wrong-answer\na: wrong');
   expect(verdictOf({ unexplained: 1 })).toBe('fail: stale-read\na: wrong');
+});
+
+test('a node that has died beside it is the headline', () => {
+  expect(verdictOf({ crashed: 'n1 exited' })).toMatch(/^A node died\n→ n1 exited\n→ quarantined until/);
 });
 
 test('elsewhere the same finding is new, and a line says where it is known', () => {

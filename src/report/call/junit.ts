@@ -37,12 +37,13 @@ function resultOf({ verdict, asExpected, expected, title, findings, reasons }: C
     const message = `${first.title}, quarantined until ${first.quarantinedUntil}`;
     return { tag: 'skipped', message, type: 'quarantine', text: reasons.join('\n') };
   }
+  const cause = findings.find(({ quarantinedUntil }) => quarantinedUntil === undefined);
   return {
     // An error says nothing about the system.
     tag: verdict === 'error' || verdict === 'not run' || verdict === 'interrupted' ? 'error' : 'failure',
     message: verdict === 'pass' ? `expected ${expected}, but it passed` : title,
-    type: first?.signature ?? verdict,
-    text: [...(first?.sentences ?? []), ...reasons].join('\n'),
+    type: cause?.signature ?? verdict,
+    text: [...(cause?.sentences ?? []), ...reasons].join('\n'),
   };
 }
 

@@ -1,6 +1,7 @@
 /**
  * The report as Markdown, for an issue, a chat, or the summary of a CI job.
  */
+import { isAllKnown } from '../../gate/quarantine.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { ReportData } from '../data.ts';
 import { showForeign } from '../format.ts';
@@ -44,7 +45,7 @@ function describeProblem(problem: string): readonly string[] {
 /** The clearest case of the gravest finding, and in a line what else was found. */
 function describe({ diagnosis, results, operationOf }: Summary): readonly string[] {
   const [first] = diagnosis.findings[0]?.cases ?? [];
-  if (!first) return [];
+  if (!first || isAllKnown(diagnosis)) return [];
   const operations = first.operations.map(({ id }) => operationOf(id));
   const blocks = [valuesOf(first), drawingOf(first, { results, operations }, width)].filter(block => block !== '');
   const all = inAll(diagnosis.findings);

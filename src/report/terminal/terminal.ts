@@ -7,7 +7,7 @@
 import { styleText } from 'node:util';
 import { wrap } from '../../base/text.ts';
 import { otherFailures } from '../../checker/anomalies.ts';
-import { quarantineInWords } from '../../gate/quarantine.ts';
+import { isAllKnown, quarantineInWords } from '../../gate/quarantine.ts';
 import type { Verdict } from '../../gate/verdict.ts';
 import type { Judgement } from '../../judge/judging.ts';
 import { drawingOf, inAll, sentencesOf, valuesOf } from './finding-text.ts';
@@ -76,7 +76,7 @@ export function explanation(
   const known = quarantineInWords(diagnosis.findings);
   const listed = (texts: readonly string[]): string => texts.map(text => point('→', text, room)).join('\n');
   if (verdict === 'pass') return listed(known);
-  const findings = verdict === 'fail' ? diagnosis.findings : [];
+  const findings = verdict === 'fail' && !isAllKnown(diagnosis) ? diagnosis.findings : [];
   const [first] = findings[0]?.cases ?? [];
   const all = inAll(findings);
   const said = found.results.map(({ checker, summary }) => `${checker}: ${summary}`);

@@ -69,6 +69,11 @@ test('its schema is published', async () => {
   await expect(schema).toMatchFileSnapshot('../../../docs/result.schema.json');
 });
 
+test('JUnit XML does not blame a known finding for a run that has tested too little', () => {
+  const vacuous: CallRun = { ...quarantined, verdict: 'vacuous', title: 'No cas', reasons: ['why'], asExpected: false };
+  expect(junitXml(callOf(vacuous))).toContain('<failure message="No cas" type="vacuous">why</failure>');
+});
+
 test('JUnit XML says the same to another parser, whatever a store has answered', () => {
   const program = `
 import json, sys, xml.etree.ElementTree as tree
