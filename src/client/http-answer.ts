@@ -171,9 +171,9 @@ function matches(
     // An answer that is not JSON proves nothing, not even that a value is missing.
     if (document === undefined) return false;
     const found = atJsonPath(document, pathOf(path)) ?? null;
-    // A large number in a configuration has been rounded.
+    // A large number in a configuration that is a module has been rounded.
     if (typeof wanted === 'number' && found !== withoutMark(found)) return Number(withoutMark(found)) === wanted;
-    return found === wanted || isDeepStrictEqual(asWritten(found), wanted);
+    return found === wanted || isDeepStrictEqual(asWritten(found), mapElements(wanted, withoutMark));
   });
 }
 

@@ -328,10 +328,10 @@ describe('an operation of several steps', () => {
     const heard: string[] = [];
     const port = await listening((request, response) => {
       request.on('data', (body: Buffer) => heard.push(`${request.url} ${body.toString()}`));
-      request.on('end', () => response.end(`{"n":${version},"all":[${version}]}`));
+      request.on('end', () => response.end(`{"n":${version},"all":[${version}],"text":"${version}"}`));
     });
     const second =
-      "{request: {method: PUT, path: '/{n}', body: ['{n}', 'v{n}', '{all}', 'v{all}']}, ok: {json: {$.n: '{n}', '$.all[0]': 1700000000000000010}}}";
+      "{request: {method: PUT, path: '/{n}', body: ['{n}', 'v{n}', '{all}', 'v{all}']}, ok: {json: {$.n: '{n}', $.all: '{all}', $.text: '{n}', '$.all[0]': 1700000000000000010}}}";
     await using client = await clientFor(steps('{request: GET /, ok: 200, keep: {n: $.n, all: $.all}}', second), port);
     expect(await ending(client, write)).toEqual({ type: 'ok' });
     expect(heard).toEqual(['/N [N,"vN",[N],"v[N]"]'.replaceAll('N', version)]);
