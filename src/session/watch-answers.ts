@@ -18,11 +18,15 @@ export interface WatchOptions extends PlannedRun {
   readonly onNotice?: (sentence: string) => void;
 }
 
-/** Returns null, and says why, when the answers of this workload can only be judged at the end. */
+/** Returns null, and says why, when the answers must be judged at the end. */
 export function watchAnswers({ clock, enough, onNotice = () => {}, ...planned }: WatchOptions): LiveCheck | null {
   const { name, model } = planned.workload;
   if (model === null || !models.includes(model) || !plannedCheckers(planned).includes('linearizable')) {
     onNotice(`--bail has no effect: the answers of ${name} can only be judged at the end`);
+    return null;
+  }
+  if (planned.quarantines?.length) {
+    onNotice('--bail has no effect: with a quarantine, a known finding must not end the run');
     return null;
   }
   return new LiveCheck({

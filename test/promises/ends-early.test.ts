@@ -3,6 +3,8 @@
  *
  * `catches-bugs.test.ts` shows that it does not end the run of a correct store.
  */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
 import { readHistory } from '../../src/history/read/read.ts';
@@ -36,5 +38,16 @@ describe('--bail', () => {
     expect(last - (culprit?.returnTime ?? 0)).toBeLessThan(10e9);
     expect(healed?.time).toBeLessThan(100e9);
     expect(healed?.index).toBeGreaterThan(index);
+  });
+
+  test('has no effect beside a quarantine, because a known finding would cut short a run that then passes', async () => {
+    using workplace = new Workplace();
+    const quarantine = join(workplace.out, 'known.yaml');
+    const entry = 'signature: stale-read:lin-kv, system: toy with stale-read, nemesis: none';
+    writeFileSync(quarantine, `- {${entry}, reason: r, issue: i, owner: o, expires: 2999-01-01}`);
+    const flags = ['--bug', 'stale-read', '--nemesis', 'none', '--time-limit', '1s', '--quarantine', quarantine];
+    const { stderr } = await workplace.ordeal('run', 'toy', ...flags, '--bail');
+    expect(stderr).toContain('--bail has no effect: with a quarantine');
+    expect(workplace.json('verdict.json')).not.toHaveProperty('facts.endedEarly');
   });
 });

@@ -135,7 +135,7 @@ export const subcommand = new Command('run')
     collect,
   )
   .option('--quarantine <file>', 'a YAML file with known findings, which do not fail the run (docs/gate.md)')
-  .option('--bail', 'end the run at the first answer that no order explains (lin-kv only)')
+  .option('--bail', 'end the run at the first answer that no order explains (lin-kv only, without a quarantine)')
   .optionsGroup('Many short runs, side by side (docs/nightly.md):')
   .addOption(
     forEpisodes('--episodes <count>', 'so many runs of a few seconds, each with one to three faults').argParser(
