@@ -15,6 +15,7 @@ import type { Property } from '../checker/checker.ts';
 import { nodeDied } from '../checker/violations.ts';
 import type { CaseExpectation } from '../config/run-cases.ts';
 import type { RunVerdict } from '../gate/run-verdict.ts';
+import { isAllKnown } from '../gate/quarantine.ts';
 import type { Verdict } from '../gate/verdict.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
@@ -179,12 +180,18 @@ function compare({ name, expect }: PlannedCase, run: FinishedRun): CaseOutcome {
     got: facts.interrupted ? 'interrupted' : verdict.verdict,
     asExpected,
     exit: asExpected ? exitCode.pass : exitOf(verdict, expect),
-    anomaly: (wanted ?? found[0])?.name ?? null,
+    anomaly: wanted?.name ?? causeOf(run) ?? null,
     seconds,
     run,
     directory: run.directory.path,
     error: null,
   };
+}
+
+/** A known finding is not why a run has not passed. */
+function causeOf({ judgement, verdict, facts }: FinishedRun): string | undefined {
+  if (verdict.verdict === 'pass' || !isAllKnown(judgement.diagnosis)) return namesOf(judgement, facts)[0]?.name;
+  return facts.crashed === null ? undefined : nodeDied.name;
 }
 
 /** Everything that `expect` can name: the findings, and what the checkers call their anomalies. */

@@ -31,6 +31,16 @@ const splitBrain = reportOfStory(
 ${['x', 'y'].flatMap(key => ['n1', 'n2', 'n3'].map(node => `p9@${node} invoke read ${key}\np9 ok 1`)).join('\n')}`,
 );
 
+test('does not blame a known finding for a run that has not passed for another reason', async () => {
+  const { data } = splitBrain;
+  const quarantine = { reason: 'r', issue: 'i', owner: 'o', expires: '2999-01-01', isOver: false };
+  const diagnosis = { ...data.diagnosis, findings: data.diagnosis.findings.map(one => ({ ...one, quarantine })) };
+  const verdict = { ...data.verdict, title: 'A node died' };
+  await using opened = await openReport({ ...splitBrain, data: { ...data, diagnosis, verdict } });
+  expect(await opened.page.textContent('h1')).toBe('A node died');
+  expect(await opened.page.textContent('.complaint')).toContain('quarantined until 2999-01-01');
+});
+
 test('says what went wrong, and shows it by node, with the cut between those that it separated', async () => {
   await using opened = await openReport(splitBrain);
   const { page } = opened;

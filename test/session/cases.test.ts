@@ -141,6 +141,21 @@ async function madeUp(
   return { outcomes, lines, exit: gravest(outcomes.map(outcome => outcome.exit)), count };
 }
 
+test.each([
+  ['fail', 'node-died'],
+  ['limit', null],
+  ['pass', 'old-value'],
+] as const)('a known finding is not named as the cause of another verdict: %s', async (verdict, anomaly) => {
+  const run = async (each: PlannedRun): Promise<FinishedRun> => {
+    const { judgement } = finished(each, 'fail');
+    const findings = judgement.diagnosis.findings.map(one => ({ ...one, quarantine: { isOver: false } }));
+    const known = { ...judgement, diagnosis: { findings, unexplained: 0 } } as unknown as typeof judgement;
+    return { ...finished(each, verdict), judgement: known };
+  };
+  const options = { clock: new FakeClock(), signal: new AbortController().signal, retries: 0, onOutcome: () => {} };
+  expect(await runCases([await planCases('cases: [{name: a}]')], { ...options, run })).toMatchObject([{ anomaly }]);
+});
+
 describe('the outcome of cases', () => {
   const unavailable = new OrdealError('no Docker', { code: 'NO_DOCKER', exit: exitCode.unavailable });
 
