@@ -170,11 +170,13 @@ function matches(
     const document = parsed();
     // An answer that is not JSON proves nothing, not even that a value is missing.
     if (document === undefined) return false;
-    const found = atJsonPath(document, pathOf(path)) ?? null;
-    // A large number in a configuration that is a module has been rounded.
-    if (typeof wanted === 'number' && found !== withoutMark(found)) return Number(withoutMark(found)) === wanted;
-    return found === wanted || isDeepStrictEqual(asWritten(found), mapElements(wanted, withoutMark));
+    return isDeepStrictEqual(comparable(atJsonPath(document, pathOf(path)) ?? null), comparable(wanted));
   });
+}
+
+/** A number equals its digits as text, however many they are. */
+function comparable(value: unknown): unknown {
+  return mapElements(asWritten(value), each => (typeof each === 'number' ? String(each) : each));
 }
 
 function isInJson(source: HttpSource = 'body'): boolean {

@@ -9,7 +9,7 @@ import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { DefiniteError } from '../../src/client/client.ts';
 import { type HttpClientSpec, httpClient } from '../../src/client/http.ts';
-import { completionOf, outcomesFor, type HttpOutcome } from '../../src/client/http-answer.ts';
+import { completionOf, keptFrom, outcomesFor, type HttpOutcome } from '../../src/client/http-answer.ts';
 import { partsOf, requestFor } from '../../src/client/http-request.ts';
 import { atJsonPath, parseJsonPath } from '../../src/client/json-path.ts';
 import type { Invocation } from '../../src/history/event.ts';
@@ -316,6 +316,23 @@ describe('outcomes', () => {
       value: expected,
     });
   });
+
+  test.each(['7', '1.5', '1798348573123456', '1700000000000000000'])(
+    'match %s as a number and as text, and no other',
+    n => {
+      const forms = [n, `"${n}"`];
+      const typeOf = (kept: string, found: string) => {
+        const parts = keptFrom({ n: '$' }, { ...answer, body: kept });
+        const outcomes = outcomesFor(declared({ outcome: 'ok', status: [], json: { $: '{n}' } }), parts);
+        return completionOf(outcomes, 'write', { ...answer, body: found }).type;
+      };
+      for (const kept of forms) {
+        for (const found of forms)
+          expect([typeOf(kept, found), typeOf(`[${kept}]`, `[${found}]`)]).toEqual(['ok', 'ok']);
+        expect(typeOf(kept, n.replace(/.$/, '1'))).toBe('info');
+      }
+    },
+  );
 
   test('keep the digits of a whole number that is too large, as text', () => {
     const outcomes = declared({ outcome: 'ok', status: [], value: '$.n' });
