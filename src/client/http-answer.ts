@@ -170,13 +170,17 @@ function matches(
     const document = parsed();
     // An answer that is not JSON proves nothing, not even that a value is missing.
     if (document === undefined) return false;
-    return isDeepStrictEqual(comparable(atJsonPath(document, pathOf(path)) ?? null), comparable(wanted));
+    return isSame(atJsonPath(document, pathOf(path)) ?? null, wanted);
   });
 }
 
 /** A number equals its digits as text, however many they are. */
-function comparable(value: unknown): unknown {
-  return mapElements(asWritten(value), each => (typeof each === 'number' ? String(each) : each));
+function isSame(...both: readonly [unknown, unknown]): boolean {
+  if (both.every(one => typeof one === 'string')) return withoutMark(both[0]) === withoutMark(both[1]);
+  const [left, right] = both.map(one =>
+    mapElements(asWritten(one), each => (typeof each === 'number' ? String(each) : each)),
+  );
+  return isDeepStrictEqual(left, right);
 }
 
 function isInJson(source: HttpSource = 'body'): boolean {

@@ -334,6 +334,12 @@ describe('outcomes', () => {
     },
   );
 
+  test('compare texts as texts', () => {
+    const outcomes = declared({ outcome: 'ok', status: [], json: { $: '007' } });
+    const typeOf = (body: string) => completionOf(outcomes, 'write', { ...answer, body }).type;
+    expect(['"007"', '"7"'].map(typeOf)).toEqual(['ok', 'info']);
+  });
+
   test('keep the digits of a whole number that is too large, as text', () => {
     const outcomes = declared({ outcome: 'ok', status: [], value: '$.n' });
     const body = '{"n":[7,18446744073709551615]}';

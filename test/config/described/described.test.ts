@@ -397,6 +397,10 @@ describe('mistakes in a description', () => {
     ['{port: 1, functions: {read: {request: GET /}}}', 'ok is missing'],
     ['{port: 1, functions: {add: {request: PUT /, ok: 2000}}}', 'ok: 2000 is not a whole number from 100 to 599'],
     ['{port: 1, functions: {add: {request: PUT /, ok: 200, fial: 400}}}', 'unknown key "fial"'],
+    [
+      '{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: 0x7fffffffffffffff}}}}}',
+      '$.a: is too large to be exact',
+    ],
     ['{port: 1, functions: {add: {request: PUT /, ok: null}}}', 'ok: does not say which answers'],
     [
       '{port: 1, functions: {add: {request: PUT /, ok: {status: 200, json: {a: 1}}}}}',
