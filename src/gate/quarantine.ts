@@ -5,6 +5,7 @@
  * An entry is for one system with its settings and one set of nemeses: the same finding elsewhere is new. A plan that was
  * minimised to no faults has lost the names of its nemeses, so every entry for its system holds for it.
  */
+import { countOf } from '../base/text.ts';
 import type { Diagnosis } from '../diagnosis/diagnosis.ts';
 import type { Finding, KnownFinding } from '../diagnosis/finding.ts';
 import { inOneLine } from '../diagnosis/words.ts';
@@ -44,8 +45,17 @@ export function isNew({ quarantine }: Finding): boolean {
 }
 
 /** Whether something was found, and all of it is in quarantine. */
-export function isAllKnown({ findings, unexplained }: Diagnosis): boolean {
-  return findings.length > 0 && unexplained === 0 && !findings.some(isNew);
+export function isAllKnown({ findings }: Diagnosis): boolean {
+  return findings.length > 0 && !findings.some(isNew);
+}
+
+/** Why a run fails although all its findings are known; empty if it need not. */
+export function beyondQuarantine(diagnosis: Diagnosis): readonly string[] {
+  if (!isAllKnown(diagnosis) || diagnosis.unexplained === 0) return [];
+  const keys = countOf(diagnosis.unexplained, 'more key');
+  return [
+    `On ${keys} something was wrong that was not diagnosed, so it may be new. If they are many, use shorter runs.`,
+  ];
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Judgement } from '../judge/judging.ts';
 import type { RunFacts } from '../run/run.ts';
 import { headlineOf } from './headline.ts';
 import { crossedThresholds, type Threshold } from './thresholds.ts';
-import { isAllKnown, isNew, quarantineInWords } from './quarantine.ts';
+import { beyondQuarantine, isAllKnown, isNew, quarantineInWords } from './quarantine.ts';
 import { exitOf, type RunVerdict, runVerdicts } from './run-verdict.ts';
 
 export interface Verdict {
@@ -26,9 +26,11 @@ export interface Verdict {
 /** `facts` is null when a history is judged on its own. */
 export function conclude(judgement: Judgement, facts: RunFacts | null, thresholds: readonly Threshold[] = []): Verdict {
   const { findings } = judgement.diagnosis;
+  const beyond = beyondQuarantine(judgement.diagnosis);
   const reasons: Record<RunVerdict, readonly string[]> = {
     fail: [
-      ...(isAllKnown(judgement.diagnosis) ? [] : summaries(judgement, 'invalid')),
+      ...(isAllKnown(judgement.diagnosis) && beyond.length === 0 ? [] : summaries(judgement, 'invalid')),
+      ...beyond,
       ...quarantineInWords(findings.filter(isNew)),
       ...(facts?.crashed ? [facts.crashed] : []),
     ],

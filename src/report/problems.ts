@@ -1,7 +1,7 @@
 /**
  * Problems of a run that no checker reports, in sentences.
  */
-import { quarantineInWords } from '../gate/quarantine.ts';
+import { beyondQuarantine, quarantineInWords } from '../gate/quarantine.ts';
 import type { ReportData } from './data.ts';
 
 export function problems({ truncated, run, verdict, diagnosis }: Omit<ReportData, 'markdown'>): readonly string[] {
@@ -9,8 +9,9 @@ export function problems({ truncated, run, verdict, diagnosis }: Omit<ReportData
   const all = [
     ...(truncated === null ? [] : [`The history is incomplete: ${truncated}`]),
     ...(['error', 'limit'].includes(verdict.verdict) ? verdict.reasons : []),
-    ...quarantineInWords(diagnosis.findings),
     ...(crashed ? [crashed] : []),
+    ...beyondQuarantine(diagnosis),
+    ...quarantineInWords(diagnosis.findings),
     ...errors,
     ...notReady,
     ...(endedEarly === undefined ? [] : [`The run ended early: ${endedEarly}`]),

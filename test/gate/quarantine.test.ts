@@ -72,7 +72,12 @@ test('a known finding passes, and is named with its owner and its last day', () 
 
 test('a new finding beside it fails, and is the headline', () => {
   expect(verdictOf({ signatures: ['stale-read:lin-kv', 'wrong-answer:lin-kv'] })).toBe('fail: wrong-answer\na: wrong');
-  expect(verdictOf({ unexplained: 1 })).toBe('fail: stale-read\na: wrong');
+});
+
+test('keys that were not compared with it fail the run, and the message says so', () => {
+  expect(verdictOf({ unexplained: 2 })).toMatch(
+    /^fail: More was wrong than .*\na: wrong\nOn 2 more keys .* shorter runs/,
+  );
 });
 
 test('a node that has died beside it is the headline', () => {

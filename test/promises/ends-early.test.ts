@@ -46,7 +46,8 @@ describe('--bail', () => {
     const entry = 'signature: stale-read:lin-kv, system: toy with stale-read, nemesis: none';
     writeFileSync(quarantine, `- {${entry}, reason: r, issue: i, owner: o, expires: 2999-01-01}`);
     const flags = ['--bug', 'stale-read', '--nemesis', 'none', '--time-limit', '1s', '--quarantine', quarantine];
-    const { stderr } = await workplace.ordeal('run', 'toy', ...flags, '--bail');
+    const { stdout, stderr } = await workplace.ordeal('run', 'toy', ...flags, '--bail');
+    expect(stdout).toMatch(/run it again: .* --quarantine \S*known.yaml/);
     expect(stderr).toContain('--bail has no effect: with a quarantine');
     expect(workplace.json('verdict.json')).not.toHaveProperty('facts.endedEarly');
   });

@@ -6,7 +6,7 @@
  * is found is replayed, and every counterexample is refuted by brute force.
  */
 import { assert, present } from '../../base/assert.ts';
-import { countOf } from '../../base/text.ts';
+import { countOf, showCount } from '../../base/text.ts';
 import { type Clock, nanosPerMs } from '../../base/time.ts';
 import type { History } from '../../history/history.ts';
 import { beginningOf } from '../../model/beginning.ts';
@@ -138,7 +138,7 @@ function invalid<R>(
   const what =
     anomaly.key === null
       ? 'the history is'
-      : `${refuted.length} of ${countOf(judged, 'key')} ${refuted.length === 1 ? 'is' : 'are'}`;
+      : `${showCount(refuted.length)} of ${countOf(judged, 'key')} ${refuted.length === 1 ? 'is' : 'are'}`;
   const left = decided.undecided.length;
   const open = left === 0 ? '' : `; ${countOf(left, 'more key')} ${left === 1 ? 'was' : 'were'} not judged to the end`;
   return {

@@ -2,9 +2,10 @@
  * What `ordeal run` prints beside the progress: the plan before a run, its report afterwards, and how the cases of a
  * configuration came out.
  */
+import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
-import { countOf, wrap } from '../../base/text.ts';
+import { countOf, wrap, shellWord } from '../../base/text.ts';
 import type { Origin } from '../../config/plan/origins.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { runAgain, titleOf } from '../../report/run-report/run-report.ts';
@@ -33,7 +34,9 @@ export function planLine(plan: Plan): string {
   ].join(', ');
 }
 
-export function runText({ plan, directory, judgement, verdict, facts, reportError }: FinishedRun): string {
+export function runText(run: FinishedRun): string {
+  const { plan, directory, judgement, verdict, facts, reportError, quarantines = [] } = run;
+  const known = quarantines.length === 1 ? ` --quarantine ${shellWord(shownPath(present(quarantines[0])))}` : '';
   return textReport({
     title: titleOf(judgement.header),
     judgement,
@@ -43,7 +46,7 @@ export function runText({ plan, directory, judgement, verdict, facts, reportErro
       ...missedBug(plan, verdict, judgement),
       `report:      ${reportError === null ? shownPath(directory.report) : `could not be written: ${reportError}`}`,
       `everything:  ${shownPath(directory.path)}/`,
-      `run it again: ${runAgain(shownPath(directory.plan))}`,
+      `run it again: ${runAgain(shownPath(directory.plan))}${known}`,
     ],
     colour: usesColour(),
     width: textWidth(),
