@@ -175,12 +175,13 @@ function matches(
 }
 
 /** A number equals its digits as text, however many they are. */
-function isSame(...both: readonly [unknown, unknown]): boolean {
-  if (both.every(one => typeof one === 'string')) return withoutMark(both[0]) === withoutMark(both[1]);
-  const [left, right] = both.map(one =>
-    mapElements(asWritten(one), each => (typeof each === 'number' ? String(each) : each)),
-  );
-  return isDeepStrictEqual(left, right);
+function isSame(left: unknown, right: unknown): boolean {
+  if (typeof left === 'string' && typeof right === 'string') return withoutMark(left) === withoutMark(right);
+  if (Array.isArray(left) && Array.isArray(right))
+    return left.length === right.length && left.every((each, at) => isSame(each, right[at]));
+  const inDigits = (one: unknown) =>
+    mapElements(asWritten(one), each => (typeof each === 'number' ? String(each) : each));
+  return isDeepStrictEqual(inDigits(left), inDigits(right));
 }
 
 function isInJson(source: HttpSource = 'body'): boolean {

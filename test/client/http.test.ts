@@ -338,6 +338,8 @@ describe('outcomes', () => {
     const outcomes = declared({ outcome: 'ok', status: [], json: { $: '007' } });
     const typeOf = (body: string) => completionOf(outcomes, 'write', { ...answer, body }).type;
     expect(['"007"', '"7"'].map(typeOf)).toEqual(['ok', 'info']);
+    const inList = outcomesFor(declared({ outcome: 'ok', status: [], json: { $: '{n}' } }), { n: ['007'] });
+    expect(completionOf(inList, 'write', { ...answer, body: '["7"]' }).type).toBe('info');
   });
 
   test('keep the digits of a whole number that is too large, as text', () => {

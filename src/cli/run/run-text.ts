@@ -2,10 +2,9 @@
  * What `ordeal run` prints beside the progress: the plan before a run, its report afterwards, and how the cases of a
  * configuration came out.
  */
-import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
-import { countOf, wrap, shellWord } from '../../base/text.ts';
+import { countOf, wrap } from '../../base/text.ts';
 import type { Origin } from '../../config/plan/origins.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { runAgain, titleOf } from '../../report/run-report/run-report.ts';
@@ -34,9 +33,7 @@ export function planLine(plan: Plan): string {
   ].join(', ');
 }
 
-export function runText(run: FinishedRun): string {
-  const { plan, directory, judgement, verdict, facts, reportError, quarantines = [] } = run;
-  const known = quarantines.length === 1 ? ` --quarantine ${shellWord(shownPath(present(quarantines[0])))}` : '';
+export function runText({ plan, directory, judgement, verdict, facts, reportError }: FinishedRun): string {
   return textReport({
     title: titleOf(judgement.header),
     judgement,
@@ -46,7 +43,7 @@ export function runText(run: FinishedRun): string {
       ...missedBug(plan, verdict, judgement),
       `report:      ${reportError === null ? shownPath(directory.report) : `could not be written: ${reportError}`}`,
       `everything:  ${shownPath(directory.path)}/`,
-      `run it again: ${runAgain(shownPath(directory.plan))}${known}`,
+      `run it again: ${runAgain(shownPath(directory.plan))}`,
     ],
     colour: usesColour(),
     width: textWidth(),
