@@ -6,7 +6,7 @@ import { showCount } from '../base/text.ts';
 import { showError } from '../checker/measure/frequent-error.ts';
 import { nodeDied } from '../checker/violations.ts';
 import type { Judgement } from '../judge/judging.ts';
-import { beyondQuarantine, isAllKnown } from './quarantine.ts';
+import { isAllKnown } from './quarantine.ts';
 import type { RunVerdict } from './run-verdict.ts';
 
 const longestError = 80;
@@ -14,13 +14,13 @@ const longestError = 80;
 export function headlineOf(
   verdict: RunVerdict,
   judgement: Pick<Judgement, 'results' | 'coverage' | 'diagnosis'>,
+  hasCrashed = false,
 ): string {
   switch (verdict) {
     case 'fail':
-      if (beyondQuarantine(judgement.diagnosis).length > 0)
-        return 'More was wrong than could be compared with the quarantine';
-      if (isAllKnown(judgement.diagnosis) || !judgement.results.some(({ validity }) => validity === 'invalid'))
-        return nodeDied.title;
+      if (isAllKnown(judgement.diagnosis))
+        return hasCrashed ? nodeDied.title : 'More was wrong than could be compared with the quarantine';
+      if (!judgement.results.some(({ validity }) => validity === 'invalid')) return nodeDied.title;
       return judgement.diagnosis.findings[0]?.title ?? 'Something went wrong that cannot happen';
     case 'error':
       return 'The test itself failed';

@@ -52,10 +52,8 @@ export function isAllKnown({ findings }: Diagnosis): boolean {
 /** Why a run fails although all its findings are known; empty if it need not. */
 export function beyondQuarantine(diagnosis: Diagnosis): readonly string[] {
   if (!isAllKnown(diagnosis) || diagnosis.unexplained === 0) return [];
-  const keys = countOf(diagnosis.unexplained, 'more key');
-  return [
-    `On ${keys} something was wrong that was not diagnosed, so it may be new. If they are many, use shorter runs.`,
-  ];
+  const keys = countOf(diagnosis.unexplained, 'wrong key');
+  return [`${keys} could not be diagnosed, and may have something new. If they are many, use shorter runs.`];
 }
 
 /**

@@ -26,13 +26,12 @@ export interface Verdict {
 /** `facts` is null when a history is judged on its own. */
 export function conclude(judgement: Judgement, facts: RunFacts | null, thresholds: readonly Threshold[] = []): Verdict {
   const { findings } = judgement.diagnosis;
-  const beyond = beyondQuarantine(judgement.diagnosis);
   const reasons: Record<RunVerdict, readonly string[]> = {
     fail: [
-      ...(isAllKnown(judgement.diagnosis) && beyond.length === 0 ? [] : summaries(judgement, 'invalid')),
-      ...beyond,
+      ...(isAllKnown(judgement.diagnosis) ? [] : summaries(judgement, 'invalid')),
       ...quarantineInWords(findings.filter(isNew)),
       ...(facts?.crashed ? [facts.crashed] : []),
+      ...beyondQuarantine(judgement.diagnosis),
     ],
     error: [...(facts?.errors ?? []), ...unknowns(judgement, reason => reason === 'crash')],
     unknown: [...(facts?.notReady ?? []), ...unknowns(judgement, reason => reason !== 'crash' && reason !== 'no-data')],
@@ -46,7 +45,8 @@ export function conclude(judgement: Judgement, facts: RunFacts | null, threshold
   const excuse = isExcused ? [...reasons.error, `${facts.starved}, so what depends on time was not judged`] : [];
   const exit = facts?.interrupted ? exitCode.interrupted : exitOf[verdict];
   const remarks = verdict === 'pass' ? [] : (facts?.traffic?.remarks ?? []);
-  return { verdict, exit, title: headlineOf(verdict, judgement), reasons: [...excuse, ...reasons[found], ...remarks] };
+  const title = headlineOf(verdict, judgement, Boolean(facts?.crashed));
+  return { verdict, exit, title, reasons: [...excuse, ...reasons[found], ...remarks] };
 }
 
 /** A wrong answer stays wrong however slow the machine was, and a node that died is dead. */

@@ -49,8 +49,10 @@ export async function judgeRun({ directory, facts: found, ...planned }: EndedRun
   });
   // The history of another case has them already.
   const notes = [...new Set([...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)])];
-  const facts = notes.length === 0 ? found : { ...found, notes };
-  const known = planned.quarantines?.flatMap(loadQuarantine) ?? [];
+  const { quarantines = [] } = planned;
+  const quarantine = quarantines.length === 1 ? quarantines.map(file => shownPath(file))[0] : undefined;
+  const facts = { ...found, ...(notes.length > 0 && { notes }), quarantine };
+  const known = quarantines.flatMap(loadQuarantine);
   const today = wallTime().slice(0, 10);
   const judgement = {
     ...judged,

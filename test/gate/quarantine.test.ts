@@ -75,13 +75,12 @@ test('a new finding beside it fails, and is the headline', () => {
 });
 
 test('keys that were not compared with it fail the run, and the message says so', () => {
-  expect(verdictOf({ unexplained: 2 })).toMatch(
-    /^fail: More was wrong than .*\na: wrong\nOn 2 more keys .* shorter runs/,
-  );
+  expect(verdictOf({ unexplained: 2 })).toMatch(/^fail: More was wrong than .*\n2 wrong keys .* shorter runs[^\n]*$/);
 });
 
 test('a node that has died beside it is the headline', () => {
   expect(verdictOf({ crashed: 'n1 exited' })).toMatch(/^A node died\n→ n1 exited\n→ quarantined until/);
+  expect(verdictOf({ crashed: 'n1 exited', unexplained: 2 })).toMatch(/^A node died\n→ n1 exited\n/);
 });
 
 test('elsewhere the same finding is new, and a line says where it is known', () => {

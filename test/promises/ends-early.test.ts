@@ -3,7 +3,7 @@
  *
  * `catches-bugs.test.ts` shows that it does not end the run of a correct store.
  */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
@@ -47,7 +47,8 @@ describe('--bail', () => {
     writeFileSync(quarantine, `- {${entry}, reason: r, issue: i, owner: o, expires: 2999-01-01}`);
     const flags = ['--bug', 'stale-read', '--nemesis', 'none', '--time-limit', '1s', '--quarantine', quarantine];
     const { stdout, stderr } = await workplace.ordeal('run', 'toy', ...flags, '--bail');
-    expect(stdout).toMatch(/run it again: .* --quarantine \S*known.yaml/);
+    for (const text of [stdout, readFileSync(workplace.latest('summary.md'), 'utf8')])
+      expect(text).toMatch(/run --plan \S+ --quarantine \S*known.yaml/);
     expect(stderr).toContain('--bail has no effect: with a quarantine');
     expect(workplace.json('verdict.json')).not.toHaveProperty('facts.endedEarly');
   });

@@ -69,7 +69,7 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
     ...(last?.kind === 'retried' && { wasRetried: true as const }),
     seed: plan.value?.seed ?? '',
     setup: plan.value === null ? '' : setupOf(plan.value),
-    reproduce: plan.value === null ? null : runAgain(directory.plan),
+    reproduce: plan.value === null ? null : runAgain(directory.plan, verdict.value?.facts),
     startedAt: verdict.value?.history.startedAt ?? startInHistory(directory.history) ?? startInName(directory.path),
   };
   const problem = plan.problem ?? verdict.problem ?? damageOfCases(directory);

@@ -72,8 +72,8 @@ export function titleOf({ system, workload, seed }: HistoryHeader): string {
 }
 
 /** The command that runs a plan again. */
-export function runAgain(planPath: string): string {
-  return `npx ordeal run --plan ${shellWord(planPath)}`;
+export function runAgain(planPath: string, { quarantine }: Pick<RunFacts, 'quarantine'> = {}): string {
+  return `npx ordeal run --plan ${shellWord(planPath)}${quarantine ? ` --quarantine ${shellWord(quarantine)}` : ''}`;
 }
 
 /** `planPath` is the path of the plan as the reader would write it. */
@@ -91,7 +91,7 @@ export function runReport(run: RecordedRun, planPath: string): Report {
     results,
     diagnosis,
     verdict,
-    reproduce: runAgain(planPath),
+    reproduce: runAgain(planPath, facts),
     expectation: {
       ...(functions ? { functions } : {}),
       plannedFaults: plan.schedule.length,
