@@ -249,7 +249,7 @@ function conditionsOf(field: Field): NonNullable<HttpOutcome['json']> {
     const { value } = member;
     if (parseJsonPath(path) === null) throw notPath(member, path);
     if (typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER))
-      throw invalidValue(member, 'is too large to be exact', 'write its decimal digits in quotes');
+      throw invalidValue(member, 'is no number that can be held exactly', 'write its decimal digits in quotes');
     if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) return [path, value];
     throw invalidValue(member, 'must be text, a number, true, false or null');
   });

@@ -4,6 +4,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
+import { shownPath } from '../../base/shown-path.ts';
 import { shellWord } from '../../base/text.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
@@ -73,7 +74,8 @@ export function titleOf({ system, workload, seed }: HistoryHeader): string {
 
 /** The command that runs a plan again. */
 export function runAgain(planPath: string, { quarantine }: Pick<RunFacts, 'quarantine'> = {}): string {
-  return `npx ordeal run --plan ${shellWord(planPath)}${quarantine ? ` --quarantine ${shellWord(quarantine)}` : ''}`;
+  const known = quarantine ? ` --quarantine ${shellWord(shownPath(quarantine))}` : '';
+  return `npx ordeal run --plan ${shellWord(planPath)}${known}`;
 }
 
 /** `planPath` is the path of the plan as the reader would write it. */

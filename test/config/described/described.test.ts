@@ -399,9 +399,9 @@ describe('mistakes in a description', () => {
     ['{port: 1, functions: {add: {request: PUT /, ok: 200, fial: 400}}}', 'unknown key "fial"'],
     [
       '{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: 0x7fffffffffffffff}}}}}',
-      '$.a: is too large to be exact',
+      '$.a: is no number that can be held',
     ],
-    ['{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: .inf}}}}}', '$.a: is too large to be exact'],
+    ['{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: .inf}}}}}', '$.a: is no number that can be held'],
     ['{port: 1, functions: {add: {request: PUT /, ok: null}}}', 'ok: does not say which answers'],
     [
       '{port: 1, functions: {add: {request: PUT /, ok: {status: 200, json: {a: 1}}}}}',
