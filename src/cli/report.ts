@@ -109,7 +109,7 @@ function runText(run: RecordedRun): string {
     title: titleOf(header),
     judgement: { results, diagnosis, truncated, notes, operations: citedOperations(run) },
     verdict,
-    closing: [...remarksOn(facts), `run it again: ${runAgain(shownPath(directory.plan), facts)}`],
+    closing: [...remarksOn(facts), `run it again: ${runAgain(shownPath(directory.plan))}`],
     colour: usesColour(),
     width: textWidth(),
   });

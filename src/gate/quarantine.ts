@@ -64,7 +64,7 @@ export function quarantineInWords(findings: readonly Finding[]): readonly string
   return findings.flatMap(finding => {
     if (!finding.quarantine) {
       const places = finding.knownElsewhere?.map(
-        ({ system, nemesis }) => `${system} with ${nemesis.join(', ') || 'no faults'}`,
+        ({ system, nemesis }) => `${system} under the nemesis ${nemesis.join(', ')}`,
       );
       return places ? [`not quarantined here: ${finding.signature}, only for ${places.join('; ')}`] : [];
     }

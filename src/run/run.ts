@@ -74,8 +74,6 @@ export interface RunFacts {
   readonly model?: string;
   /** Missing when the run did not get to its end. */
   readonly reach?: Reach;
-  /** The file of known findings with which it was judged, unless there were several. */
-  readonly quarantine?: string | undefined;
 }
 
 /** Which workloads and faults were possible in a run, and which faults took effect. */

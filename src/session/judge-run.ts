@@ -2,7 +2,6 @@
  * Judges what a run recorded: which checkers apply, what the run had to do for its verdict to mean something, and what
  * cannot be held against a system whose run was cut short.
  */
-import { resolve } from 'node:path';
 import { statSync } from 'node:fs';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
@@ -50,10 +49,8 @@ export async function judgeRun({ directory, facts: found, ...planned }: EndedRun
   });
   // The history of another case has them already.
   const notes = [...new Set([...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)])];
-  const { quarantines = [] } = planned;
-  const quarantine = quarantines.length === 1 ? resolve(...quarantines) : undefined;
-  const facts = { ...found, ...(notes.length > 0 && { notes }), quarantine };
-  const known = quarantines.flatMap(loadQuarantine);
+  const facts = notes.length === 0 ? found : { ...found, notes };
+  const known = planned.quarantines?.flatMap(loadQuarantine) ?? [];
   const today = wallTime().slice(0, 10);
   const judgement = {
     ...judged,

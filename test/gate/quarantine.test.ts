@@ -86,7 +86,7 @@ test('a node that has died beside it is the headline', () => {
 test('elsewhere the same finding is new, and a line says where it is known', () => {
   const elsewhere = `fail: stale-read
 a: wrong
-not quarantined here: stale-read:lin-kv, only for store reads=local with kill-one, partition-one`;
+not quarantined here: stale-read:lin-kv, only for store reads=local under the nemesis kill-one, partition-one`;
   expect(verdictOf({ nemesis: ['kill-one'] })).toBe(elsewhere);
   expect(verdictOf({ system: 'store' })).toBe(elsewhere);
   // A plan that was minimised to no faults.

@@ -3,7 +3,7 @@
  *
  * `catches-bugs.test.ts` shows that it does not end the run of a correct store.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
@@ -45,25 +45,8 @@ describe('--bail', () => {
     const quarantine = join(workplace.out, 'known.yaml');
     const entry = 'signature: stale-read:lin-kv, system: toy with stale-read, nemesis: none';
     writeFileSync(quarantine, `- {${entry}, reason: r, issue: i, owner: o, expires: 2999-01-01}`);
-    const flags = [
-      '--bug',
-      'stale-read',
-      '--nemesis',
-      'none',
-      '--time-limit',
-      '3s',
-      '--rate',
-      '500',
-      '--quarantine',
-      quarantine,
-    ];
-    const { stdout, stderr } = await workplace.ordeal('run', 'toy', ...flags, '--bail');
-    for (const text of [stdout, readFileSync(workplace.latest('summary.md'), 'utf8')])
-      expect(text).toMatch(/run --plan \S+ --quarantine \S*known.yaml/);
-    const { stdout: ofAll } = await workplace.ordeal('report', workplace.out, '-f', 'text');
-    expect(ofAll).toMatch(/run --plan \S+ --quarantine \S*known.yaml/);
-    // So that a report from another folder can name it.
-    expect(workplace.json('verdict.json')).toHaveProperty('facts.quarantine', quarantine);
+    const flags = ['--bug', 'stale-read', '--nemesis', 'none', '--time-limit', '1s', '--quarantine', quarantine];
+    const { stderr } = await workplace.ordeal('run', 'toy', ...flags, '--bail');
     expect(stderr).toContain('--bail has no effect: with a quarantine');
     expect(workplace.json('verdict.json')).not.toHaveProperty('facts.endedEarly');
   });

@@ -119,7 +119,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     model: planned.workload.model ?? undefined,
   };
   using time = signalAfter(systemClock(), historyBudgetMs);
-  const reproduce = runAgain(shownPath(file), facts);
+  const reproduce = runAgain(shownPath(file));
   // That a node has died is in no history.
   const isInHistory = diagnosis.findings.some(each => each.signature === signature);
   const history = isInHistory ? await smallestHistory(request, { out, signature, reproduce, budget: time.signal }) : '';

@@ -43,7 +43,7 @@ export function runText({ plan, directory, judgement, verdict, facts, reportErro
       ...missedBug(plan, verdict, judgement),
       `report:      ${reportError === null ? shownPath(directory.report) : `could not be written: ${reportError}`}`,
       `everything:  ${shownPath(directory.path)}/`,
-      `run it again: ${runAgain(shownPath(directory.plan), facts)}`,
+      `run it again: ${runAgain(shownPath(directory.plan))}`,
     ],
     colour: usesColour(),
     width: textWidth(),

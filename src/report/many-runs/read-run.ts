@@ -69,7 +69,7 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
     ...(last?.kind === 'retried' && { wasRetried: true as const }),
     seed: plan.value?.seed ?? '',
     setup: plan.value === null ? '' : setupOf(plan.value),
-    reproduce: plan.value === null ? null : runAgain(directory.plan, verdict.value?.facts),
+    reproduce: plan.value === null ? null : runAgain(directory.plan),
     startedAt: verdict.value?.history.startedAt ?? startInHistory(directory.history) ?? startInName(directory.path),
   };
   const problem = plan.problem ?? verdict.problem ?? damageOfCases(directory);
@@ -82,14 +82,13 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
     const why = result.verdict === 'error' ? { reasons, reasonsLeftOut } : { reasons: [wasInterrupted] };
     return { ...common, ...noResult, ...why };
   }
-  const { facts } = verdict.value;
   const findings = result.findings.map(found => {
     const minimal = readJsonFile(directory.minimalPlan, planSchema).value;
     const isMinimal = minimal?.failure?.signature === found.signature;
-    const command = runAgain(isMinimal ? directory.minimalPlan : directory.plan, facts);
-    return { ...found, plan: smallPlan(isMinimal ? minimal : own, command, found) };
+    const small = isMinimal ? smallPlan(minimal, directory.minimalPlan, found) : smallPlan(own, directory.plan, found);
+    return { ...found, plan: small };
   });
-  const { reach } = facts;
+  const { reach } = verdict.value.facts;
   const version = versionOf(own, directory);
   // Another case may have judged the same history more strictly.
   const stricter = result.verdict === 'pass' ? surprisesIn(cases).find(each => each.verdict !== 'pass') : undefined;
@@ -138,13 +137,13 @@ function commandFor({ system, nodes, network, imports = [], slower, operationTim
   return ['npx ordeal run', ...words.map(shellWord)].join(' ');
 }
 
-function smallPlan(plan: ReadPlan, command: string, { signature }: ReadFinding): SmallPlan {
+function smallPlan(plan: ReadPlan, path: string, { signature }: ReadFinding): SmallPlan {
   const { schedule, timeLimitMs, failure } = plan;
   return {
     size: `${countOf(schedule.length, 'fault')}, ${setupOf(plan)}`,
     timeLimitMs,
     rate: failure?.signature === signature ? { failed: failure.failed, runs: failure.runs } : null,
-    command,
+    command: runAgain(path),
   };
 }
 

@@ -4,7 +4,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
-import { shownPath } from '../../base/shown-path.ts';
 import { shellWord } from '../../base/text.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
@@ -73,9 +72,8 @@ export function titleOf({ system, workload, seed }: HistoryHeader): string {
 }
 
 /** The command that runs a plan again. */
-export function runAgain(planPath: string, { quarantine }: Pick<RunFacts, 'quarantine'> = {}): string {
-  const known = quarantine ? ` --quarantine ${shellWord(shownPath(quarantine))}` : '';
-  return `npx ordeal run --plan ${shellWord(planPath)}${known}`;
+export function runAgain(planPath: string): string {
+  return `npx ordeal run --plan ${shellWord(planPath)}`;
 }
 
 /** `planPath` is the path of the plan as the reader would write it. */
@@ -93,7 +91,7 @@ export function runReport(run: RecordedRun, planPath: string): Report {
     results,
     diagnosis,
     verdict,
-    reproduce: runAgain(planPath, facts),
+    reproduce: runAgain(planPath),
     expectation: {
       ...(functions ? { functions } : {}),
       plannedFaults: plan.schedule.length,

@@ -44,7 +44,6 @@ export const verdictSchema = z.object({
   facts: z.object({
     crashed: z.string().nullable(),
     interrupted: z.boolean(),
-    quarantine: z.string().optional(),
     /** Missing if the run did not get to its end. */
     reach: z
       .object({
