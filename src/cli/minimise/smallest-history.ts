@@ -61,6 +61,6 @@ export function nothingFound(file: string): OrdealError {
   return new OrdealError('no finding has caused a failure here, so there is nothing to minimise', {
     code: 'NOTHING_TO_MINIMISE',
     place: { file: shownPath(file) },
-    hint: 'name a run that has failed (npx ordeal report .ordeal lists them); for a finding in quarantine, run again without its entry',
+    hint: 'name a run that has failed with a finding (npx ordeal report .ordeal lists them); for a finding in quarantine, run again without its entry',
   });
 }
