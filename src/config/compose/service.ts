@@ -248,8 +248,8 @@ function buildOf(field: Field, { directory, lookup }: ImageContext): NonNullable
   const known = ['context', 'dockerfile', 'target', 'args'];
   const members = withoutEmpty(membersOf(field, [...known, ...Object.keys(buildKeysWithoutEffect)]));
   const [context, dockerfile, target, args] = known.map(key => members.get(key));
-  // Equal builds look equal, however they are written.
   const folder = context ? contextOf(context, directory) : directory;
+  // Equal builds look equal, however they are written.
   const file = dockerfile ? relative(folder, resolve(folder, someTextOf(dockerfile))) : 'Dockerfile';
   const pairs = Object.entries(args ? pairsOf(args, lookup) : {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
   return {

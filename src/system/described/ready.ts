@@ -13,10 +13,14 @@ import { connectTo } from '../../client/socket.ts';
 export type DescribedReady =
   | { readonly type: 'tcp'; readonly port: number }
   /** Ready when the answer has one of these statuses; with an empty list, when there is any answer. */
-  | ({ readonly type: 'http'; readonly path: string; readonly status: readonly number[] } & Pick<
-      HttpClientSpec,
-      'port' | 'variables'
-    >);
+  | {
+      readonly type: 'http';
+      readonly port: number;
+      readonly path: string;
+      readonly status: readonly number[];
+      /** The values of the placeholders in the path. */
+      readonly variables?: Readonly<Record<string, string>>;
+    };
 
 /** Null, or a sentence that says what is missing. The port of the client `http` is encrypted as that says. */
 export async function isReady(
