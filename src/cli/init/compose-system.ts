@@ -45,7 +45,9 @@ function likelyNodes(services: readonly Named[]): readonly Named[] {
   const isJob = ([name, { container: own }]: Named): boolean =>
     endsAtOnce.test([own.entrypoint ?? [], own.command ?? []].flat().join(' ')) ||
     services.some(([, { container }]) => container.dependsOn?.[name] === 'completed');
-  const usable = services.filter(each => each[1].refusal === null && !each[1].onDemand && !isJob(each));
+  const usable = services.filter(
+    each => each[1].refusal === null && each[1].hasReplicas && !each[1].onDemand && !isJob(each),
+  );
   const groups = groupBy(usable.length > 0 ? usable : services, ([, { container }]) => JSON.stringify(container.image));
   const [nodes = []] = [...groups.values()].toSorted(
     (left, right) =>

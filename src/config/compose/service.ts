@@ -4,7 +4,6 @@
  * Of a published port, only the port of the container matters, because clients connect to the address of the container.
  */
 
-import { relative, resolve } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { splitSecret } from '../../base/secrets/secrets.ts';
@@ -15,7 +14,6 @@ import {
   elementsOf,
   entriesOf,
   type Field,
-  invalidKey,
   invalidValue,
   type Members,
   memberOf,
@@ -27,6 +25,7 @@ import {
   textOf,
   wholeNumberOf,
 } from '../yaml/field.ts';
+import { buildOf } from './build.ts';
 import { type EnvironmentContext, environmentOf, pairsOf } from './environment.ts';
 import { type DeclaredFiles, grantedFiles } from './granted-files.ts';
 import { healthCheckOf } from './healthcheck.ts';
@@ -65,7 +64,7 @@ export interface Service {
   readonly imageError: OrdealError | null;
   /** Docker Compose starts it only when somebody asks for it, or another service needs it. */
   readonly onDemand: boolean;
-  /** Without any, it is not started for others either. They wait for what it would wait for. */
+  /** A service with 0 replicas is not started. Those that depend on it wait for its dependencies instead. */
   readonly hasReplicas: boolean;
   readonly labels: Readonly<Record<string, string>>;
   /** Its keys that have no effect. */
@@ -142,7 +141,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
     wishes,
     refusal: refusalOf(present, all, context.networks),
     imageError: container.image.build ? null : invalidImage(present.get('image')),
-    onDemand: Boolean(optional(present, 'profiles', oneOrMore)?.length) || replicasOf(field) === 0,
+    onDemand: Boolean(optional(present, 'profiles', oneOrMore)?.length),
     hasReplicas: replicasOf(field) > 0,
     labels: optional(present, 'labels', labels => pairsOf(labels, () => '')) ?? {},
     withoutEffect: withoutEffectIn(present),
@@ -238,32 +237,6 @@ function imageOf(members: Members, owner: Field, context: ImageContext): ImageSp
   if (build) return { name: context.imageName, build: buildOf(build, context) };
   if (image) return { name: textOf(image).trim() };
   throw invalidValue(owner, 'has neither image nor build', 'image: NAME, or build: FOLDER');
-}
-
-function buildOf(field: Field, { directory, lookup }: ImageContext): NonNullable<ImageSpec['build']> {
-  if (!isJsonObject(field.value)) return { directory: contextOf(field, directory) };
-  const lacking = ['secrets', 'ssh', 'additional_contexts', 'dockerfile_inline'].find(key => entriesOf(field).has(key));
-  const hint = 'build the image yourself, and write image: NAME in place of build';
-  if (lacking) throw invalidKey(memberOf(field, lacking), `build.${lacking} is not supported`, hint);
-  const known = ['context', 'dockerfile', 'target', 'args'];
-  const members = withoutEmpty(membersOf(field, [...known, ...Object.keys(buildKeysWithoutEffect)]));
-  const [context, dockerfile, target, args] = known.map(key => members.get(key));
-  const folder = context ? contextOf(context, directory) : directory;
-  // Equal builds look equal, however they are written.
-  const file = dockerfile ? relative(folder, resolve(folder, someTextOf(dockerfile))) : 'Dockerfile';
-  const pairs = Object.entries(args ? pairsOf(args, lookup) : {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
-  return {
-    directory: folder,
-    ...(file !== 'Dockerfile' && { dockerfile: file }),
-    ...(target && { target: someTextOf(target) }),
-    ...(pairs.length > 0 && { arguments: Object.fromEntries(pairs) }),
-  };
-}
-
-function contextOf(field: Field, directory: string): string {
-  const text = someTextOf(field);
-  if (/^([a-z+]+:\/\/|git@)/.test(text)) throw invalidValue(field, 'must be a folder on this machine, not an address');
-  return resolve(directory, text);
 }
 
 /** Splits text into words like a shell, but without variables and patterns. */
