@@ -47,6 +47,8 @@ export interface JudgeRequest {
   readonly bail?: boolean;
   /** What the run was meant to do, for the checker `coverage`. */
   readonly expectation?: Expectation;
+  /** Signatures with an active quarantine entry. The judge removes the responses behind them and checks the rest again. */
+  readonly excused?: readonly string[];
 }
 
 /**
