@@ -13,7 +13,7 @@ import { performance } from 'node:perf_hooks';
 import { Random } from '../build/base/random.js';
 import { nanosPerMs, nanosPerSecond, systemClock } from '../build/base/time.js';
 import { stagger, timeLimit } from '../build/generator/timing.js';
-import { workloadByName } from '../build/generator/workloads/catalogue.js';
+import { workloadByName } from '../build/workloads/catalogue.js';
 import { Recorder } from '../build/history/record/recorder.js';
 import { interpret } from '../build/run/interpreter/interpreter.js';
 

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { Random } from '../build/base/random.js';
 import { nanosPerSecond, systemClock } from '../build/base/time.js';
 import { timeLimit } from '../build/generator/timing.js';
-import { workloadByName } from '../build/generator/workloads/catalogue.js';
+import { workloadByName } from '../build/workloads/catalogue.js';
 import { Recorder } from '../build/history/record/recorder.js';
 import { interpret } from '../build/run/interpreter/interpreter.js';
 import { systemFor } from '../build/system/catalogue.js';

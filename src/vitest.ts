@@ -12,7 +12,7 @@ import { expect } from 'vitest';
 import { OrdealError, withHintInMessage } from './base/errors.ts';
 import { sum } from './base/sum.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
-import { nothingToLose } from './checker/workloads/ending.ts';
+import { nothingToLose } from './workloads/shared/ending.ts';
 import { conclude } from './gate/verdict.ts';
 import type { History } from './history/history.ts';
 import { judgeInMemory } from './judge/judge.ts';

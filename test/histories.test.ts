@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { checkerByName } from '../src/checker/catalogue.ts';
 import { defaultBudget } from '../src/checker/checker.ts';
-import { workloadByName } from '../src/generator/workloads/catalogue.ts';
+import { workloadByName } from '../src/workloads/catalogue.ts';
 import { readHistory } from '../src/history/read/read.ts';
 
 interface Label {

@@ -16,7 +16,7 @@ import { defaultBudget } from '../../build/checker/checker.js';
 import { makePlan } from '../../build/config/plan/plan.js';
 import { loadRunFile } from '../../build/config/run-file.js';
 import { conclude } from '../../build/gate/verdict.js';
-import { allWorkloads } from '../../build/generator/workloads/catalogue.js';
+import { allWorkloads } from '../../build/workloads/catalogue.js';
 import { readHistory } from '../../build/history/read/read.js';
 import { judgeInMemory } from '../../build/judge/judge.js';
 import { models } from '../../build/model/catalogue.js';

@@ -12,20 +12,20 @@ import { availability } from './measure/availability.ts';
 import { coverage, coverageChecker, type Expectation } from './measure/coverage.ts';
 import { staleReads } from './measure/stale-reads.ts';
 import { properties, propertiesChecker } from './properties/properties.ts';
-import { bank } from './workloads/bank.ts';
-import { casCounter } from './workloads/cas-counter.ts';
-import { counter } from './workloads/counter/counter.ts';
-import { echo } from './workloads/echo.ts';
-import { kafka } from './workloads/kafka/kafka.ts';
-import { lock } from './workloads/lock.ts';
-import { overwritten } from './workloads/overwritten/overwritten.ts';
-import { atLeastOnce } from './workloads/queue/at-least-once.ts';
-import { atMostOnce } from './workloads/queue/at-most-once.ts';
-import { saga } from './workloads/saga.ts';
-import { restore } from './workloads/set/restore.ts';
-import { set } from './workloads/set/set.ts';
-import { stableLatency } from './workloads/set/stable-latency.ts';
-import { uniqueIds } from './workloads/unique-ids.ts';
+import { bank } from '../workloads/bank/checker.ts';
+import { casCounter } from '../workloads/cas-counter/checker.ts';
+import { counter } from '../workloads/g-counter/checker.ts';
+import { echo } from '../workloads/echo/checker.ts';
+import { kafka } from '../workloads/kafka/checker.ts';
+import { lock } from '../workloads/lock/checker.ts';
+import { overwritten } from '../workloads/lww-map/checker.ts';
+import { atLeastOnce } from '../workloads/queue/at-least-once.ts';
+import { atMostOnce } from '../workloads/queue/at-most-once.ts';
+import { saga } from '../workloads/saga/checker.ts';
+import { restore } from '../workloads/restored-set/checker.ts';
+import { set } from '../workloads/g-set/checker.ts';
+import { stableLatency } from '../workloads/g-set/stable-latency.ts';
+import { uniqueIds } from '../workloads/unique-ids/checker.ts';
 
 /** What some checkers must know besides the history. */
 export interface CheckerOptions extends ConsistentOptions {

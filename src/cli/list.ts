@@ -12,7 +12,7 @@ import { protocols } from '../client/catalogue.ts';
 import { settingLines } from '../client/protocol.ts';
 import { faultKinds } from '../fault/kinds/catalogue.ts';
 import { metricsOf } from '../gate/thresholds.ts';
-import { workloads } from '../generator/workloads/catalogue.ts';
+import { workloads } from '../workloads/catalogue.ts';
 import { models } from '../model/catalogue.ts';
 import { runnableWith } from '../run/carried-out.ts';
 import { listSystems } from '../system/catalogue.ts';

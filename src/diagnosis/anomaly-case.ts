@@ -5,7 +5,7 @@ import { countOf, enumerate, showValue } from '../base/text.ts';
 import type { Anomaly } from '../checker/checker.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
 import { staleOrLost } from '../checker/violations.ts';
-import { silentNodes } from '../checker/workloads/ending.ts';
+import { silentNodes } from '../workloads/shared/ending.ts';
 import { nameFault } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';

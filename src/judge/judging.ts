@@ -15,7 +15,7 @@ import { type Availability, availabilityOf } from '../checker/measure/availabili
 import { type Coverage, coverageOf, type Expectation } from '../checker/measure/coverage.ts';
 import { UnsupportedOperation } from '../checker/unsupported.ts';
 import { citedInDiagnosis, type Diagnosis, diagnose } from '../diagnosis/diagnosis.ts';
-import { allWorkloads } from '../generator/workloads/catalogue.ts';
+import { allWorkloads } from '../workloads/catalogue.ts';
 import { columnsOf } from '../history/columns/columns.ts';
 import { isForeign } from '../history/event.ts';
 import type { History } from '../history/history.ts';

@@ -6,7 +6,7 @@ import { enumerate } from '../base/text.ts';
 import type { Client } from '../client/client.ts';
 import type { SelfTest } from '../generator/trial.ts';
 import type { CarryOut, Workload } from '../generator/workload.ts';
-import { workloads } from '../generator/workloads/catalogue.ts';
+import { workloads } from '../workloads/catalogue.ts';
 import type { OpenSystem, System } from '../system/system.ts';
 import { outcomeOf } from './interpreter/connection.ts';
 

@@ -13,7 +13,7 @@ import { type Clock, wallTime, withDeadline } from '../base/time.ts';
 import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
 import type { SelfTest } from '../generator/trial.ts';
-import { workloads } from '../generator/workloads/catalogue.ts';
+import { workloads } from '../workloads/catalogue.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import type { ReportedText } from '../history/own-tests/recorded-operations.ts';
 import { Recorder } from '../history/record/recorder.ts';

@@ -4,7 +4,7 @@
  */
 import { enumerate, showCount } from '../base/text.ts';
 import { errorForValue, speaksOfTimeout, unlisted } from '../client/http-answer.ts';
-import { workloads } from '../generator/workloads/catalogue.ts';
+import { workloads } from '../workloads/catalogue.ts';
 import { reportsAnError } from '../history/malformed-answer.ts';
 import type { Judgement } from '../judge/judging.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
 import { checkerByName, checkers } from '../../src/checker/catalogue.ts';
-import { workloads } from '../../src/generator/workloads/catalogue.ts';
+import { workloads } from '../../src/workloads/catalogue.ts';
 import { Story } from './story.ts';
 import { verdictOf } from './verdicts.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createFlaws } from '../../src/checker/flaws/flaws.ts';
 import { showKey, showRequest } from '../../src/checker/flaws/words.ts';
-import { forgettingSpans, stretchOf } from '../../src/checker/workloads/forgetting.ts';
+import { forgettingSpans, stretchOf } from '../../src/workloads/shared/forgetting.ts';
 import { Story } from './story.ts';
 
 test('a request is written with its key and its argument; only a plain key stands without quotes', () => {

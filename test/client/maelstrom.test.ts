@@ -3,7 +3,7 @@ import { AssertionError } from '../../src/base/assert.ts';
 import { DefiniteError } from '../../src/client/client.ts';
 import { maelstromClient } from '../../src/client/maelstrom.ts';
 import { exchanges } from '../../src/client/maelstrom-wire.ts';
-import { workloadByName } from '../../src/generator/workloads/catalogue.ts';
+import { workloadByName } from '../../src/workloads/catalogue.ts';
 import type { Invocation } from '../../src/history/event.ts';
 import { type Body, type Message, parseMessage, parseWithMarks } from '../../src/runtime/stdio/message.ts';
 import { type Endpoint, NotDeliveredError } from '../../src/runtime/stdio/network/endpoint.ts';

@@ -17,7 +17,7 @@ import { Random } from '../../src/base/random.ts';
 import { repeatUntil, systemClock, withDeadline } from '../../src/base/time.ts';
 import type { Client } from '../../src/client/client.ts';
 import { tryFaults } from '../../src/cli/doctor/doctor-trial.ts';
-import { workloadByName } from '../../src/generator/workloads/catalogue.ts';
+import { workloadByName } from '../../src/workloads/catalogue.ts';
 import type { Invocation } from '../../src/history/event.ts';
 import { testClient } from '../../src/run/self-test/self-test.ts';
 import type { DockerCluster } from '../../src/runtime/docker/cluster.ts';

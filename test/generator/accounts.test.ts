@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Outcome } from '../../src/history/event.ts';
-import { workloadByName } from '../../src/generator/workloads/catalogue.ts';
+import { workloadByName } from '../../src/workloads/catalogue.ts';
 
 /** Those of the answers with which the final reads may end. */
 function enough(workload: string, ended: readonly (readonly [number, Outcome])[], answers: readonly unknown[]) {

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { nemesisByName } from '../../src/config/nemesis/nemesis.ts';
-import { workloadByName } from '../../src/generator/workloads/catalogue.ts';
+import { workloadByName } from '../../src/workloads/catalogue.ts';
 import { descriptionOf, listSystems } from '../../src/system/catalogue.ts';
 import { folderOf } from './folder-of.ts';
 

@@ -7,7 +7,7 @@
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
-import { allWorkloads } from '../../generator/workloads/catalogue.ts';
+import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { History } from '../../history/history.ts';
 import { beginningWith } from '../../model/beginning.ts';
 import { modelByName } from '../../model/catalogue.ts';

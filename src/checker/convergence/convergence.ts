@@ -18,7 +18,7 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import type { NodeName } from '../../base/names.ts';
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
 import { formatNanos } from '../../base/time.ts';
-import { answersOf } from '../../generator/workloads/catalogue.ts';
+import { answersOf } from '../../workloads/catalogue.ts';
 import type { AnswerKind } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';

@@ -3,7 +3,7 @@
  */
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { isJsonObject } from '../../base/json-object.ts';
-import { workloadByName, workloads } from '../../generator/workloads/catalogue.ts';
+import { workloadByName, workloads } from '../../workloads/catalogue.ts';
 import type { DescribedClient } from '../../system/described/described.ts';
 import type { DescribedReady } from '../../system/described/ready.ts';
 import { wordsOf } from '../compose/service.ts';

@@ -27,7 +27,7 @@ import { type HttpOutcome, type HttpSource, isHttpRead, looksAtBody } from '../.
 import { type DeclaredRequest, placeholders } from '../../client/http-request.ts';
 import { parseJsonPath } from '../../client/json-path.ts';
 import type { TlsSpec } from '../../client/tls.ts';
-import { workloads } from '../../generator/workloads/catalogue.ts';
+import { workloads } from '../../workloads/catalogue.ts';
 import {
   booleanOf,
   entriesOf,

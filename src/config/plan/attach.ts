@@ -7,7 +7,7 @@
 import { OrdealError } from '../../base/errors.ts';
 import { systemClock } from '../../base/time.ts';
 import type { Workload } from '../../generator/workload.ts';
-import { workloadByName, workloads } from '../../generator/workloads/catalogue.ts';
+import { workloadByName, workloads } from '../../workloads/catalogue.ts';
 import { faultsLabel, findProject, type ProjectContainer, requireUnused } from '../../runtime/docker/attach/project.ts';
 import { connectEngine } from '../../runtime/docker/engine/engine.ts';
 import { removeDockerLeftovers } from '../../runtime/docker/leftovers.ts';

@@ -2,7 +2,7 @@
  * Which system a request means, and what is run on it when nothing else was asked for.
  */
 import { conflict, OrdealError } from '../../base/errors.ts';
-import { allWorkloads } from '../../generator/workloads/catalogue.ts';
+import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { Plan } from '../../run/plan.ts';
 import { descriptionOf, systemDefaults, systemFor } from '../../system/catalogue.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';

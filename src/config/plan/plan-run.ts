@@ -7,7 +7,7 @@ import { type Import, type Importable, importObject, importOnly } from '../../ba
 import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
-import { workloadByName } from '../../generator/workloads/catalogue.ts';
+import { workloadByName } from '../../workloads/catalogue.ts';
 import { checkersAmong } from '../../judge/own.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { systemFor } from '../../system/catalogue.ts';

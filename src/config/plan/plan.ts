@@ -16,7 +16,7 @@ import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import { type ExpandOptions, scheduleOf } from '../../fault/schedule.ts';
 import { parseThreshold } from '../../gate/thresholds.ts';
 import type { Workload } from '../../generator/workload.ts';
-import { workloadByName, workloads } from '../../generator/workloads/catalogue.ts';
+import { workloadByName, workloads } from '../../workloads/catalogue.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { Latency } from '../../runtime/link/link-state.ts';
 import { describedNodes } from '../../system/described/described.ts';

@@ -8,7 +8,7 @@ import { shellWord } from '../../base/text.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
 import type { Verdict } from '../../gate/verdict.ts';
-import { allWorkloads } from '../../generator/workloads/catalogue.ts';
+import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { HistoryHeader } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';

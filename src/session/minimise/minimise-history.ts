@@ -9,7 +9,7 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { orElse } from '../../base/or-else.ts';
 import { yieldToEventLoop } from '../../base/time.ts';
 import type { Finding } from '../../diagnosis/finding.ts';
-import { answersOf } from '../../generator/workloads/catalogue.ts';
+import { answersOf } from '../../workloads/catalogue.ts';
 import { historyFromEvents } from '../../history/assemble.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';

@@ -6,7 +6,7 @@ import { connectedClient } from '../../../src/client/connected-client.ts';
 import { operations, type Reads } from '../../../src/client/zookeeper/client.ts';
 import { showError, zooKeeperError, zooKeeperErrors } from '../../../src/client/zookeeper/errors.ts';
 import { openSession, type Session } from '../../../src/client/zookeeper/session.ts';
-import { workloads } from '../../../src/generator/workloads/catalogue.ts';
+import { workloads } from '../../../src/workloads/catalogue.ts';
 import type { Completion, Invocation } from '../../../src/history/event.ts';
 import { FakeClock, settled } from '../../fake-clock.ts';
 import { children, data, done, type Script, ScriptedServer, type Turn } from './scripted-server.ts';

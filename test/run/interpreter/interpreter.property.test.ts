@@ -12,7 +12,7 @@ import { limit } from '../../../src/generator/limits.ts';
 import type { OperationEvent } from '../../../src/generator/step.ts';
 import { stagger, timeLimit } from '../../../src/generator/timing.ts';
 import { repeat } from '../../../src/generator/values.ts';
-import { workloadByName } from '../../../src/generator/workloads/catalogue.ts';
+import { workloadByName } from '../../../src/workloads/catalogue.ts';
 import type { Completion, Invocation } from '../../../src/history/event.ts';
 import { interpret } from '../../../src/run/interpreter/interpreter.ts';
 import { FakeClock } from '../../fake-clock.ts';

@@ -8,7 +8,7 @@ import { httpClient } from '../../../src/client/http.ts';
 import { httpClientOf } from '../../../src/config/described/http-client.ts';
 import { fieldOf } from '../../../src/config/yaml/field.ts';
 import { parseYaml } from '../../../src/config/yaml/document.ts';
-import { linKv } from '../../../src/generator/workloads/lin-kv.ts';
+import { linKv } from '../../../src/workloads/lin-kv/workload.ts';
 import { testClient } from '../../../src/run/self-test/self-test.ts';
 import { FakeRecorder } from '../interpreter/fake-recorder.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../../src/base/time.ts';
 import type { Client } from '../../../src/client/client.ts';
-import { echo } from '../../../src/generator/workloads/echo.ts';
+import { echo } from '../../../src/workloads/echo/workload.ts';
 import type { SelfTest } from '../../../src/generator/trial.ts';
-import { lock } from '../../../src/generator/workloads/lock.ts';
+import { lock } from '../../../src/workloads/lock/workload.ts';
 import { askedOperations } from '../../../src/run/carried-out.ts';
 import { testClient } from '../../../src/run/self-test/self-test.ts';
 import { FakeClock } from '../../fake-clock.ts';

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { Random } from '../../../src/base/random.ts';
 import type { Client } from '../../../src/client/client.ts';
 import type { Protocol } from '../../../src/client/protocol.ts';
-import { workloadByName, workloads } from '../../../src/generator/workloads/catalogue.ts';
+import { workloadByName, workloads } from '../../../src/workloads/catalogue.ts';
 import type { ClientPipe } from '../../../src/runtime/processes/client-processes.ts';
 import { type DescribedSystem, describedSystem } from '../../../src/system/described/described.ts';
 import { fillText, misspeltPlaceholder } from '../../../src/system/described/placeholders.ts';

@@ -11,7 +11,7 @@
  */
 import type { Key, Nanos, NodeName } from '../../../base/names.ts';
 import { showValue } from '../../../base/text.ts';
-import { answersOf } from '../../../generator/workloads/catalogue.ts';
+import { answersOf } from '../../../workloads/catalogue.ts';
 import type { AnswerKind } from '../../../history/event.ts';
 import { type History, phaseStart } from '../../../history/history.ts';
 import { lackingElements } from '../compare-answers.ts';

@@ -14,7 +14,7 @@
 import { countWhile } from '../../../base/bisect.ts';
 import type { Nanos } from '../../../base/names.ts';
 import { sum } from '../../../base/sum.ts';
-import { answersOf } from '../../../generator/workloads/catalogue.ts';
+import { answersOf } from '../../../workloads/catalogue.ts';
 import { rollbacksIn } from '../../../history/backups.ts';
 import { columnsOf, type OperationColumns } from '../../../history/columns/columns.ts';
 import type { AnswerKind } from '../../../history/event.ts';

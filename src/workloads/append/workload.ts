@@ -1,0 +1,39 @@
+/**
+ * A list in one value. To add an element, a client reads the list and writes it back with one more element, as programs do that keep a
+ * document in a store.
+ *
+ * Compare-and-set refuses the list if somebody else has written in between. A plain write overwrites what the other has added, and an
+ * acknowledged element is lost. So a store fails unless it offers compare-and-set and keeps its promise.
+ */
+import type { Invocation } from '../../history/event.ts';
+import { damagedValue, isWholeList } from '../../history/malformed-answer.ts';
+import { elementAccounts } from '../../generator/accounts.ts';
+import type { CarryOut, Workload } from '../../generator/workload.ts';
+import { addsToSet } from '../shared/growing.ts';
+
+export const append: Workload = {
+  ...addsToSet,
+  name: 'append',
+  summary: 'a list that is read, and written back with one more element; an element is lost when an update is',
+  through: {
+    'lin-kv': byWriting((held, list) => ({ f: 'cas', key, value: [held, list] })),
+    'rw-kv': byWriting((_, list) => ({ f: 'write', key, value: list })),
+  },
+  checkers: ['set', 'convergence'],
+  accounts: () => elementAccounts('add'),
+};
+
+const key = 0;
+
+/** `held` is what was read: null when there is no list yet. */
+function byWriting(writeBack: (held: unknown, list: readonly unknown[]) => Invocation): CarryOut {
+  return async ({ f, value: element }, ask) => {
+    const { value: held = null, ...read } = await ask({ f: 'read', key, value: null });
+    // Nothing has been written yet.
+    if (read.type !== 'ok') return { ...read, type: 'fail' };
+    const list = held ?? [];
+    if (f === 'read') return { ...read, value: list };
+    if (!isWholeList(list)) return { type: 'fail', error: damagedValue(list) };
+    return await ask(writeBack(held, [...list, element]));
+  };
+}

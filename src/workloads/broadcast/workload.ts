@@ -1,0 +1,21 @@
+/**
+ * Broadcast: a message that is sent to one node must reach all nodes. Half of the operations are reads, as in Maelstrom, so
+ * that messages per operation and latencies can be compared.
+ */
+import { elementAccounts } from '../../generator/accounts.ts';
+import type { Workload } from '../../generator/workload.ts';
+import { growing, growingSelfTest, readAll } from '../shared/growing.ts';
+
+export const broadcast: Workload = {
+  name: 'broadcast',
+  summary: 'messages that are sent to one node must reach all nodes',
+  functions: ['broadcast', 'read'],
+  answers: 'messages',
+  empty: [],
+  model: null,
+  checkers: ['set', 'convergence', 'stable-latency'],
+  main: ({ random }) => growing({ f: 'broadcast', random, readShare: 0.5, elementsPerOperation: 1000 }),
+  selfTest: growingSelfTest('broadcast'),
+  finalReads: () => [readAll],
+  accounts: () => elementAccounts('broadcast'),
+};

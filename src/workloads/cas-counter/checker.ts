@@ -1,0 +1,155 @@
+/**
+ * A counter whose increments return the new number: each must be greater than all that were returned before, and no two may be equal.
+ * Otherwise an acknowledged increment has no effect. One whose number no replica has reached in the end is a lost write. Each is counted once.
+ *
+ * The counter begins at 0 and grows by one. So no number is greater than the count of the increments that had begun and did not fail,
+ * and no increment returns less than 1.
+ *
+ * How it can mislead: an increment that took effect twice, or although it was refused, is hidden by one of unknown outcome that took none.
+ */
+import { countWhile } from '../../base/bisect.ts';
+import { countOf, showValue } from '../../base/text.ts';
+import { type History, phaseStart } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Checker, CheckResult } from '../../checker/checker.ts';
+import { lastAnswers } from '../../checker/convergence/final-reads.ts';
+import { wrongAnswer } from '../../checker/flaws/answers.ts';
+import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
+import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { silentNodes } from '../shared/ending.ts';
+import { type Given, greatestGiven, isGiven, notGreater, numberOf } from '../shared/given-numbers.ts';
+import { requireShape } from '../shared/shape.ts';
+import { standstillOf } from '../shared/standstill.ts';
+
+const kinds = {
+  'lost-increment': { noun: 'lost increment', violation: 'lost-update' },
+  'excess-number': { noun: 'excess number', violation: 'wrong-count' },
+  'old-number': { noun: 'old number', violation: 'stale-read' },
+  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
+} as const;
+
+export const casCounter: Checker = {
+  name: 'cas-counter',
+  summary:
+    'every increment of a counter returns a greater number than all before, and none that it cannot have reached',
+  anomalies: Object.keys(kinds),
+  check,
+};
+
+const functions = ['increment', 'read'];
+
+function check(history: History): CheckResult {
+  requireShape(history, { checker: 'cas-counter', functions, looks: functions });
+  const flaws = createFlaws('cas-counter', kinds);
+  const operations = [...history.operations];
+  const answered = operations.filter(({ f, outcome }) => outcome === 'ok' && functions.includes(f));
+  for (const one of answered) if (!givesCount(one)) flaws.add('malformed-answer', () => malformed(one));
+  const counts = answered.filter(givesCount);
+  const increments = counts.filter(({ f }) => f === 'increment');
+  const reads = counts.filter(({ f }) => f === 'read');
+  const asked = operations.filter(({ f }) => f === 'increment');
+  const attempts = attemptsAmong(asked);
+  for (const operation of counts) {
+    const most = countWhile(attempts.length, index => (attempts[index]?.call ?? 0) < operation.return);
+    if (numberOf(operation) > most) flaws.add('excess-number', () => excess(operation, most));
+  }
+  const ends = lastAnswers(history, ({ f }) => f === 'read');
+  const gone = new Set(areOfAll(ends, history) ? goneInTheEnd(increments, ends) : []);
+  for (const increment of gone) flaws.add('lost-increment', () => lost(increment, ends), 'lost-write');
+  const tooSmall = new Map(Array.from(notGreater(increments), ([before, increment]) => [increment, before]));
+  // Only a read shows the number that an increment of unknown outcome has taken.
+  const greatest = greatestGiven([...increments, ...reads]);
+  for (const increment of increments) {
+    const seen = greatest(increment.call);
+    const before = tooSmall.get(increment) ?? (seen && numberOf(seen) >= numberOf(increment) ? seen : null);
+    if (before === null || gone.has(increment)) continue;
+    const explain = before.f === 'increment' && numberOf(before) === numberOf(increment) ? twice : older;
+    flaws.add('lost-increment', () => explain(before, increment));
+  }
+  const finals = phaseStart(history, 'final-reads')?.index ?? Infinity;
+  // Before its last answer, a node may still be catching up. Last answers that show a loss have been reported.
+  const last = new Set(gone.size === 0 ? ends.map(({ id }) => id) : []);
+  for (const read of reads.filter(({ id, call }) => call < finals || last.has(id))) {
+    const before = greatest(read.call);
+    if (before === null || numberOf(before) <= numberOf(read)) continue;
+    flaws.add('old-number', () => older(before, read));
+  }
+  const { stuck, note } = standstillOf(history, asked, { noun: 'increment' });
+  return flaws.result({
+    stats: { increments: increments.length, reads: reads.length },
+    summary: `${countOf(increments.length, 'increment')}, each with a greater number than all before${note}`,
+    missing: increments.length === 0 ? 'no increment succeeded' : stuck,
+  });
+}
+
+/** Whether the answer is a number that a counter can give at all. */
+function givesCount(operation: Operation): operation is Given {
+  const number = Number(numberOf(operation));
+  return Number.isInteger(number) && number >= leastOf(operation);
+}
+
+function leastOf({ f }: Operation): number {
+  return f === 'increment' ? 1 : 0;
+}
+
+/** The increments that may have taken effect, in order of invocation. */
+function attemptsAmong(increments: readonly Operation[]): readonly Operation[] {
+  const attempts = increments.filter(({ outcome }) => outcome !== 'fail');
+  const other = attempts.find(({ input }) => (input ?? 1) !== 1);
+  if (other === undefined) return attempts;
+  throw new UnsupportedOperation(
+    `the counter was asked to grow by ${showValue(other.input)} (#${other.id}), and not by one`,
+    {
+      event: other.call,
+      hint: 'the checker cas-counter takes increments without an argument',
+    },
+  );
+}
+
+/** Whether every replica has given a number. One that has not may still have everything. */
+function areOfAll(ends: readonly Operation[], history: History): boolean {
+  return ends.length > 0 && ends.every(givesCount) && silentNodes(history, ends).length === 0;
+}
+
+/** The increments that were acknowledged before the last answers were asked for, and that none of them reaches; the greatest first. */
+function goneInTheEnd(increments: readonly Given[], ends: readonly Operation[]): readonly Given[] {
+  return increments
+    .filter(one => ends.every(read => one.return < read.call && numberOf(read) < numberOf(one)))
+    .toSorted((one, other) => Number(other.output) - Number(one.output));
+}
+
+function lost(increment: Given, ends: readonly Operation[]): Flaw {
+  const most = Math.max(...ends.map(({ output }) => Number(output)));
+  const explanation =
+    `${acknowledged(increment)} with the number ${increment.output}, ` +
+    `but in the end the counter is at most ${most}: see the ${finalReads(ends)}.`;
+  return { explanation, operations: [increment.id, ...ends.map(({ id }) => id)] };
+}
+
+function excess(operation: Given, most: number): Flaw {
+  const why = `the counter begins at 0, and only ${countOf(most, 'increment')} can have taken effect by then`;
+  return wrongAnswer(operation, `answered ${operation.f} with ${operation.output}, although ${why}`);
+}
+
+function malformed(operation: Operation): Flaw {
+  const { f, output } = operation;
+  const wanted = isGiven(operation)
+    ? `a whole number from ${leastOf(operation)} on: the counter begins at 0, and an increment returns the new number`
+    : 'a number';
+  return wrongAnswer(operation, `answered ${f} with ${showValue(output)}, which is not ${wanted}`);
+}
+
+function twice(first: Given, second: Given): Flaw {
+  const explanation =
+    `Two increments returned ${first.output}: by ${atNode(first)} and by ${atNode(second)}. ` +
+    'The counter has grown by one, and not by two.';
+  return { explanation, operations: [first.id, second.id] };
+}
+
+function older(before: Given, operation: Given): Flaw {
+  const explanation =
+    `${atNode(operation)} answered ${operation.f} with ${operation.output}, ` +
+    `although ${before.f === 'read' ? 'a read' : 'an increment'} had returned ${before.output} before that was asked: by ${atNode(before)}.`;
+  return { explanation, operations: [before.id, operation.id] };
+}

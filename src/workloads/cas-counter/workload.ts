@@ -1,0 +1,46 @@
+/**
+ * A counter in one value. To increase it, a client reads the number and writes the next one by compare-and-set. So every success returns a
+ * number of its own, as for tickets, orders or versions.
+ *
+ * A store in which two compare-and-sets from one value succeed gives a number twice. One that loses an acknowledged value counts from an
+ * older one again.
+ */
+import type { Completion, Invocation } from '../../history/event.ts';
+import { damagedValue } from '../../history/malformed-answer.ts';
+import { generate } from '../../generator/values.ts';
+import type { CarryOut, Workload } from '../../generator/workload.ts';
+import { readAll } from '../shared/growing.ts';
+
+const readShare = 0.2;
+
+export const casCounter: Workload = {
+  name: 'cas-counter',
+  summary: 'a counter that is increased by compare-and-set; no two clients may get the same number',
+  functions: ['increment', 'read'],
+  answers: 'other',
+  empty: 0,
+  through: { 'lin-kv': byComparing },
+  model: null,
+  checkers: ['cas-counter', 'convergence'],
+  main: ({ random }) =>
+    generate(index => (random.fork(index).chance(readShare) ? readAll : { f: 'increment', key: null, value: null })),
+  finalReads: () => [readAll],
+};
+
+const key = 0;
+
+async function byComparing({ f }: Invocation, ask: Parameters<CarryOut>[1]): Promise<Completion> {
+  const { value: held = null, ...read } = await ask({ f: 'read', key, value: null });
+  // Nothing has been written yet.
+  if (read.type !== 'ok') return { ...read, type: 'fail' };
+  const number = held ?? 0;
+  if (f === 'read') return { ...read, value: number };
+  if (!isCount(number)) return { type: 'fail', error: damagedValue(number) };
+  const written = await ask({ f: 'cas', key, value: [held, number + 1] });
+  return written.type === 'ok' ? { ...written, value: number + 1 } : written;
+}
+
+/** Whether counting from 0 leads to this value, and can go on from it. */
+export function isCount(value: unknown): value is number {
+  return typeof value === 'number' && value >= 0 && Number.isSafeInteger(value) && Number.isSafeInteger(value + 2);
+}

@@ -1,0 +1,78 @@
+/** The workloads that come with ordeal, by name. */
+import { byName } from '../base/by-name.ts';
+import type { AnswerKind } from '../history/event.ts';
+import type { History } from '../history/history.ts';
+import type { Workload } from '../generator/workload.ts';
+import { append } from './append/workload.ts';
+import { bank } from './bank/workload.ts';
+import { broadcast } from './broadcast/workload.ts';
+import { casCounter } from './cas-counter/workload.ts';
+import { gCounter, pnCounter } from './g-counter/workload.ts';
+import { echo } from './echo/workload.ts';
+import { fileRegister } from './file-register/workload.ts';
+import { gSet } from './g-set/workload.ts';
+import { kafka } from './kafka/workload.ts';
+import { linKv, rwKv } from './lin-kv/workload.ts';
+import { lock } from './lock/workload.ts';
+import { lockedSet } from './locked-set/workload.ts';
+import { lwwMap } from './lww-map/workload.ts';
+import { queue } from './queue/workload.ts';
+import { listAppend, longFork, lostUpdate, rwRegister, writeSkew } from './list-append/workload.ts';
+import { saga } from './saga/workload.ts';
+import { restoredSet } from './restored-set/workload.ts';
+import { shardedSet } from './sharded-set/workload.ts';
+import { ownTests } from '../generator/test-commands/own-tests.ts';
+import { uniqueIds } from './unique-ids/workload.ts';
+
+/** From the simplest to the hardest. */
+export const workloads: readonly Workload[] = [
+  echo,
+  uniqueIds,
+  broadcast,
+  gSet,
+  gCounter,
+  pnCounter,
+  lwwMap,
+  rwKv,
+  linKv,
+  fileRegister,
+  append,
+  casCounter,
+  lock,
+  lockedSet,
+  restoredSet,
+  shardedSet,
+  queue,
+  kafka,
+  saga,
+  listAppend,
+  rwRegister,
+  lostUpdate,
+  writeSkew,
+  longFork,
+  bank,
+];
+
+/** Also the one that no client of a store can run, because the system brings its tests along. */
+export const allWorkloads: readonly Workload[] = [...workloads, ownTests];
+
+/**
+ * What the reads of this history return. Where the header does not say so, the built-in workload of the same name decides,
+ * or else the first one that has all operations of the history.
+ */
+export function answersOf({ header, operations }: History): AnswerKind {
+  if (header.answers) return header.answers;
+  const workload = workloads.find(({ name }) => name === header.workload) ?? workloadWith(operations.functions);
+  return workload?.answers ?? 'other';
+}
+
+/** The first that has all these operations. */
+export function workloadWith(names: readonly string[]): Workload | undefined {
+  return workloads.find(({ functions }) => names.every(name => functions.includes(name)));
+}
+
+/** Throws `UNKNOWN_WORKLOAD`, which names the nearest one. */
+export function workloadByName(name: string): Workload {
+  if (name === ownTests.name) return ownTests;
+  return byName(workloads, { kind: 'workload', name });
+}

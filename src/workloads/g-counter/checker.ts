@@ -1,0 +1,240 @@
+/**
+ * Counters (`add` and `read`) whose replicas agree in the end: a g-counter, which only grows, and a pn-counter.
+ *
+ * The anomalies:
+ * - `impossible-total`: a final read is not the sum of all additions that were acknowledged before it began and some of those
+ *   of unknown outcome. (Maelstrom's rule for the pn-counter.)
+ * - `impossible-read`: any read that is out of the range of the additions that had begun before it ended, or not a multiple of
+ *   their common divisor.
+ *
+ * How it can mislead: earlier reads may lag behind, even at the node that acknowledged an addition, so only final reads can
+ * show a loss. The loss of one addition is hidden by another one of unknown outcome and the same size.
+ */
+import { countWhile } from '../../base/bisect.ts';
+import { sum } from '../../base/sum.ts';
+import { countOf, enumerate, showValue } from '../../base/text.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { counter as model } from '../../model/counter.ts';
+import type { Budget, Checker, CheckResult } from '../../checker/checker.ts';
+import { wrongAnswer } from '../../checker/flaws/answers.ts';
+import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import { atNode, finalReads, leftOut } from '../../checker/flaws/words.ts';
+import { requireExactSums } from '../../checker/parts/as-meant.ts';
+import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { finalAnswers, nothingWritten, withAdvice } from '../shared/ending.ts';
+import { requireShape } from '../shared/shape.ts';
+import { type SubsetSums, subsetSums } from '../shared/subset-sums.ts';
+
+const kinds = {
+  'impossible-total': { noun: 'impossible total', violation: 'wrong-count' },
+  'impossible-read': { noun: 'impossible read', violation: 'wrong-count' },
+  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
+} as const;
+
+export const counter: Checker = {
+  name: 'counter',
+  summary: 'final reads are the sum of all acknowledged additions and some of those of unknown outcome',
+  judgesEnd: true,
+  anomalies: Object.keys(kinds),
+  check,
+};
+
+/** A state of a search costs about as much as this many machine words of a sum. */
+const stepsPerState = 10;
+
+/** Nobody adds up more numbers by hand; then only the read is cited. */
+const citedAdditions = 20;
+
+/** An addition that may have happened: `ok` or `info`. */
+type Addition = Operation<number>;
+
+function check(history: History, budget: Budget): CheckResult {
+  requireShape(history, { checker: 'counter', functions: ['add', 'read'], looks: ['read'] });
+  requireExactSums(model, history);
+  const flaws = createFlaws('counter', kinds);
+  const additions: Addition[] = [];
+  const reads: Operation<unknown, number>[] = [];
+  for (const operation of history.operations) {
+    if (operation.f === 'add' && operation.outcome !== 'fail') additions.push(additionOf(operation));
+    if (operation.f !== 'read' || operation.outcome !== 'ok') continue;
+    if (isNumberRead(operation)) reads.push(operation);
+    else flaws.add('malformed-answer', () => malformed(operation));
+  }
+  const bounds = runningBounds(additions);
+  for (const read of reads) {
+    const limits = bounds(read.return);
+    if (!limits.has(read.output ?? 0)) flaws.add('impossible-read', () => beyond(read, limits));
+  }
+  const finals = finalAnswers(history, ['read'], isNumberRead).filter(isNumberRead);
+  for (const group of impossibleTotals(finals, finalJudge(additions, budget))) {
+    flaws.add('impossible-total', () => impossible(group));
+  }
+  const acknowledged = additions.filter(({ outcome }) => outcome === 'ok').length;
+  const unproven =
+    finals.length > 0
+      ? nothingWritten(acknowledged)
+      : withAdvice(history, 'no final read was answered, so lost additions cannot be found');
+  return flaws.result({
+    stats: {
+      additions: acknowledged,
+      unknown: additions.length - acknowledged,
+      reads: reads.length,
+      'final reads': finals.length,
+    },
+    summary: `${countOf(acknowledged, 'acknowledged addition')}, accounted for in ${countOf(finals.length, 'final read')}`,
+    missing: additions.length + reads.length === 0 ? 'the history has no add and no read' : unproven,
+  });
+}
+
+function additionOf(operation: Operation): Addition {
+  if (typeof operation.input === 'number') return operation as Addition;
+  throw new UnsupportedOperation(
+    `the counter was asked to add ${showValue(operation.input)} (#${operation.id}), which is not a number`,
+    {
+      event: operation.call,
+      hint: 'is the history one of a set? judge it with the checker "set"',
+    },
+  );
+}
+
+function deltasOf(additions: readonly Addition[]): readonly number[] {
+  return additions.map(({ input }) => input);
+}
+
+function isNumberRead(operation: Operation): operation is Operation<unknown, number> {
+  return typeof operation.output === 'number';
+}
+
+function malformed(operation: Operation): Flaw {
+  return wrongAnswer(operation, `answered a read with ${showValue(operation.output)}, which is not a number`);
+}
+
+interface Bounds extends SubsetSums {
+  /** The additions that had begun. */
+  asked(): readonly Addition[];
+}
+
+/** The range of the totals that the additions before an index can have. The additions are in order of invocation. */
+function runningBounds(additions: readonly Addition[]): (before: number) => Bounds {
+  // Without a budget for steps, this only finds the common divisor.
+  const everything = subsetSums(deltasOf(additions), 0);
+  const least = [0];
+  const greatest = [0];
+  for (const [index, { input: delta }] of additions.entries()) {
+    least.push((least[index] as number) + Math.min(0, delta));
+    greatest.push((greatest[index] as number) + Math.max(0, delta));
+  }
+  return before => {
+    const count = countWhile(additions.length, index => (additions[index]?.call ?? 0) < before);
+    const [low, high] = [least[count] as number, greatest[count] as number];
+    const slack = 1e-9 * (high - low);
+    const has = (total: number): boolean => total >= low - slack && total <= high + slack && everything.has(total);
+    return { least: low, greatest: high, asked: () => additions.slice(0, count), has };
+  };
+}
+
+function beyond(read: Operation<unknown, number>, limits: Bounds): Flaw {
+  const value = read.output ?? 0;
+  const asked = limits.asked();
+  const words = `the ${countOf(asked.length, 'addition')} that had begun by then`;
+  const possible =
+    asked.length === 0
+      ? 'nothing had been added by then'
+      : limits.least <= value && value <= limits.greatest
+        ? `no selection of ${words} adds up to that`
+        : `${words} can only add up to a total from ${limits.least} to ${limits.greatest}`;
+  return {
+    explanation: `${atNode(read)} answered a read with ${value}, but ${possible}.${uncited(asked)}`,
+    operations: [read.id, ...cited(asked)],
+  };
+}
+
+/** The totals that a final read may have: all of `certain`, and any subset of `open`. */
+interface Possible {
+  readonly certain: readonly Addition[];
+  readonly open: readonly Addition[];
+  readonly base: number;
+  readonly sums: SubsetSums;
+  has(total: number): boolean;
+}
+
+/** Most final reads come after the same additions, so the sums are kept for the next read. */
+function finalJudge(additions: readonly Addition[], budget: Budget): (read: Operation) => Possible {
+  const known = new Map<string, Possible>();
+  return read => {
+    const certain = additions.filter(one => one.return < read.call);
+    const open = additions.filter(one => one.return >= read.call && one.call < read.return);
+    const name = `${certain.length} ${open.map(({ id }) => id).join(' ')}`;
+    let possible = known.get(name);
+    if (!possible) known.set(name, (possible = possibleTotals({ certain, open }, budget)));
+    return possible;
+  };
+}
+
+function possibleTotals({ certain, open }: Pick<Possible, 'certain' | 'open'>, budget: Budget): Possible {
+  const base = sum(deltasOf(certain));
+  const sums = subsetSums(deltasOf(open), budget.states * stepsPerState);
+  const size = sum(deltasOf(certain).map(Math.abs));
+  const isWhole = deltasOf(certain).every(Number.isSafeInteger) && Number.isSafeInteger(size);
+  const slack = isWhole ? 0 : 1e-9 * (size + sums.greatest - sums.least);
+  const has = (total: number): boolean =>
+    isWhole ? sums.has(total - base) : total >= base + sums.least - slack && total <= base + sums.greatest + slack;
+  return { certain, open, base, sums, has };
+}
+
+/** Final reads with the same value and the same possible totals. */
+interface Group {
+  readonly value: number;
+  readonly possible: Possible;
+  readonly reads: Operation[];
+}
+
+/** Replicas that have converged to the same wrong total are one flaw. */
+function impossibleTotals(
+  finals: readonly Operation<unknown, number>[],
+  judge: (read: Operation) => Possible,
+): readonly Group[] {
+  const groups: Group[] = [];
+  for (const read of finals) {
+    const possible = judge(read);
+    const value = read.output ?? 0;
+    if (possible.has(value)) continue;
+    const group = groups.find(other => other.value === value && other.possible === possible);
+    if (group) group.reads.push(read);
+    else groups.push({ value, possible, reads: [read] });
+  }
+  return groups;
+}
+
+function impossible({ value, possible: { certain, open, base, sums }, reads }: Group): Flaw {
+  const rest =
+    open.length === 0
+      ? 'and no other can have happened'
+      : `and what is of unknown outcome (${countOf(open.length, 'addition')}) can only add ${selection(open, sums)}`;
+  const where = value < base + sums.least ? 'below' : value > base + sums.greatest ? 'above' : 'between';
+  return {
+    explanation:
+      `The ${finalReads(reads)} ${reads.length === 1 ? 'is' : 'are'} ${value}. That cannot be: ` +
+      `what was acknowledged (${countOf(certain.length, 'addition')}) comes to ${base}, ${rest}.${uncited([...certain, ...open])}`,
+    operations: [...reads.map(({ id }) => id), ...cited([...certain, ...open])],
+    variant: where,
+  };
+}
+
+function cited(additions: readonly Addition[]): readonly number[] {
+  if (additions.length > citedAdditions) return [];
+  return additions.map(({ id }) => id).toSorted((left, right) => left - right);
+}
+
+function uncited(additions: readonly Addition[]): string {
+  return leftOut(additions.length - cited(additions).length);
+}
+
+/** `3`, `any selection of 1, 2 and 4`, `something from 0 to 94`. */
+function selection(open: readonly Addition[], sums: SubsetSums): string {
+  if (open.length > 5) return `something from ${sums.least} to ${sums.greatest}`;
+  const deltas = deltasOf(open).map(String);
+  if (deltas.length === 1) return `0 or ${deltas[0]}`;
+  return `any selection of ${enumerate(deltas)}`;
+}

@@ -1,0 +1,190 @@
+/**
+ * Sets that only grow, and broadcasts: no acknowledged element is lost, and no element appears that was never added.
+ *
+ * The anomalies:
+ * - `lost-element`: an element that was acknowledged before a final read began is missing in that read. A kill is no excuse,
+ *   because an acknowledgement is a promise. If another final read has it, it is an `unreplicated-element`.
+ * - `vanished-element`: an element that was never acknowledged was read, so it had been added, and it is missing in every
+ *   final read, although no fault since then can have made a node forget it. In a broadcast a node returns the messages that
+ *   it has received *itself*, so there an element may not be missing in any later read of the same node either.
+ * - `phantom-element`: a read returned an element that had not been added by then, or whose addition had failed.
+ * - `duplicated-element`: one answer has an element more than once.
+ *
+ * How it can mislead: an addition that ended `info` may be there or not. And a node that did not answer the final reads is
+ * not judged here, but by `convergence`.
+ */
+import { present } from '../../base/assert.ts';
+import { countOf, enumerate, showValue } from '../../base/text.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Checker, CheckResult } from '../../checker/checker.ts';
+import { addPhantom, wrongAnswer } from '../../checker/flaws/answers.ts';
+import { createFlaws, type Flaw, type Flaws } from '../../checker/flaws/flaws.ts';
+import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
+import { finalAnswers, nothingWritten, withAdvice } from '../shared/ending.ts';
+import { forgettingSpans } from '../shared/forgetting.ts';
+import { standstillOf } from '../shared/standstill.ts';
+import { observeSet, requireSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
+import { findVanished } from './vanishing.ts';
+
+export const setKinds = {
+  'lost-element': { noun: 'lost element', violation: 'lost-write' },
+  'unreplicated-element': { noun: 'unreplicated element', violation: 'not-converged' },
+  'vanished-element': { noun: 'vanished element', violation: 'dirty-read' },
+  'phantom-element': { noun: 'phantom element', violation: 'phantom' },
+  'duplicated-element': { noun: 'duplicated element', violation: 'duplicate' },
+  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
+} as const;
+
+export const set: Checker = {
+  name: 'set',
+  summary: 'every acknowledged element is in every final read, and no element appears that was never added',
+  judgesEnd: true,
+  anomalies: Object.keys(setKinds),
+  check,
+};
+
+type SetFlaws = Flaws<keyof typeof setKinds>;
+
+function check(history: History): CheckResult {
+  requireSet(history, 'set');
+  const flaws: SetFlaws = createFlaws('set', setKinds);
+  const seen = observeSet(history);
+  findWrongAnswers(seen, flaws);
+  if (seen.areMessages) findVanished(history, seen, flaws);
+
+  const finals = finalSetReads(history, seen);
+  const promised = seen.elements.filter(element => element.acknowledged !== null).length;
+  if (finals.length > 0) findLost(history, seen, finals, flaws);
+  // In `append`, a store or a client that cannot compare lists turns down every addition from some length on.
+  const isAppend = (history.header.operationsOf ?? history.header.workload) === 'append';
+  const additions = isAppend ? [...history.operations].filter(({ f }) => f === 'add') : [];
+  const { stuck, note } = standstillOf(history, additions, { noun: 'addition', scant: 2 });
+  return flaws.result({
+    stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
+    summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}${note}`,
+    missing: finals.length > 0 ? (nothingWritten(promised) ?? stuck) : withAdvice(history, noFinalRead),
+  });
+}
+
+export const noFinalRead = 'no final read was answered, so lost elements cannot be found';
+
+/** Finds what is wrong with an answer whatever the store has lost. */
+export function findWrongAnswers(seen: SetObservations, flaws: SetFlaws): void {
+  for (const operation of seen.malformed) {
+    flaws.add('malformed-answer', () =>
+      wrongAnswer(operation, `answered a read with ${showValue(operation.output)}, which is not a list`),
+    );
+  }
+  findPhantoms(seen, flaws);
+  findDuplicates(seen, flaws);
+}
+
+/** The last answer of each node to the final reads. */
+export function finalSetReads(history: History, seen: SetObservations): readonly SetRead[] {
+  const answers = finalAnswers(history, ['read'], ({ output }) => Array.isArray(output));
+  const last = new Set(answers.map(({ id }) => id));
+  return seen.reads.filter(read => last.has(read.operation.id));
+}
+
+/** Reports each element once, with the first read that returned it. */
+function findPhantoms(seen: SetObservations, flaws: SetFlaws): void {
+  const reported = new Set<number>();
+  for (const { operation, elements } of seen.reads) {
+    for (const id of elements) {
+      const element = seen.elements[id];
+      if (element === undefined || reported.has(id)) continue;
+      if (element.addition !== null && element.addition.call < operation.return) continue;
+      reported.add(id);
+      const { value, addition, failed } = element;
+      const did = `answered a read with ${showValue(value)} among the elements`;
+      addPhantom(flaws, 'phantom-element', { read: operation, did, written: 'added', write: addition, failed });
+    }
+  }
+}
+
+/** Reports each element once. A message that was sent twice may be returned twice; a set has an element once. */
+function findDuplicates(seen: SetObservations, flaws: SetFlaws): void {
+  const reported = new Set<number>();
+  const counted = new Int32Array(seen.elements.length);
+  for (const { operation, elements } of seen.reads) {
+    for (const id of elements) counted[id] = (counted[id] ?? 0) + 1;
+    for (const id of elements) {
+      const times = counted[id] ?? 0;
+      counted[id] = 0;
+      const element = seen.elements[id];
+      if (times <= 1 || element === undefined || reported.has(id)) continue;
+      if (seen.areMessages && times <= element.attempts) continue;
+      reported.add(id);
+      flaws.add('duplicated-element', () => ({
+        explanation: `${atNode(operation)} answered a read with a list that holds ${showValue(element.value)} ${times} times.`,
+        operations: [operation.id, ...(element.addition === null ? [] : [element.addition.id])],
+      }));
+    }
+  }
+}
+
+/** Finds elements that were acknowledged or read, and are missing in the end. */
+function findLost(history: History, seen: SetObservations, finals: readonly SetRead[], flaws: SetFlaws): void {
+  const held = finals.map(({ elements }) => new Set(elements));
+  const sightings = lastingSightings(history, seen);
+  for (const [id, element] of seen.elements.entries()) {
+    const since = element.acknowledged ?? sightings[id];
+    if (!since) continue;
+    const missing = finals.filter((read, index) => !held[index]?.has(id) && since.return < read.operation.call);
+    if (missing.length === 0) continue;
+    const holders = finals.filter((_, index) => held[index]?.has(id));
+    const loss = { element, missing, holders };
+    if (element.acknowledged !== null) flaws.add(kindOfLoss(loss), () => lost(loss));
+    else if (missing.length === finals.length) {
+      flaws.add('vanished-element', () => vanished(element, since, missing));
+    }
+  }
+}
+
+export const kindOfLoss = ({ holders }: Loss) => (holders.length === 0 ? 'lost-element' : 'unreplicated-element');
+
+/** An acknowledged element that final reads lack. */
+export interface Loss {
+  readonly element: SetElement;
+  readonly missing: readonly SetRead[];
+  readonly holders: readonly SetRead[];
+}
+
+/** For each element the read that ended first, among those that returned it and began after the last fault that can make a node forget. */
+function lastingSightings(history: History, seen: SetObservations): readonly (Operation | undefined)[] {
+  const lastRestart = forgettingSpans(history, { node: null, heldIn: 'memory' }).at(-1)?.end ?? -1;
+  const sightings: (Operation | undefined)[] = [];
+  for (const { operation, elements } of seen.reads) {
+    if (operation.call <= lastRestart) continue;
+    for (const id of elements) {
+      const before = sightings[id];
+      if (before === undefined || operation.return < before.return) sightings[id] = operation;
+    }
+  }
+  return sightings;
+}
+
+export function lost({ element, missing, holders }: Loss): Flaw {
+  const addition = present(element.acknowledged);
+  const lacks = `the ${finalReads(missing.map(read => read.operation))} ${missing.length === 1 ? 'lacks' : 'lack'}`;
+  const others = enumerate(holders.map(read => atNode(read.operation)));
+  const end = `but ${lacks} ${showValue(element.value)}.${holders.length === 0 ? '' : ` Only ${others} ${holders.length === 1 ? 'has' : 'have'} it.`}`;
+  return {
+    explanation: `${acknowledged(addition)}, ${end}`,
+    operations: [addition.id, ...[...missing, ...holders].map(read => read.operation.id)],
+    variant: holders.length === 0 ? 'everywhere' : 'somewhere',
+  };
+}
+
+function vanished(element: SetElement, sighting: Operation, missing: readonly SetRead[]): Flaw {
+  const addition = element.addition === null ? [] : [element.addition.id];
+  const where = enumerate(missing.map(read => atNode(read.operation)));
+  return {
+    explanation:
+      `${atNode(sighting)} answered a read with ${showValue(element.value)} among the elements, so it had been added. ` +
+      `Nothing is ever removed, and no node can have forgotten it since, but no final read has it: not that of ${where}.`,
+    operations: [...addition, sighting.id, ...missing.map(read => read.operation.id)],
+    variant: 'final',
+  };
+}

@@ -1,0 +1,88 @@
+/**
+ * The additions and reads of a set that only grows.
+ *
+ * Elements are replaced by small integers, so that reads of thousands of elements are compared as arrays of numbers. Equal
+ * answers share one object in a history, and are converted once.
+ */
+import { answersOf } from '../catalogue.ts';
+import type { History } from '../../history/history.ts';
+import { Interner } from '../../history/json/intern.ts';
+import type { Operation } from '../../history/operation.ts';
+import { isOfTests } from '../../history/own-tests/test-command.ts';
+import { requireShape } from '../shared/shape.ts';
+
+export interface SetElement {
+  readonly value: unknown;
+  /** How many additions may have taken effect: `ok` or `info`. */
+  attempts: number;
+  /** The first of them; null when the element was never added, or every addition failed. */
+  addition: Operation | null;
+  /** The addition that was acknowledged first. */
+  acknowledged: Operation | null;
+  /** An addition that failed. */
+  failed: Operation | null;
+}
+
+export interface SetRead {
+  readonly operation: Operation;
+  /** Indexes into `SetObservations.elements`, in the order of the answer. */
+  readonly elements: Int32Array;
+}
+
+export interface SetObservations {
+  readonly elements: readonly SetElement[];
+  /** Answered reads in order of invocation. */
+  readonly reads: readonly SetRead[];
+  /** Reads whose answer is not a list. */
+  readonly malformed: readonly Operation[];
+  /** Whether the elements are messages, each node returning those that it has received itself. */
+  readonly areMessages: boolean;
+}
+
+/** A workload may have its own name for adding, but only one. Errors: `UNSUPPORTED_OPERATION`. */
+export function requireSet(history: History, checker: string): void {
+  const changes = history.operations.functions.filter(f => !['read', 'remove', 'delete'].includes(f) && !isOfTests(f));
+  const adds = changes.includes('add') ? 'add' : (changes[0] ?? 'add');
+  requireShape(history, { checker, functions: [adds, 'read'], looks: ['read'] });
+}
+
+export function observeSet(history: History): SetObservations {
+  const table = new Interner<unknown>();
+  const elements: SetElement[] = [];
+  const elementOf = (value: unknown): number => {
+    const id = table.id(value, true);
+    if (id === elements.length) {
+      elements.push({ value, attempts: 0, addition: null, acknowledged: null, failed: null });
+    }
+    return id;
+  };
+  const lists = new Map<unknown, Int32Array>();
+  const reads: SetRead[] = [];
+  const malformed: Operation[] = [];
+  for (const operation of history.operations) {
+    if (operation.f !== 'read') noteAddition(elements[elementOf(operation.input)], operation);
+    else if (operation.outcome === 'ok') {
+      const list = operation.output;
+      if (!Array.isArray(list)) {
+        malformed.push(operation);
+        continue;
+      }
+      let ids = lists.get(list);
+      if (ids === undefined) lists.set(list, (ids = Int32Array.from(list, elementOf)));
+      reads.push({ operation, elements: ids });
+    }
+  }
+  return { elements, reads, malformed, areMessages: answersOf(history) === 'messages' };
+}
+
+function noteAddition(element: SetElement | undefined, operation: Operation): void {
+  if (element === undefined) return;
+  if (operation.outcome === 'fail') {
+    element.failed ??= operation;
+    return;
+  }
+  element.attempts++;
+  element.addition ??= operation;
+  if (operation.outcome !== 'ok') return;
+  if (element.acknowledged === null || operation.return < element.acknowledged.return) element.acknowledged = operation;
+}

@@ -1,0 +1,80 @@
+/**
+ * Append-only logs (`send`, `poll`, `commit_offsets`, `list_committed_offsets`), by the rules of Maelstrom's kafka
+ * workload. Offsets may be sparse, and a poll may lag behind. A message stays in the log at the same offset for ever, and a
+ * poll that goes past a message must return it.
+ *
+ * The anomalies of each log:
+ * - `lost-write`: a send was acknowledged at offset o; a poll that began at or before o went past o without it; and no
+ *   poll ever returned it.
+ * - `skipped-message`: the same, but another poll did return it. Also when it was sent later than the poll: a consumer
+ *   that has read past an offset never goes back, so nothing may be put there any more.
+ * - `unseen-message`: acknowledged, but in the end every node that is asked for it says that the log ends before (see `unseen.ts`).
+ * - `inconsistent-offset`: two messages at one offset; a lost write if one has replaced the other (see `offsets.ts`).
+ * - `duplicate-message`: one message at more offsets than it was sent times.
+ * - `nonmonotonic-poll`: offsets do not increase within one answer. `nonmonotonic-send`: one process sends twice, one
+ *   after the other, and the second offset is not above the first.
+ * - `below-start`: a poll returned an offset below the one that it asked for.
+ * - `phantom-message`: polled, but nobody had sent it to this log by then, or its send had failed.
+ * - `lost-commit` and `phantom-commit`: see `commits.ts`.
+ */
+import { countOf } from '../../base/text.ts';
+import type { History } from '../../history/history.ts';
+import type { Checker, CheckResult } from '../../checker/checker.ts';
+import { createFlaws, type Kind } from '../../checker/flaws/flaws.ts';
+import { nothingWritten } from '../shared/ending.ts';
+import { requireMember, requireShape } from '../shared/shape.ts';
+import { type CommitKind, judgeCommits } from './commits.ts';
+import { observeLogs } from './observations.ts';
+import { judgeOffsets, type OffsetKind } from './offsets.ts';
+import { judgeOrder, judgePhantoms, type PollKind } from './polls.ts';
+import { judgeSkips, type SkipKind } from './skips.ts';
+import { judgeUnseen, type UnseenKind } from './unseen.ts';
+
+/** The most serious anomalies first. */
+const kinds = {
+  'lost-write': { noun: 'lost write', violation: 'lost-write' },
+  'unseen-message': { noun: 'unseen message', violation: 'lost-write' },
+  'inconsistent-offset': { noun: 'inconsistent offset', violation: 'wrong-order' },
+  'skipped-message': { noun: 'skipped message', violation: 'wrong-order' },
+  'duplicate-message': { noun: 'duplicate message', violation: 'duplicate' },
+  'phantom-message': { noun: 'phantom message', violation: 'phantom' },
+  'lost-commit': { noun: 'lost commit', violation: 'old-value' },
+  'phantom-commit': { noun: 'phantom commit', violation: 'phantom' },
+  'nonmonotonic-poll': { noun: 'nonmonotonic poll', violation: 'wrong-order' },
+  'nonmonotonic-send': { noun: 'nonmonotonic send', violation: 'wrong-order' },
+  'below-start': { noun: 'offset below the start', violation: 'wrong-order' },
+  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
+} satisfies Record<SkipKind | UnseenKind | PollKind | OffsetKind | CommitKind | 'malformed-answer', Kind>;
+
+export const kafka: Checker = {
+  name: 'kafka',
+  // A log may only need more time to show its end: see `unseen.ts`.
+  judgesEnd: true,
+  summary: 'logs keep every acknowledged message at its offset, polls skip no message, committed offsets are kept',
+  anomalies: Object.keys(kinds),
+  check,
+};
+
+function check(history: History): CheckResult {
+  requireShape(history, { checker: 'kafka', functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'] });
+  requireMember(history, { checker: 'kafka', functions: ['send'], member: 'key', meaning: 'the log' });
+  const flaws = createFlaws('kafka', kinds);
+  const { logs, polls } = observeLogs(history, flaws);
+  for (const log of logs) {
+    judgeOffsets(log, flaws);
+    judgeOrder(log, flaws);
+    judgePhantoms(log, flaws);
+    judgeSkips(log, flaws);
+  }
+  const open = judgeUnseen(history, logs, flaws);
+  const commits = judgeCommits(history, flaws);
+  const sends = logs.reduce((total, log) => total + log.acknowledged.length, 0);
+  return flaws.result({
+    stats: { logs: logs.length, sends, polls, commits },
+    summary:
+      `${countOf(sends, 'acknowledged message')} in ${countOf(logs.length, 'log')}, ` +
+      `none lost or moved in ${countOf(polls, 'poll')}`,
+    missing:
+      polls === 0 ? 'no poll was answered, so the contents of the logs are unknown' : (open ?? nothingWritten(sends)),
+  });
+}

@@ -1,0 +1,140 @@
+/**
+ * Committed offsets: every acknowledged commit is kept, and no offset is committed that no client asked for.
+ *
+ * - `lost-commit`: a commit of offset o was acknowledged before a list began, and the list has a smaller offset or none,
+ *   although no commit of so small an offset was concurrent with it or came later.
+ * - `phantom-commit`: a list has a greater offset than any client had asked to commit by then. One more is allowed, because
+ *   some stores return the next offset to read.
+ *
+ * How it can mislead: the protocol does not say whether a smaller commit moves the offset back. Kafka does so, other stores
+ * only advance. So an offset that is as small as that of some later commit is never an anomaly.
+ */
+import { countBelow, countWhile } from '../../base/bisect.ts';
+import { isJsonObject } from '../../base/json-object.ts';
+import type { Key } from '../../base/names.ts';
+import { showValue } from '../../base/text.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { wrongAnswer } from '../../checker/flaws/answers.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
+import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import { offsetsAsked } from './observations.ts';
+
+export type CommitKind = 'lost-commit' | 'phantom-commit';
+
+/** A commit for one log that may have taken effect: `ok` or `info`. */
+interface Commit {
+  readonly operation: Operation;
+  readonly offset: number;
+}
+
+/** All lists are in order of invocation. */
+interface LogCommits {
+  readonly acknowledged: Commit[];
+  readonly unknown: Commit[];
+  /** For each commit, the greatest offset up to it. */
+  readonly greatest: number[];
+  readonly calls: number[];
+  /** For each acknowledged commit, the latest return up to it. */
+  readonly latestReturn: number[];
+}
+
+/** Returns the number of acknowledged commits. */
+export function judgeCommits(history: History, flaws: Flaws<CommitKind | 'malformed-answer'>): number {
+  const logs = new Map<string, LogCommits>();
+  let count = 0;
+  for (const operation of history.operations) {
+    if (operation.f !== 'commit_offsets' || operation.outcome === 'fail') continue;
+    if (operation.outcome === 'ok') count++;
+    for (const [key, offset] of offsetsAsked(operation)) note(logs, key, { operation, offset });
+  }
+  for (const list of history.operations) {
+    if (list.f !== 'list_committed_offsets' || list.outcome !== 'ok') continue;
+    const answer = list.output;
+    if (!isJsonObject(answer)) {
+      flaws.add('malformed-answer', () => malformed(list));
+      continue;
+    }
+    for (const [key, listed] of listedOffsets(list, answer)) {
+      if (typeof listed === 'number' || listed === null) judge({ list, key, listed, commits: logs.get(key) }, flaws);
+      else flaws.add('malformed-answer', () => malformed(list));
+    }
+  }
+  return count;
+}
+
+function note(logs: Map<string, LogCommits>, key: string, commit: Commit): void {
+  let log = logs.get(key);
+  if (!log) logs.set(key, (log = { acknowledged: [], unknown: [], greatest: [], calls: [], latestReturn: [] }));
+  log.calls.push(commit.operation.call);
+  log.greatest.push(Math.max(log.greatest.at(-1) ?? Number.NEGATIVE_INFINITY, commit.offset));
+  if (commit.operation.outcome === 'ok') {
+    log.acknowledged.push(commit);
+    log.latestReturn.push(Math.max(log.latestReturn.at(-1) ?? -1, commit.operation.return));
+  } else log.unknown.push(commit);
+}
+
+/** The answer for each log that was asked for; null where it was left out. */
+function listedOffsets(list: Operation, answer: object): readonly (readonly [string, unknown])[] {
+  const listed = new Map<string, unknown>(Object.entries(answer));
+  const asked = Array.isArray(list.input) ? list.input.map(String) : [...listed.keys()];
+  return asked.map(key => [key, listed.get(key) ?? null]);
+}
+
+function malformed(list: Operation): Flaw {
+  return wrongAnswer(list, `listed committed offsets as ${showValue(list.output)}, which are no offsets by log`);
+}
+
+interface Listed {
+  readonly list: Operation;
+  readonly key: Key;
+  /** Null when the answer left the log out. */
+  readonly listed: number | null;
+  readonly commits: LogCommits | undefined;
+}
+
+function judge(asked: Listed, flaws: Flaws<CommitKind>): void {
+  const { list, listed, commits } = asked;
+  const greatest = commits?.greatest[countBelow(commits.calls, list.return) - 1] ?? -1;
+  if (listed !== null && listed > greatest + 1) flaws.add('phantom-commit', () => phantom(asked, greatest));
+  const lost = commits === undefined ? null : lostCommit(commits, { list, listed: listed ?? Number.NEGATIVE_INFINITY });
+  if (lost !== null) flaws.add('lost-commit', () => lostFlaw(asked, lost));
+}
+
+/**
+ * The last acknowledged commit of a greater offset than is listed, unless a commit of so small an offset overlaps it or comes
+ * later. Only the last one matters, because whatever excuses it also excuses the earlier ones.
+ */
+function lostCommit(commits: LogCommits, asked: { readonly list: Operation; readonly listed: number }): Commit | null {
+  const { list, listed } = asked;
+  const all = commits.acknowledged;
+  let at = countWhile(all.length, index => (all[index]?.operation.call ?? 0) < list.return) - 1;
+  let lost: Commit | null = null;
+  for (; at >= 0; at--) {
+    const commit = all[at] as Commit;
+    if (lost !== null && (commits.latestReturn[at] as number) < lost.operation.call) break;
+    if (commit.offset <= listed) {
+      if (lost === null || commit.operation.return > lost.operation.call) return null;
+    } else if (lost === null && commit.operation.return < list.call) lost = commit;
+  }
+  if (lost === null) return null;
+  const isExcused = commits.unknown.some(({ operation, offset }) => offset <= listed && operation.call < list.return);
+  return isExcused ? null : lost;
+}
+
+function phantom({ list, key, listed }: Listed, greatest: number): Flaw {
+  const asked =
+    greatest < 0 ? 'nobody had asked to commit anything' : `the greatest offset asked for by then is ${greatest}`;
+  return wrongAnswer(list, `lists ${listed} as the committed offset of the log ${showKey(key)}, but ${asked}`, key);
+}
+
+function lostFlaw({ list, key, listed }: Listed, lost: Commit): Flaw {
+  const says = listed === null ? 'does not list the log' : `lists ${listed}`;
+  return {
+    key,
+    explanation:
+      `${acknowledged(lost.operation)}, so offset ${lost.offset} of the log ${showKey(key)} is committed. ` +
+      `${atNode(list)}, asked later, ${says}, and nobody has asked for less since.`,
+    operations: [lost.operation.id, list.id],
+  };
+}

@@ -1,0 +1,121 @@
+/**
+ * Linearizable keys: reads, writes and compare-and-set; `rw-kv` is the same for stores without compare-and-set.
+ *
+ * The values of a key are 1, 2, 3 and so on, each written once, so that a read shows which write it saw. A cas expects what the
+ * last read returned, so a good part of them succeed in spite of concurrent writes. Where a write was lost, a cas from the value
+ * before it proves that, so there are more of them than writes. The seed decides each operation, its key and the value that it
+ * writes; the value that a cas expects depends on the answers.
+ */
+import type { Key } from '../../base/names.ts';
+import type { Random } from '../../base/random.ts';
+import type { Invocation } from '../../history/event.ts';
+import { casRegister } from '../../model/cas-register.ts';
+import { type Ended, folded } from '../../generator/folded.ts';
+import type { Generator } from '../../generator/generator.ts';
+import { onNumberedKeys } from '../../generator/keys.ts';
+import { accepted, notFound, plain, refused, returned, type Trial, untouched, unusedNumber } from '../../generator/trial.ts';
+import type { Workload, WorkloadOptions } from '../../generator/workload.ts';
+
+const usualKeys = 5;
+/** Between half as many and this many: enough to catch a stale read, few enough to be judged quickly. */
+const operationsPerKey = 120;
+
+/** Parts of all operations; the rest are compare-and-sets. */
+interface Shares {
+  readonly reads: number;
+  readonly writes: number;
+}
+
+export const linKv: Workload = {
+  name: 'lin-kv',
+  summary: 'reads, writes and compare-and-set; each key must behave as if there were one copy of it',
+  functions: ['read', 'write', 'cas'],
+  answers: 'register',
+  isKeyed: true,
+  model: casRegister,
+  checkers: ['linearizable', 'convergence'],
+  main: options => registers(options, { reads: 0.4, writes: 0.15 }),
+  selfTest: {
+    isRecorded: false,
+    trials: round =>
+      trials(round, key => [
+        accepted({ f: 'cas', key, value: [101, 102] }),
+        returned({ f: 'read', key }, 102),
+        refused({ f: 'cas', key, value: [103, 104] }),
+      ]),
+    trialsThrough: round => creating(unusedNumber - 1 - round),
+  },
+  finalReads: keys => keys.map(key => ({ f: 'read', key, value: null })),
+};
+
+export const rwKv: Workload = {
+  ...linKv,
+  name: 'rw-kv',
+  summary: 'reads and writes only, for a store without compare-and-set; otherwise as lin-kv',
+  functions: ['read', 'write'],
+  main: options => registers(options, { reads: 0.5, writes: 0.5 }),
+  selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
+};
+
+function registers({ random, activeKeys = usualKeys }: WorkloadOptions, shares: Shares): Generator<Invocation> {
+  const perKey = (key: Key): Generator<Invocation> => register(key, random.fork('key', key), shares);
+  return onNumberedKeys({ random, activeKeys, operationsPerKey, perKey });
+}
+
+/** Nodes that were written for Maelstrom expect numbers, so the keys are numbers as well. */
+function trials(round: number, more: (key: Key) => readonly Trial[]): readonly Trial[] {
+  const key = unusedNumber + 2 * round;
+  return [
+    accepted({ f: 'write', key, value: 101 }),
+    returned({ f: 'read', key }, 101),
+    ...more(key),
+    notFound({ f: 'read', key: key + 1 }),
+    plain({ f: 'write', key, value: 105 }, casRegister),
+    ...Array.from({ length: usualKeys }, (_, used) => untouched({ f: 'read', key: used })),
+  ];
+}
+
+/** A workload that changes values only by cas begins with one from null. */
+function creating(key: Key): readonly Trial[] {
+  const otherwise = 'this workload creates keys by a cas from null, which is never answered with ok';
+  return [
+    { ...accepted({ f: 'cas', key, value: [null, 106] }), otherwise },
+    returned({ f: 'read', key }, 106),
+    refused({ f: 'cas', key, value: [null, 107] }),
+  ];
+}
+
+interface Register {
+  /** How many values have been used, by writes and by cas. */
+  readonly values: number;
+  /** The value of the last write, whatever its outcome; null before the first. */
+  readonly written: number | null;
+  /** What the last read returned; null when it found nothing. */
+  readonly seen: number | null;
+}
+
+function register(key: Key, random: Random, { reads, writes }: Shares): Generator<Invocation> {
+  return folded<Register, Invocation>({
+    initial: { values: 0, written: null, seen: null },
+    next(state, index) {
+      const roll = random.fork(index).fraction();
+      if (roll < reads) return { value: { f: 'read', key, value: null }, state };
+      const { written, seen } = state;
+      const values = state.values + 1;
+      // Some systems answer "not found" instead of "refused" for a missing key, so a cas never expects null.
+      if (roll < reads + writes || written === null) {
+        return { value: { f: 'write', key, value: values }, state: { values, written: values, seen } };
+      }
+      return { value: { f: 'cas', key, value: [seen ?? written, values] }, state: { values, written, seen } };
+    },
+    after(state, ended) {
+      const seen = valueRead(ended);
+      return seen === null || seen === state.seen ? state : { values: state.values, written: state.written, seen };
+    },
+  });
+}
+
+/** Null when the answer shows no value. */
+function valueRead({ value: { f }, completion: { type, value } }: Ended<Invocation>): number | null {
+  return f === 'read' && type === 'ok' && typeof value === 'number' ? value : null;
+}

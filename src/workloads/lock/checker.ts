@@ -1,0 +1,176 @@
+/**
+ * Locks with fencing tokens: `acquire -> token`, and `release` with that token. Each key is a lock of its own.
+ *
+ * A client that stopped for a while may have lost its lock without knowing, because its lease ran out, and another client may have it then.
+ * That is no mistake of the store. So a client is taken for the holder only until a `release` that succeeded: with it the store confirms that
+ * nobody else had the lock in between, whatever the client did meanwhile. A `renew` that succeeded confirms the same. Without either, it may have
+ * held it for a moment only.
+ *
+ * The anomalies:
+ * - `two-holders`: a client acquired the lock while another one certainly held it.
+ * - `early-token`: only the tokens show that: a greater one was given before the holder of a smaller one released the lock.
+ * - `old-token`: a token is not greater than all that were given out before, so a resource cannot tell the holder from an earlier one.
+ */
+import { groupBy } from '../../base/group-by.ts';
+import type { ProcessId } from '../../base/names.ts';
+import { countOf, showValue, times } from '../../base/text.ts';
+import { isForeign } from '../../history/event.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Checker, CheckResult } from '../../checker/checker.ts';
+import { createFlaws, type Flaws } from '../../checker/flaws/flaws.ts';
+import { atNode, moment } from '../../checker/flaws/words.ts';
+import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { greatestBefore, isGiven, notGreater, numberOf } from '../shared/given-numbers.ts';
+import { requireShape } from '../shared/shape.ts';
+import { standstillOf } from '../shared/standstill.ts';
+
+const kinds = {
+  'two-holders': { noun: 'second holder', violation: 'two-holders' },
+  'early-token': { noun: 'early token', violation: 'two-holders' },
+  'old-token': { noun: 'old token', violation: 'wrong-order' },
+  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
+} as const;
+
+export const lock: Checker = {
+  name: 'lock',
+  summary: 'no client gets a lock that another one holds, and fencing tokens grow',
+  anomalies: Object.keys(kinds),
+  check,
+};
+
+/** The client held the lock from the return of `acquire` to the call of `end`. */
+interface Hold {
+  readonly acquire: Operation;
+  /** The `release` that succeeded, or else the last `renew` that did. */
+  readonly end: Operation | null;
+}
+
+function check(history: History): CheckResult {
+  requireShape(history, { checker: 'lock', functions: ['acquire', 'renew', 'release'] });
+  const flaws = createFlaws('lock', kinds);
+  const holds = [...groupBy([...history.operations], ({ key }) => key).values()].map(holdsIn);
+  if (isForeign(history.header)) requireTokens(holds.flat());
+  for (const ofLock of holds) {
+    const overlapping = judgeHolders(ofLock, flaws);
+    if (overlapping === 0) judgeOrder(ofLock, flaws);
+    judgeTokens(ofLock, flaws);
+  }
+  const acquired = holds.flat().length;
+  const released = holds.flat().filter(({ end }) => end?.f === 'release').length;
+  const acquires = [...history.operations].filter(({ f }) => f === 'acquire');
+  const free = freeFrom(acquires, holds.flat());
+  const { stuck, note } = standstillOf(history, acquires, {
+    noun: 'acquire',
+    isExcused: ({ key, call, output }) => output === 'refused' && call < (free.get(key) ?? 0),
+  });
+  return flaws.result({
+    stats: { locks: holds.length, acquired, released },
+    summary: `${countOf(holds.length, 'lock')}, held ${times(acquired)} by one client at a time, with tokens that grow${note}`,
+    missing: released === 0 ? 'no client acquired a lock and released it' : stuck,
+  });
+}
+
+/** By lock: the index from which nobody can hold it any more. One that was not certainly released may be held for ever. */
+function freeFrom(acquires: readonly Operation[], holds: readonly Hold[]): ReadonlyMap<Operation['key'], number> {
+  const inOrder = holds.toSorted((left, right) => left.acquire.return - right.acquire.return);
+  const free = new Map(inOrder.map(({ acquire, end }) => [acquire.key, end?.f === 'release' ? end.return : Infinity]));
+  for (const { key, outcome } of acquires) if (outcome !== 'ok' && outcome !== 'fail') free.set(key, Infinity);
+  return free;
+}
+
+function holdsIn(operations: readonly Operation[]): readonly Hold[] {
+  const holds: Hold[] = [];
+  /** By process: the index of the hold that it has not released. */
+  const open = new Map<ProcessId, number>();
+  for (const operation of operations.filter(({ outcome }) => outcome === 'ok')) {
+    const { f, process } = operation;
+    const at = open.get(process);
+    if (f === 'acquire') open.set(process, holds.push({ acquire: operation, end: null }) - 1);
+    else if (at !== undefined && (f === 'release' || f === 'renew')) holds[at] = { ...holds[at]!, end: operation };
+    if (f === 'release') open.delete(process);
+  }
+  return holds;
+}
+
+/** Another tool may have tested a lock that has none, which is no mistake of its store. Errors: `UNSUPPORTED_OPERATION`. */
+function requireTokens(holds: readonly Hold[]): void {
+  const [first] = holds;
+  if (!first || holds.some(({ acquire }) => isGiven(acquire))) return;
+  throw new UnsupportedOperation('the checker lock needs fencing tokens, but no acquire returned one', {
+    event: first.acquire.return,
+    hint: 'judge a lock without tokens by --model mutex, or by --model unowned-mutex if anybody may release it',
+  });
+}
+
+type Found = Flaws<keyof typeof kinds>;
+
+/** Returns how many it has found. */
+function judgeHolders(holds: readonly Hold[], flaws: Found): number {
+  let found = 0;
+  const longest = greatestBefore(
+    holds.filter(({ end }) => end !== null),
+    { since: ({ acquire }) => acquire.return, size: ({ end }) => end?.call ?? 0 },
+  );
+  for (const { acquire, end } of holds) {
+    // Without a confirmed end, it may have had the lock at any moment of its acquire, and only then.
+    const before = longest(end ? acquire.return : acquire.call);
+    if (!before?.end || before.end.call < acquire.return) continue;
+    const { end: last, acquire: begin } = before;
+    found++;
+    flaws.add('two-holders', () => ({
+      key: acquire.key,
+      explanation:
+        `${giver(acquire)} gave the lock to process ${acquire.process} by ${moment(acquire.returnTime, acquire.return)}, while process ` +
+        `${begin.process} held it: it had got it from ${giver(begin)} by ${moment(begin.returnTime, begin.return)}, and ${ended(last)}.`,
+      operations: [begin.id, acquire.id, last.id, ...(end ? [end.id] : [])],
+    }));
+  }
+  return found;
+}
+
+/** Of two acquires at the same time, that with the smaller token was first. */
+function judgeOrder(holds: readonly Hold[], flaws: Found): void {
+  const granted = holds.filter(({ acquire }) => isGiven(acquire));
+  const longest = greatestBefore(
+    granted.filter(({ end }) => end !== null),
+    { since: ({ acquire }) => numberOf(acquire), size: ({ end }) => end?.call ?? 0 },
+  );
+  for (const { acquire } of granted) {
+    const { acquire: first, end } = longest(numberOf(acquire)) ?? {};
+    // A smaller token that was asked for afterwards is an old token.
+    if (!first || !end || end.call < acquire.return || acquire.return < first.call) continue;
+    flaws.add('early-token', () => ({
+      key: acquire.key,
+      explanation:
+        `${giver(acquire)} gave the lock with the token ${showValue(acquire.output)} by ${moment(acquire.returnTime, acquire.return)}. ` +
+        `But process ${first.process} had got it with the smaller token ${showValue(first.output)} from ${giver(first)}, and ${ended(end)}.`,
+      operations: [first.id, acquire.id, end.id],
+    }));
+  }
+}
+
+function giver(acquire: Operation): string {
+  return acquire.node === null ? `acquire #${acquire.id}` : atNode(acquire);
+}
+
+function ended({ id, f, call, callTime }: Operation): string {
+  return `${f === 'renew' ? 'renewed it' : 'released it only'} after ${moment(callTime, call)} (#${id})`;
+}
+
+function judgeTokens(holds: readonly Hold[], flaws: Found): void {
+  const acquires = holds.map(({ acquire }) => acquire);
+  for (const acquire of acquires.filter(one => !isGiven(one))) {
+    const explanation = `${giver(acquire)} gave the lock with the token ${showValue(acquire.output)}, which is not a number.`;
+    flaws.add('malformed-answer', () => ({ key: acquire.key, explanation, operations: [acquire.id] }));
+  }
+  const granted = acquires.filter(isGiven);
+  for (const [before, acquire] of notGreater(granted)) {
+    const explanation =
+      numberOf(before) === numberOf(acquire)
+        ? `The token ${acquire.output} was given twice: by ${giver(before)} and by ${giver(acquire)}.`
+        : `${giver(acquire)} gave the lock with the token ${acquire.output}, which is not greater than ${before.output}, ` +
+          `the token that ${giver(before)} gave before.`;
+    flaws.add('old-token', () => ({ key: acquire.key, explanation, operations: [before.id, acquire.id] }));
+  }
+}

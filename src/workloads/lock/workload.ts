@@ -1,0 +1,78 @@
+/**
+ * Locks that clients acquire and release. Whoever gets one also gets a fencing token: a number greater than those of all holders before.
+ *
+ * Nobody waits: a lock that is held is refused. A lock whose holder never releases it may stay held for ever, so a run goes on to fresh
+ * ones.
+ *
+ * With a store that knows no locks, the lock is a number: odd while it is held, and then it is the token. Such a lock has no lease.
+ */
+import type { Key, ProcessId } from '../../base/names.ts';
+import type { Completion, Invocation } from '../../history/event.ts';
+import { damagedValue } from '../../history/malformed-answer.ts';
+import { tokenOf } from '../../model/fenced-mutex.ts';
+import { folded } from '../../generator/folded.ts';
+import type { Generator } from '../../generator/generator.ts';
+import { onNumberedKeys } from '../../generator/keys.ts';
+import { accepted, type Trial, unusedNumber } from '../../generator/trial.ts';
+import type { CarryOut, Workload } from '../../generator/workload.ts';
+import { isCount } from '../cas-counter/workload.ts';
+
+const usualLocks = 2;
+const operationsPerLock = 120;
+
+export const lock: Workload = {
+  name: 'lock',
+  summary: 'locks that are acquired and released; two clients must not hold one at once, and fencing tokens must grow',
+  functions: ['acquire', 'release'],
+  answers: 'other',
+  isKeyed: true,
+  through: { 'lin-kv': byParity },
+  model: null,
+  checkers: ['lock'],
+  main: ({ random, activeKeys = usualLocks }) =>
+    onNumberedKeys({ random, activeKeys, operationsPerKey: operationsPerLock, perKey: turns }),
+  selfTest: {
+    isRecorded: false,
+    trials(round) {
+      const key = unusedNumber + round;
+      const acquired: Trial = {
+        invocation: { f: 'acquire', key, value: null },
+        fits: ({ type, value }) => type === 'ok' && tokenOf(value) !== null,
+        otherwise: 'acquire never returns a fencing token',
+      };
+      const released = (token: unknown): Trial => accepted({ f: 'release', key, value: token });
+      return [acquired, { ...released(1), after: ({ value }) => released(value) }];
+    },
+  },
+  finalReads: () => [],
+};
+
+/** The tokens of the processes that hold the lock, as far as they know. */
+type Held = ReadonlyMap<ProcessId, unknown>;
+
+function turns(key: Key): Generator<Invocation> {
+  return folded<Held, Invocation>({
+    initial: new Map(),
+    next(held, _, { process }) {
+      const isHeld = held.has(process);
+      return { value: { f: isHeld ? 'release' : 'acquire', key, value: held.get(process) ?? null }, state: held };
+    },
+    after(held, { value: { f }, completion: { type, process, value } }) {
+      if (f === 'acquire') return type === 'ok' ? new Map([...held, [process, value]]) : held;
+      return new Map([...held].filter(([holder]) => holder !== process));
+    },
+  });
+}
+
+type Ask = Parameters<CarryOut>[1];
+
+async function byParity({ f, key, value: token }: Invocation, ask: Ask): Promise<Completion> {
+  if (f === 'release') return await ask({ f: 'cas', key, value: [token, Number(token) + 1] });
+  const { value: held = null, ...read } = await ask({ f: 'read', key, value: null });
+  if (read.type !== 'ok') return { ...read, type: 'fail' };
+  const number = held ?? 0;
+  if (!isCount(number)) return { type: 'fail', error: damagedValue(number) };
+  if (number % 2 === 1) return { type: 'fail', value: 'refused', error: 'another client holds the lock' };
+  const taken = await ask({ f: 'cas', key, value: [held, number + 1] });
+  return taken.type === 'ok' ? { ...taken, value: number + 1 } : taken;
+}

@@ -1,0 +1,156 @@
+/**
+ * A map in which the last writer wins (`put`, `remove`, `get`): a value never comes back at a node that knew it and has
+ * overwritten it.
+ *
+ * Only the clocks know which of two nodes wrote last. But when a node *knows* a value (a get there returned it, or its put
+ * was acknowledged there), and then acknowledges a put or remove of the same key, this change is newer in every correct
+ * order, and must win:
+ *
+ *     n2   get x -> 5 |---|
+ *     n2                     remove x -> ok |---|
+ *     n2                                           get x -> 5 |---|   resurrected
+ *
+ * The anomalies, for values that were put once:
+ * - `resurrected` (after a remove, at whatever node) and `dropped-newer-write` (after a put, and nobody had removed the key): a
+ *   later get at the same node returned the old value. Final reads are such gets too, so the final state of every replica is
+ *   covered.
+ * - `phantom-value`: a get returned a value that had not been put by then, or whose put had failed.
+ *
+ * A kill is no excuse for forgetting what the node acknowledged: nodes persist before they acknowledge. A value that it
+ * knew only from a get may be forgotten by a kill before it is overwritten, and any value by the loss of the disk.
+ *
+ * How it can mislead: it assumes that a node answers a get from its own copy. A store that asks another replica may return an
+ * older value for a while. And a different node that still has the old value in the end is no anomaly here; that the replicas
+ * differ is reported by `convergence`.
+ */
+
+import { present } from '../../base/assert.ts';
+import { countWhile } from '../../base/bisect.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { NodeName } from '../../base/names.ts';
+import { countOf, showValue } from '../../base/text.ts';
+import type { History } from '../../history/history.ts';
+import { Interner } from '../../history/json/intern.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Checker, CheckResult } from '../../checker/checker.ts';
+import { addPhantom } from '../../checker/flaws/answers.ts';
+import { createFlaws, type Flaw, type Flaws } from '../../checker/flaws/flaws.ts';
+import { acknowledged, atNode, showKey, showRequest } from '../../checker/flaws/words.ts';
+import { nothingWritten } from '../shared/ending.ts';
+import { forgettingSpans, type Span } from '../shared/forgetting.ts';
+import { requireMember, requireShape } from '../shared/shape.ts';
+import { type Ban, bansOf, type ForgettingOf, lastOverwrite, observeRegister, putOnce, type Register } from './bans.ts';
+
+const kinds = {
+  resurrected: { noun: 'resurrected value', violation: 'old-value' },
+  'dropped-newer-write': { noun: 'dropped newer write', violation: 'lost-write' },
+  'phantom-value': { noun: 'phantom value', violation: 'phantom' },
+} as const;
+
+export const overwritten: Checker = {
+  name: 'overwritten',
+  summary: 'a value never comes back at a node that has overwritten it',
+  anomalies: Object.keys(kinds),
+  check,
+};
+
+type OverwrittenFlaws = Flaws<keyof typeof kinds>;
+
+function check(history: History): CheckResult {
+  const shape = { checker: 'overwritten', functions: ['put', 'remove', 'get'] };
+  requireShape(history, shape);
+  requireMember(history, { ...shape, member: 'key', meaning: 'the entry of the map' });
+  requireMember(history, { ...shape, member: 'node', meaning: 'the replica that was asked' });
+  const flaws: OverwrittenFlaws = createFlaws('overwritten', kinds);
+  const table = new Interner<unknown>();
+  const forgotten = forgettingOf(history);
+  let overwrites = 0;
+  let answers = 0;
+  let changes = 0;
+  for (const [key, ids] of history.operations.byKey()) {
+    if (key === null) continue;
+    const operations = Array.from(ids, id => history.operations.get(id));
+    const register = observeRegister(key, operations, table);
+    answers += operations.filter(({ f, outcome }) => f === 'get' && outcome === 'ok').length;
+    changes += operations.filter(({ f, outcome }) => f !== 'get' && outcome === 'ok').length;
+    findPhantoms(register, flaws);
+    const bans = bansOf(register, forgotten);
+    overwrites += bans.length;
+    findReturns(register, bans, flaws);
+  }
+  return flaws.result({
+    stats: { gets: answers, overwrites, keys: history.operations.byKey().size },
+    summary: `${countOf(overwrites, 'overwritten value')}, none of which came back`,
+    missing: answers === 0 ? 'no get was answered' : nothingWritten(changes),
+  });
+}
+
+/** What `bansOf` asks again and again is looked up once a node. */
+function forgettingOf(history: History): ForgettingOf {
+  const known = { memory: new Map<NodeName, readonly Span[]>(), disk: new Map<NodeName, readonly Span[]>() };
+  return (node, heldIn) => {
+    let spans = known[heldIn].get(node);
+    if (!spans) known[heldIn].set(node, (spans = forgettingSpans(history, { node, heldIn })));
+    return spans;
+  };
+}
+
+/** Reports each value once. */
+function findPhantoms({ key, puts, failed, gets }: Register, flaws: OverwrittenFlaws): void {
+  const reported = new Set<number>();
+  for (const { operation, value } of gets) {
+    const put = puts.get(value)?.[0] ?? null;
+    if (reported.has(value) || (put !== null && put.call < operation.return)) continue;
+    reported.add(value);
+    const did = `answered get ${showKey(key)} with ${showValue(operation.output)}`;
+    const writes = { key, written: 'put', write: put, failed: failed.get(value) };
+    addPhantom(flaws, 'phantom-value', { read: operation, did, ...writes });
+  }
+}
+
+/** Reports each ban at most once, with the first get that breaks it. */
+function findReturns(register: Register, bans: readonly Ban[], flaws: OverwrittenFlaws): void {
+  const gets = groupBy(register.gets, ({ operation, value }) => `${value} ${operation.node}`);
+  for (const ban of bans) {
+    const same = gets.get(`${ban.value} ${ban.node}`) ?? [];
+    const again =
+      same[countWhile(same.length, index => present(same[index]).operation.call <= ban.newer.return)]?.operation;
+    if (!again) continue;
+    const newer = lastOverwrite(register, ban, again);
+    // A remove may have won over the newer value, at another node even one that began earlier. Then the old one came back after that.
+    const from = putOnce(register, ban.value)?.call ?? newer.call;
+    const removal = register.removes.find(
+      ({ call, return: end, node }) => call < again.return && end > (node === ban.node ? newer.call : from),
+    );
+    flaws.add(removal ? 'resurrected' : 'dropped-newer-write', () =>
+      returned(register, { ...ban, newer }, { again, removal: removal ?? null }),
+    );
+  }
+}
+
+interface Return {
+  readonly again: Operation;
+  /** A remove that may have won over the newer value. */
+  readonly removal: Operation | null;
+}
+
+function returned(register: Register, { node, value, known, newer }: Ban, { again, removal }: Return): Flaw {
+  const key = showKey(register.key);
+  const shown = showValue(again.output);
+  const knew =
+    known.f === 'put'
+      ? `${acknowledged(known)}.`
+      : `${atNode(known)} answered get ${key} with ${shown}, so ${node} knew it.`;
+  const then = `Then ${acknowledged(newer)}, so ${newer.f === 'remove' ? 'the value is gone' : 'the newer value counts'}.`;
+  const other =
+    removal && removal !== newer
+      ? ` There was also ${showRequest(removal)} (#${removal.id}), which cannot bring a value back.`
+      : '';
+  const put = putOnce(register, value);
+  const ids = [put, known, newer, removal, again].flatMap(operation => operation?.id ?? []);
+  return {
+    key: register.key,
+    explanation: `${knew} ${then}${other} But ${atNode(again)}, which began later, answered get ${key} with ${shown} again.`,
+    operations: [...new Set(ids)],
+  };
+}

@@ -1,0 +1,52 @@
+/**
+ * A map in which the last writer wins, by the clocks of its nodes.
+ *
+ * After a node has returned a value and then overwritten it, it must not return the old value again; if it does, a clock has
+ * overruled the order of the writes. To find that, each thread stays on one key for a while, and reads and changes it in
+ * turn. There are few keys, so that values of other nodes arrive in between.
+ */
+import { assert } from '../../base/assert.ts';
+import type { Invocation } from '../../history/event.ts';
+import type { Generator } from '../../generator/generator.ts';
+import { eachThread } from '../../generator/threads.ts';
+import { generate } from '../../generator/values.ts';
+import { accepted, notFound, returned, type Trial } from '../../generator/trial.ts';
+import type { Workload, WorkloadOptions } from '../../generator/workload.ts';
+
+const keys = ['k1', 'k2', 'k3', 'k4', 'k5'];
+/** How many operations a thread does on one key before it takes another. Even, so that half of all operations are gets. */
+const stay = 6;
+const removeShare = 1 / 3;
+
+export const lwwMap: Workload = {
+  name: 'lww-map',
+  summary: 'a map in which the last writer wins; a value that a node has overwritten must not come back',
+  functions: ['put', 'remove', 'get'],
+  answers: 'other',
+  model: null,
+  checkers: ['overwritten', 'convergence'],
+  main: options => eachThread(thread => changes(options, thread)),
+  selfTest: { isRecorded: false, trials },
+  finalReads: used => used.map(key => ({ f: 'get', key, value: null })),
+};
+
+function trials(round: number): readonly Trial[] {
+  const key = `self-test-${round}`;
+  return [
+    accepted({ f: 'put', key, value: 101 }),
+    returned({ f: 'get', key }, 101),
+    accepted({ f: 'remove', key, value: null }),
+    notFound({ f: 'get', key }),
+  ];
+}
+
+function changes({ random: ofRun, concurrency }: WorkloadOptions, thread: number): Generator<Invocation> {
+  assert(thread < concurrency, 'there are no more threads than planned, so values are unique');
+  const random = ofRun.fork('thread', thread);
+  return generate(index => {
+    const key = random.fork('key', Math.floor(index / stay)).pick(keys);
+    if (index % 2 === 0) return { f: 'get', key, value: null };
+    if (random.fork('change', index).chance(removeShare)) return { f: 'remove', key, value: null };
+    return { f: 'put', key, value: index * concurrency + thread };
+  });
+}

@@ -1,0 +1,98 @@
+/**
+ * At-least-once delivery: every message is dequeued as often as its `enqueue` was acknowledged, and nothing comes out that
+ * nobody had enqueued.
+ *
+ * A message is lost only if the queue was drained, which means that after healing the last answer of every node was that there is
+ * nothing; in the history of another tool, the last answer of all.
+ * A message that came out several times is only counted: a broker delivers it again when it does not know whether it arrived.
+ * `at-most-once` judges that.
+ *
+ * How it can mislead:
+ * - A `dequeue` of unknown outcome may have taken a message that nobody saw. So as many missing messages as there are such
+ *   dequeues are not held against the system, and none after such a `drain`.
+ * - A broker may hold a message back for a client that has died. The client must wait for it before it says that the queue is
+ *   empty.
+ */
+import { countOf, enumerate, showValue, times } from '../../base/text.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Checker, CheckResult } from '../../checker/checker.ts';
+import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import { acknowledged, atNode } from '../../checker/flaws/words.ts';
+import { finalAnswers, isUnmarked, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
+import { findPhantom, type Message, observeQueue, phantomKind, takes } from './observations.ts';
+
+const kinds = {
+  'lost-message': { noun: 'lost message', violation: 'lost-write' },
+  ...phantomKind,
+} as const;
+
+export const atLeastOnce: Checker = {
+  name: 'at-least-once',
+  summary: 'every acknowledged message comes out of the queue, and none that was never enqueued',
+  judgesEnd: true,
+  anomalies: Object.keys(kinds),
+  check,
+};
+
+function check(history: History): CheckResult {
+  const flaws = createFlaws('at-least-once', kinds);
+  const { messages, unanswered } = observeQueue(history, 'at-least-once');
+  for (const message of messages) findPhantom(message, flaws);
+
+  const { last, missing } = draining(history);
+  const promised = messages.flatMap(acknowledgements);
+  const absent = missing === null ? messages.flatMap(message => absentSince(message, last)) : [];
+  const lost = unanswered.some(({ f }) => f === 'drain') ? [] : absent.slice(unanswered.length);
+  for (const loss of lost) flaws.add('lost-message', () => lostMessage(loss, last));
+
+  const again = messages.filter(({ attempts, deliveries }) => deliveries.length > Math.max(1, attempts.length)).length;
+  const open = `${countOf(absent.length, 'acknowledged message')} never came out, but ${countOf(unanswered.length, 'dequeue')} without an answer may have taken messages`;
+  return flaws.result({
+    stats: { messages: promised.length, 'delivered again': again, 'unanswered dequeues': unanswered.length },
+    summary: `${countOf(promised.length, 'acknowledged message')}, all of them delivered${again === 0 ? '' : `, ${again} more than once`}`,
+    missing: nothingWritten(promised.length) ?? missing ?? (absent.length > 0 ? open : null),
+  });
+}
+
+/** The last answer of each node, and why the queue may still hold messages; null when it was drained. */
+function draining(history: History): { readonly last: readonly Operation[]; readonly missing: string | null } {
+  const answers = finalAnswers(history, takes);
+  const last = answers.filter(one => answers.every(({ node, call }) => node !== one.node || call <= one.call));
+  const silent = isUnmarked(history) ? [] : silentNodes(history, last);
+  const full = last.filter(({ f, output }) => f === 'dequeue' && (output ?? null) !== null);
+  const end = 'so it is not known which messages were lost';
+  if (last.length === 0) return { last, missing: withAdvice(history, `the queue was not drained, ${end}`, 'a drain') };
+  if (silent.length > 0) return { last, missing: `${enumerate(silent)} never answered a final dequeue, ${end}` };
+  const missing = `${enumerate(full.map(atNode))} still had messages when the run ended, ${end}`;
+  return { last, missing: full.length > 0 ? missing : null };
+}
+
+/** In the order of their returns. */
+function acknowledgements({ attempts }: Message): readonly Operation[] {
+  return attempts.filter(({ outcome }) => outcome === 'ok').toSorted((left, right) => left.return - right.return);
+}
+
+interface Loss {
+  readonly message: Message;
+  readonly enqueue: Operation;
+}
+
+/** The acknowledgements from before the queue was found empty for which no delivery is left. */
+function absentSince(message: Message, last: readonly Operation[]): readonly Loss[] {
+  const before = acknowledgements(message).filter(enqueue => last.every(({ call }) => enqueue.return < call));
+  return before.slice(message.deliveries.length).map(enqueue => ({ message, enqueue }));
+}
+
+function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Flaw {
+  const { value, deliveries } = message;
+  const enqueues = deliveries.length === 0 ? [enqueue] : acknowledgements(message);
+  const loss =
+    deliveries.length === 0
+      ? `${acknowledged(enqueue)}, but no dequeue ever returned it`
+      : `enqueue ${showValue(value)} was acknowledged ${times(enqueues.length)}, but it came out only ${times(deliveries.length)}`;
+  return {
+    explanation: `${loss}, and in the end the queue was empty: nothing was left after the ${last.length === 1 ? 'answer' : 'answers'} of ${enumerate(last.map(atNode))}.`,
+    operations: [...new Set([...enqueues, ...deliveries, ...last].map(({ id }) => id))],
+  };
+}

@@ -1,0 +1,51 @@
+/**
+ * At-most-once delivery: no message comes out of a queue more often than it had been enqueued by then. Together with
+ * `at-least-once` that is exactly-once delivery.
+ *
+ * Few brokers promise it. Where a client acknowledges what it has received, a message comes again whenever the acknowledgement
+ * was lost. So no workload asks for this checker by itself.
+ */
+import { countOf, enumerate, showValue, times } from '../../base/text.ts';
+import type { History } from '../../history/history.ts';
+import type { Checker, CheckResult } from '../../checker/checker.ts';
+import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import { atNode } from '../../checker/flaws/words.ts';
+import { findPhantom, type Message, observeQueue, phantomKind } from './observations.ts';
+
+const kinds = { 'duplicate-message': { noun: 'duplicate message', violation: 'duplicate' }, ...phantomKind } as const;
+
+export const atMostOnce: Checker = {
+  name: 'at-most-once',
+  summary: 'no message comes out of the queue more often than it was enqueued',
+  anomalies: Object.keys(kinds),
+  check,
+};
+
+function check(history: History): CheckResult {
+  const flaws = createFlaws('at-most-once', kinds);
+  const delivered = observeQueue(history, 'at-most-once').messages.filter(({ deliveries }) => deliveries.length > 0);
+  for (const message of delivered) {
+    findPhantom(message, flaws);
+    const duplicate = duplicateOf(message);
+    if (duplicate !== null) flaws.add('duplicate-message', () => duplicate);
+  }
+  return flaws.result({
+    stats: { delivered: delivered.length },
+    summary: `${countOf(delivered.length, 'message')}, none delivered more often than it was enqueued`,
+    missing: delivered.length === 0 ? 'no message was delivered' : null,
+  });
+}
+
+/** The n-th delivery needs n attempts that began before it ended. A first one without any is a phantom. */
+function duplicateOf({ value, attempts, deliveries }: Message): Flaw | null {
+  const inOrder = deliveries.toSorted((left, right) => left.return - right.return);
+  const surplus = inOrder.findLast((one, index) => index > 0 && (attempts[index]?.call ?? Infinity) > one.return);
+  if (surplus === undefined) return null;
+  const before = attempts.filter(({ call }) => call < surplus.return);
+  const taken = deliveries.filter(one => one.return <= surplus.return);
+  const later = before.length < attempts.length ? ' It was enqueued again only after that.' : '';
+  return {
+    explanation: `${showValue(value)} was enqueued ${times(before.length)}, but dequeued ${times(taken.length)}: by ${enumerate(taken.map(atNode))}.${later}`,
+    operations: [...new Set([...before, ...taken].map(({ id }) => id))],
+  };
+}

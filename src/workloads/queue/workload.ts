@@ -1,0 +1,43 @@
+/**
+ * A queue of messages: clients enqueue numbers, each of them once, and dequeue whatever comes.
+ *
+ * More is enqueued than dequeued, so that there is always something to lose. In the end the queue is drained: every node is asked
+ * for messages until it has none left. What never came out by then was lost.
+ */
+import type { Invocation } from '../../history/event.ts';
+import { messageAccounts } from '../../generator/accounts.ts';
+import { accepted, type Trial, unusedNumber } from '../../generator/trial.ts';
+import { generate } from '../../generator/values.ts';
+import type { Workload } from '../../generator/workload.ts';
+
+const enqueueShare = 0.6;
+/** How often a node must say that there is nothing before the answers are compared. */
+const drainedAtOnce = 50;
+
+const dequeue: Invocation = { f: 'dequeue', key: null, value: null };
+
+export const queue: Workload = {
+  name: 'queue',
+  summary: 'messages that are enqueued and dequeued; each that was acknowledged must come out',
+  functions: ['enqueue', 'dequeue'],
+  answers: 'other',
+  model: null,
+  checkers: ['at-least-once'],
+  main: ({ random }) =>
+    generate(index => (random.fork(index).chance(enqueueShare) ? { f: 'enqueue', key: null, value: index } : dequeue)),
+  selfTest: { isRecorded: true, trials },
+  finalReads: () => Array.from({ length: drainedAtOnce }, () => dequeue),
+  readOn: (read, message) => ((message ?? null) === null ? null : read),
+  accounts: messageAccounts,
+};
+
+function trials(round: number): readonly Trial[] {
+  const value = unusedNumber + round;
+  const comesOut: Trial = {
+    invocation: dequeue,
+    // It may be the message of an earlier round.
+    fits: ({ type, value: message }) => type === 'ok' && typeof message === 'number' && message >= unusedNumber,
+    otherwise: `${value} was enqueued, but dequeue never returns it`,
+  };
+  return [accepted({ f: 'enqueue', key: null, value }), comesOut];
+}

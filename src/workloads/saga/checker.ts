@@ -1,0 +1,178 @@
+/**
+ * Every saga ends done in all services or in none, and no service carries out a step twice.
+ *
+ * The last answer of each service decides, so sagas that are still on their way when the run gives up count as half done. A saga without
+ * an acknowledgement may be missing everywhere. An acknowledged one may not, unless a service says that it was undone.
+ */
+import { countEach, groupBy } from '../../base/group-by.ts';
+import { countOf, enumerate, showValue } from '../../base/text.ts';
+import { isForeign } from '../../history/event.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Checker, CheckResult } from '../../checker/checker.ts';
+import { dirtyRead, wrongAnswer } from '../../checker/flaws/answers.ts';
+import { createFlaws, type Flaw, type Flaws } from '../../checker/flaws/flaws.ts';
+import { acknowledged, atNode } from '../../checker/flaws/words.ts';
+import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { finalsBegin, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
+import { requireMember, requireShape } from '../shared/shape.ts';
+
+const kinds = {
+  'lost-saga': { noun: 'lost saga', violation: 'lost-write' },
+  'half-done-saga': { noun: 'half done saga', violation: 'half-done' },
+  'repeated-step': { noun: 'repeated step', violation: 'duplicate' },
+  'phantom-saga': { noun: 'phantom saga', violation: 'phantom' },
+  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
+} as const;
+
+export const saga: Checker = {
+  name: 'saga',
+  summary: 'each step of a saga is carried out once, or all are undone',
+  judgesEnd: true,
+  anomalies: Object.keys(kinds),
+  check,
+};
+
+type SagaFlaws = Flaws<keyof typeof kinds>;
+
+/** The last answer of a service: how often it has carried out each step. */
+interface Service {
+  readonly read: Operation;
+  readonly times: ReadonlyMap<number, number>;
+}
+
+function check(history: History): CheckResult {
+  requireShape(history, { checker: 'saga', functions: ['start', 'read'], looks: ['read'] });
+  if (isForeign(history.header)) {
+    requireMember(history, { checker: 'saga', functions: ['read'], member: 'node', meaning: 'the service' });
+  }
+  const flaws: SagaFlaws = createFlaws('saga', kinds);
+  const services = lastReads(history).flatMap((read): readonly Service[] => {
+    const times = timesOf(read.output);
+    if (times !== null) return [{ read, times }];
+    const did = `answered a read with ${showValue(read.output)}, which is not a list of numbers`;
+    flaws.add('malformed-answer', () => wrongAnswer(read, did));
+    return [];
+  });
+  const asked = [...history.operations].filter(({ f }) => f === 'start');
+  const starts = groupBy(asked, numberOf);
+  const listed = services.flatMap(({ times }) => Array.from(times.keys(), Math.abs));
+  const sagas = new Set([...starts.keys(), ...listed]);
+  const answers = services.map(({ read }) => read);
+  const silent = silentNodes(history, answers);
+  const isComplete = services.length > 0 && silent.length === 0;
+  const unanswered = silent.length === 0 ? 'no service answered' : `${enumerate(silent)} never answered`;
+  for (const id of sagas) judge({ id, starts: starts.get(id) ?? [], services, isComplete }, flaws);
+  return flaws.result({
+    stats: { sagas: sagas.size },
+    summary: `${countOf(sagas.size, 'saga')}, each of them done by all services or by none`,
+    missing: isComplete
+      ? nothingWritten(asked.filter(({ outcome }) => outcome === 'ok').length)
+      : withAdvice(
+          history,
+          `${unanswered} a final read, so it is not known how the sagas ended`,
+          'a read of each service',
+        ),
+  });
+}
+
+/** The last final read that each service answered. */
+function lastReads(history: History): readonly Operation[] {
+  const begin = finalsBegin(history, f => f === 'start');
+  const finals = [...history.operations].filter(
+    ({ f, outcome, call }) => f === 'read' && outcome === 'ok' && call > begin,
+  );
+  return [...new Map(finals.map(read => [read.node, read])).values()];
+}
+
+/** Errors: `UNSUPPORTED_OPERATION`. */
+function numberOf({ id, input, call }: Operation): number {
+  if (typeof input === 'number' && input > 0) return input;
+  throw new UnsupportedOperation(
+    `the number of a saga must be greater than 0, but that of #${id} is ${showValue(input)}`,
+    {
+      event: call,
+      hint: 'count sagas from 1: a read lists n for a step that was done, and -n for one that was undone',
+    },
+  );
+}
+
+/** Null when the answer is not a list of numbers. */
+function timesOf(steps: unknown): Service['times'] | null {
+  return Array.isArray(steps) && steps.every(step => typeof step === 'number') ? countEach(steps) : null;
+}
+
+interface Saga {
+  readonly id: number;
+  readonly starts: readonly Operation[];
+  readonly services: readonly Service[];
+  /** Whether every service has answered. */
+  readonly isComplete: boolean;
+}
+
+function judge({ id, starts, services, isComplete }: Saga, flaws: SagaFlaws): void {
+  // A service may go on listing a step that it has undone.
+  const done = services.filter(({ times }) => times.has(id) && !times.has(-id));
+  const undone = services.filter(({ times }) => times.has(-id));
+  const [cause] = starts.filter(({ outcome }) => outcome !== 'fail');
+  // What was refused may be listed as undone.
+  const mustHaveBegun = starts.length > 0 ? done : [...done, ...undone];
+  const first = mustHaveBegun.find(({ read }) => cause === undefined || cause.call > read.return);
+  if (first) addPhantom(id, starts, first, flaws);
+  const asked = cause ?? starts[0];
+  if (first || asked === undefined) return;
+  for (const service of services) {
+    const step = [id, -id].find(each => (service.times.get(each) ?? 0) > 1);
+    if (step !== undefined) flaws.add('repeated-step', () => repeated(step, asked, service));
+  }
+  if (done.length > 0 && done.length < services.length) {
+    const others = services.filter(service => !done.includes(service));
+    flaws.add('half-done-saga', () => halfDone(asked, done, others));
+  }
+  if (!isComplete || done.length + undone.length > 0) return;
+  const start = starts.find(
+    ({ outcome, return: end }) => outcome === 'ok' && services.every(({ read: { call } }) => end < call),
+  );
+  if (start) flaws.add('lost-saga', () => lost(start, services));
+}
+
+function addPhantom(id: number, starts: readonly Operation[], { read }: Service, flaws: SagaFlaws): void {
+  const failed = starts.find(({ outcome, call }) => outcome === 'fail' && call < read.return);
+  const did = `lists a step of saga ${id}`;
+  if (failed) flaws.add('phantom-saga', () => dirtyRead(read, did, failed), 'dirty-read');
+  else flaws.add('phantom-saga', () => wrongAnswer(read, `${did}, which nobody had started`));
+}
+
+function repeated(step: number, start: Operation, { read, times }: Service): Flaw {
+  const what = step > 0 ? 'carried out' : 'undid';
+  return {
+    title: 'A step was carried out more than once',
+    explanation: `In the end, ${atNode(read)} says that it ${what} its step ${times.get(step)} times for saga ${Math.abs(step)}.`,
+    operations: [start.id, read.id],
+  };
+}
+
+function halfDone(start: Operation, done: readonly Service[], others: readonly Service[]): Flaw {
+  const have = (services: readonly Service[], what: string): readonly string[] =>
+    services.length === 0
+      ? []
+      : [`${enumerate(services.map(({ read }) => atNode(read)))} ${services.length === 1 ? 'has' : 'have'} ${what}`];
+  const undone = others.filter(({ times }) => times.has(-Number(start.input)));
+  const idle = others.filter(service => !undone.includes(service));
+  const parts = [
+    have(done, `carried out saga ${showValue(start.input)}`),
+    have(idle, 'not'),
+    have(undone, 'undone it'),
+  ];
+  return {
+    explanation: `In the end, ${parts.flat().join(', and ')}.`,
+    operations: [start.id, ...[...done, ...others].map(({ read }) => read.id)],
+  };
+}
+
+function lost(start: Operation, services: readonly Service[]): Flaw {
+  return {
+    explanation: `${acknowledged(start)}, but in the end no service has carried it out or undone it: not ${enumerate(services.map(({ read }) => atNode(read)))}.`,
+    operations: [start.id, ...services.map(({ read }) => read.id)],
+  };
+}

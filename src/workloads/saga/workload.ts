@@ -1,0 +1,49 @@
+/**
+ * Sagas: work that takes a step in each of several services, such as an order that one service stores and for which another one takes
+ * something from the stock.
+ *
+ * No transaction spans the services. So a service that cannot do its step has the others undo theirs. In the end each saga is done
+ * everywhere, once, or nowhere.
+ *
+ * `read` returns the steps of one service in ascending order: `7` when it has done its step of saga 7, `-7` when that was undone or
+ * refused, and one of them twice when it was carried out twice.
+ */
+import type { Invocation } from '../../history/event.ts';
+import { elementAccounts } from '../../generator/accounts.ts';
+import { accepted, type Trial, unusedNumber } from '../../generator/trial.ts';
+import { map } from '../../generator/values.ts';
+import type { Workload } from '../../generator/workload.ts';
+import { growing, readAll } from '../shared/growing.ts';
+
+export const saga: Workload = {
+  name: 'saga',
+  summary: 'work with a step in each of several services; each step is carried out once, or all are undone',
+  functions: ['start', 'read'],
+  answers: 'other',
+  empty: [],
+  model: null,
+  checkers: ['saga'],
+  // Saga 0 could not be told from its undoing.
+  main: ({ random }) =>
+    map(each => (each.f === 'start' ? start(Number(each.value) + 1) : each), growing({ f: 'start', random })),
+  selfTest: { isRecorded: true, trials },
+  finalReads: () => [readAll],
+  accounts: () => elementAccounts('start', step => Math.abs(Number(step))),
+};
+
+function start(value: number): Invocation {
+  return { f: 'start', key: null, value };
+}
+
+function trials(round: number): readonly Trial[] {
+  const value = unusedNumber + round;
+  return [
+    accepted(start(value)),
+    {
+      invocation: readAll,
+      fits: ({ type, value: steps }) =>
+        type === 'ok' && Array.isArray(steps) && (steps.includes(value) || steps.includes(-value)),
+      otherwise: `${value} was started, but read never returns a list with ${value} or ${-value}`,
+    },
+  ];
+}

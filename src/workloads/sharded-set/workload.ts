@@ -1,0 +1,17 @@
+/**
+ * Keys that move between shards: each element is a key of its own, and a read joins the lists of keys that the nodes hold themselves. A
+ * key that no node has is lost, and one that is listed twice has two owners.
+ *
+ * There are only final reads, because a key that moves while the nodes are asked may rightly be listed twice, or not at all.
+ */
+import type { Workload } from '../../generator/workload.ts';
+import { addsToSet, growing, growingSelfTest } from '../shared/growing.ts';
+
+export const shardedSet: Workload = {
+  ...addsToSet,
+  name: 'sharded-set',
+  summary: 'keys that are spread over shards; in the end, exactly one node must hold each of them',
+  checkers: ['set'],
+  main: ({ random }) => growing({ f: 'add', random, readShare: 0 }),
+  selfTest: growingSelfTest('add'),
+};

@@ -1,0 +1,175 @@
+/**
+ * The total of a bank, and its balances in the end.
+ */
+import { expect, test } from 'vitest';
+import { defaultBudget } from '../../src/checker/checker.ts';
+import { bank } from '../../src/workloads/bank/checker.ts';
+import { diagnose } from '../../src/diagnosis/diagnosis.ts';
+import { history } from '../history/build.ts';
+import { Story } from '../checker/story.ts';
+import { explanations, verdictOf } from '../checker/verdicts.ts';
+
+function judged(text: string) {
+  const result = bank.check(history(text, { workload: 'bank' }), defaultBudget);
+  return [result.summary, ...(result.validity === 'invalid' ? result.anomalies.map(each => each.explanation) : [])];
+}
+
+const onlyTotals = '; only totals were checked, so lost transfers may have gone unnoticed';
+
+const transfer = `
+  p0@n1 invoke transfer - [0,1,5]
+  p0 ok
+`;
+
+test('every read must see the same total, also one that sees no transfer at all', () => {
+  const read = (balances: string) => `
+    p1@n2 invoke read - [0,1,2]
+    p1 ok ${balances}
+  `;
+  expect(judged(transfer + read('[0,0,0]') + read('[-5,5,0]'))).toEqual([
+    `2 reads of all accounts after 1 transfer, and the total is always 0${onlyTotals}`,
+  ]);
+  expect(judged(transfer + read('[-5,0,0]') + read('[-5,"5",0]'))).toEqual([
+    '1 wrong total and 1 malformed answer',
+    'n2 (#1) returned the balances [-5,0,0]. They add up to -5, although every transfer leaves the total at 0.',
+    'n2 (#2) returned the balances [-5,"5",0], which is no list of numbers.',
+  ]);
+});
+
+test('without a transfer, nothing was tested', () => {
+  expect(judged('p0@n1 invoke read - [0]\np0 ok [0]')).toEqual(['no transfer succeeded, or nobody read the accounts']);
+});
+
+test('a read must return every account that it names', () => {
+  expect(judged(`${transfer}p1@n2 invoke read - [0,1]\np1 ok []`)).toEqual([
+    '1 malformed answer',
+    'n2 (#1) returned the balances [], although it was asked for 2 accounts.',
+  ]);
+});
+
+test('the bank of another tool keeps its total, in a list or by account', () => {
+  const told = (...outputs: readonly unknown[]) => {
+    const story = new Story('').run(null, 'transfer');
+    for (const output of outputs) story.run(null, 'read', { output });
+    return explanations(bank, story.foreign());
+  };
+  expect(
+    [told([50, 50], { a: 45, b: 55 }), told([50, 50], [45, 50]), told([-5, 5], []), told([50, 50])].flat(),
+  ).toEqual([
+    `2 reads of all accounts after 1 transfer, and the total is always 100${onlyTotals}`,
+    '#2 returned the balances [45,50]. They add up to 95, although #1 found a total of 100, which no transfer changes.',
+    '#2 returned the balances [], although #1 had found 2 accounts.',
+    'the accounts were read only once, so there is no total to compare with',
+  ]);
+  expect(() => told([0.5, 0.5])).toThrow('read (#1) was answered [0.5,0.5], which the checker bank cannot add up');
+  expect(() => told([Number.MAX_SAFE_INTEGER, 1])).toThrow('which the checker bank cannot add up');
+});
+
+test('transfers that name their accounts in an unknown way do not cancel out', () => {
+  const story = new Story('').run(null, 'read', { output: [50, 50] });
+  story.run(null, 'transfer', { input: { src: 0, dst: 1, amount: 5 } }).run(null, 'read', { output: [50, 50] });
+  expect(bank.check(story.foreign(), defaultBudget).validity).toBe('unknown');
+});
+
+test('huge transfers are judged as long as the sums of each account are exact, and refused otherwise', () => {
+  const judge = (amount: number) =>
+    bank.check(
+      bankOf(`ok [0,1,${amount}]; ok [1,0,${amount}]; ok [0,1,5]; ok [0,1,7]; final; n1 [-5,5]; n2 [-5,5]`).history(),
+      defaultBudget,
+    );
+  expect(judge(3e15).validity).toBe('invalid');
+  expect(() => judge(6e15)).toThrow('together pass 2^53');
+});
+
+/** A step is `final`, a transfer with its outcome, or a node with the balances that it returns. */
+function bankOf(steps: string): Story {
+  const story = new Story('bank', ['n1', 'n2']);
+  for (const [first = '', list = 'null'] of steps.split('; ').map(step => step.split(' '))) {
+    const value: unknown = JSON.parse(list);
+    if (first === 'final') story.phase('final-reads');
+    else if (first.startsWith('n')) story.run(first, 'read', { input: [0, 1], output: value });
+    else story.run('n1', 'transfer', { input: value, outcome: first as 'ok' | 'info' | 'fail' });
+  }
+  return story;
+}
+
+function titles(seen: ReturnType<Story['history']>): string {
+  const result = verdictOf(bank, seen);
+  return (
+    diagnose(seen, [result])
+      .findings.map(({ title }) => title)
+      .join(', ') || result.validity
+  );
+}
+
+test.each([
+  ['ok [0,1,5]; n1 [-5,5]; final; n1 [0,0]; n2 [0,0]', 'Acknowledged writes were lost'],
+  ['ok [0,1,5]; ok [0,1,2]; info [1,0,1]; final; n1 [-5,5]; n2 [-5,5]', 'Wrong count'],
+  ['ok [0,1,5]; fail [0,1,2]; final; n1 [-7,7]; n2 [-7,7]', 'Wrong count'],
+  ['ok [0,1,5]; n1 [-5,5]; n1 [0,0]; final; n1 [0,0]; n1 [-5,5]; n2 [-5,5]', 'valid'],
+  ['ok [0,1,5]; info [0,1,2]; info [1,0,1]; final; n1 [-4,4]; n2 [-4,4]', 'valid'],
+  ['ok [0,1,5]; ok [1,0,5]; final; n1 [0,0]; n2 [0,0]', 'valid'],
+  ['ok [0,1,5]; final; n1 [-5,5]; n2 [0,0]', 'valid'],
+  ['ok [0,1,5]; final; n2 [0,0]', 'unknown'],
+  ['ok [0,1,5]; info [1,0,5]; final; n1 [0,0]; n2 [0,0]', 'unknown'],
+  ['ok [0,1,5]; n1 [-5,0]; final; n1 [-5,5]; n2 [-5,5]', 'Read skew'],
+  ['ok [0,1,5]; n1 [-5,0]; n2 [0,0]; final; n1 [-5,0]; n2 [-5,0]', 'Money appeared or vanished'],
+])('only the final reads of all replicas show what is gone: %s', (steps, title) => {
+  expect(titles(bankOf(steps).history())).toBe(title);
+});
+
+test.each([
+  ['n1 [50,50]; ok [0,1,5]; n1 [50,50]', 'unknown'],
+  ['n1 [50,50]; ok [0,1,5]; n1 [45,55]; n1 [50,50]', 'unknown'],
+  ['n1 [50,50]; ok [0,1,5]; ok [1,0,5]; n1 [50,50]', 'valid'],
+  ['n1 [50,50]; ok {"from":0,"to":1,"amount":5}; ok {"from":1,"to":0,"amount":5}; n1 [50,50]', 'valid'],
+  ['n1 [50,50]; ok [0,1,5]; n1 [45,50]; n1 [45,55]', 'Read skew'],
+])('without final reads, forgotten transfers neither pass nor fail: %s', (steps, title) => {
+  expect(titles(bankOf(steps).foreign())).toBe(title);
+});
+
+test.each([
+  ['ok [0,1,5]; ok [0,1,2]; final; n1 [-5,5]; n2 [-5,5]', 'Wrong count'],
+  ['ok [0,1,5]; final; n1 [0,5]; n2 [0,5]', 'Money appeared or vanished'],
+  ['ok [9,0,100]; ok [0,1,5]; final; n1 [95,5]; n2 [95,5]', 'valid'],
+  ['ok [9,0,100]; ok [0,1,5]; final; n1 [100,0]; n2 [100,0]', 'Wrong count'],
+])('a workload with the operations of bank begins empty too, and may pay in from outside: %s', (steps, title) => {
+  expect(titles(bankOf(steps).history({ workload: 'small-bank', operationsOf: 'bank' }))).toBe(title);
+});
+
+test('a pass says so unless the balances were compared with the transfers', () => {
+  const isOfTotals = (seen: ReturnType<Story['history']>) => verdictOf(bank, seen).summary.endsWith(onlyTotals);
+  expect([
+    isOfTotals(bankOf('n1 [50,50]; ok [0,1,5]; ok [0,1,2]; n1 [45,55]').foreign()),
+    isOfTotals(bankOf('ok [0,1,5]; final; n1 [-5,5]').history()),
+    isOfTotals(bankOf('ok [0,1,5]; final; n1 [-5,5]; n2 [0,0]').history()),
+    isOfTotals(bankOf('ok [0,1,5]; final; n1 [-5,5]; n2 [-5,5]').history()),
+  ]).toEqual([true, true, true, false]);
+});
+
+test.each([
+  ['ok [0,1,5]; n1 [45,50]; n1 [45,55]; n1 [45,55]', 'n1 (#1)'],
+  ['ok [0,1,5]; n1 [45,55]; n1 [45,50]', 'n1 (#2)'],
+  ['n1 [50,50]; ok [0,1,5]; n1 [45,50]; n1 [45,50]', 'n1 (#2), n1 (#3)'],
+  ['n1 [50,50]; fail [0,1,5]; n1 [45,50]; n1 [45,50]', 'n1 (#2), n1 (#3)'],
+])('the right total is that from before the transfers, or else that of most reads: %s', (steps, blamed) => {
+  const seen = bankOf(steps).foreign();
+  expect(
+    explanations(bank, seen)
+      .map(each => each.split(' returned')[0])
+      .join(', '),
+  ).toBe(blamed);
+  // What looks like a torn first read may as well be the last one before money appeared for good.
+  expect(titles(seen)).toBe('Money appeared or vanished');
+});
+
+test('an impossible balance is shown with the transfers of its account, or with their number', () => {
+  const told = (count: number) => bankOf(`${'ok [0,1,1]; '.repeat(count)}info [1,0,2]; final; n1 [0,0]; n2 [0,0]`);
+  expect(explanations(bank, told(3).history())).toEqual([
+    'In the end, n1 (#4) and n2 (#5) say that account 0 holds 0. That cannot be: what was acknowledged (3 transfers) leaves it at -3, ' +
+      'and what is of unknown outcome (1 transfer) cannot make up the difference.',
+  ]);
+  expect(bank.check(told(30).history(), defaultBudget)).toMatchObject({
+    anomalies: [{ operations: [31, 32], explanation: expect.stringMatching(/ 31 more operations are needed/) }],
+  });
+});

@@ -1,0 +1,191 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { counter } from '../../src/workloads/g-counter/checker.ts';
+import { subsetSums } from '../../src/workloads/shared/subset-sums.ts';
+import { Story } from '../checker/story.ts';
+import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
+
+function added(acknowledged: readonly number[], unknown: readonly number[] = []): Story {
+  const story = new Story('pn-counter').phase('main');
+  for (const input of acknowledged) story.run('n1', 'add', { input });
+  for (const input of unknown) story.run('n2', 'add', { input, outcome: 'info' });
+  return story;
+}
+
+const ending = (story: Story, output: unknown) => story.phase('final-reads').run('n1', 'read', { output }).history();
+
+describe('final reads', () => {
+  test('the sum of all acknowledged additions is valid', () => {
+    expect(verdictOf(counter, ending(added([3, -5, 4]), 2))).toEqual({
+      checker: 'counter',
+      validity: 'valid',
+      summary: '3 acknowledged additions, accounted for in 1 final read',
+      stats: { additions: 3, unknown: 0, reads: 1, 'final reads': 1 },
+    });
+  });
+
+  test('a lost addition is explained by the sums', () => {
+    expect(verdictOf(counter, ending(added([3, 4]), 3))).toMatchObject({
+      summary: '1 impossible total',
+      anomalies: [
+        {
+          kind: 'impossible-total',
+          signature: 'counter:impossible-total:below',
+          explanation:
+            'The final read of n1 (#2) is 3. That cannot be: what was acknowledged (2 additions) comes to 7, and no other can have happened.',
+          operations: [2, 0, 1],
+        },
+      ],
+    });
+  });
+
+  test('each addition of unknown outcome may count or not', () => {
+    for (const value of [1, 4, 5, 8]) expect(shortVerdict(counter, ending(added([1], [3, 4]), value))).toBe('valid');
+    expect(explanations(counter, ending(added([1], [3, 4]), 6))).toEqual([
+      'The final read of n1 (#3) is 6. That cannot be: what was acknowledged (1 addition) comes to 1, ' +
+        'and what is of unknown outcome (2 additions) can only add any selection of 3 and 4.',
+    ]);
+    expect(explanations(counter, ending(added([1], [3]), 0))).toEqual([
+      'The final read of n1 (#2) is 0. That cannot be: what was acknowledged (1 addition) comes to 1, ' +
+        'and what is of unknown outcome (1 addition) can only add 0 or 3.',
+    ]);
+    expect(explanations(counter, ending(added([1], [3, 3, 3, 3, 3, 3]), 20)).at(0)).toContain(
+      'what is of unknown outcome (6 additions) can only add something from 0 to 18.',
+    );
+  });
+
+  test('replicas that have converged to the same wrong total are one finding', () => {
+    const story = added([1]).phase('final-reads');
+    story.run('n1', 'read', { output: 9 }).run('n2', 'read', { output: 9 }).run('n3', 'read', { output: 8 });
+    const totals = explanations(counter, story.history()).slice(0, 2);
+    expect(totals.map(text => text.split('.')[0])).toEqual([
+      'The final reads of n1 (#1) and n2 (#2) are 9',
+      'The final read of n3 (#3) is 8',
+    ]);
+  });
+
+  test('an addition that failed must not count', () => {
+    const story = added([1]).run('n1', 'add', { input: 2, outcome: 'fail' });
+    expect(verdictOf(counter, ending(story, 3))).toMatchObject({
+      stats: { 'impossible-read': 1, 'impossible-total': 1 },
+    });
+  });
+
+  test('an addition that was acknowledged after the final read was asked may count or not', () => {
+    for (const output of [1, 3]) {
+      const story = added([1]);
+      const late = story.begin('n1', 'add', { input: 2 });
+      const read = story.phase('final-reads').begin('n2', 'read');
+      expect(shortVerdict(counter, story.end(late).end(read, { output }).history())).toBe('valid');
+    }
+  });
+
+  test('each node is judged by its last final read', () => {
+    const story = added([1]).phase('final-reads').run('n1', 'read', { output: 0 }).run('n2', 'read', { output: 0 });
+    expect(shortVerdict(counter, story.run('n1', 'read', { output: 1 }).history())).toBe('impossible-total');
+    expect(shortVerdict(counter, story.run('n2', 'read', { output: 1 }).history())).toBe('valid');
+  });
+
+  test('only the read is cited when there are many additions', () => {
+    const result = verdictOf(counter, ending(added(Array.from({ length: 21 }, () => 1)), 22));
+    expect(result.validity === 'invalid' && result.anomalies.map(({ operations }) => operations)).toEqual([[21], [21]]);
+  });
+
+  test('without a final read the result is unknown', () => {
+    expect(explanations(counter, added([1]).history())).toEqual([
+      'no final read was answered, so lost additions cannot be found',
+    ]);
+  });
+});
+
+describe('earlier reads', () => {
+  test('may lag behind, and may show additions that are not acknowledged yet', () => {
+    const story = added([2, 3]).run('n2', 'read', { output: 0 });
+    const open = story.begin('n1', 'add', { input: 7 });
+    story.run('n3', 'read', { output: 12 }).end(open);
+    expect(shortVerdict(counter, ending(story, 12))).toBe('valid');
+  });
+
+  test('are never out of the range of the additions that had begun', () => {
+    const early = new Story('g-counter').run('n1', 'read', { output: 3 }).run('n1', 'add', { input: 3 });
+    expect(explanations(counter, ending(early, 3))).toEqual([
+      'n1 (#0) answered a read with 3, but nothing had been added by then.',
+    ]);
+    expect(shortVerdict(counter, ending(added([1]).run('n2', 'read', { output: -1 }), 1))).toBe('impossible-read');
+  });
+
+  test('are a multiple of the common divisor of all additions', () => {
+    expect(explanations(counter, ending(added([4, 6]).run('n2', 'read', { output: 7 }), 10))).toEqual([
+      'n2 (#2) answered a read with 7, but no selection of the 2 additions that had begun by then adds up to that.',
+    ]);
+  });
+
+  test('an answer that is not a number is reported', () => {
+    expect(explanations(counter, ending(added([1]).run('n2', 'read', { output: [1] }), 1))).toEqual([
+      'n2 (#1) answered a read with [1], which is not a number.',
+    ]);
+  });
+
+  test('fractions are judged with a tolerance for the order of the additions', () => {
+    expect(shortVerdict(counter, ending(added([0.1, 0.2, 0.3]), 0.3 + 0.2 + 0.1))).toBe('valid');
+    expect(shortVerdict(counter, ending(added([0.1, 0.2, 0.3]), 0.5))).toBe('impossible-total');
+  });
+
+  test('a history of another workload is refused', () => {
+    const story = new Story('g-set').run('n1', 'add', { input: 'x' });
+    expect(() => shortVerdict(counter, story.history())).toThrow(
+      'the counter was asked to add "x" (#0), which is not a number',
+    );
+  });
+});
+
+describe('subset sums', () => {
+  const numbers = fc.array(fc.integer({ min: -30, max: 30 }), { maxLength: 9 });
+
+  test('agree with brute force', () => {
+    fc.assert(
+      fc.property(numbers, fc.integer({ min: -250, max: 250 }), (given, total) => {
+        let sums = new Set([0]);
+        for (const number of given) sums = new Set([...sums, ...[...sums].map(sum => sum + number)]);
+        const found = subsetSums(given, 1e6);
+        expect([found.least, found.greatest]).toEqual([Math.min(...sums), Math.max(...sums)]);
+        expect(found.has(total)).toBe(sums.has(total));
+        for (const sum of sums)
+          expect(subsetSums(given, 0).has(sum), 'without effort nothing possible is refused').toBe(true);
+      }),
+      { numRuns: 300 },
+    );
+  });
+
+  test('many equal numbers are cheap, and too many different ones are approximated', () => {
+    const equal = subsetSums(
+      Array.from({ length: 100_000 }, () => 3),
+      1e6,
+    );
+    expect([equal.has(299_997), equal.has(299_998), equal.has(300_003)]).toEqual([true, false, false]);
+    const different = subsetSums(
+      Array.from({ length: 5000 }, (_, index) => 2 * index + 4),
+      1e6,
+    );
+    // No subset adds up to 2, but the approximation cannot tell.
+    expect([different.has(2), different.has(4), different.has(5)]).toEqual([true, true, false]);
+  });
+});
+
+test('in the history of another tool, the last read after all additions is the final one', () => {
+  const read = (output: number) =>
+    new Story('')
+      .run('n1', 'add', { input: 3 })
+      .run('n1', 'add', { input: 4, outcome: 'open' })
+      .run('n1', 'read', { output });
+  expect([3, 7, 4].map(total => shortVerdict(counter, read(total).foreign()))).toEqual([
+    'valid',
+    'valid',
+    'impossible-total',
+  ]);
+});
+
+test('a final read without a node is named by its number alone', () => {
+  const story = added([1]).phase('final-reads').run(null, 'read', { output: 0 });
+  expect(explanations(counter, story.history())[0]).toMatch(/^The final read #1 is 0\./);
+});
