@@ -19,15 +19,19 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     why: 'a generator is pure: only the plan decides what it asks',
   },
   checker: {
-    mayImport: ['base', 'history', 'model', 'generator'],
+    mayImport: ['base', 'history', 'model', 'generator', 'workloads'],
     why: 'checkers are pure: any old history can be judged again, without a cluster',
   },
+  workloads: {
+    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'runtime'],
+    why: 'a workload is pure: it describes operations and checks their results',
+  },
   diagnosis: {
-    mayImport: ['base', 'history', 'model', 'generator', 'checker'],
+    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'workloads'],
     why: 'a diagnosis explains what the checkers found, and does not know who reads it',
   },
   simulation: {
-    mayImport: ['base', 'history', 'model', 'generator', 'checker'],
+    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'workloads'],
     why: 'a simulation is pure: only the episode decides what happens',
   },
   application: {
@@ -36,19 +40,42 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
   },
   runtime: { mayImport: ['base'], why: 'a runtime starts and cuts nodes, and does not know what for' },
   ...each(['fault', 'client', 'system'], {
-    mayImport: ['base', 'history', 'simulation', 'runtime', 'fault', 'client', 'system'],
+    mayImport: ['base', 'history', 'workloads', 'simulation', 'runtime', 'fault', 'client', 'system'],
     why: 'faults, clients and systems act on a cluster and never judge',
   }),
   judge: {
-    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'diagnosis'],
+    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'workloads', 'diagnosis'],
     why: 'a judgement depends on the history, not on the run that recorded it',
   },
   run: {
-    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'runtime', 'fault', 'client', 'system'],
+    mayImport: [
+      'base',
+      'history',
+      'model',
+      'generator',
+      'checker',
+      'workloads',
+      'runtime',
+      'fault',
+      'client',
+      'system',
+    ],
     why: 'a run does not know how it will be judged or reported',
   },
   ...each(['gate', 'report'], {
-    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'diagnosis', 'runtime', 'judge', 'run', 'gate'],
+    mayImport: [
+      'base',
+      'history',
+      'model',
+      'generator',
+      'checker',
+      'workloads',
+      'diagnosis',
+      'runtime',
+      'judge',
+      'run',
+      'gate',
+    ],
     why: 'a verdict and a report are functions of what was recorded',
   }),
   ...each(['config', 'session', 'cli', 'index.ts', 'vitest.ts', 'fast-check.ts'], {

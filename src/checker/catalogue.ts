@@ -3,29 +3,16 @@
  */
 import { byName } from '../base/by-name.ts';
 import { OrdealError } from '../base/errors.ts';
+import { workloadCheckers } from '../workloads/catalogue.ts';
 import { application } from './application/application.ts';
 import type { Checker } from './checker.ts';
-import { type ConsistentOptions, consistent } from './consistency/consistent.ts';
+import { consistent, type ConsistentOptions } from './consistency/consistent.ts';
 import { consistenciesIn, consistencyModels, isConsistency } from './consistency/levels.ts';
 import { convergence } from './convergence/convergence.ts';
 import { availability } from './measure/availability.ts';
 import { coverage, coverageChecker, type Expectation } from './measure/coverage.ts';
 import { staleReads } from './measure/stale-reads.ts';
 import { properties, propertiesChecker } from './properties/properties.ts';
-import { bank } from '../workloads/bank/checker.ts';
-import { casCounter } from '../workloads/cas-counter/checker.ts';
-import { counter } from '../workloads/g-counter/checker.ts';
-import { echo } from '../workloads/echo/checker.ts';
-import { kafka } from '../workloads/kafka/checker.ts';
-import { lock } from '../workloads/lock/checker.ts';
-import { overwritten } from '../workloads/lww-map/checker.ts';
-import { atLeastOnce } from '../workloads/queue/at-least-once.ts';
-import { atMostOnce } from '../workloads/queue/at-most-once.ts';
-import { saga } from '../workloads/saga/checker.ts';
-import { restore } from '../workloads/restored-set/checker.ts';
-import { set } from '../workloads/g-set/checker.ts';
-import { stableLatency } from '../workloads/g-set/stable-latency.ts';
-import { uniqueIds } from '../workloads/unique-ids/checker.ts';
 
 /** What some checkers must know besides the history. */
 export interface CheckerOptions extends ConsistentOptions {
@@ -39,20 +26,7 @@ export const checkers: readonly Checker[] = [
   ...consistencyModels.map(({ name, summary }) => ({ ...consistent([name]), summary })),
   convergence,
   staleReads,
-  set,
-  stableLatency,
-  restore,
-  counter,
-  casCounter,
-  overwritten,
-  atLeastOnce,
-  atMostOnce,
-  kafka,
-  lock,
-  saga,
-  uniqueIds,
-  echo,
-  bank,
+  ...workloadCheckers,
   application,
   properties,
 ];

@@ -13,12 +13,12 @@
 import { isUtf8 } from 'node:buffer';
 import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject } from '../base/json-object.ts';
+import { parseWithMarks, withoutMark } from '../base/large-integers.ts';
 import { orElse } from '../base/or-else.ts';
 import { hide, hideIn, mapTexts } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
 import { maximumDepth } from '../history/json/intern.ts';
 import { mayNotBeMissing, notBase64, noValueAt, reportsAnError } from '../history/malformed-answer.ts';
-import { parseWithMarks, withoutMark } from '../runtime/stdio/message.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';

@@ -5,8 +5,8 @@
  * Whatever looks like a placeholder and has no such name stays as it is, because JSON and query languages have braces, too.
  */
 import { isJsonObject, mapValues } from '../base/json-object.ts';
+import { toJson, withoutMark } from '../base/large-integers.ts';
 import type { Invocation } from '../history/event.ts';
-import { toJson, withoutMark } from '../runtime/stdio/message.ts';
 import { DefiniteError } from './client.ts';
 import type { HttpRequest } from './http-connection.ts';
 

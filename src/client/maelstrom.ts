@@ -20,14 +20,15 @@ import { answerOfOtherType, malformedAnswer } from '../history/malformed-answer.
 import { errorOfCode } from '../runtime/stdio/errors.ts';
 import type { Body } from '../runtime/stdio/message.ts';
 import { type Endpoint, NotDeliveredError } from '../runtime/stdio/network/endpoint.ts';
+import { exchanges } from '../workloads/catalogue.ts';
+import { type Exchange, MalformedReply } from '../workloads/shared/maelstrom.ts';
 import { type Client, DefiniteError } from './client.ts';
-import { type Exchange, exchanges, MalformedReply } from './maelstrom-wire.ts';
 
 export interface MaelstromClientOptions {
   /** The client closes it when it is closed. */
   readonly endpoint: Endpoint;
   readonly node: NodeName;
-  /** One of `maelstromWorkloads`. */
+  /** A workload with a Maelstrom mapping. */
   readonly workload: string;
 }
 

@@ -12,7 +12,7 @@ import { finalStatements } from '../checker/convergence/final-reads.ts';
 import { createStandings, haveAgreed } from '../checker/convergence/standings.ts';
 import type { Workload } from '../generator/workload.ts';
 import { answersOf, workloadWith } from '../workloads/catalogue.ts';
-import { pnCounter } from '../workloads/g-counter/workload.ts';
+import { pnCounter } from '../workloads/pn-counter/workload.ts';
 import type { Invocation } from '../history/event.ts';
 import { type History, phaseStart } from '../history/history.ts';
 import type { Clients } from './clients.ts';

@@ -1,31 +1,40 @@
 /** The workloads that come with ordeal, by name. */
 import { byName } from '../base/by-name.ts';
+import type { Checker } from '../checker/checker.ts';
+import { ownTests } from '../generator/test-commands/own-tests.ts';
+import type { Workload } from '../generator/workload.ts';
 import type { AnswerKind } from '../history/event.ts';
 import type { History } from '../history/history.ts';
-import type { Workload } from '../generator/workload.ts';
 import { append } from './append/workload.ts';
 import { bank } from './bank/workload.ts';
 import { broadcast } from './broadcast/workload.ts';
+import type { BuiltInWorkload } from './built-in.ts';
 import { casCounter } from './cas-counter/workload.ts';
-import { gCounter, pnCounter } from './g-counter/workload.ts';
 import { echo } from './echo/workload.ts';
 import { fileRegister } from './file-register/workload.ts';
+import { gCounter } from './g-counter/workload.ts';
 import { gSet } from './g-set/workload.ts';
 import { kafka } from './kafka/workload.ts';
-import { linKv, rwKv } from './lin-kv/workload.ts';
+import { linKv } from './lin-kv/workload.ts';
+import { listAppend } from './list-append/workload.ts';
 import { lock } from './lock/workload.ts';
 import { lockedSet } from './locked-set/workload.ts';
+import { longFork } from './long-fork/workload.ts';
+import { lostUpdate } from './lost-update/workload.ts';
 import { lwwMap } from './lww-map/workload.ts';
+import { pnCounter } from './pn-counter/workload.ts';
 import { queue } from './queue/workload.ts';
-import { listAppend, longFork, lostUpdate, rwRegister, writeSkew } from './list-append/workload.ts';
-import { saga } from './saga/workload.ts';
 import { restoredSet } from './restored-set/workload.ts';
+import { rwKv } from './rw-kv/workload.ts';
+import { rwRegister } from './rw-register/workload.ts';
+import { saga } from './saga/workload.ts';
 import { shardedSet } from './sharded-set/workload.ts';
-import { ownTests } from '../generator/test-commands/own-tests.ts';
+import type { Exchanges } from './shared/maelstrom.ts';
 import { uniqueIds } from './unique-ids/workload.ts';
+import { writeSkew } from './write-skew/workload.ts';
 
 /** From the simplest to the hardest. */
-export const workloads: readonly Workload[] = [
+export const workloads: readonly BuiltInWorkload[] = [
   echo,
   uniqueIds,
   broadcast,
@@ -55,6 +64,15 @@ export const workloads: readonly Workload[] = [
 
 /** Also the one that no client of a store can run, because the system brings its tests along. */
 export const allWorkloads: readonly Workload[] = [...workloads, ownTests];
+
+export const workloadCheckers: readonly Checker[] = [
+  ...new Set(workloads.flatMap(({ ownCheckers = [] }) => ownCheckers)),
+];
+
+/** The Maelstrom mappings by workload name. */
+export const exchanges: Readonly<Record<string, Exchanges>> = Object.fromEntries(
+  workloads.flatMap(({ name, maelstrom, operationsOf }) => (maelstrom && !operationsOf ? [[name, maelstrom]] : [])),
+);
 
 /**
  * What the reads of this history return. Where the header does not say so, the built-in workload of the same name decides,

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { AssertionError } from '../../src/base/assert.ts';
+import { parseWithMarks } from '../../src/base/large-integers.ts';
 import { DefiniteError } from '../../src/client/client.ts';
 import { maelstromClient } from '../../src/client/maelstrom.ts';
-import { exchanges } from '../../src/client/maelstrom-wire.ts';
-import { workloadByName } from '../../src/workloads/catalogue.ts';
 import type { Invocation } from '../../src/history/event.ts';
-import { type Body, type Message, parseMessage, parseWithMarks } from '../../src/runtime/stdio/message.ts';
+import { type Body, type Message, parseMessage } from '../../src/runtime/stdio/message.ts';
 import { type Endpoint, NotDeliveredError } from '../../src/runtime/stdio/network/endpoint.ts';
+import { exchanges, workloadByName } from '../../src/workloads/catalogue.ts';
 
 /** A node that records the requests, and gives the same answer to all of them. */
 function answering(reply: Body | Error): { readonly endpoint: Endpoint; readonly asked: unknown[]; closed: boolean } {

@@ -36,7 +36,7 @@ const toggles = readdirSync(folder).flatMap((file): readonly Candidate[] => {
   if (named === undefined && cases.some(compiles)) return [];
   const source = all.flatMap(({ system, workload }) => [
     ...(system === undefined ? [] : sourceOf(system)),
-    ...(workload === undefined ? [] : [`src/generator/workloads/${workload}.ts`]),
+    ...(workload === undefined ? [] : [`src/workloads/${workload}/`]),
   ]);
   return [{ name: file, source: [`test/toggles/${file}`, ...source] }];
 });

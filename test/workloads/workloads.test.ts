@@ -78,7 +78,10 @@ describe.each(workloads.map(workload => workload.name))('%s', name => {
     const able = systems
       .filter(system => system.workloads.some(each => spoken.includes(each)))
       .map(system => system.name);
-    expect(able, `no client knows the operations of ${name}: add them to src/client/maelstrom-wire.ts`).not.toEqual([]);
+    expect(
+      able,
+      `no client knows the operations of ${name}: add them to src/workloads/${name}/maelstrom.ts`,
+    ).not.toEqual([]);
   });
 
   test('its final reads are among its own operations', () => {

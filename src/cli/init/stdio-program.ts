@@ -5,7 +5,8 @@
 import { accessSync, constants, readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { shellWord } from '../../base/text.ts';
-import { type Exchange, exchanges } from '../../client/maelstrom-wire.ts';
+import { exchanges } from '../../workloads/catalogue.ts';
+import type { Exchange } from '../../workloads/shared/maelstrom.ts';
 import { type FoundSystem, inYaml } from './found-system.ts';
 
 const interpreters: Readonly<Record<string, string>> = {

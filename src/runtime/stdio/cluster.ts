@@ -9,6 +9,7 @@
  */
 import { join } from 'node:path';
 import { assert, present } from '../../base/assert.ts';
+import { toJson } from '../../base/large-integers.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import { countOf, showValue } from '../../base/text.ts';
@@ -16,13 +17,13 @@ import type { Clock } from '../../base/time.ts';
 import { allCapabilities, type Capability, type Cluster, type Link, type Node } from '../cluster.ts';
 import type { Latency } from '../link/link-state.ts';
 import { ReaperLink } from '../processes/reaper-link.ts';
-import { type Body, type Message, toJson } from './message.ts';
-import type { Parcel } from './parcel.ts';
+import type { Body, Message } from './message.ts';
 import { controlName, type Endpoint, Endpoints } from './network/endpoint.ts';
 import { MessageLog } from './network/message-log.ts';
 import { MessageNetwork } from './network/network.ts';
 import { Oddities } from './network/oddities.ts';
 import { StdioNode } from './node/node.ts';
+import type { Parcel } from './parcel.ts';
 import { type Service, services } from './services/services.ts';
 
 export interface StdioClusterOptions {

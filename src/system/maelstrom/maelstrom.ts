@@ -13,13 +13,16 @@ import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import { withDeadline } from '../../base/time.ts';
 import { maelstromClient } from '../../client/maelstrom.ts';
-import { maelstromWorkloads } from '../../client/maelstrom-wire.ts';
-import { StdioCluster, stdioCapabilities } from '../../runtime/stdio/cluster.ts';
+import { stdioCapabilities, StdioCluster } from '../../runtime/stdio/cluster.ts';
 import { errorOfCode } from '../../runtime/stdio/errors.ts';
-import { type Body } from '../../runtime/stdio/message.ts';
+import type { Body } from '../../runtime/stdio/message.ts';
 import type { Endpoint } from '../../runtime/stdio/network/endpoint.ts';
+import { exchanges } from '../../workloads/catalogue.ts';
 import type { OpenOptions, OpenSystem, System } from '../system.ts';
 import { neighbours } from './topology.ts';
+
+/** A system runs the first of its workloads unless told otherwise. */
+const defaultWorkload = 'lin-kv';
 
 export interface NodeContext {
   readonly node: NodeName;
@@ -47,7 +50,7 @@ export function maelstromSystem(options: MaelstromSystemOptions): System {
   return {
     name: options.name,
     summary: options.summary,
-    workloads: options.workloads ?? maelstromWorkloads,
+    workloads: options.workloads ?? [...new Set([defaultWorkload, ...Object.keys(exchanges)])],
     // The protocol is fixed, so an answer that breaks it is the node's doing.
     clientIsKnown: true,
     runsSideBySide: true,

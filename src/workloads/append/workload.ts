@@ -5,13 +5,14 @@
  * Compare-and-set refuses the list if somebody else has written in between. A plain write overwrites what the other has added, and an
  * acknowledged element is lost. So a store fails unless it offers compare-and-set and keeps its promise.
  */
+import { elementAccounts } from '../../generator/accounts.ts';
+import type { CarryOut } from '../../generator/workload.ts';
 import type { Invocation } from '../../history/event.ts';
 import { damagedValue, isWholeList } from '../../history/malformed-answer.ts';
-import { elementAccounts } from '../../generator/accounts.ts';
-import type { CarryOut, Workload } from '../../generator/workload.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { addsToSet } from '../shared/growing.ts';
 
-export const append: Workload = {
+export const append: BuiltInWorkload = {
   ...addsToSet,
   name: 'append',
   summary: 'a list that is read, and written back with one more element; an element is lost when an update is',

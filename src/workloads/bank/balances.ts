@@ -8,11 +8,11 @@ import { groupBy } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { addsExactly, sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { Operation } from '../../history/operation.ts';
-import { valueKey } from '../../model/value.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, leftOut } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import type { Operation } from '../../history/operation.ts';
+import { valueKey } from '../../model/value.ts';
 import { subsetSums } from '../shared/subset-sums.ts';
 
 /** One half of a transfer. */

@@ -12,18 +12,18 @@ import { groupBy } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { addsExactly, sum } from '../../base/sum.ts';
 import { countOf, showValue } from '../../base/text.ts';
-import { rollbacksIn } from '../../history/backups.ts';
-import { isForeign } from '../../history/event.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
-import { sameValue } from '../../model/value.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
 import { atNode } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
-import { bookingsOf, cancelOut, type End, judgeBalances, omitsAccount } from './balances.ts';
+import { rollbacksIn } from '../../history/backups.ts';
+import { isForeign } from '../../history/event.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { sameValue } from '../../model/value.ts';
 import { requireShape } from '../shared/shape.ts';
+import { bookingsOf, cancelOut, type End, judgeBalances, omitsAccount } from './balances.ts';
 
 const kinds = {
   'wrong-total': { noun: 'wrong total', violation: 'wrong-total' },

@@ -8,14 +8,15 @@
  * How it can mislead: the total is only safe under snapshot isolation or a stronger level. A store that promises less, such as PostgreSQL
  * at `read-committed`, keeps its promise and fails here.
  */
-import { generate } from '../../generator/values.ts';
 import { accepted, unusedNumber } from '../../generator/trial.ts';
-import type { Workload } from '../../generator/workload.ts';
+import { generate } from '../../generator/values.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
+import { bank as checker } from './checker.ts';
 
 /** Few, so that transfers meet. */
 const accounts: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7];
 
-export const bank: Workload = {
+export const bank: BuiltInWorkload = {
   name: 'bank',
   summary: 'transfers between accounts, each a transaction; the total must never change',
   functions: ['transfer', 'read'],
@@ -44,6 +45,7 @@ export const bank: Workload = {
     },
   },
   finalReads: () => [readAccounts(accounts)],
+  ownCheckers: [checker],
 };
 
 function readAccounts(value: readonly number[]) {

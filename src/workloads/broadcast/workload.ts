@@ -3,10 +3,11 @@
  * that messages per operation and latencies can be compared.
  */
 import { elementAccounts } from '../../generator/accounts.ts';
-import type { Workload } from '../../generator/workload.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { growing, growingSelfTest, readAll } from '../shared/growing.ts';
+import { maelstrom } from './maelstrom.ts';
 
-export const broadcast: Workload = {
+export const broadcast: BuiltInWorkload = {
   name: 'broadcast',
   summary: 'messages that are sent to one node must reach all nodes',
   functions: ['broadcast', 'read'],
@@ -18,4 +19,5 @@ export const broadcast: Workload = {
   selfTest: growingSelfTest('broadcast'),
   finalReads: () => [readAll],
   accounts: () => elementAccounts('broadcast'),
+  maelstrom,
 };

@@ -9,14 +9,14 @@
  */
 import { countWhile } from '../../base/bisect.ts';
 import { countOf, showValue } from '../../base/text.ts';
-import { type History, phaseStart } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { type History, phaseStart } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { silentNodes } from '../shared/ending.ts';
 import { type Given, greatestGiven, isGiven, notGreater, numberOf } from '../shared/given-numbers.ts';
 import { requireShape } from '../shared/shape.ts';

@@ -5,15 +5,17 @@
  * A store in which two compare-and-sets from one value succeed gives a number twice. One that loses an acknowledged value counts from an
  * older one again.
  */
+import { generate } from '../../generator/values.ts';
+import type { CarryOut } from '../../generator/workload.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { damagedValue } from '../../history/malformed-answer.ts';
-import { generate } from '../../generator/values.ts';
-import type { CarryOut, Workload } from '../../generator/workload.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { readAll } from '../shared/growing.ts';
+import { casCounter as checker } from './checker.ts';
 
 const readShare = 0.2;
 
-export const casCounter: Workload = {
+export const casCounter: BuiltInWorkload = {
   name: 'cas-counter',
   summary: 'a counter that is increased by compare-and-set; no two clients may get the same number',
   functions: ['increment', 'read'],
@@ -25,6 +27,7 @@ export const casCounter: Workload = {
   main: ({ random }) =>
     generate(index => (random.fork(index).chance(readShare) ? readAll : { f: 'increment', key: null, value: null })),
   finalReads: () => [readAll],
+  ownCheckers: [checker],
 };
 
 const key = 0;

@@ -3,10 +3,10 @@
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { countOf, showValue } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import { createFlaws } from '../../checker/flaws/flaws.ts';
+import type { History } from '../../history/history.ts';
 import { requireShape } from '../shared/shape.ts';
 
 const kinds = { 'wrong-echo': { noun: 'wrong answer', violation: 'wrong-answer' } } as const;

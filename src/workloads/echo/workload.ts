@@ -1,9 +1,11 @@
 /** The smallest workload: every answer must be the text that was sent. The texts differ, so that a mixed-up answer is noticed. */
-import { generate } from '../../generator/values.ts';
 import { accepted } from '../../generator/trial.ts';
-import type { Workload } from '../../generator/workload.ts';
+import { generate } from '../../generator/values.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
+import { echo as checker } from './checker.ts';
+import { maelstrom } from './maelstrom.ts';
 
-export const echo: Workload = {
+export const echo: BuiltInWorkload = {
   name: 'echo',
   summary: 'sends texts; every answer must be the text that was sent',
   functions: ['echo'],
@@ -13,4 +15,6 @@ export const echo: Workload = {
   main: () => generate(index => ({ f: 'echo', key: null, value: `Please echo ${index}` })),
   selfTest: { isRecorded: true, trials: () => [accepted({ f: 'echo', key: null, value: 'Please echo this' })] },
   finalReads: () => [],
+  ownCheckers: [checker],
+  maelstrom,
 };

@@ -10,13 +10,22 @@
  */
 import type { Key } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
-import type { Invocation } from '../../history/event.ts';
-import { casRegister } from '../../model/cas-register.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { onNumberedKeys } from '../../generator/keys.ts';
-import { accepted, notFound, plain, refused, returned, type Trial, untouched, unusedNumber } from '../../generator/trial.ts';
+import {
+  accepted,
+  notFound,
+  plain,
+  refused,
+  returned,
+  type Trial,
+  untouched,
+  unusedNumber,
+} from '../../generator/trial.ts';
 import { generate } from '../../generator/values.ts';
-import type { Workload } from '../../generator/workload.ts';
+import type { Invocation } from '../../history/event.ts';
+import { casRegister } from '../../model/cas-register.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { linKv } from '../lin-kv/workload.ts';
 
 /** Few, so that the attempts to create a file follow each other closely. */
@@ -26,7 +35,7 @@ const operationsPerKey = 40;
 /** A file begins with this many attempts to create it. */
 const contenders = 4;
 
-export const fileRegister: Workload = {
+export const fileRegister: BuiltInWorkload = {
   ...linKv,
   name: 'file-register',
   summary: 'files that are read, written and created exclusively; of several clients that create one, exactly one wins',

@@ -13,15 +13,15 @@
 import { countWhile } from '../../base/bisect.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
-import { counter as model } from '../../model/counter.ts';
 import type { Budget, Checker, CheckResult } from '../../checker/checker.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
 import { atNode, finalReads, leftOut } from '../../checker/flaws/words.ts';
 import { requireExactSums } from '../../checker/parts/as-meant.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { counter as model } from '../../model/counter.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../shared/ending.ts';
 import { requireShape } from '../shared/shape.ts';
 import { type SubsetSums, subsetSums } from '../shared/subset-sums.ts';

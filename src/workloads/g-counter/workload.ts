@@ -1,15 +1,17 @@
-/** Counters: one that only grows, and one that goes up and down. In the end, the sum must contain every acknowledged delta exactly once. */
+/** A counter that only grows. In the end, the sum must contain every acknowledged delta exactly once. */
 import { sumAccounts } from '../../generator/accounts.ts';
 import { accepted, type SelfTest } from '../../generator/trial.ts';
 import { generate } from '../../generator/values.ts';
-import type { Workload } from '../../generator/workload.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { readAll } from '../shared/growing.ts';
+import { counter as checker } from './checker.ts';
+import { maelstrom } from './maelstrom.ts';
 
 /** The deltas differ, so that a wrong sum shows which of them may be missing. */
-const deltas = { low: 1, high: 5 };
+export const deltas = { low: 1, high: 5 };
 
 /** Counts to one. */
-const countingSelfTest: SelfTest = {
+export const countingSelfTest: SelfTest = {
   isRecorded: true,
   trials: () => [
     accepted({ f: 'add', key: null, value: 1 }),
@@ -21,7 +23,7 @@ const countingSelfTest: SelfTest = {
   ],
 };
 
-export const gCounter: Workload = {
+export const gCounter: BuiltInWorkload = {
   name: 'g-counter',
   summary: 'a counter that only grows; every acknowledged delta must count exactly once',
   functions: ['add', 'read'],
@@ -37,23 +39,6 @@ export const gCounter: Workload = {
   selfTest: countingSelfTest,
   finalReads: () => [readAll],
   accounts: () => sumAccounts({ mayBeMore: true }),
-};
-
-export const pnCounter: Workload = {
-  ...gCounter,
-  name: 'pn-counter',
-  summary: 'a counter that goes up and down; every acknowledged delta must count exactly once',
-  main: ({ random }) =>
-    generate(index => {
-      const draw = random.fork(index);
-      if (draw.chance(0.5)) return readAll;
-      const size = draw.integer(deltas.low, deltas.high);
-      return { f: 'add', key: null, value: draw.chance(0.5) ? size : -size };
-    }),
-  // It takes back what it has added, so that the sum begins at 0.
-  selfTest: {
-    ...countingSelfTest,
-    trials: round => [...countingSelfTest.trials(round), accepted({ f: 'add', key: null, value: -1 })],
-  },
-  accounts: () => sumAccounts(),
+  ownCheckers: [checker],
+  maelstrom,
 };

@@ -15,12 +15,12 @@
  */
 import { present } from '../../base/assert.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { addPhantom, wrongAnswer } from '../../checker/flaws/answers.ts';
 import { createFlaws, type Flaw, type Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../shared/ending.ts';
 import { forgettingSpans } from '../shared/forgetting.ts';
 import { standstillOf } from '../shared/standstill.ts';

@@ -4,7 +4,6 @@
  * Elements are replaced by small integers, so that reads of thousands of elements are compared as arrays of numbers. Equal
  * answers share one object in a history, and are converted once.
  */
-import { answersOf } from '../catalogue.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -72,7 +71,12 @@ export function observeSet(history: History): SetObservations {
       reads.push({ operation, elements: ids });
     }
   }
-  return { elements, reads, malformed, areMessages: answersOf(history) === 'messages' };
+  return { elements, reads, malformed, areMessages: isBroadcast(history) };
+}
+
+function isBroadcast({ header, operations }: History): boolean {
+  if (header.answers) return header.answers === 'messages';
+  return header.workload === 'broadcast' || operations.functions.includes('broadcast');
 }
 
 function noteAddition(element: SetElement | undefined, operation: Operation): void {

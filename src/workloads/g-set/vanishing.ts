@@ -10,10 +10,10 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { showValue } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode } from '../../checker/flaws/words.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { forgettingSpans, stretchOf } from '../shared/forgetting.ts';
 import type { SetObservations, SetRead } from './observations.ts';
 

@@ -1,10 +1,13 @@
 /** A set that only grows. In the end, every replica must have every acknowledged element. */
-import { set } from '../../model/set.ts';
 import { elementAccounts } from '../../generator/accounts.ts';
-import type { Workload } from '../../generator/workload.ts';
+import { set } from '../../model/set.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { addsToSet, growingSelfTest } from '../shared/growing.ts';
+import { set as checker } from './checker.ts';
+import { maelstrom } from './maelstrom.ts';
+import { stableLatency } from './stable-latency.ts';
 
-export const gSet: Workload = {
+export const gSet: BuiltInWorkload = {
   ...addsToSet,
   name: 'g-set',
   summary: 'a set that only grows; no acknowledged element may be lost',
@@ -12,4 +15,6 @@ export const gSet: Workload = {
   checkers: ['set', 'convergence', 'stable-latency'],
   selfTest: growingSelfTest('add'),
   accounts: () => elementAccounts('add'),
+  ownCheckers: [checker, stableLatency],
+  maelstrom,
 };

@@ -18,9 +18,9 @@
  * - `lost-commit` and `phantom-commit`: see `commits.ts`.
  */
 import { countOf } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { createFlaws, type Kind } from '../../checker/flaws/flaws.ts';
+import type { History } from '../../history/history.ts';
 import { nothingWritten } from '../shared/ending.ts';
 import { requireMember, requireShape } from '../shared/shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';

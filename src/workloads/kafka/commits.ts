@@ -13,11 +13,11 @@ import { countBelow, countWhile } from '../../base/bisect.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import type { Key } from '../../base/names.ts';
 import { showValue } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { offsetsAsked } from './observations.ts';
 
 export type CommitKind = 'lost-commit' | 'phantom-commit';

@@ -7,13 +7,13 @@
 import { addTo } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { showValue } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
-import { Interner } from '../../history/json/intern.ts';
-import type { Operation } from '../../history/operation.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { showRequest } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import type { History } from '../../history/history.ts';
+import { Interner } from '../../history/json/intern.ts';
+import type { Operation } from '../../history/operation.ts';
 
 /** One log. Messages are indexes into `messages`, which all logs share. */
 export interface Log {

@@ -7,9 +7,9 @@
  */
 import { addTo } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import type { Operation } from '../../history/operation.ts';
 import type { AcknowledgedSend, Log } from './observations.ts';
 
 export type OffsetKind = 'inconsistent-offset' | 'duplicate-message' | 'nonmonotonic-send';

@@ -11,9 +11,9 @@
 import { present } from '../../base/assert.ts';
 import { countBelow } from '../../base/bisect.ts';
 import { showValue } from '../../base/text.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import type { Operation } from '../../history/operation.ts';
 import type { AcknowledgedSend, Log, LogPoll } from './observations.ts';
 import { withSend } from './offsets.ts';
 

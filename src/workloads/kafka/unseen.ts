@@ -11,10 +11,10 @@
 import { countWhile } from '../../base/bisect.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import { isForeign } from '../../history/event.ts';
-import type { History } from '../../history/history.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import { isForeign } from '../../history/event.ts';
+import type { History } from '../../history/history.ts';
 import { finalsBegin, withAdvice } from '../shared/ending.ts';
 import type { AcknowledgedSend, Log, LogPoll } from './observations.ts';
 

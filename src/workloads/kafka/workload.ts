@@ -6,12 +6,15 @@
  * node is polled from the beginning until nothing comes.
  */
 import { assert } from '../../base/assert.ts';
-import type { Invocation } from '../../history/event.ts';
 import { folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { eachThread } from '../../generator/threads.ts';
 import { accepted, type Trial, unusedNumber } from '../../generator/trial.ts';
-import type { Workload, WorkloadOptions } from '../../generator/workload.ts';
+import type { WorkloadOptions } from '../../generator/workload.ts';
+import type { Invocation } from '../../history/event.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
+import { kafka as checker } from './checker.ts';
+import { maelstrom } from './maelstrom.ts';
 
 /** Texts, because they are names of members; numbers in them, because Maelstrom's are and its nodes may parse them. */
 const keys = ['0', '1', '2'];
@@ -19,7 +22,7 @@ const sendShare = 0.45;
 const pollShare = 0.4;
 const commitShare = 0.1;
 
-export const kafka: Workload = {
+export const kafka: BuiltInWorkload = {
   name: 'kafka',
   summary: 'append-only logs with offsets; no acknowledged message may be lost, moved or duplicated',
   functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'],
@@ -33,6 +36,8 @@ export const kafka: Workload = {
     const positions = advanced(poll.value as Positions, answer, Object.keys(poll.value ?? {}));
     return positions === poll.value ? null : { ...poll, value: positions };
   },
+  ownCheckers: [checker],
+  maelstrom,
 };
 
 function trials(round: number): readonly Trial[] {

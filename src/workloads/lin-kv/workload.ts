@@ -1,5 +1,5 @@
 /**
- * Linearizable keys: reads, writes and compare-and-set; `rw-kv` is the same for stores without compare-and-set.
+ * Linearizable keys: reads, writes and compare-and-set.
  *
  * The values of a key are 1, 2, 3 and so on, each written once, so that a read shows which write it saw. A cas expects what the
  * last read returned, so a good part of them succeed in spite of concurrent writes. Where a write was lost, a cas from the value
@@ -8,13 +8,24 @@
  */
 import type { Key } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
-import type { Invocation } from '../../history/event.ts';
-import { casRegister } from '../../model/cas-register.ts';
 import { type Ended, folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { onNumberedKeys } from '../../generator/keys.ts';
-import { accepted, notFound, plain, refused, returned, type Trial, untouched, unusedNumber } from '../../generator/trial.ts';
-import type { Workload, WorkloadOptions } from '../../generator/workload.ts';
+import {
+  accepted,
+  notFound,
+  plain,
+  refused,
+  returned,
+  type Trial,
+  untouched,
+  unusedNumber,
+} from '../../generator/trial.ts';
+import type { WorkloadOptions } from '../../generator/workload.ts';
+import type { Invocation } from '../../history/event.ts';
+import { casRegister } from '../../model/cas-register.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
+import { maelstrom } from './maelstrom.ts';
 
 const usualKeys = 5;
 /** Between half as many and this many: enough to catch a stale read, few enough to be judged quickly. */
@@ -26,7 +37,7 @@ interface Shares {
   readonly writes: number;
 }
 
-export const linKv: Workload = {
+export const linKv: BuiltInWorkload = {
   name: 'lin-kv',
   summary: 'reads, writes and compare-and-set; each key must behave as if there were one copy of it',
   functions: ['read', 'write', 'cas'],
@@ -46,24 +57,16 @@ export const linKv: Workload = {
     trialsThrough: round => creating(unusedNumber - 1 - round),
   },
   finalReads: keys => keys.map(key => ({ f: 'read', key, value: null })),
+  maelstrom,
 };
 
-export const rwKv: Workload = {
-  ...linKv,
-  name: 'rw-kv',
-  summary: 'reads and writes only, for a store without compare-and-set; otherwise as lin-kv',
-  functions: ['read', 'write'],
-  main: options => registers(options, { reads: 0.5, writes: 0.5 }),
-  selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
-};
-
-function registers({ random, activeKeys = usualKeys }: WorkloadOptions, shares: Shares): Generator<Invocation> {
+export function registers({ random, activeKeys = usualKeys }: WorkloadOptions, shares: Shares): Generator<Invocation> {
   const perKey = (key: Key): Generator<Invocation> => register(key, random.fork('key', key), shares);
   return onNumberedKeys({ random, activeKeys, operationsPerKey, perKey });
 }
 
 /** Nodes that were written for Maelstrom expect numbers, so the keys are numbers as well. */
-function trials(round: number, more: (key: Key) => readonly Trial[]): readonly Trial[] {
+export function trials(round: number, more: (key: Key) => readonly Trial[]): readonly Trial[] {
   const key = unusedNumber + 2 * round;
   return [
     accepted({ f: 'write', key, value: 101 }),

@@ -14,13 +14,13 @@
 import { groupBy } from '../../base/group-by.ts';
 import type { ProcessId } from '../../base/names.ts';
 import { countOf, showValue, times } from '../../base/text.ts';
-import { isForeign } from '../../history/event.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { createFlaws, type Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, moment } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { isForeign } from '../../history/event.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { greatestBefore, isGiven, notGreater, numberOf } from '../shared/given-numbers.ts';
 import { requireShape } from '../shared/shape.ts';
 import { standstillOf } from '../shared/standstill.ts';

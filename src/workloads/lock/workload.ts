@@ -7,20 +7,22 @@
  * With a store that knows no locks, the lock is a number: odd while it is held, and then it is the token. Such a lock has no lease.
  */
 import type { Key, ProcessId } from '../../base/names.ts';
-import type { Completion, Invocation } from '../../history/event.ts';
-import { damagedValue } from '../../history/malformed-answer.ts';
-import { tokenOf } from '../../model/fenced-mutex.ts';
 import { folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { onNumberedKeys } from '../../generator/keys.ts';
 import { accepted, type Trial, unusedNumber } from '../../generator/trial.ts';
-import type { CarryOut, Workload } from '../../generator/workload.ts';
+import type { CarryOut } from '../../generator/workload.ts';
+import type { Completion, Invocation } from '../../history/event.ts';
+import { damagedValue } from '../../history/malformed-answer.ts';
+import { tokenOf } from '../../model/fenced-mutex.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { isCount } from '../cas-counter/workload.ts';
+import { lock as checker } from './checker.ts';
 
 const usualLocks = 2;
 const operationsPerLock = 120;
 
-export const lock: Workload = {
+export const lock: BuiltInWorkload = {
   name: 'lock',
   summary: 'locks that are acquired and released; two clients must not hold one at once, and fencing tokens must grow',
   functions: ['acquire', 'release'],
@@ -45,6 +47,7 @@ export const lock: Workload = {
     },
   },
   finalReads: () => [],
+  ownCheckers: [checker],
 };
 
 /** The tokens of the processes that hold the lock, as far as they know. */

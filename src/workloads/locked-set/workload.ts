@@ -5,10 +5,10 @@
  * A lock with a lease protects nothing by itself: its holder may be paused, lose the lease, resume, and write. Then the
  * acknowledged elements of the next holder are gone.
  */
-import type { Workload } from '../../generator/workload.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { addsToSet, growingSelfTest } from '../shared/growing.ts';
 
-export const lockedSet: Workload = {
+export const lockedSet: BuiltInWorkload = {
   ...addsToSet,
   name: 'locked-set',
   summary: 'a list that is changed under a lock; an element is lost when two clients hold the lock at once',

@@ -6,19 +6,22 @@
  * turn. There are few keys, so that values of other nodes arrive in between.
  */
 import { assert } from '../../base/assert.ts';
-import type { Invocation } from '../../history/event.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { eachThread } from '../../generator/threads.ts';
-import { generate } from '../../generator/values.ts';
 import { accepted, notFound, returned, type Trial } from '../../generator/trial.ts';
-import type { Workload, WorkloadOptions } from '../../generator/workload.ts';
+import { generate } from '../../generator/values.ts';
+import type { WorkloadOptions } from '../../generator/workload.ts';
+import type { Invocation } from '../../history/event.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
+import { overwritten as checker } from './checker.ts';
+import { maelstrom } from './maelstrom.ts';
 
 const keys = ['k1', 'k2', 'k3', 'k4', 'k5'];
 /** How many operations a thread does on one key before it takes another. Even, so that half of all operations are gets. */
 const stay = 6;
 const removeShare = 1 / 3;
 
-export const lwwMap: Workload = {
+export const lwwMap: BuiltInWorkload = {
   name: 'lww-map',
   summary: 'a map in which the last writer wins; a value that a node has overwritten must not come back',
   functions: ['put', 'remove', 'get'],
@@ -28,6 +31,8 @@ export const lwwMap: Workload = {
   main: options => eachThread(thread => changes(options, thread)),
   selfTest: { isRecorded: false, trials },
   finalReads: used => used.map(key => ({ f: 'get', key, value: null })),
+  ownCheckers: [checker],
+  maelstrom,
 };
 
 function trials(round: number): readonly Trial[] {

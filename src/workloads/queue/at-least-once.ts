@@ -14,11 +14,11 @@
  *   empty.
  */
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode } from '../../checker/flaws/words.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { finalAnswers, isUnmarked, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
 import { findPhantom, type Message, observeQueue, phantomKind, takes } from './observations.ts';
 

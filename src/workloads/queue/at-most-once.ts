@@ -6,10 +6,10 @@
  * was lost. So no workload asks for this checker by itself.
  */
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
 import { atNode } from '../../checker/flaws/words.ts';
+import type { History } from '../../history/history.ts';
 import { findPhantom, type Message, observeQueue, phantomKind } from './observations.ts';
 
 const kinds = { 'duplicate-message': { noun: 'duplicate message', violation: 'duplicate' }, ...phantomKind } as const;

@@ -4,12 +4,12 @@
  * A `dequeue` returns one message, or null. A `drain`, as Jepsen has it, returns the list of all that were left.
  */
 import { showValue } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
-import { Interner } from '../../history/json/intern.ts';
-import type { Operation } from '../../history/operation.ts';
 import { addPhantom } from '../../checker/flaws/answers.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import type { History } from '../../history/history.ts';
+import { Interner } from '../../history/json/intern.ts';
+import type { Operation } from '../../history/operation.ts';
 import { requireShape } from '../shared/shape.ts';
 
 /** The functions that take messages out. */

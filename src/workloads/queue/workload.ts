@@ -4,11 +4,13 @@
  * More is enqueued than dequeued, so that there is always something to lose. In the end the queue is drained: every node is asked
  * for messages until it has none left. What never came out by then was lost.
  */
-import type { Invocation } from '../../history/event.ts';
 import { messageAccounts } from '../../generator/accounts.ts';
 import { accepted, type Trial, unusedNumber } from '../../generator/trial.ts';
 import { generate } from '../../generator/values.ts';
-import type { Workload } from '../../generator/workload.ts';
+import type { Invocation } from '../../history/event.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
+import { atLeastOnce } from './at-least-once.ts';
+import { atMostOnce } from './at-most-once.ts';
 
 const enqueueShare = 0.6;
 /** How often a node must say that there is nothing before the answers are compared. */
@@ -16,7 +18,7 @@ const drainedAtOnce = 50;
 
 const dequeue: Invocation = { f: 'dequeue', key: null, value: null };
 
-export const queue: Workload = {
+export const queue: BuiltInWorkload = {
   name: 'queue',
   summary: 'messages that are enqueued and dequeued; each that was acknowledged must come out',
   functions: ['enqueue', 'dequeue'],
@@ -29,6 +31,7 @@ export const queue: Workload = {
   finalReads: () => Array.from({ length: drainedAtOnce }, () => dequeue),
   readOn: (read, message) => ((message ?? null) === null ? null : read),
   accounts: messageAccounts,
+  ownCheckers: [atLeastOnce, atMostOnce],
 };
 
 function trials(round: number): readonly Trial[] {

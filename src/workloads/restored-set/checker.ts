@@ -11,15 +11,23 @@
  * failed nothing is judged, because some nodes may have been restored and others not.
  */
 import { countOf, enumerate, showCount, showValue } from '../../base/text.ts';
-import { backupsAndRestores, type Rollback, restoreKind, rollbacksIn } from '../../history/backups.ts';
-import { nameFault } from '../../history/event.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showRequest } from '../../checker/flaws/words.ts';
+import { backupsAndRestores, restoreKind, type Rollback, rollbacksIn } from '../../history/backups.ts';
+import { nameFault } from '../../history/event.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import {
+  finalSetReads,
+  findWrongAnswers,
+  kindOfLoss,
+  type Loss,
+  lost,
+  noFinalRead,
+  setKinds,
+} from '../g-set/checker.ts';
 import { observeSet, requireSet, type SetObservations, type SetRead } from '../g-set/observations.ts';
-import { finalSetReads, findWrongAnswers, kindOfLoss, type Loss, lost, noFinalRead, setKinds } from '../g-set/checker.ts';
 
 const kinds = {
   ...setKinds,

@@ -6,14 +6,14 @@
  */
 import { countEach, groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import { isForeign } from '../../history/event.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { dirtyRead, wrongAnswer } from '../../checker/flaws/answers.ts';
 import { createFlaws, type Flaw, type Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { isForeign } from '../../history/event.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { finalsBegin, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
 import { requireMember, requireShape } from '../shared/shape.ts';
 

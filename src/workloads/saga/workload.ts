@@ -8,14 +8,15 @@
  * `read` returns the steps of one service in ascending order: `7` when it has done its step of saga 7, `-7` when that was undone or
  * refused, and one of them twice when it was carried out twice.
  */
-import type { Invocation } from '../../history/event.ts';
 import { elementAccounts } from '../../generator/accounts.ts';
 import { accepted, type Trial, unusedNumber } from '../../generator/trial.ts';
 import { map } from '../../generator/values.ts';
-import type { Workload } from '../../generator/workload.ts';
+import type { Invocation } from '../../history/event.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { growing, readAll } from '../shared/growing.ts';
+import { saga as checker } from './checker.ts';
 
-export const saga: Workload = {
+export const saga: BuiltInWorkload = {
   name: 'saga',
   summary: 'work with a step in each of several services; each step is carried out once, or all are undone',
   functions: ['start', 'read'],
@@ -29,6 +30,7 @@ export const saga: Workload = {
   selfTest: { isRecorded: true, trials },
   finalReads: () => [readAll],
   accounts: () => elementAccounts('start', step => Math.abs(Number(step))),
+  ownCheckers: [checker],
 };
 
 function start(value: number): Invocation {

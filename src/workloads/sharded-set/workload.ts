@@ -4,10 +4,10 @@
  *
  * There are only final reads, because a key that moves while the nodes are asked may rightly be listed twice, or not at all.
  */
-import type { Workload } from '../../generator/workload.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { addsToSet, growing, growingSelfTest } from '../shared/growing.ts';
 
-export const shardedSet: Workload = {
+export const shardedSet: BuiltInWorkload = {
   ...addsToSet,
   name: 'sharded-set',
   summary: 'keys that are spread over shards; in the end, exactly one node must hold each of them',

@@ -6,10 +6,10 @@
  *
  * How it can mislead: nothing tells whether the other tool gave the replicas time to catch up before that read.
  */
+import { lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { isForeign } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { lastAnswers } from '../../checker/convergence/final-reads.ts';
 
 /** `reads`: the functions that show the data; all others change it. `counts`: whether an answer has the right form. */
 export function finalAnswers(

@@ -5,11 +5,11 @@
  * Reads become rarer as the set grows. Otherwise the history would grow with the square of the set.
  */
 import type { Random } from '../../base/random.ts';
-import type { Invocation } from '../../history/event.ts';
 import { folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { accepted, contained, type SelfTest, unusedNumber } from '../../generator/trial.ts';
 import type { Workload } from '../../generator/workload.ts';
+import type { Invocation } from '../../history/event.ts';
 
 export interface GrowingOptions {
   /** The name of the operation that adds an element. */

@@ -3,11 +3,11 @@
  * losses and hides others.
  */
 import { enumerate } from '../../base/text.ts';
+import { showKey } from '../../checker/flaws/words.ts';
+import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isOfTests } from '../../history/own-tests/test-command.ts';
-import { showKey } from '../../checker/flaws/words.ts';
-import { UnsupportedOperation } from '../../checker/unsupported.ts';
 
 export interface Shape {
   readonly checker: string;

@@ -5,13 +5,13 @@
  * found.
  */
 import { countOf, showValue } from '../../base/text.ts';
-import type { History } from '../../history/history.ts';
-import { Interner } from '../../history/json/intern.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import { createFlaws } from '../../checker/flaws/flaws.ts';
 import { atNode } from '../../checker/flaws/words.ts';
+import type { History } from '../../history/history.ts';
+import { Interner } from '../../history/json/intern.ts';
+import type { Operation } from '../../history/operation.ts';
 import { requireShape } from '../shared/shape.ts';
 
 const kinds = {

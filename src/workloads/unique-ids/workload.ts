@@ -1,9 +1,11 @@
 /** Unique identifiers: every node generates them, and no two may be equal. */
-import { repeat } from '../../generator/values.ts';
 import { accepted } from '../../generator/trial.ts';
-import type { Workload } from '../../generator/workload.ts';
+import { repeat } from '../../generator/values.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
+import { uniqueIds as checker } from './checker.ts';
+import { maelstrom } from './maelstrom.ts';
 
-export const uniqueIds: Workload = {
+export const uniqueIds: BuiltInWorkload = {
   name: 'unique-ids',
   summary: 'identifiers that every node generates; no two may be equal',
   functions: ['generate'],
@@ -13,4 +15,6 @@ export const uniqueIds: Workload = {
   main: () => repeat({ f: 'generate', key: null, value: null }),
   selfTest: { isRecorded: true, trials: () => [accepted({ f: 'generate', key: null, value: null })] },
   finalReads: () => [],
+  ownCheckers: [checker],
+  maelstrom,
 };

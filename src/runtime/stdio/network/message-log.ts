@@ -20,10 +20,10 @@
  * reads it later. When the disk is full the log ends, and the run continues.
  */
 import { appendFileSync, closeSync, openSync } from 'node:fs';
+import { toJson } from '../../../base/large-integers.ts';
 import type { Nanos, NodeName } from '../../../base/names.ts';
 import { orElse } from '../../../base/or-else.ts';
 import { hide, hideIn } from '../../../base/secrets/secrets.ts';
-import { toJson } from '../message.ts';
 import type { Parcel } from '../parcel.ts';
 
 /** A message with its link and the time when it was sent. */

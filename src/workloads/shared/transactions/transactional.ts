@@ -1,11 +1,11 @@
 /**
  * What all workloads of transactions have in common: how clients are tested, and what is read in the end.
  */
+import { type Trial, unusedNumber } from '../../../generator/trial.ts';
+import type { Workload } from '../../../generator/workload.ts';
 import { type Access, accessesOf } from '../../../history/access.ts';
 import type { Completion } from '../../../history/event.ts';
 import { isNothing, listAppend, rwRegister } from '../../../model/transactional.ts';
-import { type Trial, unusedNumber } from '../../../generator/trial.ts';
-import type { Workload } from '../../../generator/workload.ts';
 import { type Shape, transactions, type Writing } from './generate.ts';
 
 export function transactional(writing: Writing, places: number, shape: Shape) {

@@ -1,0 +1,14 @@
+/** Linearizable keys, for stores without compare-and-set. */
+import type { BuiltInWorkload } from '../built-in.ts';
+import { linKv, registers, trials } from '../lin-kv/workload.ts';
+import { maelstrom } from './maelstrom.ts';
+
+export const rwKv: BuiltInWorkload = {
+  ...linKv,
+  name: 'rw-kv',
+  summary: 'reads and writes only, for a store without compare-and-set; otherwise as lin-kv',
+  functions: ['read', 'write'],
+  main: options => registers(options, { reads: 0.5, writes: 0.5 }),
+  selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
+  maelstrom,
+};

@@ -1,0 +1,17 @@
+/**
+ * Reads and replaces single values, as most programs do. The order of two blind writes can only be inferred. So half of the writes come
+ * after a read of the same key in the same transaction, which shows what they replace.
+ */
+import type { BuiltInWorkload } from '../built-in.ts';
+import { maelstrom } from '../list-append/maelstrom.ts';
+import { mixed, mixedPlaces, readAndWrite } from '../shared/transactions/shapes.ts';
+import { transactional } from '../shared/transactions/transactional.ts';
+
+export const rwRegister: BuiltInWorkload = {
+  name: 'rw-register',
+  summary: 'transactions that read and write single values; judged by the isolation that the store promises',
+  ...transactional('w', mixedPlaces, draw =>
+    mixed(draw).flatMap(([what, at]) => (what === 'write' && draw.chance(0.5) ? readAndWrite(at) : [[what, at]])),
+  ),
+  maelstrom,
+};
