@@ -213,8 +213,15 @@ function cyclesOf(graph: ReadonlyMap<string, readonly string[]>): readonly strin
   return cycles;
 }
 
+/**
+ * A part of `legacy/` belongs to the layer that its name begins with: `legacy/history.ts` and `legacy/history-errors.ts`
+ * follow the rules of `history/`. Any other part belongs to the public API, in the highest layer.
+ */
 function folderOf(path: string): string {
-  return path.split('/')[0] as string;
+  const [folder = '', part = ''] = path.split('/');
+  if (folder !== 'legacy') return folder;
+  const [layer = ''] = part.split(/[-.]/);
+  return layer in folders ? layer : 'index.ts';
 }
 
 function importsOf(path: string, text: string): readonly Import[] {
