@@ -57,7 +57,7 @@ export type { JudgeOptions } from './judge/workers.ts';
 
 export { planRun } from './config/plan/plan-run.ts';
 export type { RunRequest } from './config/request.ts';
-export type { Verdict } from './gate/verdict.ts';
+export type { Verdict } from './outcome/verdict.ts';
 export type { Plan, PlannedRun } from './run/plan.ts';
 export { type FinishedRun, runAndJudge, type SessionOptions } from './session/session.ts';
 

@@ -12,8 +12,9 @@ import { expect } from 'vitest';
 import { OrdealError, withHintInMessage } from './base/errors.ts';
 import { sum } from './base/sum.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
+import { recordOf } from './outcome/problems.ts';
+import { decideRun } from './outcome/run.ts';
 import { nothingToLose } from './workloads/shared/ending.ts';
-import { conclude } from './gate/verdict.ts';
 import type { History } from './history/history.ts';
 import { judgeInMemory } from './judge/judge.ts';
 import type { Judgement } from './judge/judging.ts';
@@ -67,7 +68,7 @@ expect.extend({
  */
 function result(recorded: Recorded, asked: Asked, isNot: boolean) {
   const { history, judgement } = judged(recorded, asked);
-  const verdict = conclude(judgement, null);
+  const { verdict } = decideRun(recordOf(judgement));
   const explained = explanation(judgement, verdict, width);
   const message = [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n');
   const { functions, finalReads } = judgement.coverage;

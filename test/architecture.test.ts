@@ -49,6 +49,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
   },
   run: {
     mayImport: [
+      'diagnosis',
       'base',
       'history',
       'model',
@@ -62,7 +63,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     ],
     why: 'a run does not know how it will be judged or reported',
   },
-  ...each(['gate', 'report'], {
+  ...each(['outcome', 'report'], {
     mayImport: [
       'base',
       'history',
@@ -74,7 +75,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
       'runtime',
       'judge',
       'run',
-      'gate',
+      'outcome',
     ],
     why: 'a verdict and a report are functions of what was recorded',
   }),
@@ -129,13 +130,31 @@ describe('the architecture', () => {
 
   test('reports and verdicts take only types from a run, so that a report opens quickly', () => {
     const offences = files
-      .filter(({ folder }) => ['gate', 'report'].includes(folder))
+      .filter(({ folder }) => ['outcome', 'report'].includes(folder))
       .flatMap(({ path, imports }) =>
         imports
           .filter(({ target, isTypeOnly }) => /^(run|judge|runtime)\//.test(target) && !isTypeOnly)
           .map(({ target }) => `${path} imports more than types from ${target}`),
       );
     expect(offences).toEqual([]);
+  });
+
+  test('session and cli act on decisions, and neither compare nor choose a verdict', () => {
+    const verdict = "'(pass|fail|error|unknown|vacuous|limit|not run|interrupted)'";
+    const compared = new RegExp(
+      `\\b(verdict|got)\\)? [=!]== ${verdict}|${verdict}\\]\\.includes|verdict: (?!'not run')${verdict}`,
+    );
+    expect(linesWith(compared).filter(line => /^(session|cli)\//.test(line))).toEqual([]);
+    // `client` and `replay` test a program, and have no run to decide.
+    const exits = linesWith(/exitCode\.(fail|vacuous|limit)\b/);
+    expect(exits.filter(line => !/^(outcome\/|legacy\/|cli\/(client|replay)\.ts)/.test(line))).toEqual([]);
+  });
+
+  test('the outcome depends on no clock, and config does not import report', () => {
+    const importers = (from, pattern) =>
+      files.filter(({ folder, imports }) => folder === from && imports.some(({ target }) => pattern.test(target)));
+    const offences = [...importers('outcome', /^(base\/time|node:|report\/)/), ...importers('config', /^report\//)];
+    expect(offences.map(({ path }) => path)).toEqual([]);
   });
 
   test('no modules import each other in a circle, not even for their types', () => {

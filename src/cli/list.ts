@@ -11,7 +11,7 @@ import { listNemeses } from '../config/nemesis/nemesis.ts';
 import { protocols } from '../client/catalogue.ts';
 import { settingLines } from '../client/protocol.ts';
 import { faultKinds } from '../fault/kinds/catalogue.ts';
-import { metricsOf } from '../gate/thresholds.ts';
+import { metricsOf } from '../outcome/thresholds.ts';
 import { workloads } from '../workloads/catalogue.ts';
 import { models } from '../model/catalogue.ts';
 import { runnableWith } from '../run/carried-out.ts';

@@ -9,10 +9,11 @@ import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
 import { sealOf } from '../application/recording-file.ts';
-import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
+import { exitCode, OrdealError } from '../base/errors.ts';
 import { compiledFile } from '../base/package-files.ts';
 import { shellWord } from '../base/text.ts';
 import { noticeSignals } from '../base/time.ts';
+import { decideSuite, recordingExit } from '../outcome/suite.ts';
 import { makeFolder } from '../run/make-folder.ts';
 import { endingSignals, type ForegroundEnding, runInForeground } from '../runtime/processes/foreground.ts';
 import { checkSession } from './check/check-session.ts';
@@ -55,24 +56,21 @@ async function record(command: readonly string[], out: string): Promise<number> 
       NODE_OPTIONS: [process.env['NODE_OPTIONS'], '--import', recorder].filter(Boolean).join(' '),
     });
     const flags = { format: 'guess', independent: 'guess', checker: [], budget: '60s' } as const;
-    const remarks = isInterrupted ? ['interrupted: the command may not have run to its end'] : [];
-    let judged: ExitCode;
-    if (!existsSync(sealOf(own))) judged = printError(incomplete(out));
-    else if (!existsSync(own)) judged = printError(nothingRecorded({ status, isInterrupted }, out));
-    else judged = await checkSession([out], flags, { keptIn: own, remarks });
+    const missing = existsSync(own) ? null : nothingRecorded({ status, isInterrupted }, out);
+    const error = existsSync(sealOf(own)) ? missing : incomplete(out);
+    const suite = error
+      ? decideSuite([{ verdict: 'not run', exit: printError(error) }])
+      : await checkSession([out], flags, { keptIn: own, interrupted: isInterrupted });
     await noticeSignals();
-    return exitOf(judged, isSignalled ? exitCode.interrupted : status);
+    const exit = recordingExit(suite, isSignalled ? exitCode.interrupted : status);
+    if (exit !== suite.exit && exit === status)
+      process.stdout.write(`\nCOMMAND ${exit === 0 ? 'SUCCEEDED' : 'FAILED'} (exit code ${exit})\n`);
+    return exit;
   } finally {
     rmSync(sealOf(own), { force: true });
     if (existsSync(own)) renameSync(own, file);
     for (const signal of endingSignals) process.off(signal, onSignal);
   }
-}
-
-/** That of the command, except for a race; and except for an error of ours, which would otherwise look like a command without races. */
-function exitOf(judged: ExitCode, command: number): number {
-  const isError = judged >= exitCode.usage;
-  return judged === exitCode.fail || (isError && command === 0) ? judged : command;
 }
 
 function notAFile(out: string): OrdealError {

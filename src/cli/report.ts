@@ -5,26 +5,26 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
-import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
+import { OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
-import { gravest } from '../gate/verdict.ts';
-import { runsThatCount } from '../report/many-runs/cells.ts';
+import type { StoredRun } from '../outcome/stored-run.ts';
+import { decideSuite, type SuiteDecision } from '../outcome/suite.ts';
+import { runAgain } from '../report/commands.ts';
 import { findRuns, findShardRecords } from '../report/many-runs/find-runs.ts';
 import { makeIndex, writeIndex } from '../report/many-runs/many-runs.ts';
 import { indexText } from '../report/many-runs/terminal.ts';
 import {
   citedOperations,
-  type RecordedRun,
   readRun,
-  runAgain,
+  type RecordedRun,
   runReport,
   titleOf,
   writePage,
 } from '../report/run-report/run-report.ts';
-import { caseResults, damageOfCases, exitOfRun, surprisesIn } from '../report/run-exit.ts';
+import { readOutcome } from '../report/stored-outcome.ts';
 import { remarksOn } from '../report/terminal/remarks.ts';
-import { textReport } from '../report/terminal/terminal.ts';
+import { suiteLine, textReport } from '../report/terminal/terminal.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
 import { writeReportFiles } from '../session/write-report.ts';
 import { textWidth, usesColour } from './screen.ts';
@@ -72,24 +72,22 @@ export const subcommand = new Command('report')
     const [first = '.ordeal/latest', ...others] = paths;
     // Another run may become the latest while this one is read.
     const isOne = others.length === 0 && isRun(runDirectory(first));
-    const exits = isOne ? [await reportRun(realpathSync(first), flags)] : await reportMany([first, ...others], flags);
-    if (flags.exitCode) process.exitCode = gravest(exits);
+    const suite = await (isOne ? reportRun(realpathSync(first), flags) : reportMany([first, ...others], flags));
+    if (!flags.exitCode) return;
+    for (const { surprises, path } of suite.counted)
+      for (const sentence of surprises) process.stderr.write(`✗ ${sentence} (${shownPath(path)})\n`);
+    // In the other formats, scripts read standard output.
+    (flags.format === 'text' ? process.stdout : process.stderr).write(suiteLine(suite, { colour: usesColour() }));
+    process.exitCode = suite.exit;
   });
 
-/** Names the cases that did not come out as expected, because the verdict of their run may be a pass. */
-function exitAndWhy(directory: RunDirectory, flags: ReportFlags): ExitCode {
-  const damage = damageOfCases(directory);
-  const surprises = damage === null ? surprisesIn(caseResults(directory)) : [{ sentence: damage }];
-  for (const { sentence } of flags.exitCode ? surprises : [])
-    process.stderr.write(`✗ ${sentence} (${shownPath(directory.path)})\n`);
-  return exitOfRun(directory);
-}
+type Reported = SuiteDecision<StoredRun & { readonly path: string }>;
 
 function isRun({ plan, history }: RunDirectory): boolean {
   return existsSync(plan) && existsSync(history);
 }
 
-async function reportRun(path: string, flags: ReportFlags): Promise<ExitCode> {
+async function reportRun(path: string, flags: ReportFlags): Promise<Reported> {
   const { format, out } = flags;
   const directory = runDirectory(path);
   const run = await readOrJudge(directory);
@@ -99,7 +97,7 @@ async function reportRun(path: string, flags: ReportFlags): Promise<ExitCode> {
     else writePage(out, report());
     process.stdout.write(`${shownPath(out ?? directory.report)}\n`);
   } else process.stdout.write(format === 'text' ? runText(run) : report().data.markdown);
-  return exitAndWhy(directory, flags);
+  return decideSuite([{ ...readOutcome(directory).run, path }]);
 }
 
 function runText(run: RecordedRun): string {
@@ -115,8 +113,7 @@ function runText(run: RecordedRun): string {
   });
 }
 
-/** Returns the exit codes of the runs, and one for each sentence about missing shards. */
-async function reportMany(paths: readonly [string, ...string[]], flags: ReportFlags): Promise<readonly ExitCode[]> {
+async function reportMany(paths: readonly [string, ...string[]], flags: ReportFlags): Promise<Reported> {
   const { format, out } = flags;
   for (const path of paths) refuseFile(path);
   const runs = findRuns(paths).map(runDirectory);
@@ -133,8 +130,7 @@ async function reportMany(paths: readonly [string, ...string[]], flags: ReportFl
   const text = indexText(index, { colour: usesColour() });
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);
-  const exits = runsThatCount(index.runs).map(run => exitAndWhy(runDirectory(run.path), flags));
-  return [...exits, ...index.missingShards.map(() => exitCode.unknown)];
+  return decideSuite(index.runs, { isIncomplete: index.missingShards.length > 0 });
 }
 
 function refuseFile(path: string): void {

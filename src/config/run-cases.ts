@@ -5,7 +5,9 @@ import { nearest, suggestion } from '../base/by-name.ts';
 import { isJsonObject, type JsonObject } from '../base/json-object.ts';
 import { checkers } from '../checker/catalogue.ts';
 import { nodeDied, violations } from '../checker/violations.ts';
-import { type RunVerdict, runVerdicts } from '../gate/run-verdict.ts';
+import { abbreviates } from '../legacy/outcome-names.ts';
+import type { CaseExpectation } from '../outcome/policy.ts';
+import { type RunVerdict, runVerdicts } from '../outcome/verdict.ts';
 import { override, type RunRequest } from './request.ts';
 import { type FileContext, objectSchema, some, text, textOrNumber, word } from './forms.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
@@ -56,12 +58,6 @@ export interface RunCase {
   readonly sameHistoryAs: string | null;
 }
 
-export interface CaseExpectation {
-  readonly verdict: RunVerdict;
-  /** One of these words must occur in the kind or signature of an anomaly; empty for any anomaly. */
-  readonly anomaly: readonly string[];
-}
-
 export function casesOf(field: Field, common: RunRequest, context: FileContext): readonly RunCase[] {
   const cases: RunCase[] = [];
   for (const element of elementsOf(field)) cases.push(caseOf(element, common, context, cases));
@@ -101,7 +97,7 @@ function recordedCase(field: Field, earlier: readonly RunCase[]): RunCase {
   throw invalidValue(field, `there is no earlier case "${name}"`, hint);
 }
 
-/** `expect: fail`, or `expect: {verdict: fail, anomaly: lost}`. */
+/** `expect: fail`, or `expect: {verdict: fail, anomaly: lost-write}`. */
 function expectationOf(field: Field, request: RunRequest): CaseExpectation {
   if (!isJsonObject(field.value)) return { verdict: wordOf(field, runVerdicts), anomaly: [] };
   const members = membersOf(field, ['verdict', 'anomaly']);
@@ -115,14 +111,12 @@ function expectationOf(field: Field, request: RunRequest): CaseExpectation {
 function anomalyOf(field: Field, { checkers: asked = [] }: RunRequest): string {
   const asWritten = someTextOf(field);
   const [wanted = ''] = asWritten.toLowerCase().split(':');
-  const findings = [...violations, nodeDied];
   const names = [
-    ...findings.map(({ name }) => name),
+    ...[...violations, nodeDied].map(({ name }) => name),
     ...checkers.flatMap(({ name, anomalies = [] }) => (anomalies.length === 0 ? [] : [...anomalies, name])),
   ];
-  const titles = findings.map(({ title }) => title.toLowerCase());
   const isOwn = asked.some(checker => !checkers.some(({ name }) => name === checker));
-  if (isOwn || [...names, ...titles].some(known => known.includes(wanted))) return asWritten;
+  if (isOwn || names.some(id => id.toLowerCase() === wanted || abbreviates(asWritten, id))) return asWritten;
   const hint = nearest(wanted, names) === null ? 'ordeal list findings shows them' : suggestion(wanted, names);
   throw invalidValue(field, `nothing is found as ${JSON.stringify(asWritten)}`, hint);
 }

@@ -15,7 +15,7 @@ import type { Coverage } from '../checker/measure/coverage.ts';
 import type { FaultEffect } from '../checker/measure/fault-effects.ts';
 import type { Staleness } from '../checker/measure/staleness/staleness.ts';
 import type { Diagnosis } from '../diagnosis/diagnosis.ts';
-import type { Verdict } from '../gate/verdict.ts';
+import type { Verdict } from '../outcome/verdict.ts';
 import type { OperationColumns } from '../history/columns/columns.ts';
 import type { PhaseName } from '../history/event.ts';
 import type { History } from '../history/history.ts';

@@ -1,16 +1,16 @@
 /**
  * Problems of a run that no checker reports, in sentences.
  */
-import { beyondQuarantine, quarantineInWords } from '../gate/quarantine.ts';
+import { quarantineInWords } from '../outcome/quarantine.ts';
 import type { ReportData } from './data.ts';
 
 export function problems({ truncated, run, verdict, diagnosis }: Omit<ReportData, 'markdown'>): readonly string[] {
-  const { crashed, errors = [], notReady = [], endedEarly, interrupted } = run?.facts ?? {};
+  const { crashed, errors = [], notReady = [], endedEarly, interrupted, starved } = run?.facts ?? {};
+  const isExplainedElsewhere = verdict.cause || ['pass', 'vacuous', !starved && 'unknown'].includes(verdict.verdict);
   const all = [
     ...(truncated === null ? [] : [`The history is incomplete: ${truncated}`]),
-    ...(['error', 'limit'].includes(verdict.verdict) ? verdict.reasons : []),
+    ...(isExplainedElsewhere ? [] : verdict.reasons),
     ...(crashed ? [crashed] : []),
-    ...beyondQuarantine(diagnosis),
     ...quarantineInWords(diagnosis.findings),
     ...errors,
     ...notReady,

@@ -2,10 +2,9 @@
  * What a run can come to, the gravest first: how it is marked, and what it means.
  */
 import type { CheckResult } from '../checker/checker.ts';
-import type { RunVerdict } from '../gate/run-verdict.ts';
+import type { Label } from '../outcome/verdict.ts';
 
-/** `unfinished`: the run was killed or interrupted before it found anything, still goes on, or has files that cannot be read. */
-export type AnyVerdict = RunVerdict | 'unfinished';
+export type AnyVerdict = Label | 'unfinished';
 
 interface Look {
   /** Its colour, everywhere. */
@@ -29,12 +28,8 @@ export const verdicts = {
     emoji: '❔',
     meaning: 'A checker ran out of budget, so it is not known whether there is a violation.',
   },
-  unfinished: {
-    tone: 'doubt',
-    mark: '…',
-    emoji: '…',
-    meaning: 'The run was killed or interrupted before it found anything, still goes on, or is damaged.',
-  },
+  interrupted: { tone: 'doubt', mark: '…', emoji: '…', meaning: 'The run was stopped before it found anything.' },
+  unfinished: { tone: 'doubt', mark: '…', emoji: '…', meaning: 'The run was killed, is still running, or is corrupt.' },
   vacuous: { tone: 'doubt', mark: '∅', emoji: '∅', meaning: 'Nothing was tested, so this is not a pass.' },
   limit: {
     tone: 'doubt',

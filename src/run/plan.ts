@@ -2,6 +2,7 @@
  * A plan: everything that is decided about a run before it begins. The configuration, the seed and the host make a plan,
  * and the same plan makes the same choices. It is plain JSON, and the unit of reproduction (`ordeal run --plan plan.json`).
  */
+import type { KnownFinding } from '../diagnosis/finding.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
 import type { Import } from '../base/imports.ts';
 import type { NodeName } from '../base/names.ts';
@@ -88,6 +89,8 @@ export interface PlannedRun {
   readonly otherRuns?: OtherRuns;
   /** Files that list findings which do not fail the run. */
   readonly quarantines?: readonly string[];
+  /** The quarantine of the run that this one repeats. */
+  readonly savedQuarantine?: readonly KnownFinding[];
   /** What the user should know before the run begins, in sentences. */
   readonly notices?: readonly string[];
 }

@@ -65,6 +65,8 @@ export function runDirectory(path: string) {
   return {
     path,
     plan: join(path, 'plan.json'),
+    /** The quarantine, expectation and thresholds by which the run is decided. */
+    policy: join(path, 'policy.json'),
     history: join(path, 'history.jsonl'),
     verdict: join(path, 'verdict.json'),
     /** The cases that this run belongs to, what they expected, and how they came out. */
@@ -87,9 +89,9 @@ export function runDirectory(path: string) {
 }
 
 /** Removes everything but the plan, the verdict, and what they were made with. */
-export function removeRecordings({ path, plan, verdict, host, environment }: RunDirectory): void {
+export function removeRecordings({ path, plan, policy, verdict, host, environment }: RunDirectory): void {
   for (const file of readdirSync(path).map(name => join(path, name))) {
-    if (![plan, verdict, host, environment].includes(file)) rmSync(file, { recursive: true, force: true });
+    if (![plan, policy, verdict, host, environment].includes(file)) rmSync(file, { recursive: true, force: true });
   }
 }
 

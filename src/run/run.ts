@@ -5,6 +5,7 @@
  * A run records and never judges. However it ends (in time, by an error, by Ctrl-C, because a node died), the same steps
  * follow: heal, stop the nodes, close the history. Nothing waits without a deadline.
  */
+import { present } from '../base/assert.ts';
 import { throwWithNotes } from '../base/errors.ts';
 import type { ProcessId } from '../base/names.ts';
 import { Random } from '../base/random.ts';
@@ -43,6 +44,8 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   readonly enough?: AbortSignal;
   /** Called with every event that was recorded, for live progress. */
   readonly onEvent?: (event: HistoryEvent) => void;
+  /** Called instead of rejecting when the run was complete and only stopping it failed, so that its facts survive. */
+  readonly onStopError?: (error: unknown) => void;
   /** See `RecorderOptions`. */
   readonly onLines?: ((lines: string) => void) | undefined;
   /** Called with what takes long before the first event, such as building an image. */
@@ -92,13 +95,24 @@ const replicaMs = 400;
 
 /** Rejects with an `OrdealError` when the system does not start. What goes wrong later is in the facts. */
 export async function run(options: RunOptions): Promise<RunFacts> {
-  const { facts, recorded } = await record(options);
+  let result: Recorded | undefined;
+  await record(options, given => (result = given)).catch((error: unknown) => {
+    if (!result || !options.onStopError) throw error;
+    options.onStopError(error);
+  });
+  const { facts, recorded } = present(result);
   const { model, error } = addRecorded(options.directory.history, recorded);
   const errors = error === undefined ? facts.errors : [...facts.errors, error];
   return { ...facts, errors, ...(model === undefined ? {} : { model }) };
 }
 
-async function record(options: RunOptions): Promise<{ facts: RunFacts; recorded: readonly ReportedText[] }> {
+interface Recorded {
+  readonly facts: RunFacts;
+  readonly recorded: readonly ReportedText[];
+}
+
+/** Calls `onResult` before the system is stopped. */
+async function record(options: RunOptions, onResult: (result: Recorded) => void): Promise<void> {
   const { plan, workload, directory, clock } = options;
   const random = Random.fromSeed(plan.seed);
   const hits = new Hits();
@@ -130,7 +144,7 @@ async function record(options: RunOptions): Promise<{ facts: RunFacts; recorded:
   const facts = await bothActs({ ...options, recorder, open, random });
   recorder.phase('stop');
   const { signal, enough } = options;
-  return {
+  onResult({
     facts: {
       ...hideIn(facts),
       ...(open.traffic ? { traffic: open.traffic() } : {}),
@@ -144,7 +158,7 @@ async function record(options: RunOptions): Promise<{ facts: RunFacts; recorded:
       ...(enough?.aborted ? { endedEarly: (enough.reason as Error).message } : {}),
     },
     recorded: open.tests?.recorded() ?? [],
-  };
+  });
 }
 
 /** For a dry run: throws what the start of the run would throw on any machine. */

@@ -1,37 +1,41 @@
 /**
  * The runs of one call as data for its reporters.
  */
-import { exitCode, formatPlace, type OrdealError } from '../base/errors.ts';
+import { exitCode, type OrdealError } from '../base/errors.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
-import { isNew } from '../gate/quarantine.ts';
+import { defaultPolicy, expectationInWords } from '../outcome/policy.ts';
+import { failedStart, outOfTime } from '../outcome/problems.ts';
+import { isNew } from '../outcome/quarantine.ts';
+import { decideRun, type Decision } from '../outcome/run.ts';
+import { decideSuite, type SuiteEnding } from '../outcome/suite.ts';
 import type { CallResult, CallRun } from '../report/call/call.ts';
 import { describeSystem, type Plan } from '../run/plan.ts';
 import { createRunDirectory } from '../run/run-directory.ts';
-import { type CaseOutcome, expectationInWords } from './cases.ts';
+import type { CaseOutcome } from './cases.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
-import { writeWithoutHistory } from './write-verdict.ts';
+import { decideWithoutHistory, writePolicy } from './write-verdict.ts';
 
+/** A run that does not count is listed as expected. */
 export function callResult(
   runs: readonly CallRun[],
-  call: Pick<CallResult, 'startedAt' | 'seconds' | 'exit'>,
+  { startedAt, seconds, ...ending }: Pick<CallResult, 'startedAt' | 'seconds'> & SuiteEnding,
 ): CallResult {
-  return hideInOwnWords({ version: 1, ordeal: ordealVersion(), ...call, runs: [...runs] });
+  const { exit, counted } = decideSuite(runs, ending);
+  const counts = new Set(counted);
+  const listed = runs.map(run => (counts.has(run) ? run : { ...run, asExpected: true, exit: exitCode.pass }));
+  return hideInOwnWords({ version: 1, ordeal: ordealVersion(), startedAt, seconds, exit, runs: listed });
 }
 
 /** Much smaller than the outcome, which has everything that the checkers found. */
-export function callRun(outcome: CaseOutcome): CallRun {
-  const { name, plan, got, expect, asExpected, exit, seconds, run, directory, error } = outcome;
+export function callRun(outcome: Omit<CaseOutcome, 'error'>): CallRun {
+  const { name, plan, expect, seconds, run, directory } = outcome;
   const warnings = run ? unlistedAnswers(run.judgement, plan.workload) : [];
   return {
     name,
-    ...choicesIn(plan),
-    verdict: got,
-    title: run?.verdict.title ?? notStarted,
-    reasons: [...(run?.verdict.reasons ?? reasonsOf(error))],
+    ...{ system: describeSystem(plan), workload: plan.workload, nemesis: [...plan.nemesis], seed: plan.seed },
+    ...resultOf(outcome),
     expected: expect && expectationInWords(expect),
-    asExpected,
-    exit,
     seconds: Number(seconds.toFixed(3)),
     ...(warnings.length > 0 && { warnings: [...warnings] }),
     findings: (run?.judgement.diagnosis.findings ?? []).map(finding => ({
@@ -45,47 +49,23 @@ export function callRun(outcome: CaseOutcome): CallRun {
   };
 }
 
-/** A short run may test nothing by chance. That counts against its case only if no other run of it has passed or failed. */
-export function excusingVacuous(runs: readonly CallRun[]): readonly CallRun[] {
-  const tested = new Set(runs.flatMap(({ name, verdict }) => (verdict === 'pass' || verdict === 'fail' ? [name] : [])));
-  return runs.map(run =>
-    run.verdict === 'vacuous' && tested.has(run.name) ? { ...run, asExpected: true, exit: exitCode.pass } : run,
-  );
-}
-
-/** What stands for runs for which no time was left. It has a directory, so that neither the call nor a report of `out` passes. */
+/** Stands for runs for which no time was left. It has a directory, so that a report of `out` does not pass either. */
 export function withoutTurn(name: string, plan: Plan, out: string): CallRun {
-  const reasons = [
-    'the time of --for was up before its turn; give it more, or make regression plans smaller with ordeal minimise',
-  ];
-  const missed = { title: 'There was no time for it', reasons, exit: exitCode.vacuous };
   const directory = createRunDirectory(out, plan, { isLatest: false });
-  writeWithoutHistory(directory, { verdict: 'vacuous', ...missed });
-  return { name, ...choicesIn(plan), ...notRun(missed), directory: directory.path };
+  writePolicy(directory, defaultPolicy);
+  const decision = decideWithoutHistory(outOfTime, { directory, policy: defaultPolicy });
+  return callRun({ ...decision, name, plan, expect: null, seconds: 0, run: null, directory: directory.path });
 }
-
-const notStarted = 'The run could not start';
 
 /** The call that ended because of what was asked for: no run was even planned. `target` is what stands after `ordeal run`. */
 export function refusedCall(error: OrdealError, target: string, startedAt: string): CallResult {
-  const { exit } = error;
-  const choices = { system: target, workload: '', nemesis: [], seed: '' };
-  const run = notRun({ title: notStarted, reasons: reasonsOf(error), exit });
-  return callResult([{ name: 'configuration', ...choices, ...run }], { startedAt, seconds: 0, exit });
+  const choices = { name: 'configuration', system: target, workload: '', nemesis: [], seed: '', expected: null };
+  const run = { ...choices, ...resultOf(decideRun(failedStart(error))), seconds: 0, findings: [], directory: null };
+  return callResult([run], { startedAt, seconds: 0 });
 }
 
-type Choices = Pick<CallRun, 'system' | 'workload' | 'nemesis' | 'seed'>;
+type Result = Pick<CallRun, 'verdict' | 'title' | 'reasons' | 'cause' | 'asExpected' | 'exit'>;
 
-function choicesIn(plan: Plan): Choices {
-  return { system: describeSystem(plan), workload: plan.workload, nemesis: [...plan.nemesis], seed: plan.seed };
-}
-
-function notRun(why: Pick<CallRun, 'title' | 'reasons' | 'exit'>): Omit<CallRun, 'name' | keyof Choices> {
-  return { verdict: 'not run', ...why, expected: null, asExpected: false, seconds: 0, findings: [], directory: null };
-}
-
-function reasonsOf(error: OrdealError | null): string[] {
-  if (error === null) return [];
-  const { message, place, hint } = error;
-  return [message, place && `at: ${formatPlace(place)}`, hint && `hint: ${hint}`].filter(line => line !== null);
+function resultOf({ got, verdict: { title, reasons, cause }, asExpected, exit }: Decision): Result {
+  return { verdict: got, title, reasons: [...reasons], cause, asExpected, exit };
 }

@@ -6,40 +6,51 @@ import { statSync } from 'node:fs';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { showCount } from '../base/text.ts';
-import { wallMs, wallTime } from '../base/time.ts';
+import { wallMs } from '../base/time.ts';
 import { checkerByName } from '../checker/catalogue.ts';
 import type { Checker, CheckResult } from '../checker/checker.ts';
 import { sumOf } from '../checker/measure/availability.ts';
 import { planRun } from '../config/plan/plan-run.ts';
-import { loadQuarantine } from '../config/quarantine.ts';
-import { withQuarantine } from '../gate/quarantine.ts';
-import { parseThreshold } from '../gate/thresholds.ts';
-import { conclude } from '../gate/verdict.ts';
+import { policyOf, savedPolicy } from '../config/policy.ts';
+import type { Policy } from '../outcome/policy.ts';
+import { recordOf } from '../outcome/problems.ts';
+import { waivedSignatures, withQuarantine } from '../outcome/quarantine.ts';
+import { abortedBy } from '../outcome/record.ts';
+import { decideRun, type Decision } from '../outcome/run.ts';
+import { parseThreshold } from '../outcome/thresholds.ts';
 import { whySkipped } from '../history/skipped-fault.ts';
 import { judge } from '../judge/judge.ts';
-import type { Judgement } from '../judge/judging.ts';
 import { openFaults } from '../run/nemesis/ledger.ts';
-import { describeSystem, type PlannedRun } from '../run/plan.ts';
+import type { PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/run.ts';
-import type { RunDirectory } from '../run/run-directory.ts';
+import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
-import { writeReport } from './write-report.ts';
-import { type JudgedRun, writeVerdict } from './write-verdict.ts';
+import { type JudgedRun, writePolicy, writeVerdict } from './write-verdict.ts';
 
 /** Judging needs no system. */
 type JudgedPlan = Omit<PlannedRun, 'system'>;
 
 interface EndedRun extends JudgedPlan {
   readonly directory: RunDirectory;
-  readonly facts: RunFacts;
+  readonly policy: Policy;
+  /** Null when the runner did not reach its end. */
+  readonly facts: RunFacts | null;
 }
 
-export async function judgeRun({ directory, facts: found, ...planned }: EndedRun): Promise<JudgedRun> {
+export interface DecidedRun extends JudgedRun {
+  readonly decision: Decision;
+}
+
+/** Checks the history once. The returned function decides the run, given the error that ended it, if any. */
+export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) => DecidedRun> {
+  const { directory, policy, facts: given, ...planned } = ended;
+  const found = given ?? { errors: faultsLeft(directory), crashed: null, interrupted: false, skipped: [] };
   const { plan, workload } = planned;
   const judged = await judge({
     file: directory.history,
     model: workload.model ?? undefined,
-    checkers: checkersFor(planned, found),
+    checkers: checkersFor(planned, given ?? { interrupted: true }),
+    excused: waivedSignatures(policy),
     expectation: {
       functions: workload.functions,
       plannedFaults: plan.schedule.length,
@@ -49,16 +60,24 @@ export async function judgeRun({ directory, facts: found, ...planned }: EndedRun
   });
   // The history of another case has them already.
   const notes = [...new Set([...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)])];
-  const facts = notes.length === 0 ? found : { ...found, notes };
-  const known = planned.quarantines?.flatMap(loadQuarantine) ?? [];
-  const today = wallTime().slice(0, 10);
-  const judgement = {
-    ...judged,
-    results: [...judged.results, ...messagesOf(facts, sumOf(judged.availability.total))],
-    diagnosis: withQuarantine(judged.diagnosis, known, { system: describeSystem(plan), nemesis: plan.nemesis, today }),
+  const results = [...judged.results, ...messagesOf(found, sumOf(judged.availability.total))];
+  const thresholds = policy.thresholds.map(text => parseThreshold(text, planned.checkers));
+  return error => {
+    // Nodes die and go silent when the host fails under them. What they returned before still counts.
+    const isLost = error instanceof OrdealError && error.code === 'DOCKER_LOST';
+    const hasHostFailed = error && (isLost || judged.truncated !== null || fullDisk(directory) !== null);
+    const facts = { ...found, ...(notes.length > 0 && { notes }), ...(hasHostFailed && { crashed: null }) };
+    const own = {
+      ...recordOf({ ...judged, results }, facts, thresholds),
+      ...(hasHostFailed && { disturbed: error.message }),
+    };
+    const record = error ? abortedBy(error, own) : own;
+    const decision = decideRun(record, policy);
+    const { verdict } = decision;
+    const judgement = { ...judged, results, diagnosis: withQuarantine(judged.diagnosis, policy, verdict.cause) };
+    const errors = error ? [error.message, ...facts.errors] : facts.errors;
+    return { facts: { ...facts, errors }, judgement, verdict, record, decision };
   };
-  const thresholds = (plan.thresholds ?? []).map(text => parseThreshold(text, planned.checkers));
-  return { facts, judgement, verdict: conclude(judgement, withFalseAlarm(facts, judgement), thresholds) };
 }
 
 /** What the network between the nodes has seen, as if a checker had measured it. */
@@ -93,32 +112,8 @@ export function plannedCheckers({ plan, workload, checkers }: JudgedPlan): reado
   return [...workload.checkers.map(name => (name === 'linearizable' ? (plan.consistency ?? name) : name)), ...checkers];
 }
 
-/**
- * The live check and the checker of the whole history share nothing but the models: when they disagree, one of them is
- * wrong, and the run is an error. Exported for tests.
- */
-export function withFalseAlarm(facts: RunFacts, { results }: Pick<Judgement, 'results'>): RunFacts {
-  const verdict = results.find(({ checker }) => checker === 'linearizable')?.validity;
-  if (facts.endedEarly === undefined || verdict !== 'valid') return facts;
-  const bug = 'THIS IS A BUG IN ORDEAL, not in your system; please report it with the history';
-  const why = `the run was ended because ${facts.endedEarly}, but the checker of the whole history found an order`;
-  return { ...facts, errors: [...facts.errors, `${bug}: ${why}`] };
-}
-
-function factsOfBrokenRun({ ledger }: RunDirectory, cause: string): RunFacts {
-  const active = openFaults(ledger).map(({ kind, description }) => `${kind} ${description} may not have been undone`);
-  return { errors: [cause, ...active], crashed: null, interrupted: true, skipped: [] };
-}
-
-/** Leaves the verdict and the report of a run that an error has ended, with the exit code of that error. Never rejects. */
-export async function judgeEndedRun(run: Omit<EndedRun, 'facts'>, error: unknown): Promise<void> {
-  if (!(error instanceof OrdealError) || error.exit === exitCode.interrupted) return;
-  try {
-    const judged = await judgeRun({ ...run, facts: factsOfBrokenRun(run.directory, error.message) });
-    writeReport(run.directory, { ...judged, verdict: { ...judged.verdict, exit: error.exit } });
-  } catch {
-    // This machine may have run out of something. The run can be judged later, like one that was killed.
-  }
+function faultsLeft({ ledger }: RunDirectory): readonly string[] {
+  return openFaults(ledger).map(({ kind, description }) => `${kind} ${description} may not have been undone`);
 }
 
 /** A run writes to its history at least this often. */
@@ -137,6 +132,9 @@ export async function judgeKilledRun(directory: RunDirectory): Promise<void> {
     });
   }
   const planned = await planRun({ plan: directory.plan }, { toRun: false });
-  const facts = factsOfBrokenRun(directory, 'the run was killed, or ended with an error, before it was judged');
-  writeVerdict(directory.verdict, await judgeRun({ ...planned, directory, facts }));
+  const errors = ['the run was killed, or ended with an error, before it was judged', ...faultsLeft(directory)];
+  const facts = { errors, crashed: null, interrupted: true, skipped: [] };
+  const policy = savedPolicy(directory.plan) ?? policyOf(planned);
+  writePolicy(directory, policy);
+  writeVerdict(directory.verdict, (await judgeRun({ ...planned, directory, facts, policy }))());
 }

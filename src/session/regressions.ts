@@ -17,8 +17,8 @@ import { makeFolder } from '../run/make-folder.ts';
 import { describeSystem, type KnownFailure, type Plan, type PlannedRun } from '../run/plan.ts';
 import { writeJson } from '../run/run-directory.ts';
 import type { CaseOutcome } from './cases.ts';
-import { failuresIn, type RepeatOptions, repeat } from './pool/repeat.ts';
-import { cleanRunsNeeded, isFixed } from '../gate/fixed.ts';
+import { repeat, type RepeatOptions } from './pool/repeat.ts';
+import { cleanRunsNeeded, isFixed } from '../outcome/fixed.ts';
 
 export interface Regression {
   readonly file: string;
@@ -79,7 +79,7 @@ export async function retry(
     ...options,
     signature: before.signature,
     atMost: Math.min(options.atMost, Math.max(1, cleanRunsNeeded(before) - before.clean)),
-    isEnough: (counts, { got }) => counts.failed > 0 || got === 'fail' || got === 'not run',
+    isEnough: (counts, { blocking, end }) => counts.failed > 0 || blocking.length > 0 || end === 'not-started',
   });
   const wasFixed = isFixed(before);
   if (failed === 0 && (wasFixed || passed === 0)) return before;
@@ -109,9 +109,10 @@ export function keepAndTell(folder: string, outcome: CaseOutcome): string {
 
 /** Keeps the plan of a run for its gravest finding, unless that has one which is not fixed. Returns the new file, or null. */
 export function keepFailure(folder: string, outcome: CaseOutcome): string | null {
-  const [found] = failuresIn(outcome);
+  const [found] = outcome.blocking;
   if (!found || outcome.asExpected || outcome.plan.failure?.signature === found.signature) return null;
-  const failure = { ...found, failed: 1, runs: 1, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) };
+  const { signature, title } = found;
+  const failure = { signature, title, failed: 1, runs: 1, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) };
   const plan = { ...outcome.plan, failure };
   return existsSync(fileOf(folder, plan)) ? null : keepPlan(folder, plan);
 }

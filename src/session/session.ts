@@ -4,18 +4,22 @@
  *
  * The command line makes the same call and only prints, so a program gets the same verdict from the same plan.
  */
-import { AssertionError } from '../base/assert.ts';
+import { AssertionError, present } from '../base/assert.ts';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { refuseRunDuringImport } from '../base/imports.ts';
 import { type Clock, nanosPerSecond, noticeSignals, systemClock } from '../base/time.ts';
+import { policyOf } from '../config/policy.ts';
 import type { HistoryEvent } from '../history/event.ts';
+import { defaultPolicy, type Policy } from '../outcome/policy.ts';
+import { failedStart, uncheckedRun } from '../outcome/problems.ts';
+import type { Decision } from '../outcome/run.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { type RunFacts, type RunOptions, run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
-import { judgeEndedRun, judgeRun } from './judge-run.ts';
+import { judgeRun } from './judge-run.ts';
 import { watchAnswers } from './watch-answers.ts';
 import { writeReport } from './write-report.ts';
-import { type JudgedRun, writeFailedStart } from './write-verdict.ts';
+import { decideWithoutHistory, type JudgedRun, writePolicy } from './write-verdict.ts';
 
 export interface SessionOptions {
   /** The folder that keeps the runs; each run gets a directory of its own in it. @default '.ordeal' */
@@ -49,55 +53,104 @@ export interface FinishedRun extends PlannedRun, JudgedRun {
   readonly reportError: string | null;
 }
 
-/** Rejects with an `OrdealError` when the run cannot begin, and when it is aborted before there is anything to judge. */
+export interface AttemptOptions extends SessionOptions, Partial<Pick<Policy, 'expect'>> {
+  /** Called with the decision before it is saved. A rejection is added to the record as an error at teardown. */
+  readonly release?: (decision: Decision) => Promise<void>;
+}
+
+export interface Attempt extends Decision {
+  /** Null when there is no checked history. */
+  readonly run: FinishedRun | null;
+  /** Null when not even the directory could be created. */
+  readonly directory: string | null;
+  /** The error that ended the run. */
+  readonly error: Error | null;
+}
+
+/** Rejects with an `OrdealError` when the run cannot begin or an error ends it. The run directory has a verdict even then. */
 export async function runAndJudge(planned: PlannedRun, options: SessionOptions = {}): Promise<FinishedRun> {
   refuseRunDuringImport();
+  const { run: finished, error } = await attemptRun(planned, options);
+  if (error) throw error;
+  return present(finished);
+}
+
+/** Never rejects: an error is one more problem in the record of the run. */
+export async function attemptRun(planned: PlannedRun, options: AttemptOptions): Promise<Attempt> {
   const { out = '.ordeal', clock = systemClock(), signal = new AbortController().signal } = options;
   const begin = clock.now();
-  const directory = createRunDirectory(out, planned.plan);
-  options.onDirectory?.(directory);
-  let hasStarted = false;
-  const onEvent = (event: HistoryEvent): void => {
-    hasStarted ||= event.type === 'phase' && event.name === 'main';
-    options.onEvent?.(event);
-  };
+  let policy = defaultPolicy;
+  let directory: RunDirectory | null = null;
+  let recorded: Recorded | null = null;
   try {
-    const recorded = await runWatched({ ...planned, ...options, onEvent, clock, signal, directory });
-    const starved = options.starvation?.();
-    options.onRecorded?.(directory);
-    const facts = starved ? { ...recorded, starved } : recorded;
-    const full = facts.crashed === null ? null : fullDisk(directory);
+    policy = policyOf(planned, options);
+    directory = createRunDirectory(out, planned.plan);
+    writePolicy(directory, policy);
+    options.onDirectory?.(directory);
+    recorded = await record({ ...planned, ...options, policy, clock, signal, directory });
     options.onProgress?.('judging');
-    // A node that dies of a full disk is not to blame, but what was recorded before may be.
-    const judged = await judgeRun({ ...planned, directory, facts: full ? { ...facts, crashed: null } : facts });
-    if (full && judged.verdict.verdict !== 'fail') throw full;
+    const decide = await judgeRun({ ...planned, directory, policy, facts: recorded.facts });
+    const late = await options.release?.(decide(recorded.error).decision).catch(asError);
+    const error = recorded.error ?? late ?? null;
+    const { decision, ...judged } = decide(error);
     options.onProgress?.('writing the report');
-    const isBrief = options.keep === 'failures' && judged.verdict.verdict === 'pass';
-    const reportError = writeReport(directory, judged, isBrief);
+    const reportError = writeReport(directory, judged, options.keep === 'failures' && decision.isClean);
     await noticeSignals();
     const seconds = (clock.now() - begin) / nanosPerSecond;
-    return { ...planned, ...judged, directory, seconds, reportError };
+    const finished = { ...planned, ...judged, directory, seconds, reportError };
+    return { ...decision, run: finished, directory: directory.path, error };
   } catch (thrown) {
-    const error = signal.aborted ? interruption(thrown) : causeOfEnd(thrown, directory);
-    if (hasStarted) await judgeEndedRun({ ...planned, directory }, error);
-    else writeFailedStart(directory, error as Error);
-    throw error;
+    const cause = signal.aborted ? interruption(thrown) : directory ? causeOfEnd(thrown, directory) : thrown;
+    const error = recorded?.error ?? asError(cause);
+    const problems = recorded ? uncheckedRun(error, recorded.facts, planned.plan) : failedStart(error);
+    const decision = decideWithoutHistory(problems, { directory, policy, error });
+    return { ...decision, run: null, directory: directory?.path ?? null, error };
   }
+}
+
+function asError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown), { cause: thrown });
 }
 
 /** Whatever fails while everything is being stopped fails because of that, except for a broken invariant of ours. */
 function interruption(cause: unknown): unknown {
   if (cause instanceof AssertionError) return cause;
-  return new OrdealError('interrupted before anything was recorded that could be judged', {
+  return new OrdealError('interrupted before the run could finish', {
     code: 'INTERRUPTED',
     exit: exitCode.interrupted,
     cause,
   });
 }
 
-/** With `bail`, the answers are judged while the run goes on, and the first impossible one ends it. */
-async function runWatched(options: PlannedRun & SessionOptions & RunOptions): Promise<RunFacts> {
-  const enough = new AbortController();
-  await using watch = options.bail ? watchAnswers({ ...options, enough }) : null;
-  return await run({ ...options, enough: enough.signal, onLines: watch ? lines => watch.add(lines) : undefined });
+interface Recorded {
+  readonly facts: RunFacts | null;
+  readonly error: Error | null;
+}
+
+/** Rejects only before the clients have started. With `bail`, the first impossible response ends the run. */
+async function record(
+  options: PlannedRun & SessionOptions & RunOptions & { readonly policy: Policy },
+): Promise<Recorded> {
+  const { directory, policy } = options;
+  let hasStarted = false;
+  let facts: RunFacts | null = null;
+  let error: Error | null = null;
+  const onStopError = (thrown: unknown): void => void (error = asError(causeOfEnd(thrown, directory)));
+  const onEvent = (event: HistoryEvent): void => {
+    hasStarted ||= event.type === 'phase' && event.name === 'main';
+    options.onEvent?.(event);
+  };
+  try {
+    const enough = new AbortController();
+    await using watch = policy.bail ? watchAnswers({ ...options, enough }) : null;
+    facts = await run({ ...options, onEvent, onStopError, enough: enough.signal, onLines: watch?.add.bind(watch) });
+    const starved = options.starvation?.();
+    if (starved) facts = { ...facts, starved };
+    if (facts.crashed !== null) error ??= fullDisk(directory);
+    options.onRecorded?.(directory);
+  } catch (thrown) {
+    if (!hasStarted) throw thrown;
+    onStopError(options.signal.aborted ? interruption(thrown) : thrown);
+  }
+  return { facts, error };
 }

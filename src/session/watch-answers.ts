@@ -2,17 +2,20 @@
  * Judges the answers of a run while it goes on (`--bail`), and ends it at the first one that no order explains.
  *
  * The alarm only ends the run. The evidence and the verdict come from the recorded history as always. If that turns out
- * to be linearizable after all, `withFalseAlarm` reports a bug of ours.
+ * to be linearizable after all, the run reports a bug of ours.
  */
 import type { Clock } from '../base/time.ts';
 import { showKey } from '../checker/flaws/words.ts';
 import { LiveCheck } from '../checker/linearizable/live/live.ts';
 import { models } from '../model/catalogue.ts';
+import type { Policy } from '../outcome/policy.ts';
+import { waivedSignatures } from '../outcome/quarantine.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { plannedCheckers } from './judge-run.ts';
 
 export interface WatchOptions extends PlannedRun {
   readonly clock: Clock;
+  readonly policy: Policy;
   /** Aborted by the alarm; the reason says which answer was impossible. */
   readonly enough: AbortController;
   readonly onNotice?: (sentence: string) => void;
@@ -25,7 +28,7 @@ export function watchAnswers({ clock, enough, onNotice = () => {}, ...planned }:
     onNotice(`--bail has no effect: the answers of ${name} can only be judged at the end`);
     return null;
   }
-  if (planned.quarantines?.length) {
+  if (waivedSignatures(planned.policy).length > 0) {
     onNotice('--bail has no effect: with a quarantine, a known finding must not end the run');
     return null;
   }

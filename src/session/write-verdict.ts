@@ -1,24 +1,34 @@
 /**
- * Writes `verdict.json`: what a run came to, or why it did not start.
+ * Writes `policy.json` before a run starts, and `verdict.json` when it has ended.
  */
-import { exitCode, type OrdealError } from '../base/errors.ts';
+import type { OrdealError } from '../base/errors.ts';
+import { formatVersion } from '../base/format-version.ts';
+import { orElse } from '../base/or-else.ts';
 import { nanosPerMs, wallTime } from '../base/time.ts';
-import type { Verdict } from '../gate/verdict.ts';
+import type { Policy } from '../outcome/policy.ts';
+import type { RunRecord } from '../outcome/record.ts';
+import { decideRun, type Decision } from '../outcome/run.ts';
+import type { Verdict } from '../outcome/verdict.ts';
 import type { Judgement } from '../judge/judging.ts';
 import { withoutWitness } from '../report/report.ts';
 import type { StoredVerdict } from '../report/run-report/run-report.ts';
 import type { RunFacts } from '../run/run.ts';
-import { type RunDirectory, writeJson } from '../run/run-directory.ts';
+import { makeOutput, type RunDirectory, writeJson } from '../run/run-directory.ts';
 
 export interface JudgedRun {
   readonly facts: RunFacts;
   readonly judgement: Judgement;
   readonly verdict: Verdict;
+  /** The problems from which the verdict was decided. */
+  readonly record?: RunRecord;
 }
 
-export function writeVerdict(path: string, { facts, ...judged }: JudgedRun): void {
-  const stored: StoredVerdict = { ...verdictRecord(judged), facts };
-  writeJson(path, stored);
+export function writePolicy({ path, policy: file }: RunDirectory, policy: Policy): void {
+  makeOutput(path, () => writeJson(file, { version: formatVersion, ...policy }));
+}
+
+export function writeVerdict(path: string, { facts, record, ...judged }: JudgedRun): void {
+  writeJson(path, { version: formatVersion, ...verdictRecord(judged), facts, record });
 }
 
 /** What is known of a history, as plain data. */
@@ -39,29 +49,26 @@ export function verdictRecord({ judgement, verdict }: Omit<JudgedRun, 'facts'>):
   };
 }
 
-/** The verdict of a run that ended before its clients began; without it, a report would take the run for a killed one. */
-export function writeFailedStart(directory: RunDirectory, error: Error): void {
-  const { code = null, hint = null, exit = exitCode.software } = error as Partial<OrdealError>;
-  writeWithoutHistory(directory, {
-    verdict: 'error',
-    exit,
-    title: 'The run could not start',
-    reasons: [`could not start: ${error.message}`, ...(hint === null ? [] : [`hint: ${hint}`])],
-    error: { code, message: error.message, hint },
-  });
-}
-
-export function writeWithoutHistory(directory: RunDirectory, verdict: Verdict & Pick<StoredVerdict, 'error'>): void {
+/** For a run without a history to check. A report would otherwise take it for a killed one. */
+export function decideWithoutHistory(
+  record: RunRecord,
+  {
+    directory,
+    policy,
+    error,
+  }: { readonly directory: RunDirectory | null; readonly policy: Policy; readonly error?: Error },
+): Decision {
+  const decision = decideRun(record, policy);
+  const { code = null, hint = null } = (error ?? {}) as Partial<OrdealError>;
   const stored: StoredVerdict = {
-    ...verdict,
-    facts: { errors: [], crashed: null, interrupted: verdict.exit === exitCode.interrupted, skipped: [] },
+    ...decision.verdict,
+    ...(error && { error: { code, message: error.message, hint } }),
+    facts: { errors: [], crashed: null, interrupted: record.end === 'interrupted', skipped: [] },
     history: { operations: 0, durationMs: 0, startedAt: wallTime() },
     diagnosis: { findings: [], unexplained: 0, errors: [] },
     results: [],
   };
-  try {
-    writeJson(directory.verdict, stored);
-  } catch {
-    // The disk may be full. The call itself ends with the right code.
-  }
+  // The disk may be full. The command still exits with the right code.
+  if (directory) orElse(() => writeJson(directory.verdict, { version: formatVersion, ...stored, record }), undefined);
+  return decision;
 }

@@ -12,7 +12,14 @@ import { onlyShard } from '../../src/session/episodes/draw.ts';
 test('the report of the shortest failure is named only if it could be written', () => {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-test-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const failed = { verdict: 'fail', title: 'Stale read', system: 'toy', directory, findings: [] as unknown } as CallRun;
+  const failed = {
+    verdict: 'fail',
+    cause: 'a:b',
+    title: 'Stale read',
+    system: 'toy',
+    directory,
+    findings: [] as unknown,
+  } as CallRun;
   const drawing = { cases: [], seed: '1', count: 1, shard: onlyShard };
   const text = () => closingText([failed], { drawing, out: directory, elapsedMs: 1000, repeated: 0 });
   expect(text()).toMatch(/the shortest: .*ordeal-test-\w+\/ \(its report could not be written\)\n/);
@@ -25,7 +32,7 @@ test('a finding in quarantine is named with its episodes, whether they have pass
   const runs = [
     { verdict: 'pass', findings: [known, known] },
     { verdict: 'pass', findings: [] },
-    { verdict: 'fail', title: 'Lost writes', findings: [{ title: 'Lost writes' }, known] },
+    { verdict: 'fail', cause: 'a:b', title: 'Lost writes', findings: [{ title: 'Lost writes' }, known] },
   ].map(run => ({ ...run, system: 'toy', directory: 'nowhere' }) as CallRun);
   const drawing = { cases: [], seed: '1', count: 3, shard: onlyShard };
   const line = 'quarantined until 2027-03-31: Stale reads on toy, in 2 episodes';

@@ -77,7 +77,7 @@ export function storeContract(store: DockerDescription): void {
     test('a node that was killed, and one that was cut off, come back', { timeout: startMs }, async () => {
       const faults = count > 1 ? ['kill', 'partition'] : ['kill'];
       const lines = await tryFaults({ open, clock, signal, only: ({ name }) => faults.includes(name) });
-      expect(lines).toEqual(faults.map(() => expect.stringMatching(/^[✓-]/)));
+      expect(lines).toEqual(faults.map(() => [expect.stringMatching(/^(ok|skipped)$/), expect.any(String)]));
       const missing = async () => (await open.settled?.(signal)) ?? null;
       expect(await repeatUntil(agreement, missing, sentence => sentence === null)).toBeNull();
     });

@@ -11,14 +11,17 @@ import { systemClock } from '../../src/base/time.ts';
 import { casesTable, outcomeLine, successRates } from '../../src/cli/run/run-text.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
-import type { RunVerdict } from '../../src/gate/run-verdict.ts';
-import { gravest } from '../../src/gate/verdict.ts';
+import { defaultPolicy } from '../../src/outcome/policy.ts';
+import { failedStart } from '../../src/outcome/problems.ts';
+import { decideRun } from '../../src/outcome/run.ts';
+import { decideSuite } from '../../src/outcome/suite.ts';
+import type { RunVerdict } from '../../src/outcome/verdict.ts';
 import type { PlannedRun } from '../../src/run/plan.ts';
-import { runDirectory } from '../../src/run/run-directory.ts';
 import { type CaseOutcome, type CasesOptions, type PlannedCase, runCases } from '../../src/session/cases.ts';
 import { checkersFor } from '../../src/session/judge-run.ts';
-import { type FinishedRun, runAndJudge } from '../../src/session/session.ts';
+import { attemptRun } from '../../src/session/session.ts';
 import { FakeClock } from '../fake-clock.ts';
+import { problems } from '../outcome/combinations.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-cases-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -41,9 +44,9 @@ function reallyRun(text: string, runs: PlannedRun[] = []): Promise<readonly Case
   const options: CasesOptions = {
     clock: systemClock(),
     signal: never,
-    run(each) {
+    run(each, policy) {
       runs.push(each);
-      return runAndJudge(each, { out });
+      return attemptRun(each, { out, ...policy });
     },
     onOutcome: () => undefined,
   };
@@ -79,41 +82,22 @@ cases:
       expect.stringMatching(/^✗ wrong +fail \(lost\) +pass +- +T directory$/),
     ]);
     expect(runs.map(({ workload }) => workload.name)).toEqual(['lin-kv', 'lww-map', 'g-set']);
-    expect(gravest(outcomes.map(({ exit }) => exit))).toBe(exitCode.fail);
+    expect(decideSuite(outcomes).exit).toBe(exitCode.fail);
     // The second judgement is kept beside the first.
     expect(existsSync(join(outcomes[0]?.run?.directory.path ?? '', 'verdict-once_more.json'))).toBe(true);
   });
 });
 
-/** A run with this verdict, and with one anomaly if it failed. */
-function finished(planned: PlannedRun, verdict: RunVerdict, interrupted = false): FinishedRun {
-  const anomaly = { kind: 'lost-element', key: null, signature: 'lost 7', explanation: '', operations: [] };
-  const result = { checker: 'set', stats: {}, summary: '' };
-  const exits = { pass: 0, fail: 1, error: 70, unknown: 2, vacuous: 3, limit: 4 } as const;
-  return {
-    ...planned,
-    directory: runDirectory(join(out, 'made-up')),
-    facts: { errors: [], crashed: verdict === 'fail' ? 'n1 died' : null, interrupted, skipped: [] },
-    judgement: {
-      results: [
-        verdict === 'fail'
-          ? { ...result, validity: 'invalid', anomalies: [anomaly] }
-          : { ...result, validity: 'valid' },
-      ],
-      diagnosis: {
-        findings:
-          verdict === 'fail'
-            ? [{ violation: 'old-value', signature: 'old-value:g-set', title: 'An old value came back' }]
-            : [],
-        errors: [],
-      },
-      operations: [],
-    } as unknown as FinishedRun['judgement'],
-    verdict: { verdict, exit: interrupted ? exitCode.interrupted : exits[verdict], title: '', reasons: [] },
-    seconds: 1.5,
-    reportError: null,
-  };
-}
+const problemsOf = {
+  pass: [],
+  fail: [
+    { ...problems.lost, id: 'old-value', signature: 'old-value:g-set', aliases: ['lost-element'] },
+    problems.crash,
+  ],
+  error: [problems.bug],
+  unknown: [problems.undecided],
+  vacuous: [problems.untested],
+};
 
 /** Runs these cases with made-up verdicts. */
 async function madeUp(
@@ -128,33 +112,19 @@ async function madeUp(
     clock: new FakeClock(),
     signal: controller.signal,
     retries,
-    async run(each) {
+    async run(_, policy) {
       const verdict = verdicts[count++] ?? 'pass';
-      if (verdict instanceof OrdealError) throw verdict;
-      if (verdict !== 'interrupted') return finished(each, verdict);
-      controller.abort();
-      return finished(each, 'pass', true);
+      const error = verdict instanceof OrdealError ? verdict : null;
+      if (verdict === 'interrupted') controller.abort();
+      const end = controller.signal.aborted ? 'interrupted' : 'complete';
+      const record = error ? failedStart(error) : { problems: problemsOf[verdict] ?? [], end };
+      return { ...decideRun(record, { ...defaultPolicy, ...policy }), run: null, directory: null, error };
     },
     onOutcome: () => undefined,
   });
   const lines = outcomes.flatMap(outcome => plain(outcomeLine(outcome)));
-  return { outcomes, lines, exit: gravest(outcomes.map(outcome => outcome.exit)), count };
+  return { outcomes, lines, exit: decideSuite(outcomes).exit, count };
 }
-
-test.each([
-  ['fail', 'node-died'],
-  ['limit', null],
-  ['pass', 'old-value'],
-] as const)('a known finding is not named as the cause of another verdict: %s', async (verdict, anomaly) => {
-  const run = async (each: PlannedRun): Promise<FinishedRun> => {
-    const { judgement } = finished(each, 'fail');
-    const findings = judgement.diagnosis.findings.map(one => ({ ...one, quarantine: { isOver: false } }));
-    const known = { ...judgement, diagnosis: { findings, unexplained: 0 } } as unknown as typeof judgement;
-    return { ...finished(each, verdict), judgement: known };
-  };
-  const options = { clock: new FakeClock(), signal: new AbortController().signal, retries: 0, onOutcome: () => {} };
-  expect(await runCases([await planCases('cases: [{name: a}]')], { ...options, run })).toMatchObject([{ anomaly }]);
-});
 
 describe('the outcome of cases', () => {
   const unavailable = new OrdealError('no Docker', { code: 'NO_DOCKER', exit: exitCode.unavailable });

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { shellWord } from '../../src/base/text.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import type { RunRequest } from '../../src/config/request.ts';
-import type { Verdict } from '../../src/gate/verdict.ts';
+import type { Verdict } from '../../src/outcome/verdict.ts';
 import { runAndJudge } from '../../src/session/session.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-maelstrom-'));

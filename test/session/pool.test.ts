@@ -7,10 +7,10 @@ import { describe, expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
 import { OrdealError } from '../../src/base/errors.ts';
 import { systemClock } from '../../src/base/time.ts';
-import { runsThatCount } from '../../src/report/many-runs/cells.ts';
+import { decideSuite } from '../../src/outcome/suite.ts';
 import { findRuns } from '../../src/report/many-runs/find-runs.ts';
 import { makeIndex } from '../../src/report/many-runs/many-runs.ts';
-import { exitOfRun } from '../../src/report/run-exit.ts';
+import { readOutcome } from '../../src/report/stored-outcome.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
 import type { CaseOutcome } from '../../src/session/cases.ts';
 import { runEpisodes } from '../../src/session/episodes/episodes.ts';
@@ -58,6 +58,7 @@ describe('a warm cluster', () => {
         'cases.json',
         'host.json',
         'plan.json',
+        'policy.json',
         'verdict.json',
       ]);
     }
@@ -174,7 +175,7 @@ describe('a starved run', () => {
       'unknown',
       2,
       2,
-      'the processors of this machine were busy all the time, so what depends on time was not judged',
+      'the processors of this machine were busy all the time, so what depends on time was not checked',
     ]);
   });
 });
@@ -224,13 +225,13 @@ test('a cluster that cannot be removed is told of, and takes no verdict with it'
   {
     await using pool = poolIn(workplace, { onNotice: notice => notices.push(notice) });
     inner.bug = 'stale';
-    expect((await runOn(pool, store)).got).toBe('fail');
+    expect(await runOn(pool, store)).toMatchObject({ got: 'fail', exit: 1, error: lost });
     inner.bug = null;
     expect((await runOn(pool, store)).got).toBe('pass');
   }
-  expect(notices.filter(notice => notice.includes('engine'))).toEqual(
-    Array(2).fill('a cluster could not be removed: the engine is gone; start it'),
-  );
+  expect(notices.filter(notice => notice.includes('engine'))).toEqual([
+    'a cluster could not be removed: the engine is gone; start it',
+  ]);
 });
 
 test.each([
@@ -241,14 +242,14 @@ test.each([
   const store = lostStore(isReusable);
   await using pool = poolIn(workplace);
   const { exit, directory } = await runOn(pool, store);
-  expect([exit, exitOfRun(runDirectory(present(directory)))]).toEqual([69, 69]);
+  expect([exit, readOutcome(runDirectory(directory)).run.exit]).toEqual([69, 69]);
   expect(workplace.json('verdict.json')).toMatchObject({ verdict: 'error', reasons: ['it is gone'] });
 });
 
 describe('a report counts runs as their call did:', () => {
   const exitsIn = ({ out }: Workplace) =>
-    runsThatCount(makeIndex({ runs: findRuns([out]).map(runDirectory), path: 'index.html' }).runs).map(({ path }) =>
-      exitOfRun(runDirectory(path)),
+    decideSuite(makeIndex({ runs: findRuns([out]).map(runDirectory), path: 'index.html' }).runs).counted.map(
+      run => run.exit,
     );
 
   test.each([

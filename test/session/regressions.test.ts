@@ -8,10 +8,10 @@ import { present } from '../../src/base/assert.ts';
 import { stateInWords } from '../../src/cli/run/regressions.ts';
 import { loadPlan } from '../../src/config/plan/load-plan.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
-import { cleanRunsNeeded, isFixed } from '../../src/gate/fixed.ts';
+import { cleanRunsNeeded, isFixed } from '../../src/outcome/fixed.ts';
+import { shows } from '../../src/outcome/run.ts';
 import type { KnownFailure } from '../../src/run/plan.ts';
 import { Pool } from '../../src/session/pool/pool.ts';
-import { failuresIn, shows } from '../../src/session/pool/repeat.ts';
 import { keepAndTell, keepFailure, keepPlan, loadRegressions, retry } from '../../src/session/regressions.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
@@ -64,7 +64,7 @@ test('a plan that is fixed stays, and a later failure with its signature gets a 
   const store = Object.assign(new MemoryStore(), { bug: 'stale' });
   await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
   const outcome = present(await pool.run(await store.planned(), signal));
-  const fixed = { ...known, ...present(failuresIn(outcome)[0]), clean: 2 };
+  const fixed = { ...known, signature: outcome.verdict.cause, clean: 2 };
   const first = keepPlan(workplace.out, { ...outcome.plan, failure: fixed });
   const second = first.replace(/\.json$/, '-2.json');
   expect([keepFailure(workplace.out, outcome), keepFailure(workplace.out, outcome)]).toEqual([second, null]);
@@ -90,7 +90,7 @@ test('a folder that cannot be written hides no failure', async () => {
 
   const notices: string[] = [];
   const file = join(folder, 'kept.json');
-  const failure = { ...known, signature: present(failuresIn(outcome)[0]).signature };
+  const failure = { ...known, signature: outcome.verdict.cause };
   const after = await retry(
     { file, name: 'kept', planned: each.planned, failure },
     { pool, atMost: 1, timeIsUp: signal, onOutcome: () => undefined, onNotice: notice => notices.push(notice) },
@@ -154,7 +154,7 @@ test('a kept plan does not name the folder of this checkout', () => {
 
 test.each([
   [['vacuous'], '? not tested: Lost on memory; vacuous: no read (kept.json)'],
-  [['error'], '? not tested: Lost on memory; error (kept.json)'],
+  [['error'], '? not tested: Lost on memory; error: no read (kept.json)'],
   [
     ['vacuous', 'pass'],
     '✓ still fixed: Lost on memory, after 2 clean runs; it had been found in 18 of 20 runs (kept.json)',

@@ -85,10 +85,12 @@ test('a run that cannot start leaves a verdict that says why', async () => {
   const message = 'n0 cannot run no-such-command: there is no such command';
   const hint = expect.stringMatching(/^give a path relative to /);
   expect(json(directory.verdict)).toEqual({
+    version: 2,
+    record: { end: 'not-started', problems: [expect.objectContaining({ kind: 'harness', code: 'BIN_NOT_STARTED' })] },
     verdict: 'error',
     exit: 64,
     title: 'The run could not start',
-    reasons: [`could not start: ${message}`, expect.stringMatching(/^hint: give a path/)],
+    reasons: [message, expect.stringMatching(/^hint: give a path/)],
     error: { code: 'BIN_NOT_STARTED', message, hint },
     facts: { errors: [], crashed: null, interrupted: false, skipped: [] },
     history: { operations: 0, durationMs: 0, startedAt: expect.any(String) },
@@ -96,5 +98,5 @@ test('a run that cannot start leaves a verdict that says why', async () => {
     results: [],
   });
   const { markdown } = runReport(readRun(directory), 'plan.json').data;
-  expect(markdown).toContain(`⚠️ could not start: ${message}`);
+  expect(markdown).toContain(`⚠️ ${message}`);
 });

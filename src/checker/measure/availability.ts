@@ -1,6 +1,6 @@
 /**
  * Availability: how many operations were answered, how fast, and how long nothing succeeded. It reports and never judges; a
- * run may have thresholds for its numbers (see `gate/thresholds.ts`). Final reads are left out: they are our own questions to a healed
+ * run may have thresholds for its numbers (see `outcome/thresholds.ts`). Final reads are left out: they are our own questions to a healed
  * system, and may outnumber those of the workload.
  *
  * How it can mislead: the times are those of the recorder, so an answer that waited for our own event loop counts as slow. And

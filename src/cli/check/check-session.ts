@@ -3,17 +3,19 @@
  * or judged is an error in its place, and the others are judged all the same.
  */
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
-import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { OrdealError } from '../../base/errors.ts';
 import { noticeSignals } from '../../base/time.ts';
 import { decisiveIn } from '../../checker/anomalies.ts';
 import { defaultBudget } from '../../checker/checker.ts';
-import { conclude, gravest } from '../../gate/verdict.ts';
+import { recordOf } from '../../outcome/problems.ts';
+import { decideRun } from '../../outcome/run.ts';
+import { decideSuite, type SuiteDecision, type SuiteRun } from '../../outcome/suite.ts';
 import { parseJson } from '../../history/json/parse.ts';
 import { isForeign } from '../../history/event.ts';
 import { fileName } from '../../history/read/read.ts';
 import { judgeFile } from '../../session/judge-file.ts';
 import type { Judgement } from '../../judge/judging.ts';
-import { textReport } from '../../report/terminal/terminal.ts';
+import { suiteLine, textReport } from '../../report/terminal/terminal.ts';
 import { verdictRecord } from '../../session/write-verdict.ts';
 import { printError } from '../failure.ts';
 import { onInterrupt } from '../interrupt.ts';
@@ -35,15 +37,14 @@ export interface CheckFlags extends ReadingFlags {
 interface Recording {
   /** Where it is read from, because it does not have its name yet. */
   readonly keptIn: string;
-  /** Lines below the verdict. */
-  readonly remarks: readonly string[];
+  readonly interrupted: boolean;
 }
 
 export async function checkSession(
   files: readonly string[],
   flags: CheckFlags,
   recording?: Recording,
-): Promise<ExitCode> {
+): Promise<SuiteDecision> {
   const timeMs = parseDurationMs(flags.budget);
   if (timeMs === null) {
     throw new OrdealError(`--budget: "${flags.budget}" ${whyNoDuration(flags.budget)}`, {
@@ -57,7 +58,7 @@ export async function checkSession(
   // Loaded only for a page: it needs much that a verdict does not.
   using page = flags.report === undefined ? null : (await import('./page.ts')).preparePage(flags.report, files);
   using interrupt = onInterrupt(() => process.stderr.write('interrupted\n'));
-  const checkFile = async (name: string): Promise<ExitCode> => {
+  const checkFile = async (name: string): Promise<SuiteRun> => {
     const file = page?.file ?? recording?.keptIn ?? name;
     const { bail = false, model, consistency, checker } = flags;
     const checkers = checker.length === 0 ? {} : { checkers: checker };
@@ -65,9 +66,11 @@ export async function checkSession(
     const judgement = await judgeFile(request, { signal: interrupt.signal }).catch((error: unknown) => {
       throw file === name ? error : renamed(error, { file, name: fileName(name) });
     });
-    const verdict = conclude(judgement, null);
+    await noticeSignals();
+    const interrupted = interrupt.signal.aborted || recording?.interrupted === true;
+    const { verdict } = decideRun(recordOf(judgement, { interrupted }));
     const closing = [
-      ...(recording?.remarks ?? []),
+      ...(recording?.interrupted ? ['interrupted: the command may not have run to its end'] : []),
       ...(flags.initial === undefined && beganOtherwise(judgement) ? [beginningHint] : []),
       ...(page ? [page.write(judgement, verdict, reading)] : []),
     ];
@@ -76,18 +79,22 @@ export async function checkSession(
         ? `${JSON.stringify({ file: name, ...verdictRecord({ judgement, verdict }) })}\n`
         : textReport({ title: fileName(name), judgement, verdict, closing, colour: usesColour(), width: textWidth() }),
     );
-    return verdict.exit;
+    return verdict;
   };
-  const exits: ExitCode[] = [];
+  const checked: SuiteRun[] = [];
   for (const name of files) {
-    const exit = await checkFile(name).catch((error: unknown) => (interrupt.signal.aborted ? null : printError(error)));
+    try {
+      checked.push(await checkFile(name));
+    } catch (error) {
+      if (!interrupt.signal.aborted) checked.push({ verdict: 'not run', exit: printError(error) });
+    }
     await noticeSignals();
-    // A race in a recording counts for more than the signal.
-    if (exit === null || (interrupt.signal.aborted && !(recording && exit === exitCode.fail)))
-      return exitCode.interrupted;
-    exits.push(exit);
+    if (interrupt.signal.aborted) break;
   }
-  return gravest(exits);
+  const suite = decideSuite(checked, { interrupted: interrupt.signal.aborted });
+  if (!flags.json && !recording && (files.length > 1 || interrupt.signal.aborted))
+    process.stdout.write(suiteLine(suite, { colour: usesColour(), noun: 'file' }));
+  return suite;
 }
 
 /** The error without the name of a file of ours, which says nothing to the user. */

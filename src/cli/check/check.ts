@@ -47,5 +47,5 @@ export const subcommand = new Command('check')
   .addHelpText('after', examples)
   .action(async (files: readonly string[], flags: CheckFlags) => {
     const { checkSession } = await import('./check-session.ts');
-    process.exitCode = await checkSession(files, flags);
+    process.exitCode = (await checkSession(files, flags)).exit;
   });

@@ -4,10 +4,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
-import { shellWord } from '../../base/text.ts';
-import type { Verdict } from '../../gate/verdict.ts';
+import type { Verdict } from '../../outcome/verdict.ts';
 import { fileName, readHistory } from '../../history/read/read.ts';
 import type { Judgement, Reading } from '../../judge/judging.ts';
+import { ordealCommand } from '../../report/commands.ts';
 import { requireWritable } from '../../report/page/page.ts';
 import { historyReport } from '../../report/report.ts';
 import { writePage } from '../../report/run-report/run-report.ts';
@@ -39,7 +39,7 @@ export function preparePage(path: string, [name = '', ...others]: readonly strin
     write({ results, diagnosis }, verdict, reading) {
       try {
         const history = readHistory(file, { ...reading, header: 'optional' });
-        const reproduce = ['npx ordeal', ...process.argv.slice(2).map(shellWord)].join(' ');
+        const reproduce = ordealCommand(...process.argv.slice(2));
         writePage(path, historyReport({ title: fileName(name), history, results, diagnosis, verdict, reproduce }));
         return `report: ${path}`;
       } catch (error) {

@@ -9,8 +9,8 @@ import { type CompleteFaultKind, faultKind, faultKinds } from '../../fault/kinds
 import { LinkTable } from '../../fault/link-table.ts';
 import type { OpenSystem } from '../../system/system.ts';
 
-/** The lines that are printed for a part of the examination. One that begins with ✗ says what is wrong. */
-export type Checkup = readonly string[];
+/** The lines of one part of the examination. */
+export type Checkup = readonly (readonly [status: 'ok' | 'failed' | 'skipped' | 'hint', text: string])[];
 
 export interface TrialOptions {
   readonly open: OpenSystem;
@@ -21,7 +21,7 @@ export interface TrialOptions {
 }
 
 export async function tryFaults({ open, clock, signal, only = () => true }: TrialOptions): Promise<Checkup> {
-  const lines: string[] = [];
+  const lines: Checkup[number][] = [];
   for (const kind of faultKinds.filter(only)) {
     if (!signal.aborted) lines.push(await tryFault(faultKind(kind.name), { open, clock }));
   }
@@ -36,14 +36,14 @@ const proof = { withinMs: 5_000, everyMs: 250 };
 async function tryFault(
   kind: CompleteFaultKind,
   { open, clock }: Pick<TrialOptions, 'open' | 'clock'>,
-): Promise<string> {
+): Promise<Checkup[number]> {
   const { parameters: chosen = {}, forMs = defaultTrialMs } = kind.trial ?? {};
   const parameters = kind.schema.parse(chosen) as Parameters;
   const { cluster } = open;
   const missing = kind.needs(parameters).filter(need => !cluster.capabilities.has(need));
   if (missing.length > 0) {
     const why = [...new Set(missing.flatMap(need => cluster.missing?.get(need) ?? []))].join('; ');
-    return `- ${kind.name}: not available here${why === '' ? '' : `: ${why}`}`;
+    return ['skipped', `${kind.name}: not available here${why === '' ? '' : `: ${why}`}`];
   }
   const fault = kind.prepare(
     {
@@ -56,7 +56,7 @@ async function tryFault(
     },
     parameters,
   );
-  if (fault === null) return `✗ ${kind.name}: ${kind.whyNothing}`;
+  if (fault === null) return ['failed', `${kind.name}: ${kind.whyNothing}`];
   try {
     await fault.begin();
     await sleep(clock, forMs);
@@ -66,9 +66,9 @@ async function tryFault(
       effect => effect.tookEffect,
     );
     await fault.end();
-    return `${tookEffect ? '✓' : '✗'} ${kind.name}: ${evidence}`;
+    return [tookEffect ? 'ok' : 'failed', `${kind.name}: ${evidence}`];
   } catch (error) {
     await fault.end().catch(() => undefined);
-    return `✗ ${kind.name}: ${(error as Error).message}`;
+    return ['failed', `${kind.name}: ${(error as Error).message}`];
   }
 }

@@ -31,14 +31,16 @@ export const subcommand = new Command('doctor')
     process.exitCode = await examine(clean);
   });
 
+const marks = { ok: '✓ ', failed: '✗ ', skipped: '- ', hint: '' } as const;
+
 async function examine(clean: boolean): Promise<ExitCode> {
   const clock = systemClock();
   using interrupt = onInterrupt(() => process.stderr.write('interrupted\n'));
   const { signal } = interrupt;
   let healthy = true;
   const report = (title: string, checkup: Checkup): void => {
-    healthy &&= !checkup.some(line => line.startsWith('✗'));
-    process.stdout.write(`${title}\n${checkup.map(line => `  ${line}\n`).join('')}`);
+    healthy &&= !checkup.some(([status]) => status === 'failed');
+    process.stdout.write(`${title}\n${checkup.map(([status, text]) => `  ${marks[status]}${text}\n`).join('')}`);
   };
   const engine = await connectEngine(clock).catch((error: unknown) => {
     if (error instanceof OrdealError) return error;
@@ -73,18 +75,19 @@ async function leftovers(engine: Engine | OrdealError, clean: boolean): Promise<
     ...runs.filter(({ isLeft }) => isLeft).map(describeRun),
     ...withGroups.map(run => `the empty control groups of run ${run}`),
   ];
-  const living = runs
+  const living: Checkup = runs
     .filter(({ isLeft }) => !isLeft)
-    .map(run => `- ${describeRun(run)}: in use, as far as can be seen from here`);
-  if (found.length === 0) return [processes ? '✓ nothing' : '- processes: only Linux shows them', ...living];
+    .map(run => ['skipped', `${describeRun(run)}: in use, as far as can be seen from here`]);
+  if (found.length === 0)
+    return [processes ? ['ok', 'nothing'] : ['skipped', 'processes: only Linux shows them'], ...living];
   if (!clean) {
     const hint = 'remove it with: ordeal doctor --clean (the next run in Docker also removes what is in Docker)';
-    return [...found.map(what => `✗ ${what}`), hint, ...living];
+    return [...found.map(what => ['failed', what] as const), ['hint', hint], ...living];
   }
   if (processes) endLeftovers(processes);
   for (const run of withGroups) removeOwnGroups(run);
   if (!(engine instanceof OrdealError)) await removeDockerLeftovers(engine.docker);
-  return [...found.map(what => `✓ removed ${what}`), ...living];
+  return [...found.map(what => ['ok', `removed ${what}`] as const), ...living];
 }
 
 function describeRun({ run, containers, networks, volumes, ageMs }: DockerRun): string {
@@ -119,7 +122,7 @@ async function trial(
     return checkup;
   } catch (error) {
     if (!(error instanceof OrdealError)) throw error;
-    return [`✗ ${error.message}`];
+    return [['failed', error.message]];
   }
 }
 

@@ -3,23 +3,26 @@
  */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { present } from '../../base/assert.ts';
 import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
 import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { imported, planRun } from '../../config/plan/plan-run.ts';
 import type { Checker } from '../../checker/checker.ts';
-import { readJsonFile } from '../../report/many-runs/read-files.ts';
+import { policyOf } from '../../config/policy.ts';
+import { waivedSignatures } from '../../outcome/quarantine.ts';
+import { runAgain } from '../../report/commands.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import { requireWritable } from '../../report/page/page.ts';
-import { readRun, runAgain } from '../../report/run-report/run-report.ts';
-import { verdictSchema } from '../../report/run-report/stored.ts';
+import { readRun } from '../../report/run-report/run-report.ts';
+import { readOutcome } from '../../report/stored-outcome.ts';
 import { makeFolder } from '../../run/make-folder.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
 import { asUserMeans } from '../../session/judge-file.ts';
 import { plannedCheckers } from '../../session/judge-run.ts';
 import { type MinimiseOptions, minimisePlan } from '../../session/minimise/minimise-plan.ts';
-import { type Counts, failuresOf } from '../../session/pool/repeat.ts';
+import type { Counts } from '../../session/pool/repeat.ts';
 import { keepPlan } from '../../session/regressions.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { onInterrupt } from '../interrupt.ts';
@@ -83,15 +86,13 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     });
   }
   // An episode that has passed keeps no history.
-  const stored = readJsonFile(directory.verdict, verdictSchema).value;
-  if (stored !== null && stored.verdict !== 'fail') throw nothingFound(directory.verdict);
-  const { verdict, diagnosis, facts, plan: whole } = readRun(directory);
-  const [found] = verdict.verdict === 'fail' ? failuresOf({ diagnosis, facts, plan: whole }) : [];
-  if (!found) throw nothingFound(directory.verdict);
+  const { decision } = readOutcome(directory);
+  if (decision?.blocking.length === 0) throw nothingFound(directory.verdict);
+  const { diagnosis } = readRun(directory);
   const out = writable(flags.out ?? directory.path);
   const regressions = flags.regressions === undefined ? null : writable(flags.regressions);
   const planned = await planRun({ plan: directory.plan });
-  const { signature, title } = found;
+  const { signature, title } = present(decision?.blocking[0]);
   process.stderr.write(`${title}\n${planLine(planned.plan)}\n`);
 
   const { runs = 10 } = flags;
@@ -116,6 +117,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const request = {
     file: (example?.run?.directory ?? directory).history,
     checkers: plannedCheckers(planned),
+    excused: waivedSignatures(policyOf(planned)),
     model: planned.workload.model ?? undefined,
   };
   using time = signalAfter(systemClock(), historyBudgetMs);

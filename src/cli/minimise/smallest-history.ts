@@ -4,11 +4,13 @@
 import { join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { shownPath } from '../../base/shown-path.ts';
-import { countOf, shellWord, showCount } from '../../base/text.ts';
-import { conclude } from '../../gate/verdict.ts';
+import { countOf, showCount } from '../../base/text.ts';
+import { recordOf } from '../../outcome/problems.ts';
+import { decideRun } from '../../outcome/run.ts';
 import { fileName, readHistory } from '../../history/read/read.ts';
 import { jsonLines } from '../../history/write/jsonl.ts';
 import { type JudgeRequest, judge, judgeInMemory } from '../../judge/judge.ts';
+import { ordealCommand } from '../../report/commands.ts';
 import { writeWhole } from '../../report/page/page.ts';
 import { historyReport } from '../../report/report.ts';
 import { writePage } from '../../report/run-report/run-report.ts';
@@ -48,10 +50,10 @@ export async function smallestHistory(request: JudgeRequest, options: SmallestOp
   const all = judgeInMemory(history, request);
   // What a part has measured, or has not covered, says nothing.
   const judgement = { ...all, results: all.results.filter(({ validity }) => validity === 'invalid') };
-  const verdict = conclude(judgement, null);
+  const { verdict } = decideRun(recordOf(judgement));
   const size = `${showCount(history.operations.length)} of ${countOf(whole.operations.length, 'operation')}`;
   const title = `${size} of ${options.reproduce === null ? fileName(request.file) : whole.header.system}`;
-  const reproduce = options.reproduce ?? ['npx ordeal', ...process.argv.slice(2).map(shellWord)].join(' ');
+  const reproduce = options.reproduce ?? ordealCommand(...process.argv.slice(2));
   writePage(page, historyReport({ ...judgement, title, history, verdict, reproduce }));
   const closing = [`history: ${shownPath(file)}`, `report:  ${shownPath(page)}`];
   return textReport({ title, judgement, verdict, closing, colour: usesColour(), width: textWidth() });

@@ -5,9 +5,13 @@ import { existsSync } from 'node:fs';
 import { formatDurationMs } from '../../base/duration.ts';
 import { countEach, groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
-import { countOf, shellWord, showCount } from '../../base/text.ts';
+import { countOf, showCount } from '../../base/text.ts';
+import { decideSuite } from '../../outcome/suite.ts';
+import { isConclusive } from '../../outcome/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
+import { ordealCommand } from '../../report/commands.ts';
 import { hourMs, showHours } from '../../report/many-runs/show.ts';
+import { verdicts } from '../../report/verdicts.ts';
 import type { Drawing } from '../../session/episodes/draw.ts';
 import { inColumns } from './run-text.ts';
 
@@ -30,13 +34,13 @@ export function statusLines(runs: readonly CallRun[], drawing: Drawing, leftMs: 
     ...(drawing.count === Infinity ? [] : [countOf(ownCount(drawing) - runs.length, 'episode')]),
     ...(leftMs === undefined ? [] : [showHours(Math.max(0, leftMs))]),
   ];
-  const found = [...failuresOf(runs)].map(([words, { length }]) => `found: ${words}, in ${countOf(length, 'episode')}`);
+  const found = [...byCause(runs)].map(([words, { length }]) => `found: ${words}, in ${countOf(length, 'episode')}`);
   return [`${verdictsInWords(runs)}; ${left.join(' or ')} left`, ...found, ...quarantinedLines(runs)];
 }
 
 /** By the title of the verdict and the system. */
-function failuresOf(runs: readonly CallRun[]): ReadonlyMap<string, readonly CallRun[]> {
-  const failed = runs.filter(({ verdict }) => verdict === 'fail');
+function byCause(runs: readonly CallRun[]): ReadonlyMap<string, readonly CallRun[]> {
+  const failed = runs.filter(({ cause }) => cause !== undefined);
   return groupBy(failed, ({ title, system }) => `${title} on ${system}`);
 }
 
@@ -51,7 +55,8 @@ function quarantinedLines(runs: readonly CallRun[]): readonly string[] {
 
 /** `190 passed, 7 failed, 3 vacuous` */
 function verdictsInWords(runs: readonly CallRun[]): string {
-  const words = runs.map(({ verdict }) => (verdict === 'pass' ? 'passed' : verdict === 'fail' ? 'failed' : verdict));
+  const past: Readonly<Record<string, string>> = { pass: 'passed', fail: 'failed' };
+  const words = runs.map(({ verdict }) => past[verdict] ?? verdict);
   const counts = new Map([['passed', 0], ...countEach(words)]);
   return Array.from(counts, ([word, count]) => `${showCount(count)} ${word}`).join(', ');
 }
@@ -69,19 +74,17 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
   const rows = drawing.cases.flatMap(({ name }) => {
     const own = byCase.get(name);
     if (!own) return [[`· ${name}`, 'no episode had its turn']];
-    const vacuous = own.find(({ verdict, asExpected }) => verdict === 'vacuous' && !asExpected);
-    const why = vacuous ? `: ${vacuous.reasons[0]}` : '';
-    const ended = own.filter(({ verdict }) => verdict !== 'interrupted');
-    const mark = ended.length === 0 ? '·' : ended.every(({ asExpected }) => asExpected) ? '✓' : '✗';
-    return [[`${mark} ${name}`, verdictsInWords(own) + why]];
+    const { verdict, counted } = decideSuite(own);
+    const why = isConclusive(verdict) ? '' : `: ${counted.find(({ asExpected }) => !asExpected)?.reasons[0]}`;
+    return [[`${verdicts[verdict].mark} ${name}`, verdictsInWords(own) + why]];
   });
-  const found = [...failuresOf(runs)].flatMap(([words, own]) => {
+  const found = [...byCause(runs)].flatMap(([words, own]) => {
     const path = shownPath(own.toSorted((left, right) => left.seconds - right.seconds)[0]?.directory ?? '');
     return [
       '',
       `${words}, in ${countOf(own.length, 'episode')}`,
       `  the shortest:    ${path}/${existsSync(`${path}/report.html`) ? 'report.html' : ' (its report could not be written)'}`,
-      `  make it smaller: npx ordeal minimise ${shellWord(path)}`,
+      `  make it smaller: ${ordealCommand('minimise', path)}`,
     ];
   });
   const perHour = showCount(Math.round((runs.length / elapsedMs) * hourMs));
@@ -94,7 +97,7 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     ...quarantinedLines(runs).flatMap(line => ['', line]),
     '',
     `${countOf(runs.length, 'episode')} in ${showHours(elapsedMs)} (${perHour} an hour), seed ${drawing.seed}${starved}`,
-    `all runs on one page: npx ordeal report ${shellWord(shownPath(out))}`,
+    `all runs on one page: ${ordealCommand('report', shownPath(out))}`,
     '',
   ].join('\n');
 }

@@ -6,8 +6,10 @@ import { enumerate } from '../../base/text.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
+import { expectsPass } from '../../outcome/policy.ts';
+import { isRoutine } from '../../outcome/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
-import { callRun, excusingVacuous, withoutTurn } from '../../session/call-result.ts';
+import { callRun, withoutTurn } from '../../session/call-result.ts';
 import { type Drawing, drawEpisode, episodeNumbers, onlyShard, type Shard } from '../../session/episodes/draw.ts';
 import { runEpisodes } from '../../session/episodes/episodes.ts';
 import { shownPool } from '../shown-pool.ts';
@@ -56,9 +58,7 @@ export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Wo
 /** A whole run of each case that can have episodes. */
 async function plansOfCases(file: RunFile, seed: string): Promise<readonly Required<ShownPlan>[]> {
   const all = casesOrOnlyRun(file);
-  const taken = all.filter(
-    ({ expect, sameHistoryAs }) => (expect?.verdict ?? 'pass') === 'pass' && sameHistoryAs === null,
-  );
+  const taken = all.filter(({ expect, sameHistoryAs }) => expectsPass(expect) && sameHistoryAs === null);
   const others = enumerate(all.flatMap(each => (taken.includes(each) ? [] : [each.name])));
   const leftOut = `only cases that run and are expected to pass have episodes, and not ${others}`;
   if (taken.length === 0) throw conflict(leftOut, '--runs 10 says how often a case comes out as expected');
@@ -88,9 +88,9 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
       learn: flags.learn === true,
       onGivenUp: name => shown.notice(`${name} cannot be started, and has no more episodes`),
       onOutcome(outcome) {
-        const run = callRun(outcome);
-        const what = run.verdict === 'fail' ? [run.system, run.title] : [run.name, run.verdict];
-        const isNews = !['pass', 'vacuous', 'interrupted'].includes(run.verdict) && !told.has(what.join());
+        const run = { ...callRun(outcome), group: outcome.name };
+        const what = run.cause ? [run.system, run.cause] : [run.name, run.verdict];
+        const isNews = !isRoutine(run.verdict) && !told.has(what.join());
         told.add(what.join());
         runs.push(run);
         shown.write((isNews ? caseText(outcome) : '') + context.onOutcome(outcome), stream);
@@ -99,7 +99,6 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
   } finally {
     await shown[Symbol.asyncDispose]();
   }
-  const judged = excusingVacuous(runs);
-  stream.write(closingText(judged, { drawing, out, elapsedMs: shown.elapsedMs(), repeated: shown.pool.repeated }));
-  return judged;
+  stream.write(closingText(runs, { drawing, out, elapsedMs: shown.elapsedMs(), repeated: shown.pool.repeated }));
+  return runs;
 }

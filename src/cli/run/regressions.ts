@@ -7,12 +7,13 @@ import { Random } from '../../base/random.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
 import { loadQuarantine } from '../../config/quarantine.ts';
+import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { describeSystem, type KnownFailure } from '../../run/plan.ts';
-import { callRun, excusingVacuous, withoutTurn } from '../../session/call-result.ts';
+import { callRun, withoutTurn } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
 import type { Shard } from '../../session/episodes/draw.ts';
-import { cleanRunsNeeded, isFixed } from '../../gate/fixed.ts';
+import { cleanRunsNeeded, isFixed } from '../../outcome/fixed.ts';
 import { loadRegressions, type Regression, retry } from '../../session/regressions.ts';
 import { shownPool } from '../shown-pool.ts';
 import { caseText } from './run-text.ts';
@@ -49,9 +50,9 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
   const verdictsOf = ({ name }: Regression) => runs.flatMap(run => (run.name === name ? [run.verdict] : []));
   const tried = async (regression: Regression, atMost: number): Promise<Regression> => {
     const onOutcome = (outcome: CaseOutcome): void => {
-      const isNews = !['pass', 'vacuous', ...verdictsOf(regression)].includes(outcome.got);
+      const isNews = !isRoutine(outcome.got) && !verdictsOf(regression).includes(outcome.got);
       shown.write((isNews ? caseText(outcome) : '') + context.onOutcome(outcome), stream);
-      runs.push(callRun(outcome));
+      runs.push({ ...callRun(outcome), group: regression.name });
     };
     const options = { pool: shown.pool, atMost, timeIsUp, onOutcome, onNotice: shown.notice };
     return { ...regression, failure: await retry(regression, options) };
@@ -61,7 +62,7 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
   const finish = async (regression: Regression, at: number): Promise<void> => {
     const before = present(regressions[at]);
     const [first] = verdictsOf(regression);
-    const isOpen = (first === 'pass' || first === 'vacuous') && regression.failure.failed === before.failure.failed;
+    const isOpen = first && isRoutine(first) && regression.failure.failed === before.failure.failed;
     const { failure } = isOpen && !isFixed(regression.failure) ? await tried(regression, Infinity) : regression;
     done++;
     const own = runs.filter(({ name }) => name === regression.name);
@@ -71,7 +72,7 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
     shown.write(`✗ not run, because the time was up: ${shownPath(regression.file)}\n`, stream);
   };
   await Promise.all(once.map(finish));
-  return excusingVacuous(runs);
+  return runs;
 }
 
 /** `runs` are those of this call. Exported for tests. */
@@ -82,8 +83,8 @@ export function stateInWords(
 ): string {
   const what = `${now.title} on ${describeSystem(planned.plan)}`;
   const { verdict, reasons } = present(runs[0]);
-  const isJudged = runs.some(run => ['pass', 'fail', 'limit'].includes(run.verdict));
-  const lack = isJudged ? '' : `; ${verdict}${verdict === 'vacuous' ? `: ${reasons[0]}` : ''}`;
+  const isJudged = runs.some(run => isConclusive(run.verdict));
+  const lack = isJudged ? '' : `; ${verdict}: ${reasons[0]}`;
   if (!isJudged && now.failed === before.failed) return `? not tested: ${what}${lack} (${shownPath(file)})`;
   const rate = `${now.failed} of ${countOf(now.runs, 'run')}`;
   const isKnown = runs.some(run => run.findings.some(one => one.signature === now.signature && one.quarantinedUntil));

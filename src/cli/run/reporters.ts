@@ -7,7 +7,7 @@ import { unknownName } from '../../base/by-name.ts';
 import { conflict } from '../../base/errors.ts';
 import { reasonOf } from '../../base/host-error.ts';
 import { hide } from '../../base/secrets/secrets.ts';
-import type { CallResult, CallRun } from '../../report/call/call.ts';
+import { type CallResult, type CallRun, published } from '../../report/call/call.ts';
 import { githubAnnotations } from '../../report/call/github.ts';
 import { junitXml } from '../../report/call/junit.ts';
 import { callMarkdown } from '../../report/call/markdown.ts';
@@ -30,7 +30,7 @@ export const reporters: Readonly<Record<string, ReporterKind>> = {
   json: {
     summary: 'one result for the whole call (docs/result.schema.json)',
     usualFile: null,
-    write: (call, file) => put(file, `${JSON.stringify(call, null, file === null ? 0 : 2)}\n`),
+    write: (call, file) => put(file, `${JSON.stringify(published(call), null, file === null ? 0 : 2)}\n`),
   },
   junit: {
     summary: 'JUnit XML, a test case for each run',
@@ -45,10 +45,11 @@ export const reporters: Readonly<Record<string, ReporterKind>> = {
   html: {
     summary: 'a page of the runs of this call',
     usualFile: 'ordeal.html',
-    write: ({ runs }, file) =>
+    write: ({ runs, exit }, file) =>
       void writeIndex({
         offers: singleFaults,
-        runs: runs.flatMap(({ directory }) => directory ?? []).map(runDirectory),
+        exit,
+        runs: [...new Set(runs.flatMap(({ directory }) => directory ?? []))].map(runDirectory),
         path: file!,
       }),
   },

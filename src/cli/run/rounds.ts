@@ -2,14 +2,16 @@
  * The usual work of `ordeal run`: one run after the other, of each case, in as many rounds as `--runs` says.
  */
 import { shownPath } from '../../base/shown-path.ts';
-import { shellWord, wrap } from '../../base/text.ts';
+import { wrap } from '../../base/text.ts';
 import { systemClock } from '../../base/time.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunFile } from '../../config/run-file.ts';
+import { ordealCommand } from '../../report/commands.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { callRun } from '../../session/call-result.ts';
 import { type CaseOutcome, type CasesOptions, type PlannedCase, runCases } from '../../session/cases.ts';
-import { runAndJudge } from '../../session/session.ts';
+import { attemptRun } from '../../session/session.ts';
+import { printError } from '../failure.ts';
 import { textWidth } from '../screen.ts';
 import { progressFor } from './progress.ts';
 import { caseText, casesTable, planLine, runText, successRates } from './run-text.ts';
@@ -32,10 +34,11 @@ export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
         clock: systemClock(),
         signal,
         retries,
-        run: (planned, { onDirectory }) => runShown(planned, { ...context, onDirectory }),
+        run: (planned, { expect }) => runShown(planned, { ...context, expect }),
         onOutcome(outcome) {
           const text = isSingle ? outcome.run && runText(outcome.run) : caseText(outcome);
           stream.write((text ?? '') + onOutcome(outcome));
+          if (isSingle && outcome.error) printError(outcome.error);
         },
       });
       if (!isSingle) stream.write(closingText(outcomes, rounds, context));
@@ -57,14 +60,14 @@ async function planRounds(file: RunFile, runs: number): Promise<Rounds> {
 }
 
 async function runShown(planned: PlannedRun, context: WorkContext & Parameters<CasesOptions['run']>[1]) {
-  const { out, bail, signal, quiet, onDirectory } = context;
+  const { out, bail, signal, quiet, expect } = context;
   // The time in a history begins with its run.
   const clock = systemClock();
   if (!quiet) process.stderr.write(`${wrap(planLine(planned.plan), textWidth()).join('\n  ')}\n`);
   const progress = progressFor({ plan: planned.plan, clock, stream: process.stderr, quiet });
   context.onShown(progress.onProgress);
   try {
-    return await runAndJudge(planned, { out, bail, clock, signal, onDirectory, ...progress });
+    return await attemptRun(planned, { out, bail, clock, signal, expect, ...progress });
   } finally {
     progress.close();
   }
@@ -76,7 +79,7 @@ function closingText(outcomes: readonly CaseOutcome[], rounds: Rounds, { out, si
     casesTable(outcomes),
     ...(rounds.length > 1 ? ['', successRates(outcomes)] : []),
     ...(signal.aborted ? [`interrupted: ${outcomes.length} of ${rounds.flat().length} cases were begun`] : []),
-    `all runs on one page: npx ordeal report ${shellWord(shownPath(out))}`,
+    `all runs on one page: ${ordealCommand('report', shownPath(out))}`,
     '',
   ].join('\n');
 }

@@ -10,8 +10,9 @@ import { nanosPerMs, signalAfter, systemClock, wallTime } from '../../base/time.
 import { originsOf } from '../../config/plan/origins.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { parseSettings } from '../../config/settings.ts';
-import { gravest } from '../../gate/verdict.ts';
+import { decideSuite } from '../../outcome/suite.ts';
 import type { CallRun } from '../../report/call/call.ts';
+import { suiteLine } from '../../report/terminal/terminal.ts';
 import { requirePossible } from '../../run/run.ts';
 import { callResult, refusedCall } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
@@ -19,6 +20,7 @@ import { onlyShard } from '../../session/episodes/draw.ts';
 import { beginShard } from '../../session/episodes/episodes.ts';
 import { keepAndTell } from '../../session/regressions.ts';
 import { onInterrupt } from '../interrupt.ts';
+import { usesColour } from '../screen.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
 import { readRequest } from './read-request.ts';
 import { regressionsOf } from './regressions.ts';
@@ -84,7 +86,6 @@ export async function runSession(
   const { signal } = interrupt;
   const clock = systemClock();
   using time = signalAfter(clock, flags.for);
-  const errors: OrdealError[] = [];
   const context: WorkContext = {
     ...{ out, bail, quiet, signal, stream, jobs: flags.jobs, retries: retryErrors },
     timeIsUp: AbortSignal.any([time.signal, signal]),
@@ -94,7 +95,6 @@ export async function runSession(
     },
     onOutcome(outcome) {
       onOutcome?.(outcome);
-      if (isSingle && outcome.error && outcome.plan === plans.at(-1)?.planned.plan) errors.push(outcome.error);
       return flags.regressions === undefined ? '' : keepAndTell(flags.regressions, outcome);
     },
   };
@@ -107,15 +107,16 @@ export async function runSession(
     .filter(name => time.signal.aborted && runs.every(run => run.name !== name));
   // A run without a directory is in no report, so its shard must not look complete.
   if (!signal.aborted && runs.every(({ directory }) => directory !== null)) endShard?.(missed);
-  const exit = signal.aborted ? exitCode.interrupted : gravest(runs.map(each => each.exit as ExitCode));
-  reportCall(callResult(runs, { startedAt, seconds: Math.round(clock.now() / nanosPerMs) / 1000, exit }), asked);
-  if (errors[0]) throw errors[0];
-  return exit;
+  const ending = { interrupted: signal.aborted };
+  reportCall(callResult(runs, { startedAt, seconds: Math.round(clock.now() / nanosPerMs) / 1000, ...ending }), asked);
+  const suite = decideSuite(runs, ending);
+  stream.write(suiteLine(suite, { colour: usesColour() }));
+  return suite.exit;
 }
 
 interface PlannedWork {
   readonly works: readonly Work[];
-  /** Whether the call is one run. If that cannot start, its error is that of the command. */
+  /** Whether the call is one run. */
   readonly isSingle: boolean;
   /** Shards always have one. */
   readonly seed: string | undefined;

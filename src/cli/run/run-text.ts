@@ -6,12 +6,14 @@ import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf, wrap } from '../../base/text.ts';
 import type { Origin } from '../../config/plan/origins.ts';
+import { expectationInWords } from '../../outcome/policy.ts';
 import type { CallRun } from '../../report/call/call.ts';
-import { runAgain, titleOf } from '../../report/run-report/run-report.ts';
+import { runAgain } from '../../report/commands.ts';
+import { titleOf } from '../../report/run-report/run-report.ts';
 import { missedBug, remarksOn } from '../../report/terminal/remarks.ts';
 import { textReport } from '../../report/terminal/terminal.ts';
 import { describeSystem, type Plan } from '../../run/plan.ts';
-import { type CaseOutcome, expectationInWords } from '../../session/cases.ts';
+import type { CaseOutcome } from '../../session/cases.ts';
 import type { FinishedRun } from '../../session/session.ts';
 import { describeError } from '../failure.ts';
 import { textWidth, usesColour } from '../screen.ts';
@@ -52,16 +54,16 @@ export function runText({ plan, directory, judgement, verdict, facts, reportErro
 
 /** Of a case that did not come out as expected, the whole report. */
 export function caseText(outcome: CaseOutcome): string {
-  const { error, run, asExpected, got } = outcome;
-  const about = error ? `${describeError(error)}\n` : run && !asExpected && got !== 'interrupted' ? runText(run) : '';
-  return `${about}${outcomeLine(outcome)}\n`;
+  const { error, run, asExpected, end, blocking } = outcome;
+  const isShown = run && !asExpected && (end !== 'interrupted' || blocking.length > 0);
+  return `${isShown ? runText(run) : ''}${error ? `${describeError(error)}\n` : ''}${outcomeLine(outcome)}\n`;
 }
 
 /** `✗ bad: pass, expected fail (lost-element), 12.3 s` */
-export function outcomeLine({ name, got, asExpected, expect, anomaly, seconds }: CaseOutcome): string {
+export function outcomeLine({ name, got, end, asExpected, expect, anomaly, seconds }: CaseOutcome): string {
   const found = anomaly === null ? '' : ` (${anomaly})`;
   const compared =
-    expect === null || got === 'interrupted'
+    expect === null || end === 'interrupted'
       ? ''
       : asExpected
         ? ', as expected'

@@ -5,7 +5,7 @@ import { OrdealError } from '../../base/errors.ts';
 import { Random } from '../../base/random.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { type Nemesis, scheduleOf } from '../../fault/schedule.ts';
-import type { FaultOffer, FaultOffers } from '../../report/many-runs/gaps.ts';
+import type { FaultOffer, FaultOffers } from '../../run/fault-offers.ts';
 import { nemesisByName, nemesisNames } from './nemesis.ts';
 
 const timeLimitMs = 60_000;

@@ -12,6 +12,7 @@ import { checkersAmong } from '../../judge/own.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { systemFor } from '../../system/catalogue.ts';
 import type { System } from '../../system/system.ts';
+import { savedPolicy } from '../policy.ts';
 import { atPlace, type RunRequest } from '../request.ts';
 import { loadQuarantine } from '../quarantine.ts';
 import { withValues } from '../environment/user-environment.ts';
@@ -34,6 +35,7 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
   const plan = makePlan(asked);
   // A mistake in it must show before the run, not after.
   if (quarantine !== undefined) atPlace(request, 'quarantine', () => loadQuarantine(quarantine));
+  const saved = quarantine === undefined && request.plan !== undefined ? savedPolicy(request.plan) : null;
   const given = [asked.system, asked.workload, ...(asked.checkers ?? []), ...(asked.faults ?? [])];
   const own: readonly Importable[] =
     request.plan === undefined
@@ -57,6 +59,7 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
     faults: own.filter((object): object is FaultKind => 'prepare' in object),
     checkers: (plan.checkers ?? []).map(name => ownCheckers.find(checker => checker.name === name) ?? name),
     quarantines: quarantine === undefined ? [] : [quarantine],
+    ...(saved && { savedQuarantine: saved.quarantine }),
     notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan)],
   };
 }

@@ -14,7 +14,7 @@ import { refuseOtherData } from '../../checker/consistency/levels.ts';
 import { type FaultKind, type ScheduledFault, scaled } from '../../fault/fault.ts';
 import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import { type ExpandOptions, scheduleOf } from '../../fault/schedule.ts';
-import { parseThreshold } from '../../gate/thresholds.ts';
+import { parseThreshold } from '../../outcome/thresholds.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { workloadByName, workloads } from '../../workloads/catalogue.ts';
 import type { Plan } from '../../run/plan.ts';

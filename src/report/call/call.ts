@@ -3,7 +3,8 @@
  * is published in `docs/result.schema.json`.
  */
 import { z } from 'zod';
-import { runVerdicts } from '../../gate/run-verdict.ts';
+import type { SuiteRun } from '../../outcome/suite.ts';
+import { labelOfExit, runVerdicts } from '../../outcome/verdict.ts';
 
 const finding = z.strictObject({
   signature: z.string().describe('the same for the same defect, whatever the seed: lost-write:lin-kv'),
@@ -45,5 +46,18 @@ export const callSchema = z.strictObject({
   runs: z.array(run),
 });
 
-export type CallResult = z.infer<typeof callSchema>;
-export type CallRun = CallResult['runs'][number];
+/** With what the reporters need beyond the published fields. */
+export type CallRun = z.infer<typeof run> & Pick<SuiteRun, 'group'> & { readonly cause?: string | undefined };
+export type CallResult = Omit<z.infer<typeof callSchema>, 'runs'> & { readonly runs: readonly CallRun[] };
+
+export function published(call: CallResult): z.infer<typeof callSchema> {
+  return { ...call, runs: call.runs.map(({ group: _, cause: __, ...fields }) => fields) };
+}
+
+/** The runs, and one more entry if none of them explains the exit code, as after a signal between two runs. */
+export function entriesOf({ runs, exit }: CallResult): readonly CallRun[] {
+  if (exit === 0 || runs.some(each => !each.asExpected)) return runs;
+  const choices = { name: 'ordeal run', system: 'ordeal', workload: '', nemesis: [], seed: '', expected: null };
+  const result = { verdict: labelOfExit(exit), exit, asExpected: false, title: 'Not every planned run was executed' };
+  return [...runs, { ...choices, ...result, reasons: [], seconds: 0, findings: [], directory: null }];
+}

@@ -5,7 +5,7 @@
  */
 import { countOf } from '../../base/text.ts';
 import { showForeign } from '../format.ts';
-import type { CallResult, CallRun } from './call.ts';
+import { type CallResult, type CallRun, entriesOf } from './call.ts';
 
 const mostOfLevel = 10;
 
@@ -15,8 +15,8 @@ interface Annotation {
   readonly message: string;
 }
 
-export function githubAnnotations({ runs }: CallResult): string {
-  const all = runs.flatMap(annotationsOf);
+export function githubAnnotations(call: CallResult): string {
+  const all = entriesOf(call).flatMap(annotationsOf);
   return (['error', 'notice'] as const)
     .flatMap(level => {
       const own = all.filter(annotation => annotation.level === level);
@@ -29,16 +29,16 @@ export function githubAnnotations({ runs }: CallResult): string {
     .join('');
 }
 
-function annotationsOf({ name, asExpected, title, reasons, findings }: CallRun): readonly Annotation[] {
+function annotationsOf({ name, asExpected, title, reasons, findings, cause }: CallRun): readonly Annotation[] {
   const found = findings.map((finding): Annotation => {
     const until = finding.quarantinedUntil;
     return {
-      level: until === undefined && !asExpected ? 'error' : 'notice',
+      level: until === undefined && cause !== undefined && !asExpected ? 'error' : 'notice',
       title: `${finding.title}${until === undefined ? '' : `, quarantined until ${until}`}`,
       message: [name, ...finding.sentences].join('\n'),
     };
   });
-  if (asExpected || found.some(({ level }) => level === 'error')) return found;
+  if (asExpected || findings.some(({ signature }) => signature === cause)) return found;
   return [{ level: 'error', title, message: [name, ...reasons].join('\n') }, ...found];
 }
 

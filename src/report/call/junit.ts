@@ -3,9 +3,10 @@
  * with their reasons, as other test runners show what is expected to fail.
  */
 import { groupBy } from '../../base/group-by.ts';
-import type { CallResult, CallRun } from './call.ts';
+import { type CallResult, type CallRun, entriesOf } from './call.ts';
 
-export function junitXml({ runs, seconds, startedAt }: CallResult): string {
+export function junitXml(call: CallResult): string {
+  const [{ seconds, startedAt }, runs] = [call, entriesOf(call)];
   const results = runs.map(resultOf);
   const count = (tag: Result['tag']): number => results.filter(result => result?.tag === tag).length;
   const counts = { tests: runs.length, failures: count('failure'), errors: count('error'), time: seconds.toFixed(3) };
@@ -30,20 +31,19 @@ interface Result {
   readonly text: string;
 }
 
-function resultOf({ verdict, asExpected, expected, title, findings, reasons }: CallRun): Result | null {
+function resultOf({ verdict, asExpected, expected, title, findings, reasons, cause }: CallRun): Result | null {
   const [first] = findings;
   if (asExpected) {
     if (verdict !== 'pass' || first?.quarantinedUntil === undefined) return null;
     const message = `${first.title}, quarantined until ${first.quarantinedUntil}`;
     return { tag: 'skipped', message, type: 'quarantine', text: reasons.join('\n') };
   }
-  const cause = findings.find(({ quarantinedUntil }) => quarantinedUntil === undefined);
   return {
     // An error says nothing about the system.
     tag: verdict === 'error' || verdict === 'not run' || verdict === 'interrupted' ? 'error' : 'failure',
     message: verdict === 'pass' ? `expected ${expected}, but it passed` : title,
-    type: cause?.signature ?? verdict,
-    text: [...(cause?.sentences ?? []), ...reasons].join('\n'),
+    type: cause ?? verdict,
+    text: [...(findings.find(({ signature }) => signature === cause)?.sentences ?? []), ...reasons].join('\n'),
   };
 }
 

@@ -3,6 +3,8 @@
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { countOf } from '../../base/text.ts';
+import { labelOfExit } from '../../outcome/verdict.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
 import type { CallResult, CallRun } from './call.ts';
@@ -10,25 +12,25 @@ import type { CallResult, CallRun } from './call.ts';
 const mostRows = 100;
 
 /** `summaryOf`: the Markdown that a run has left in its directory; null when there is none. */
-export function callMarkdown({ runs }: CallResult, summaryOf: (run: CallRun) => string | null): string {
+export function callMarkdown({ runs, exit }: CallResult, summaryOf: (run: CallRun) => string | null): string {
   const bad = runs.filter(({ asExpected }) => !asExpected);
   const isLong = runs.length > mostRows;
   // Of many runs, one for each thing that went wrong.
   const examples = isLong
     ? Array.from(groupBy(bad, run => `${run.system} ${run.title}`).values(), ([first]) => present(first))
     : bad;
-  const shown = runs.length === 1 ? runs : examples;
-  const details = shown.map(run => summaryOf(run) ?? withoutSummary(run));
-  if (runs.length === 1) return details.join('');
+  const describe = (run: CallRun): string => summaryOf(run) ?? withoutSummary(run);
+  const label = labelOfExit(exit);
+  if (runs.length === 1 && runs[0]?.verdict === label) return describe(runs[0]);
   const good = runs.length - bad.length;
   return [
-    `## ${bad.length === 0 ? verdicts.pass.emoji : verdicts.fail.emoji} ${good} of ${runs.length} runs as expected`,
+    `## ${label.toUpperCase()}: ${good} of ${countOf(runs.length, 'run')} as expected`,
     '',
     '| | run | expected | got | |',
     '| --- | --- | --- | --- | --- |',
     ...(isLong ? examples : runs).map(row),
     '',
-    ...details,
+    ...examples.map(describe),
   ].join('\n');
 }
 

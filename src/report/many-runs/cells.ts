@@ -1,6 +1,8 @@
 /**
  * Runs by night and combination, and their verdicts.
  */
+import { decideSuite } from '../../outcome/suite.ts';
+import { isConclusive } from '../../outcome/verdict.ts';
 import { type AnyVerdict, gravestFirst } from '../verdicts.ts';
 import type { Combination, IndexData, IndexRun } from './data.ts';
 
@@ -30,28 +32,11 @@ export function cellsOf(data: Runs, wanted = data.runs): readonly ByNight[] {
 
 /** Whether the run has tested something, and came to a result. */
 export function isJudged({ verdict }: Pick<IndexRun, 'verdict'>): boolean {
-  return ['pass', 'fail', 'limit'].includes(verdict);
+  return isConclusive(verdict);
 }
 
 export function lastNightRuns({ runs, nights }: Runs): IndexData['runs'] {
   return runs.filter(({ night }) => night === nights.length - 1);
-}
-
-/** The gravest verdict of last night. A failure because of a planted bug only counts if there was nothing else. */
-export function lastNightVerdict(data: Runs & Pick<IndexData, 'missingShards'>): AnyVerdict {
-  const last = runsThatCount(lastNightRuns(data));
-  const unexpected = last.filter(run => run.verdict !== 'fail' || !data.combinations[run.combination]?.planted);
-  const missing = data.missingShards.map(() => ({ verdict: 'unfinished' }) as const);
-  return (countVerdicts([...unexpected, ...missing])[0] ?? countVerdicts(last)[0])?.verdict ?? 'unfinished';
-}
-
-/** Without runs that were tried again, and without short runs that tested nothing if another of their case and night passed or failed. */
-export function runsThatCount(runs: readonly IndexRun[]): readonly IndexRun[] {
-  const cellOf = ({ night, combination, shortRunOf }: IndexRun): string => `${night} ${combination} ${shortRunOf}`;
-  const tested = new Set(runs.filter(({ verdict }) => verdict === 'pass' || verdict === 'fail').map(cellOf));
-  return runs.filter(
-    run => !run.wasRetried && !(run.shortRunOf && run.verdict === 'vacuous' && tested.has(cellOf(run))),
-  );
 }
 
 /** Combinations with a planted bug that was not found last night. */
@@ -82,9 +67,10 @@ export function failedLastNight(data: Runs): readonly FailedCell[] {
     .flatMap((nights, at): readonly FailedCell[] => {
       const runs = nights.at(-1) ?? [];
       const counts = countVerdicts(runs);
-      const gravest = countVerdicts(runsThatCount(runs))[0]?.verdict ?? 'pass';
-      if (gravest === 'pass') return [];
-      const { reasons = [], reasonsLeftOut = 0 } = runs.find(({ verdict }) => verdict === gravest) ?? {};
+      const { exit, counted } = decideSuite(runs);
+      const worst = counted.find(run => run.exit === exit);
+      if (!worst || exit === 0) return [];
+      const { reasons, reasonsLeftOut } = worst;
       const reason = [...reasons, ...(reasonsLeftOut > 0 ? [`and ${reasonsLeftOut} more`] : [])].join('; ');
       return [{ combination: data.combinations[at] as Combination, counts, reason }];
     })

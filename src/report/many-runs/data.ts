@@ -6,6 +6,7 @@
  * clients, rate and length; see `setup`.
  */
 import type { HitRole } from '../../history/event.ts';
+import type { StoredRun } from '../../outcome/stored-run.ts';
 import type { AnyVerdict } from '../verdicts.ts';
 
 export interface IndexData {
@@ -13,6 +14,8 @@ export interface IndexData {
   readonly ordeal: string;
   /** ISO 8601, UTC. */
   readonly madeAt: string;
+  /** Of last night, or of the command that wrote the page. */
+  readonly verdict: AnyVerdict;
   /**
    * Dates in ascending order, each the day on which the night began. Runs without a date are in `undated`, which is
    * first.
@@ -42,7 +45,7 @@ export interface Combination {
   readonly planted: boolean;
 }
 
-export interface IndexRun {
+export interface IndexRun extends StoredRun {
   /** The run directory, as the user wrote it. */
   readonly path: string;
   /** Address of the report, relative to the index; null if there is none. */
@@ -54,13 +57,8 @@ export interface IndexRun {
   /** ISO 8601, UTC; null if it is not known. */
   readonly startedAt: string | null;
   readonly seed: string;
-  readonly verdict: AnyVerdict;
   /** Missing where the system did not run from an image. */
   readonly version?: Version;
-  /** For an episode or a run of a regression plan, which may test nothing by chance: the name of its case. */
-  readonly shortRunOf?: string;
-  /** Whether `--retry-errors` has put another run in its place. */
-  readonly wasRetried?: true;
   /** The first few reasons for the verdict. */
   readonly reasons: readonly string[];
   /** How many more there are in `verdict.json`. */

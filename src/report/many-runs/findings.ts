@@ -8,7 +8,7 @@
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { nodeDied, violations } from '../../checker/violations.ts';
-import { isFixed } from '../../gate/fixed.ts';
+import { isFixed } from '../../outcome/fixed.ts';
 import type { FindingStatus, IndexFinding, RunSum } from './data.ts';
 import { statusWords } from './finding-words.ts';
 import type { ReadFinding, ReadRun } from './read-run.ts';

@@ -5,22 +5,12 @@
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { shellWord } from '../../base/text.ts';
 import type { HitRole } from '../../history/event.ts';
+import type { FaultOffer, FaultOffers } from '../../run/fault-offers.ts';
+import { withFlags } from '../commands.ts';
 import { isJudged } from './cells.ts';
 import type { Tested, TestedFault } from './data.ts';
-import type { ReadRun, ReadReach } from './read-run.ts';
-
-/** A nemesis that has one kind of fault. */
-export interface FaultOffer {
-  readonly nemesis: string;
-  readonly kind: string;
-  /** As the nemesis names them: `primaries`, `one`. Empty for a fault that hits no node. */
-  readonly targets: readonly string[];
-}
-
-/** What a cluster can have. */
-export type FaultOffers = (cluster: Pick<ReadReach, 'nodes' | 'capabilities'>) => readonly FaultOffer[];
+import type { ReadRun } from './read-run.ts';
 
 /** Leaves out systems with a planted bug, and runs that have not recorded what they could do. */
 export function testedBySystem(runs: readonly ReadRun[], offers: FaultOffers): readonly Tested[] {
@@ -52,7 +42,7 @@ function testedIn(runs: readonly ReadRun[], offers: FaultOffers): Omit<Tested, '
   });
   const commands = workloads.map(name => {
     const { command, consistency } = reaches.findLast(({ workload }) => workload === name) ?? { command: last.command };
-    return `${command} --workload ${shellWord(name)}${consistency === undefined ? '' : ` --consistency ${shellWord(consistency)}`}`;
+    return withFlags(command, { workload: name, consistency });
   });
   return { workloads, commands, faults };
 }

@@ -4,13 +4,16 @@
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { ordealVersion } from '../../base/package-files.ts';
 import { wallTime } from '../../base/time.ts';
+import { decideSuite } from '../../outcome/suite.ts';
+import { labelOfExit } from '../../outcome/verdict.ts';
+import type { FaultOffers } from '../../run/fault-offers.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { encodeIndex } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
-import { lastNightVerdict } from './cells.ts';
+import { lastNightRuns } from './cells.ts';
 import { type Combination, type IndexData, type IndexRun, undated } from './data.ts';
 import { findingsOf } from './findings.ts';
-import { type FaultOffers, testedBySystem } from './gaps.ts';
+import { testedBySystem } from './gaps.ts';
 import { indexMarkdown } from './markdown.ts';
 import { nightOf } from './night.ts';
 import { type ReadRun, readRunForIndex } from './read-run.ts';
@@ -23,6 +26,8 @@ export interface IndexSource {
   readonly shardRecords?: readonly string[];
   /** Which faults the systems could have had. @default none, and then nothing is said about what was never tested */
   readonly offers?: FaultOffers;
+  /** The exit code of the command that made these runs. @default that of last night's runs */
+  readonly exit?: number;
   /** Where the index will be written. Links to the reports are relative to it. */
   readonly path: string;
 }
@@ -35,7 +40,7 @@ export function writeIndex(source: IndexSource): IndexData {
 }
 
 export function indexHtml(data: IndexData): string {
-  const title = `${lastNightVerdict(data)}: ${headline(data)}`;
+  const title = `${data.verdict}: ${headline(data)}`;
   return pageHtml({ viewer: 'index', title, payload: encodeIndex(data), text: data.markdown });
 }
 
@@ -48,7 +53,7 @@ interface ReadSource extends Omit<IndexSource, 'runs'>, Pick<IndexData, 'madeAt'
 }
 
 /** Exported for tests. */
-export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers }: ReadSource): IndexData {
+export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers, exit }: ReadSource): IndexData {
   const ordered = read.toSorted(byTime);
   const nights = [...new Set(ordered.map(nightName))].toSorted((left, right) =>
     left === undated ? -1 : right === undated ? 1 : left < right ? -1 : 1,
@@ -64,7 +69,7 @@ export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers }: R
   }));
   const findings = findingsOf(placed, nights.length);
   const night = nights.findLast(name => name !== undated) ?? '';
-  const data: Omit<IndexData, 'markdown'> = {
+  const data: Omit<IndexData, 'markdown' | 'verdict'> = {
     ordeal: ordealVersion(),
     madeAt,
     nights,
@@ -73,7 +78,8 @@ export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers }: R
       const { about: _, findings: __, decidedCheckers: ___, reach: ____, timeLimitMs: _____, hasReport, ...rest } = run;
       const report = hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
       const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
-      return { ...rest, ...place, report, findings: found };
+      const group = run.group && { group: `${place.night} ${place.combination} ${run.group}` };
+      return { ...rest, ...place, ...group, report, findings: found };
     }),
     findings,
     tested: offers ? testedBySystem(ordered, offers) : [],
@@ -82,7 +88,9 @@ export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers }: R
       seeds: ordered.flatMap(run => (nightName(run) === night ? [run.seed] : [])),
     }),
   };
-  return { ...data, markdown: indexMarkdown(data) };
+  const lastNight = decideSuite(lastNightRuns(data), { isIncomplete: data.missingShards.length > 0 });
+  const decided = { ...data, verdict: labelOfExit(exit ?? lastNight.exit) };
+  return { ...decided, markdown: indexMarkdown(decided) };
 }
 
 /** Runs without a time come first. Runs with the same time are sorted by path, so that the index is always the same. */

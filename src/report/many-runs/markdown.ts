@@ -3,7 +3,7 @@
  */
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdictOfTone, verdicts } from '../verdicts.ts';
-import { failedLastNight, lastNightVerdict } from './cells.ts';
+import { failedLastNight } from './cells.ts';
 import {
   chanceInWords,
   findingTitle,
@@ -22,7 +22,7 @@ import { combinationName, countMarks, headline, type IndexFacts, lastNightInWord
 const mostRows = 20;
 
 export function indexMarkdown(index: IndexFacts): string {
-  const worst = lastNightVerdict(index);
+  const worst = index.verdict;
   const news = newsLines(index, outliers(index)).map(
     ({ text, weight }) => `- ${verdictOfTone[weight].emoji} ${markdownLine(text)}`,
   );

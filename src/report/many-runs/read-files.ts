@@ -4,7 +4,8 @@
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { z } from 'zod';
-import { parseJsonObject } from '../../base/json-object.ts';
+import { describeNewerFormat, isNewerFormat, upgradeHint } from '../../base/format-version.ts';
+import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
 import { headerSchema } from '../run-report/stored.ts';
 
 export type Read<T> =
@@ -14,7 +15,11 @@ export type Read<T> =
 export function readJsonFile<T>(path: string, schema: z.ZodType<T>): Read<T> {
   const name = basename(path);
   try {
-    const parsed = schema.safeParse(JSON.parse(readFileSync(path, 'utf8')));
+    const json: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    const version = versionOf(json);
+    if (isNewerFormat(version))
+      return { value: null, problem: `${describeNewerFormat(name, version)}; ${upgradeHint}` };
+    const parsed = schema.safeParse(json);
     if (parsed.success) return { value: parsed.data, problem: null };
     const [why] = parsed.error.issues.map(({ path: field, message }) =>
       field.length === 0 ? message : `${field.join('.')}: ${message}`,
@@ -23,6 +28,11 @@ export function readJsonFile<T>(path: string, schema: z.ZodType<T>): Read<T> {
   } catch (error) {
     return { value: null, problem: problemOf(error as NodeJS.ErrnoException, name) };
   }
+}
+
+/** A list has the version in each entry. */
+export function versionOf(json: unknown): unknown {
+  return [json].flat().find(isJsonObject)?.['version'];
 }
 
 function problemOf({ code, message }: NodeJS.ErrnoException, name: string): string {

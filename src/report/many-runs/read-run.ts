@@ -4,14 +4,13 @@
  */
 import { existsSync } from 'node:fs';
 import { formatDurationMs } from '../../base/duration.ts';
-import { exitCode } from '../../base/errors.ts';
-import { countOf, cut, shellWord } from '../../base/text.ts';
+import { countOf, cut } from '../../base/text.ts';
 import { nodeDied } from '../../checker/violations.ts';
 import type { Reach } from '../../run/run.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
-import { caseResults, damageOfCases, surprisesIn } from '../run-exit.ts';
-import { runAgain } from '../run-report/run-report.ts';
-import { environmentSchema, planSchema, type ReadPlan, type ReadVerdict, verdictSchema } from '../run-report/stored.ts';
+import { runAgain, runSystem } from '../commands.ts';
+import { environmentSchema, planSchema, type ReadPlan, type ReadVerdict } from '../run-report/stored.ts';
+import { readOutcome } from '../stored-outcome.ts';
 import { isJudged } from './cells.ts';
 import type { Combination, IndexRun, SmallPlan, Version } from './data.ts';
 import { readJsonFile, startInHistory, startInName } from './read-files.ts';
@@ -51,55 +50,40 @@ export interface ReadFinding {
 /** Stands for a checker when the run itself noticed the problem. */
 const theRun = 'run';
 
-const wasInterrupted = 'the run was interrupted';
-
 const mostReasons = 3;
 const longestReason = 300;
 
 export function readRunForIndex(directory: RunDirectory): ReadRun {
-  const plan = readJsonFile(directory.plan, planSchema);
-  const verdict = readJsonFile(directory.verdict, verdictSchema);
-  const cases = caseResults(directory);
-  const last = cases.at(-1);
+  const { plan, stored, run } = readOutcome(directory);
   const common = {
+    ...run,
+    reasons: run.reasons.slice(0, mostReasons).map(reason => cut(reason, longestReason)),
+    reasonsLeftOut: Math.max(0, run.reasons.length - mostReasons),
     path: directory.path,
     hasReport: existsSync(directory.report),
-    about: aboutOf(plan.value),
-    ...(last?.kind === 'short' && { shortRunOf: last.name }),
-    ...(last?.kind === 'retried' && { wasRetried: true as const }),
-    seed: plan.value?.seed ?? '',
-    setup: plan.value === null ? '' : setupOf(plan.value),
-    reproduce: plan.value === null ? null : runAgain(directory.plan),
-    startedAt: verdict.value?.history.startedAt ?? startInHistory(directory.history) ?? startInName(directory.path),
+    about: aboutOf(plan),
+    seed: plan?.seed ?? '',
+    setup: plan === null ? '' : setupOf(plan),
+    reproduce: plan && runAgain(directory.plan),
+    startedAt: stored?.history.startedAt ?? startInHistory(directory.history) ?? startInName(directory.path),
   };
-  const problem = plan.problem ?? verdict.problem ?? damageOfCases(directory);
-  if (plan.value === null || verdict.value === null || problem !== null) {
-    return { ...common, ...noResult, reasons: [cut(problem ?? '', longestReason)] };
-  }
-  const [own, result] = [plan.value, resultOf(verdict.value, plan.value)];
-  if (verdict.value.exit === exitCode.interrupted && result.verdict !== 'fail') {
-    const { reasons, reasonsLeftOut } = result;
-    const why = result.verdict === 'error' ? { reasons, reasonsLeftOut } : { reasons: [wasInterrupted] };
-    return { ...common, ...noResult, ...why };
-  }
+  if (!plan || !stored || ['unfinished', 'interrupted'].includes(run.verdict)) return { ...common, ...noResult };
+  const result = resultOf(stored, plan);
   const findings = result.findings.map(found => {
     const minimal = readJsonFile(directory.minimalPlan, planSchema).value;
     const isMinimal = minimal?.failure?.signature === found.signature;
-    const small = isMinimal ? smallPlan(minimal, directory.minimalPlan, found) : smallPlan(own, directory.plan, found);
+    const small = isMinimal ? smallPlan(minimal, directory.minimalPlan, found) : smallPlan(plan, directory.plan, found);
     return { ...found, plan: small };
   });
-  const { reach } = verdict.value.facts;
-  const version = versionOf(own, directory);
-  // Another case may have judged the same history more strictly.
-  const stricter = result.verdict === 'pass' ? surprisesIn(cases).find(each => each.verdict !== 'pass') : undefined;
+  const { reach } = stored.facts;
+  const version = versionOf(plan, directory);
   return {
     ...common,
     ...result,
-    ...(stricter?.verdict && { verdict: stricter.verdict, reasons: [stricter.sentence], reasonsLeftOut: 0 }),
     findings,
-    timeLimitMs: own.timeLimitMs,
+    timeLimitMs: plan.timeLimitMs,
     ...(version && { version }),
-    ...(reach && { reach: reachOf(own, reach) }),
+    ...(reach && { reach: reachOf(plan, reach) }),
   };
 }
 
@@ -107,7 +91,7 @@ function reachOf(plan: ReadPlan, recorded: Reach): ReadReach {
   const { system, workload, nodes, consistency } = plan;
   // Nobody knows which other workloads a program of the user understands.
   const workloads = system.command ? [workload] : recorded.workloads;
-  return { ...recorded, workloads, workload, nodes, consistency, command: commandFor(plan) };
+  return { ...recorded, workloads, workload, nodes, consistency, command: runSystem(plan) };
 }
 
 function versionOf(plan: ReadPlan, { environment }: RunDirectory): Version | null {
@@ -122,21 +106,6 @@ function versionOf(plan: ReadPlan, { environment }: RunDirectory): Version | nul
   };
 }
 
-/** A system that the user has described is found in the configuration of the current folder. */
-function commandFor({ system, nodes, network, imports = [], slower, operationTimeoutMs }: ReadPlan): string {
-  const { name, command, described, chosen = [], settings = {} } = system;
-  const module = imports.find(({ type }) => type === 'system')?.module;
-  const target = command ? ['--bin', command.map(shellWord).join(' ')] : [module ?? name];
-  const words = [
-    ...(described === undefined ? [...target, '--nodes', String(nodes.length)] : []),
-    ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`]),
-    ...(network === 'overlay' ? ['--network', network] : []),
-    ...(slower === undefined ? [] : ['--slower', String(slower)]),
-    ...(operationTimeoutMs === undefined ? [] : ['--timeout', formatDurationMs(operationTimeoutMs)]),
-  ];
-  return ['npx ordeal run', ...words.map(shellWord)].join(' ');
-}
-
 function smallPlan(plan: ReadPlan, path: string, { signature }: ReadFinding): SmallPlan {
   const { schedule, timeLimitMs, failure } = plan;
   return {
@@ -148,8 +117,6 @@ function smallPlan(plan: ReadPlan, path: string, { signature }: ReadFinding): Sm
 }
 
 const noResult = {
-  verdict: 'unfinished',
-  reasonsLeftOut: 0,
   durationMs: null,
   measures: { operations: null, okPerSecond: null, p99Ms: null, recoveryMs: null, convergedMs: null },
   faults: null,
@@ -158,10 +125,9 @@ const noResult = {
 } as const;
 
 function resultOf(
-  { verdict, exit, reasons: given, facts, results, diagnosis, history }: ReadVerdict,
+  { verdict, facts, results, diagnosis, history }: ReadVerdict,
   plan: ReadPlan,
-): Omit<ReadRun, 'path' | 'hasReport' | 'about' | 'seed' | 'setup' | 'reproduce' | 'startedAt'> {
-  const reasons = [...given, ...(exit === exitCode.interrupted ? [wasInterrupted] : [])];
+): Pick<ReadRun, keyof typeof noResult> {
   const found: readonly ReadFinding[] = [
     ...diagnosis.findings.map(withExample),
     ...(facts.crashed
@@ -172,14 +138,11 @@ function resultOf(
   // A failure hides that the run was vacuous as well, as when a node dies before any operation has succeeded.
   const isVacuous = results.some(({ checker, validity }) => checker === 'coverage' && validity === 'unknown');
   return {
-    verdict,
-    reasons: reasons.slice(0, mostReasons).map(reason => cut(reason, longestReason)),
-    reasonsLeftOut: Math.max(0, reasons.length - mostReasons),
     durationMs: history.durationMs,
     measures: measuresOf(results, history.operations),
     faults: faultsOf(results),
     findings: [...new Map(found.map(finding => [finding.signature, finding])).values()],
-    decidedCheckers: isJudged({ verdict }) && !isVacuous ? [...decided, theRun] : [],
+    decidedCheckers: isJudged({ verdict }) && !isVacuous && !facts.interrupted ? [...decided, theRun] : [],
   };
 }
 

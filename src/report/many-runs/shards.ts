@@ -9,6 +9,7 @@ import { nightOf } from './night.ts';
 import { readJsonFile } from './read-files.ts';
 
 const recordSchema = z.object({
+  version: z.int().optional(),
   seed: z.string(),
   /** From 1 to `count`. */
   index: z.int().positive(),
@@ -33,7 +34,9 @@ export interface LastNight {
 
 /** Sentences about the calls that began in this night or later, or went on in it. A record that cannot be read counts as missing. */
 export function missingShards(files: readonly string[], { night, seeds }: LastNight): readonly string[] {
-  const records = files.flatMap(file => readJsonFile(file, recordSchema).value ?? []);
+  const read = files.map(file => readJsonFile(file, recordSchema));
+  const records = read.flatMap(({ value }) => value ?? []);
+  if (records.length === 0) return read.flatMap(({ problem }) => problem ?? []);
   return [...groupBy(records, ({ seed, count }) => `${count} ${seed}`).values()].flatMap(call => {
     const [{ seed, count, withoutTurn = [] }] = call as [ShardRecord];
     const beganEarlier = call.every(({ startedAt }) => (nightOf(startedAt) ?? '') < night);

@@ -5,7 +5,7 @@
 import { showForeign } from '../format.ts';
 import { verdictLabel } from '../terminal/terminal.ts';
 import { verdictOfTone } from '../verdicts.ts';
-import { failedLastNight, lastNightVerdict } from './cells.ts';
+import { failedLastNight } from './cells.ts';
 import type { IndexData } from './data.ts';
 import {
   chanceInWords,
@@ -46,7 +46,7 @@ export function indexText(data: IndexData, { colour }: { readonly colour: boolea
     '',
     ...section('findings', findings, mostFindings),
     ...section('not passed last night', failed, mostFailed),
-    `${verdictLabel(lastNightVerdict(data), colour)} ${safe(lastNightInWords(data))}`,
+    `${verdictLabel(data.verdict, colour)} ${safe(lastNightInWords(data))}`,
     ...news,
     '',
   ].join('\n');

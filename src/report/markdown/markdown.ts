@@ -1,8 +1,8 @@
 /**
  * The report as Markdown, for an issue, a chat, or the summary of a CI job.
  */
-import { isAllKnown } from '../../gate/quarantine.ts';
 import type { Operation } from '../../history/operation.ts';
+import { labelOf } from '../../outcome/verdict.ts';
 import type { ReportData } from '../data.ts';
 import { showForeign } from '../format.ts';
 import { problems } from '../problems.ts';
@@ -19,11 +19,11 @@ const width = 100;
 export function markdownSummary(summary: Summary): string {
   const { title, verdict, results, reproduce, run } = summary;
   return [
-    `## ${verdict.verdict.toUpperCase()}: ${markdownLine(verdict.title)}`,
+    `## ${labelOf(verdict).toUpperCase()}: ${markdownLine(verdict.title)}`,
     '',
     markdownLine(title),
     '',
-    ...(verdict.verdict === 'fail' ? describe(summary) : []),
+    ...describe(summary),
     ...problems(summary).flatMap(describeProblem),
     ...results.map(result => `- ${markOf(result).emoji} **${result.checker}**: ${markdownLine(result.summary)}`),
     ...(run?.facts.notes ?? []).map(note => `- Note: ${markdownLine(note)}`),
@@ -43,9 +43,9 @@ function describeProblem(problem: string): readonly string[] {
 }
 
 /** The clearest case of the gravest finding, and in a line what else was found. */
-function describe({ diagnosis, results, operationOf }: Summary): readonly string[] {
-  const [first] = diagnosis.findings[0]?.cases ?? [];
-  if (!first || isAllKnown(diagnosis)) return [];
+function describe({ diagnosis, results, verdict, operationOf }: Summary): readonly string[] {
+  const [first] = diagnosis.findings.find(({ signature }) => signature === verdict.cause)?.cases ?? [];
+  if (!first) return [];
   const operations = first.operations.map(({ id }) => operationOf(id));
   const blocks = [valuesOf(first), drawingOf(first, { results, operations }, width)].filter(block => block !== '');
   const all = inAll(diagnosis.findings);

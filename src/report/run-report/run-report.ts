@@ -1,13 +1,15 @@
 /**
- * Reads a run directory and makes its report. The verdict is the one in the directory; nothing is judged again.
+ * Reads a run directory and makes its report. The history is not checked again.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import type { z } from 'zod';
+import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
-import { shellWord } from '../../base/text.ts';
+import { rejectNewerFormat } from '../../base/format-version.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
-import type { Verdict } from '../../gate/verdict.ts';
+import { policySchema } from '../../outcome/schemas.ts';
+import { labelOf, type Verdict } from '../../outcome/verdict.ts';
 import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { HistoryHeader } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
@@ -19,10 +21,13 @@ import type { RunFacts } from '../../run/run.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import type { RuntimeEnvironment } from '../../runtime/environment.ts';
 import { foundAnomalies } from '../anomalies.ts';
+import { runAgain } from '../commands.ts';
 import type { Report } from '../data.ts';
+import { versionOf } from '../many-runs/read-files.ts';
 import { encodeReport } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
 import { historyReport } from '../report.ts';
+import { readOutcome } from '../stored-outcome.ts';
 import { readMessages } from './messages.ts';
 import { readNodeLogs } from './node-logs.ts';
 import { planSchema, verdictSchema } from './stored.ts';
@@ -59,21 +64,18 @@ export interface RecordedRun extends Pick<StoredVerdict, 'facts' | 'results' | '
 export function readRun(directory: RunDirectory): RecordedRun {
   const plan = readStored(directory.plan, planSchema) as Plan;
   const stored = readStored(directory.verdict, verdictSchema) as StoredVerdict;
-  const { facts, results, diagnosis, verdict, exit, title, reasons } = stored;
+  if ('record' in stored) readStored(directory.policy, policySchema);
+  const { facts, results, diagnosis } = stored;
+  const { verdict } = present(readOutcome(directory).decision);
   const history = readHistory(directory.history, { header: 'optional' });
   const unknown = citedIds(stored).find(id => !(Number.isInteger(id) && id >= 0 && id < history.operations.length));
   if (unknown !== undefined) throw notARun(directory.verdict, `it cites operation #${unknown}, which does not exist`);
-  return { directory, plan, facts, verdict: { verdict, exit, title, reasons }, results, diagnosis, history };
+  return { directory, plan, facts, verdict, results, diagnosis, history };
 }
 
 /** `toy with stale-read, lin-kv, seed 1f` */
 export function titleOf({ system, workload, seed }: HistoryHeader): string {
   return `${system}, ${workload}, seed ${seed}`;
-}
-
-/** The command that runs a plan again. */
-export function runAgain(planPath: string): string {
-  return `npx ordeal run --plan ${shellWord(planPath)}`;
 }
 
 /** `planPath` is the path of the plan as the reader would write it. */
@@ -124,7 +126,7 @@ function citedIds({ results, diagnosis }: Pick<StoredVerdict, 'results' | 'diagn
 /** Errors: `CANNOT_WRITE_REPORT`. */
 export function writePage(path: string, report: Report): void {
   const { title, verdict, markdown } = report.data;
-  const heading = `${verdict.verdict}: ${verdict.title}; ${title}`;
+  const heading = `${labelOf(verdict)}: ${verdict.title}; ${title}`;
   writeWhole(path, pageHtml({ viewer: 'run', title: heading, payload: encodeReport(report), text: markdown }));
 }
 
@@ -137,6 +139,7 @@ function wallClockOfZero(history: History): number {
 /** Checks the fields that a report needs, and returns all fields. Errors: `NOT_A_RUN`. */
 function readStored(path: string, schema: z.ZodType): unknown {
   const value = readJson(path);
+  rejectNewerFormat(versionOf(value), { what: 'this run', file: path });
   const issue = schema.safeParse(value).error?.issues[0];
   if (issue) throw notARun(path, issue.message, issue.path.join('.'));
   return value;

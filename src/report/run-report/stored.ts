@@ -2,8 +2,8 @@
  * The fields that a report needs of the files of a run. The files have more.
  */
 import { z } from 'zod';
-import { exitCode } from '../../base/errors.ts';
-import { runVerdicts } from '../../gate/run-verdict.ts';
+import { exitSchema, recordSchema } from '../../outcome/schemas.ts';
+import { runVerdicts } from '../../outcome/verdict.ts';
 import { hitRoles } from '../../history/event.ts';
 
 export const planSchema = z.object({
@@ -34,13 +34,22 @@ export type ReadPlan = z.infer<typeof planSchema>;
 
 const time = z.iso.datetime();
 
-export const exitSchema = z.literal(Object.values(exitCode));
+const caseSchema = z.object({
+  name: z.string(),
+  expected: z.string(),
+  verdict: z.enum(runVerdicts).optional(),
+  exit: exitSchema,
+  kind: z.enum(['short', 'retried']).optional(),
+});
+export const casesSchema = z.array(caseSchema).min(1);
 
 export const verdictSchema = z.object({
   verdict: z.enum(runVerdicts),
   exit: exitSchema,
   title: z.string(),
   reasons: z.array(z.string()),
+  /** Missing in format 1. */
+  record: recordSchema.optional(),
   facts: z.object({
     crashed: z.string().nullable(),
     interrupted: z.boolean(),

@@ -1,7 +1,7 @@
 /**
  * What a reader of a verdict must know about its run.
  */
-import type { Verdict } from '../../gate/verdict.ts';
+import type { Verdict } from '../../outcome/verdict.ts';
 import type { Judgement } from '../../judge/judging.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunFacts } from '../../run/run.ts';

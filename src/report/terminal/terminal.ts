@@ -5,10 +5,11 @@
  * it was seen, where everything is kept, and the command that repeats the run.
  */
 import { styleText } from 'node:util';
-import { wrap } from '../../base/text.ts';
+import { countOf, wrap } from '../../base/text.ts';
 import { otherFailures } from '../../checker/anomalies.ts';
-import { isAllKnown, quarantineInWords } from '../../gate/quarantine.ts';
-import type { Verdict } from '../../gate/verdict.ts';
+import { quarantineInWords } from '../../outcome/quarantine.ts';
+import type { SuiteDecision } from '../../outcome/suite.ts';
+import { labelOf, type Verdict } from '../../outcome/verdict.ts';
 import type { Judgement } from '../../judge/judging.ts';
 import { drawingOf, inAll, sentencesOf, valuesOf } from './finding-text.ts';
 import { type AnyVerdict, markOf, verdicts } from '../verdicts.ts';
@@ -51,8 +52,18 @@ export function textReport({ title, judgement, verdict, closing, colour, width }
 
 /** A pass needs no more words than what was judged. */
 function heading(title: string, verdict: Verdict, colour: boolean): readonly string[] {
-  const label = verdictLabel(verdict.verdict, colour);
+  const label = verdictLabel(labelOf(verdict), colour);
   return verdict.verdict === 'pass' ? [`${label} ${title}`] : [`${label} ${verdict.title}`, indented(title), ''];
+}
+
+/** The last line of a command: `FAIL 1 of 3 runs as expected (exit code 1)`. */
+export function suiteLine(
+  { verdict, exit, counted }: SuiteDecision,
+  { colour, noun = 'run' }: { readonly colour: boolean; readonly noun?: string },
+): string {
+  const good = counted.filter(run => run.exit === 0).length;
+  const how = counted.every(run => (run.exit === 0) === (run.verdict === 'pass')) ? 'passed' : 'as expected';
+  return `\n${verdictLabel(verdict, colour)} ${good} of ${countOf(counted.length, noun)} ${how} (exit code ${exit})\n`;
 }
 
 const colours = {
@@ -70,13 +81,13 @@ export function verdictLabel(verdict: AnyVerdict, colour: boolean): string {
 /** The diagnosis of a violation, and the reasons that are not among the results. Empty when there is nothing to explain. */
 export function explanation(
   { diagnosis, ...found }: TextReport['judgement'],
-  { verdict, reasons }: Verdict,
+  { verdict, reasons, cause }: Verdict,
   room: number,
 ): string {
   const known = quarantineInWords(diagnosis.findings);
   const listed = (texts: readonly string[]): string => texts.map(text => point('→', text, room)).join('\n');
   if (verdict === 'pass') return listed(known);
-  const findings = verdict === 'fail' && !isAllKnown(diagnosis) ? diagnosis.findings : [];
+  const findings = diagnosis.findings[0]?.signature === cause ? diagnosis.findings : [];
   const [first] = findings[0]?.cases ?? [];
   const all = inAll(findings);
   const said = found.results.map(({ checker, summary }) => `${checker}: ${summary}`);

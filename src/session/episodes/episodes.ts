@@ -5,6 +5,7 @@
  * others go on.
  */
 import { join } from 'node:path';
+import { formatVersion } from '../../base/format-version.ts';
 import { wallTime } from '../../base/time.ts';
 import type { ShardRecord } from '../../report/many-runs/shards.ts';
 import { makeOutput, writeJson } from '../../run/run-directory.ts';
@@ -46,7 +47,7 @@ export async function runEpisodes(drawing: Drawing, options: EpisodesOptions): P
       const outcome = await pool.run(await drawEpisode(drawing, next.value, state.search), state.stop.signal);
       if (outcome === null) continue;
       onOutcome(outcome);
-      if (outcome.got !== 'not run') state.startsLeft = mostFailedStarts;
+      if (outcome.error === null) state.startsLeft = mostFailedStarts;
       else if (--state.startsLeft <= 0 && !state.stop.signal.aborted) {
         state.stop.abort();
         onGivenUp(outcome.name);
@@ -64,7 +65,7 @@ export async function runEpisodes(drawing: Drawing, options: EpisodesOptions): P
  * the function that records the end, with the names of the cases that there was no time for.
  */
 export function beginShard(out: string, shard: Shard & { readonly seed: string }): (withoutTurn: string[]) => void {
-  const record: ShardRecord = { ...shard, startedAt: wallTime(), hasEnded: false };
+  const record: ShardRecord = { version: formatVersion, ...shard, startedAt: wallTime(), hasEnded: false };
   const file = join(out, `shard-${shard.index}-of-${shard.count}-${shard.seed.replace(/[^\w.-]/g, '_')}.json`);
   makeOutput(out, () => writeJson(file, record));
   return withoutTurn => writeJson(file, { ...record, hasEnded: true, withoutTurn });

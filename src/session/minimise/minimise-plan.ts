@@ -7,10 +7,11 @@
  * a few plans are tried that are a little larger.
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { shows } from '../../outcome/run.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome } from '../cases.ts';
 import type { Pool } from '../pool/pool.ts';
-import { type Counts, repeat, shows } from '../pool/repeat.ts';
+import { type Counts, repeat } from '../pool/repeat.ts';
 import { fewerFaults, largerAgain, reductions, type PlanStep, surerPlans } from './smaller-plans.ts';
 
 export interface MinimiseOptions {
@@ -122,13 +123,13 @@ async function countFailures(planned: PlannedRun, words: string, options: Minimi
     {
       ...options,
       atMost: runs,
-      isEnough: ({ failed, runs: ended }, { got }) => got === 'not run' || failed + runs - ended < needed,
+      isEnough: ({ failed, runs: ended }, { end }) => end === 'not-started' || failed + runs - ended < needed,
       onOutcome: outcome => outcomes.push(outcome),
     },
   );
   const error = outcomes[0]?.error;
   // A step may make a plan that the store cannot run, such as one with a single node.
-  if (needed === 0 && error && outcomes.every(({ got }) => got === 'not run')) throw error;
+  if (needed === 0 && error && outcomes.every(({ end }) => end === 'not-started')) throw error;
   const failures = outcomes.filter(outcome => shows(outcome, signature));
   const sizeOf = ({ run }: CaseOutcome): number => run?.judgement.operationCount ?? 0;
   const [example = null] = failures.toSorted((left, right) => sizeOf(left) - sizeOf(right));

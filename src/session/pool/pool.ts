@@ -10,9 +10,8 @@ import { OrdealError } from '../../base/errors.ts';
 import { type Clock, every, systemClock } from '../../base/time.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
-import { type CaseOutcome, type PlannedCase, remember, tryCase } from '../cases.ts';
-import { judgeEndedRun } from '../judge-run.ts';
-import { type FinishedRun, runAndJudge, type SessionOptions } from '../session.ts';
+import { type CaseOutcome, type CasesOptions, type PlannedCase, remember, tryCase } from '../cases.ts';
+import { attemptRun, type SessionOptions } from '../session.ts';
 import { adjustEveryMs, jobLimit } from './job-limit.ts';
 import { type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
 import { clusterKind, mustRunAlone, WarmCluster } from './warm-cluster.ts';
@@ -93,10 +92,10 @@ export class Pool implements AsyncDisposable {
     try {
       for (let attempt = 1; ; attempt++) {
         const { outcome, wasStarved } = await this.attempt(shown, job);
-        // A start that fails at once has not run out of time, nor has a run that breaks after its clients began.
-        const isSlowStart = outcome.got === 'not run' && outcome.seconds > 10 && this.running.get(shown) !== null;
-        const isOpen = isSlowStart || outcome.got === 'unknown';
-        if (!wasStarved || !isOpen || attempt === mostAttempts || outcome.directory === null) return outcome;
+        // A start that fails at once has not run out of time.
+        const isSlowStart = outcome.end === 'not-started' && outcome.seconds > 10 && wasStarved;
+        const isOpen = isSlowStart || outcome.retry === 'disturbed';
+        if (!isOpen || attempt === mostAttempts || outcome.directory === null) return outcome;
         rmSync(outcome.directory, { recursive: true, force: true });
         this.repeated++;
       }
@@ -122,36 +121,26 @@ export class Pool implements AsyncDisposable {
     const { out, signal, bail = false, retries = 0, onNotice = () => undefined } = this.options;
     const before = meter.sample();
     const starvation = (): string | null => starvationIn(loadSince(before, meter));
-    const run = async (planned: PlannedRun, { onDirectory }: Required<Pick<SessionOptions, 'onDirectory'>>) => {
-      let finished: FinishedRun | null = null;
+    const run: CasesOptions['run'] = async (planned, { expect }) => {
       running.set(each, 'starting');
-      try {
-        finished = await runAndJudge(
-          { ...planned, system: job.systemFor(planned) },
-          {
-            ...{ out, signal, bail, starvation, onDirectory, onNotice },
-            keep: 'failures',
-            onRecorded: directory => each.onRecorded?.(directory, planned.plan),
-            onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
-            onEvent: event => event.type === 'phase' && event.name === 'main' && running.set(each, null),
-          },
-        );
-        return finished;
-      } finally {
-        // Only a pass shows that every fault was undone and that the replicas agree.
-        const verdict = finished?.verdict.verdict;
-        if (verdict === 'fail') await this.remove(job);
-        else if (verdict !== 'pass') {
-          await job[Symbol.asyncDispose]().catch(async (error: unknown) => {
-            if (finished) await judgeEndedRun(finished, error);
-            throw error;
-          });
-        }
-      }
+      const attempt = await attemptRun(
+        { ...planned, system: job.systemFor(planned) },
+        {
+          ...{ out, signal, bail, starvation, expect, onNotice },
+          keep: 'failures',
+          onRecorded: directory => each.onRecorded?.(directory, planned.plan),
+          onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
+          onEvent: event => event.type === 'phase' && event.name === 'main' && running.set(each, null),
+          // Only a pass shows that every fault was undone and that the replicas agree.
+          release: async ({ isClean }) => (isClean ? undefined : await job[Symbol.asyncDispose]()),
+        },
+      );
+      if (attempt.run === null) await this.remove(job);
+      return attempt;
     };
     const outcome = await tryCase(each, new Map(), { clock, signal, retries, run });
     remember(outcome, 'short');
-    return { outcome, wasStarved: outcome.run ? outcome.run.facts.starved !== undefined : starvation() !== null };
+    return { outcome, wasStarved: outcome.run === null && starvation() !== null };
   }
 
   private admit(): void {
@@ -176,21 +165,15 @@ export class Pool implements AsyncDisposable {
 
   private close(jobs: readonly WarmCluster[]): void {
     this.idle = this.idle.filter(job => !jobs.includes(job));
-    for (const job of jobs) {
-      const closed = this.remove(job);
-      // The failure is told when the pool is disposed of.
-      closed.catch(() => undefined);
-      this.closing.push(closed);
-    }
+    this.closing.push(...jobs.map(job => this.remove(job)));
   }
 
-  /** What the runs on a cluster have found stays true when it cannot be removed. Rejects only for a bug of ours. */
+  /** What the runs on a cluster have found stays true when it cannot be removed. */
   private async remove(job: WarmCluster): Promise<void> {
     try {
       await job[Symbol.asyncDispose]();
     } catch (error) {
-      if (!(error instanceof OrdealError)) throw error;
-      const { message, hint } = error;
+      const { message, hint } = error instanceof OrdealError ? error : { message: String(error), hint: null };
       this.options.onNotice?.(`a cluster could not be removed: ${message}${hint === null ? '' : `; ${hint}`}`);
     }
   }

@@ -10,12 +10,14 @@ import { findRuns } from '../../../src/report/many-runs/find-runs.ts';
 import { makeIndex } from '../../../src/report/many-runs/many-runs.ts';
 import { readRunForIndex } from '../../../src/report/many-runs/read-run.ts';
 import { indexText } from '../../../src/report/many-runs/terminal.ts';
-import { exitOfRun } from '../../../src/report/run-exit.ts';
 import { readRun } from '../../../src/report/run-report/run-report.ts';
+import { readOutcome } from '../../../src/report/stored-outcome.ts';
 import { runDirectory } from '../../../src/run/run-directory.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-many-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+const exitOfRun = run => readOutcome(run).run.exit;
 
 const plan = {
   version: 1,
@@ -127,6 +129,8 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     verdict: 'fail',
     reasons: ['one', 'two', 'three'],
     reasonsLeftOut: 1,
+    exit: 1,
+    surprises: [],
     durationMs: 95_000,
     measures: { operations: 499, okPerSecond: 83.7, p99Ms: 351.1, recoveryMs: 303, convergedMs: null },
     faults: { begun: 3, effective: 2 },
@@ -183,9 +187,9 @@ test.each([
 });
 
 test.each([
-  ['pass', 'unfinished', ['the run was interrupted']],
-  ['error', 'unfinished', ['one', 'the run was interrupted']],
-  ['fail', 'fail', ['one', 'the run was interrupted']],
+  ['pass', 'interrupted', ['the run was interrupted']],
+  ['error', 'interrupted', ['one']],
+  ['fail', 'fail', ['one']],
 ])('an interrupted run whose verdict is %s is listed as %s', (stored, listed, reasons) => {
   const facts = { ...verdict.facts, crashed: null, interrupted: true };
   const files = {
@@ -209,6 +213,17 @@ test('a run that lost its engine is an error, with the time that it tested', () 
     reasons: ['gone'],
     durationMs: verdict.history.durationMs,
   });
+});
+
+test('a failure that 1.0.0 retried after an error at teardown counts', () => {
+  const cases = [{ name: 'a', expected: 'pass', exit: 69, kind: 'retried' }];
+  const path = directory('retried', {
+    'plan.json': plan,
+    'verdict.json': { ...verdict, exit: 69 },
+    'cases.json': cases,
+  });
+  const { exit, wasRetried } = readRunForIndex(runDirectory(path));
+  expect([exit, wasRetried]).toEqual([1, undefined]);
 });
 
 test('a run that passed is listed as failed when another case has refused its history', () => {

@@ -225,14 +225,15 @@ test('says how many nights since the last one had no runs', () => {
   expect(text).toContain('Night of 18 Nov: 1 run, 1 pass. No runs in the 2 nights since then.');
 });
 
-test('a run that fails because of a planted bug does not decide the verdict of the night', () => {
+test('a failure decides the verdict of the night unless its case expected it', () => {
   const planted = told({
     at: '2026-11-21T22:00',
     about: 'toy with x, lin-kv, none',
     planted: true,
     found: [staleRead],
   });
-  expect(indexOf([planted, told({ at: '2026-11-21T23:00' })]).markdown).toMatch(/^## PASS: 2 runs/);
+  expect(indexOf([planted, told({ at: '2026-11-21T23:00' })]).verdict).toBe('fail');
+  expect(indexOf([{ ...planted, exit: 0 }, told({ at: '2026-11-21T23:00' })]).markdown).toMatch(/^## PASS: 2 runs/);
   expect(indexOf([planted]).markdown).toMatch(/^## FAIL: 1 run /);
 });
 

@@ -2,6 +2,7 @@
  * Runs for an index, as if they had been read from directories.
  */
 import { type Violation, violationTitle } from '../../../src/checker/violations.ts';
+import { exitOf } from '../../../src/outcome/verdict.ts';
 import type { IndexData } from '../../../src/report/many-runs/data.ts';
 import { indexOfRuns } from '../../../src/report/many-runs/many-runs.ts';
 import type { ReadRun } from '../../../src/report/many-runs/read-run.ts';
@@ -35,6 +36,8 @@ export function told({ at, about = 'toy, lin-kv, kill-one', planted = false, fou
     verdict: found.length > 0 ? 'fail' : 'pass',
     reasons: found.length > 0 ? ['linearizable: no order explains the answers on key 7'] : ['no anomaly'],
     reasonsLeftOut: 0,
+    exit: exitOf[given.verdict ?? (found.length > 0 ? 'fail' : 'pass')] ?? 70,
+    surprises: [],
     durationMs: hours * 3_600_000,
     measures: { operations: 1000, okPerSecond: 84.5, p99Ms, recoveryMs: 300, convergedMs: 0 },
     faults: { begun: 3, effective: 2 },

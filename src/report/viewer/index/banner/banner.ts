@@ -3,7 +3,7 @@
  */
 import { countOf, showCount } from '../../../../base/text.ts';
 import { showForeign, showStart } from '../../../format.ts';
-import { countVerdicts, lastNightRuns, lastNightVerdict } from '../../../many-runs/cells.ts';
+import { countVerdicts, lastNightRuns } from '../../../many-runs/cells.ts';
 import { type IndexData, undated } from '../../../many-runs/data.ts';
 import { type NewsLine, newsLines } from '../../../many-runs/news.ts';
 import { nextDay } from '../../../many-runs/night.ts';
@@ -20,7 +20,7 @@ import { verdictMark } from '../verdict-mark.ts';
 export function banner(context: Context): HTMLElement {
   const { data } = context;
   const { nights, runs } = data;
-  const verdict = lastNightVerdict(data);
+  const verdict = data.verdict;
   const news = newsLines(data, outliers(data));
   const hasSeveral = nights.length > 1;
   const lastNight = { runs: lastNightRuns(data), title: lastNightTitle(data), night: hasSeveral ? nights.at(-1)! : '' };
@@ -89,10 +89,6 @@ function facts({ combinations, nights, madeAt, ordeal }: IndexData): string {
     `${countOf(combinations.length, 'combination')} of system, workload and nemesis`,
     ...(last === undated ? [] : [`last night: ${last} 12:00 to ${nextDay(last)} 12:00 UTC`]),
     `made ${showStart({ startedAt: madeAt })} by ordeal ${ordeal}`,
-    ...(combinations.some(({ planted }) => planted)
-      ? [
-          'planted: the system has a bug on purpose, so a failure is expected; it decides the verdict above only if no run ended otherwise',
-        ]
-      : []),
+    ...(combinations.some(({ planted }) => planted) ? ['planted: the system has a bug on purpose'] : []),
   ].join(' · ');
 }

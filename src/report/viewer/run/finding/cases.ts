@@ -2,7 +2,6 @@
  * The cases of all findings in one list, the gravest finding first. `view.case` is an index into it.
  */
 import type { Case, Finding } from '../../../../diagnosis/finding.ts';
-import { isAllKnown } from '../../../../gate/quarantine.ts';
 import type { Report } from '../../../data.ts';
 import { anomaliesOf } from '../operations/anomalies.ts';
 import type { Context } from '../panel.ts';
@@ -17,8 +16,8 @@ export function casesOf({ data }: Report): readonly ListedCase[] {
 
 /** Null when nothing was found, or only what is known, in a run that has not passed for another reason. */
 export function shownCase({ report, state }: Context): ListedCase | null {
-  if (report.data.verdict.verdict !== 'pass' && isAllKnown(report.data.diagnosis)) return null;
-  const cases = casesOf(report);
+  const [{ verdict, cause }, cases] = [report.data.verdict, casesOf(report)];
+  if (verdict !== 'pass' && cases[0]?.finding.signature !== cause) return null;
   return cases[state.view.case] ?? cases[0] ?? null;
 }
 

@@ -2,7 +2,8 @@
  * The first screen: the gravest finding in words and as a picture, what else was found, what was tested, and what to do next.
  */
 import type { Claim } from '../../../../diagnosis/finding.ts';
-import { isNew } from '../../../../gate/quarantine.ts';
+import { isNew } from '../../../../outcome/quarantine.ts';
+import { labelOf } from '../../../../outcome/verdict.ts';
 import { showForeign } from '../../../format.ts';
 import { problems } from '../../../problems.ts';
 import { verdicts } from '../../../verdicts.ts';
@@ -23,7 +24,7 @@ import { runFacts } from './run-facts.ts';
 export function finding(context: Context): HTMLElement {
   const { report, state } = context;
   const { data } = report;
-  const { verdict } = data.verdict;
+  const verdict = labelOf(data.verdict);
   const place = element('div', { class: 'case' });
   const header = element(
     'header',

@@ -1,6 +1,7 @@
 /**
  * Buttons that copy the finding as an image, or save it.
  */
+import { labelOf } from '../../../../outcome/verdict.ts';
 import { showForeign, showStart } from '../../../format.ts';
 import { button } from '../../parts/dom.ts';
 import type { Context } from '../panel.ts';
@@ -13,7 +14,7 @@ export function imageButtons(context: Context, place: HTMLElement): readonly HTM
   const image = (): SVGSVGElement => {
     const shown = shownCase(context);
     return findingImage({
-      title: `${verdict.verdict.toUpperCase()}: ${shown?.finding.title ?? verdict.title}`,
+      title: `${labelOf(verdict).toUpperCase()}: ${shown?.finding.title ?? verdict.title}`,
       sentences: (shown?.sentences ?? verdict.reasons).map(text => showForeign(text, 600)),
       picture: place.querySelector<SVGSVGElement>('.finding-picture'),
       footer: [title, showStart(header), reproduce].filter(text => text !== null).join(' · '),

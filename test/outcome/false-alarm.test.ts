@@ -1,10 +1,9 @@
 /** When the live check and the checker of the whole history disagree, one of them is wrong, and the run says so. */
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
-import { conclude } from '../../src/gate/verdict.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
+import { conclude } from '../../src/legacy/outcome.ts';
 import type { RunFacts } from '../../src/run/run.ts';
-import { withFalseAlarm } from '../../src/session/judge-run.ts';
 
 const calm: RunFacts = { errors: [], crashed: null, interrupted: false, skipped: [] };
 const early: RunFacts = { ...calm, endedEarly: 'no order explains read -> 3 (#7, event 12)' };
@@ -20,7 +19,7 @@ function judged(validity: CheckResult['validity']): Judgement {
 
 function verdictOf(facts: RunFacts, validity: CheckResult['validity']): string {
   const judgement = judged(validity);
-  const { verdict, exit, reasons } = conclude(judgement, withFalseAlarm(facts, judgement));
+  const { verdict, exit, reasons } = conclude(judgement, facts);
   return `${verdict} ${exit}: ${reasons.join(' / ')}`;
 }
 
@@ -31,7 +30,7 @@ describe('a run that was ended early', () => {
 
   test('reports a bug in ordeal when the whole history can be explained', () => {
     expect(verdictOf(early, 'valid')).toBe(
-      'error 70: THIS IS A BUG IN ORDEAL, not in your system; please report it with the history: the run was ended because no order explains read -> 3 (#7, event 12), but the checker of the whole history found an order',
+      'error 70: THIS IS A BUG IN ORDEAL, not in your system; please report it with the history: the run was stopped because no order explains read -> 3 (#7, event 12), but its history is linearizable',
     );
   });
 

@@ -3,9 +3,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
-import { headlineOf } from '../../src/gate/headline.ts';
-import { parseThreshold } from '../../src/gate/thresholds.ts';
-import { conclude, gravest } from '../../src/gate/verdict.ts';
+import { conclude } from '../../src/legacy/outcome.ts';
+import { decideSuite } from '../../src/outcome/suite.ts';
+import { parseThreshold } from '../../src/outcome/thresholds.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
 import type { RunFacts } from '../../src/run/run.ts';
 
@@ -41,7 +41,11 @@ const crashed: CheckResult = {
   summary: '',
   stats: {},
 };
-const undiagnosed = { diagnosis: { findings: [], unexplained: 0, errors: [] }, coverage: { functions: {} } };
+const undiagnosed = {
+  header: { workload: 'w' },
+  diagnosis: { findings: [], unexplained: 0, errors: [] },
+  coverage: { functions: {} },
+};
 const calm: RunFacts = { errors: [], crashed: null, interrupted: false, skipped: [] };
 
 function verdictOf(results: readonly CheckResult[], facts: Partial<RunFacts> = {}): string {
@@ -62,7 +66,7 @@ describe('the verdict of a run', () => {
     );
     expect(verdictOf([nothing], { notReady: ['n2 is not ready'] })).toBe('unknown 2: n2 is not ready');
     expect(verdictOf([exhausted, invalid, nothing], { errors: ['n2 did not come back'] })).toBe(
-      'fail 1: b: one anomaly',
+      'fail 1: b: one anomaly / n2 did not come back',
     );
   });
 
@@ -72,9 +76,9 @@ describe('the verdict of a run', () => {
     expect(conclude(judgement, { ...calm, crashed: 'n1 exited with code 2' }).title).toBe('A node died');
   });
 
-  test('does not change when the run was interrupted, but the exit code is 130', () => {
+  test('is never a pass when the run was interrupted, and the exit code is 130', () => {
     expect(verdictOf([invalid], { interrupted: true })).toBe('fail 130: b: one anomaly');
-    expect(verdictOf([valid], { interrupted: true })).toBe('pass 130: a: all is well');
+    expect(verdictOf([valid], { interrupted: true })).toBe('unknown 130: the run was interrupted');
   });
 
   test('is limit when nothing is wrong, but a threshold was crossed', () => {
@@ -102,7 +106,7 @@ describe('the verdict of a run', () => {
     const results = [measured, { ...valid, checker: 'coverage' }];
     const judgement = { ...undiagnosed, results } as unknown as Judgement;
     const under = (text: string): string => conclude(judgement, calm, [parseThreshold(text)]).verdict;
-    expect(verdictOf(results)).toBe('vacuous 3: no checker judged the answers, and no threshold what was measured');
+    expect(verdictOf(results)).toMatch(/^vacuous 3/);
     expect(verdictOf([...results, valid])).toMatch(/^pass/);
     expect(['latency_p99 < 1s', 'latency_p99 < 1ms', 'converged < 1s', 'faults_effective'].map(under)).toEqual([
       'pass',
@@ -118,6 +122,8 @@ describe('the verdict of a run', () => {
 });
 
 describe('the exit code of several histories', () => {
+  const gravest = exits => decideSuite(exits.map(exit => ({ exit }))).exit;
+
   test('is that of the gravest one', () => {
     expect(gravest([0, 2, 1, 3])).toBe(1);
     expect(gravest([0, 3, 2])).toBe(2);
@@ -125,17 +131,20 @@ describe('the exit code of several histories', () => {
     expect(gravest([0, 4])).toBe(4);
     expect(gravest([0, 2, 70])).toBe(70);
     expect(gravest([0, 0])).toBe(0);
-    expect(gravest([])).toBe(0);
+    expect(gravest([])).toBe(3);
   });
 });
 
 test('the headline of a vacuous run names only an error that explains it', () => {
   const headline = (count: number, ...functions: string[]) =>
-    headlineOf('vacuous', {
-      results: [],
-      coverage: { functions: { add: { asked: 96, ok: 0 }, read: { asked: 50, ok: 45 } } },
-      diagnosis: { errors: [{ text: 'no\nquorum', count, functions }] },
-    } as unknown as Judgement);
+    conclude(
+      {
+        results: [nothing],
+        coverage: { functions: { add: { asked: 96, ok: 0 }, read: { asked: 50, ok: 45 } } },
+        diagnosis: { findings: [], errors: [{ text: 'no\nquorum', count, functions }] },
+      },
+      null,
+    ).title;
   expect([headline(90, 'add'), headline(19, 'add'), headline(90, 'add', 'read')]).toEqual([
     'No add succeeded: 90 × no quorum',
     'No add succeeded',

@@ -6,12 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { loadQuarantine } from '../../src/config/quarantine.ts';
-import type { Finding, KnownFinding } from '../../src/diagnosis/finding.ts';
-import { withQuarantine } from '../../src/gate/quarantine.ts';
-import { conclude } from '../../src/gate/verdict.ts';
-import type { Judgement } from '../../src/judge/judging.ts';
-import { explanation } from '../../src/report/terminal/terminal.ts';
-import type { RunFacts } from '../../src/run/run.ts';
+import type { KnownFinding } from '../../src/diagnosis/finding.ts';
+import { defaultPolicy } from '../../src/outcome/policy.ts';
+import { recordOf } from '../../src/outcome/problems.ts';
+import { quarantineMark, resolveQuarantine } from '../../src/outcome/quarantine.ts';
+import { decideRun } from '../../src/outcome/run.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-quarantine-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -31,67 +30,51 @@ function loaded(text: string): readonly KnownFinding[] {
   return loadQuarantine(file);
 }
 
-interface Found {
-  readonly signatures?: readonly string[];
-  readonly unexplained?: number;
-  readonly today?: string;
-  readonly crashed?: string;
-  readonly system?: string;
-  readonly nemesis?: readonly string[];
-}
+const here = { system: 'store reads=local', nemesis: ['partition-one', 'kill-one'] };
+const policyOf = ({ text = entry, date = '2026-12-24', ...place }) => ({
+  ...defaultPolicy,
+  date,
+  ...resolveQuarantine(loaded(text), { ...here, ...place }),
+});
 
-function verdictOf(found: Found): string {
-  const { signatures = ['stale-read:lin-kv'], unexplained = 0, crashed, ...judged } = found;
-  const usual = { system: 'store reads=local', nemesis: ['partition-one', 'kill-one'], today: '2026-12-24' };
+function verdictOf({ signatures = ['stale-read:lin-kv'], unexplained = 0, crashed = null, ...policy }) {
   const findings = signatures.map(signature => {
-    const [violation = ''] = signature.split(':');
-    return {
-      violation,
-      signature,
-      title: violation,
-      checker: 'a',
-      cases: [{ key: 3 }],
-      leftOut: 0,
-    } as unknown as Finding;
+    const [violation] = signature.split(':');
+    return { violation, signature, title: violation, checker: 'a' };
   });
-  const diagnosis = withQuarantine({ findings, unexplained, errors: [] }, loaded(entry), { ...usual, ...judged });
-  const results = [{ checker: 'a', validity: 'invalid', summary: 'wrong', stats: {}, anomalies: [{}] }];
-  const judgement = { results, diagnosis, coverage: { functions: {} } } as unknown as Judgement;
-  const concluded = conclude(judgement, crashed ? ({ crashed } as RunFacts) : null);
-  const { verdict, title, reasons } = concluded;
-  if (crashed) return `${title}\n${explanation(judgement, concluded, 200)}`;
-  return [`${verdict}: ${title}`, ...reasons].join('\n');
+  const results = [{ checker: 'a', validity: 'invalid', summary: 'wrong', stats: {}, anomalies: [] }];
+  const checked = { header: { workload: 'lin-kv' }, results, diagnosis: { findings, unexplained } };
+  return decideRun(recordOf(checked, { crashed }), policyOf(policy)).verdict;
 }
 
 test('a known finding passes, and is named with its owner and its last day', () => {
-  expect(verdictOf({})).toMatchInlineSnapshot(`
-    "pass: Only known findings
-    quarantined until 2026-12-31: stale-read (key 3), reads are local (@storage, #12)"
-  `);
+  expect(verdictOf({})).toMatchObject({ verdict: 'pass', reasons: [expect.stringMatching(/2026-12-31.*@storage/)] });
 });
 
 test('a new finding beside it fails, and is the headline', () => {
-  expect(verdictOf({ signatures: ['stale-read:lin-kv', 'wrong-answer:lin-kv'] })).toBe('fail: wrong-answer\na: wrong');
+  const signatures = ['stale-read:lin-kv', 'wrong-answer:lin-kv'];
+  expect(verdictOf({ signatures })).toMatchObject({ verdict: 'fail', cause: signatures[1], title: 'wrong-answer' });
 });
 
-test('keys that were not compared with it fail the run, and the message says so', () => {
-  expect(verdictOf({ unexplained: 2 })).toMatch(/^fail: More was wrong than .*\n2 wrong keys .* shorter runs[^\n]*$/);
+test('undiagnosed violations fail the run, and the known finding is not their cause', () => {
+  const { verdict, cause } = verdictOf({ unexplained: 2 });
+  expect([verdict, cause]).toEqual(['fail', undefined]);
 });
 
-test('a node that has died beside it is the headline', () => {
-  expect(verdictOf({ crashed: 'n1 exited' })).toMatch(/^A node died\n→ n1 exited\n→ quarantined until/);
-  expect(verdictOf({ crashed: 'n1 exited', unexplained: 2 })).toMatch(/^A node died\n→ n1 exited\n/);
+test.each([0, 2])('a node that has died beside it and %i undiagnosed violations is the headline', unexplained => {
+  const verdict = verdictOf({ crashed: 'n1 exited', unexplained });
+  expect(verdict).toMatchObject({ verdict: 'fail', cause: 'node-died:lin-kv', reasons: ['n1 exited'] });
 });
 
 test('elsewhere the same finding is new, and a line says where it is known', () => {
-  const elsewhere = `fail: stale-read
-a: wrong
-not quarantined here: stale-read:lin-kv, only for store reads=local under the nemesis kill-one, partition-one`;
-  expect(verdictOf({ nemesis: ['kill-one'] })).toBe(elsewhere);
-  expect(verdictOf({ system: 'store' })).toBe(elsewhere);
+  const elsewhere = {
+    verdict: 'fail',
+    reasons: ['a: wrong', expect.stringMatching(/reads=local .* kill-one, partition-one/)],
+  };
+  for (const place of [{ nemesis: ['kill-one'] }, { system: 'store' }, { nemesis: ['none'] }])
+    expect(verdictOf(place)).toMatchObject(elsewhere);
   // A plan that was minimised to no faults.
-  expect(verdictOf({ nemesis: [] })).toBe(verdictOf({}));
-  expect(verdictOf({ nemesis: ['none'] })).toBe(elsewhere);
+  expect(verdictOf({ nemesis: [] })).toEqual(verdictOf({}));
 });
 
 test('an empty list of nemeses in an entry means "none", as in a configuration', () => {
@@ -101,12 +84,9 @@ test('an empty list of nemeses in an entry means "none", as in a configuration',
 });
 
 test('after its last day it fails, and the message says whom to ask', () => {
-  expect(verdictOf({ today: '2026-12-31' })).toMatch(/^pass/);
-  expect(verdictOf({ today: '2027-01-01' })).toMatchInlineSnapshot(`
-    "fail: stale-read
-    a: wrong
-    the quarantine ended on 2026-12-31: stale-read (key 3), reads are local (@storage, #12)"
-  `);
+  expect(verdictOf({ date: '2026-12-31' }).verdict).toBe('pass');
+  const reasons = ['a: wrong', expect.stringMatching(/2026-12-31.*@storage/)];
+  expect(verdictOf({ date: '2027-01-01' })).toMatchObject({ verdict: 'fail', reasons });
 });
 
 test('a mistake in the file is told with its place', () => {
@@ -155,8 +135,7 @@ test('a mistake in the file is told with its place', () => {
 });
 
 test('of two entries for one finding, the one that lasts longer holds', () => {
-  const known = loaded(entry.replace('2026-12-31', '2020-01-01') + entry);
-  const diagnosis = { findings: [{ signature: 'stale-read:lin-kv' } as Finding], unexplained: 0, errors: [] };
-  const here = { system: 'store reads=local', nemesis: ['kill-one', 'partition-one'], today: '2026-12-24' };
-  expect(withQuarantine(diagnosis, known, here).findings[0]?.quarantine?.isOver).toBe(false);
+  const text = entry.replace('2026-12-31', '2020-01-01') + entry;
+  expect(quarantineMark('stale-read:lin-kv', policyOf({ text })).quarantine.isOver).toBe(false);
+  expect(verdictOf({ text }).verdict).toBe('pass');
 });

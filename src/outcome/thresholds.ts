@@ -8,6 +8,7 @@ import { OrdealError } from '../base/errors.ts';
 import { showPercent } from '../base/text.ts';
 import { checkers as builtIn } from '../checker/catalogue.ts';
 import type { Checker, CheckResult, Metric } from '../checker/checker.ts';
+import type { Problem } from './record.ts';
 
 export interface Threshold {
   /** As it was written. */
@@ -70,16 +71,16 @@ export function parseThreshold(text: string, own: readonly (string | Checker)[] 
   return { text, ...found, holds: value => holds(value, limit) };
 }
 
-/** A sentence for each threshold that does not hold. Where there was nothing to measure, none is crossed. */
+/** A problem for each threshold that does not hold. Where there was nothing to measure, none is crossed. */
 export function crossedThresholds(
   results: readonly CheckResult[],
   thresholds: readonly Threshold[],
-): readonly string[] {
-  return thresholds.flatMap(({ text, checker, metric, holds }) => {
+): readonly Problem[] {
+  return thresholds.flatMap(({ text, checker, metric, holds }): readonly Problem[] => {
     const stats = results.find(result => result.checker === checker)?.stats;
     const value = stats && metric.of(stats);
     if (typeof value !== 'number' || holds(value)) return [];
-    return [`${text}: it was ${units[metric.unit].show(value)}`];
+    return [{ kind: 'threshold', code: checker, messages: [`${text}: it was ${units[metric.unit].show(value)}`] }];
   });
 }
 

@@ -1,0 +1,42 @@
+/**
+ * Resolves the policy of a run before it starts, and reads it back from a run directory.
+ */
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { OrdealError } from '../base/errors.ts';
+import { rejectNewerFormat } from '../base/format-version.ts';
+import { parseJsonObject } from '../base/json-object.ts';
+import { wallTime } from '../base/time.ts';
+import type { Policy } from '../outcome/policy.ts';
+import { resolveQuarantine } from '../outcome/quarantine.ts';
+import { policySchema } from '../outcome/schemas.ts';
+import { describeSystem, type PlannedRun } from '../run/plan.ts';
+import { runDirectory } from '../run/run-directory.ts';
+import { loadQuarantine } from './quarantine.ts';
+import { readText } from './yaml/document.ts';
+
+export function policyOf(
+  { plan, quarantines = [], savedQuarantine = [] }: PlannedRun,
+  { expect = null, bail = false }: Partial<Pick<Policy, 'expect' | 'bail'>> = {},
+): Policy {
+  const known = [...quarantines.flatMap(loadQuarantine), ...savedQuarantine];
+  return {
+    date: wallTime().slice(0, 'yyyy-mm-dd'.length),
+    ...resolveQuarantine(known, { system: describeSystem(plan), nemesis: plan.nemesis }),
+    expect,
+    thresholds: plan.thresholds ?? [],
+    bail,
+  };
+}
+
+/** Null if the plan is not in a run directory with a policy. Errors: `NOT_A_RUN`, `NEWER_FORMAT`. */
+export function savedPolicy(planFile: string): Policy | null {
+  const { policy: file, host } = runDirectory(dirname(planFile));
+  if (!existsSync(file) || !existsSync(host)) return null;
+  const options = { code: 'NOT_A_RUN', hint: 'to run the plan without its policy, copy it to another folder' };
+  const json = parseJsonObject(readText(file, `the policy ${file}`, options));
+  rejectNewerFormat(json?.['version'], { what: 'the policy', file });
+  const { data } = policySchema.safeParse(json);
+  if (data) return data;
+  throw new OrdealError('the policy of this run is corrupt', { ...options, place: { file } });
+}

@@ -1,0 +1,51 @@
+/**
+ * The policy of a run: what the user tolerates and expects. It is resolved and saved before the run starts, so the decision
+ * depends neither on the day on which it is read nor on files that have changed since.
+ */
+import type { KnownFinding } from '../diagnosis/finding.ts';
+import { abbreviates } from '../legacy/outcome-names.ts';
+import type { ViolationProblem } from './record.ts';
+import type { RunVerdict } from './verdict.ts';
+
+export interface Policy {
+  /** The day of the run, against which quarantine entries expire: `2027-01-31`. */
+  readonly date: string;
+  /** The entries for this system and these nemeses. */
+  readonly quarantine: readonly KnownFinding[];
+  /** The other entries. They waive nothing, but explain why a known finding fails the run. */
+  readonly quarantineElsewhere: readonly KnownFinding[];
+  /** Null: the exit code is that of the verdict. */
+  readonly expect: CaseExpectation | null;
+  readonly thresholds: readonly string[];
+  readonly bail: boolean;
+}
+
+export interface CaseExpectation {
+  readonly verdict: RunVerdict;
+  /** Ids or signatures, one of which must be found. Empty: any. */
+  readonly anomaly: readonly string[];
+}
+
+/** Tolerates nothing. */
+export const defaultPolicy: Policy = {
+  date: '',
+  quarantine: [],
+  quarantineElsewhere: [],
+  expect: null,
+  thresholds: [],
+  bail: false,
+};
+
+export function isNamedBy({ anomaly }: CaseExpectation, { id, signature, aliases }: ViolationProblem): boolean {
+  const ids = [id, signature, ...aliases].map(each => each.toLowerCase());
+  return anomaly.some(name => ids.some(each => each === name.toLowerCase() || abbreviates(name, each)));
+}
+
+/** `fail (lost-write or stale-read)` */
+export function expectationInWords({ verdict, anomaly }: CaseExpectation): string {
+  return `${verdict}${anomaly.length > 0 ? ` (${anomaly.join(' or ')})` : ''}`;
+}
+
+export function expectsPass(expect: CaseExpectation | null): boolean {
+  return (expect?.verdict ?? 'pass') === 'pass';
+}

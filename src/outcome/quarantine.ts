@@ -1,0 +1,63 @@
+/**
+ * Quarantine: known findings that do not fail a run until a given day. They are still checked for, reported and counted.
+ *
+ * An entry is for one system with its settings and one set of nemeses: the same finding elsewhere is new. A plan that was
+ * shrunk to no faults has lost the names of its nemeses, so every entry for its system applies to it.
+ */
+import type { Diagnosis } from '../diagnosis/diagnosis.ts';
+import type { Finding, KnownFinding } from '../diagnosis/finding.ts';
+import type { Policy } from './policy.ts';
+
+type Mark = Pick<Finding, 'quarantine' | 'knownElsewhere'>;
+
+export function resolveQuarantine(
+  known: readonly KnownFinding[],
+  { system, nemesis }: Pick<KnownFinding, 'system' | 'nemesis'>,
+): Pick<Policy, 'quarantine' | 'quarantineElsewhere'> {
+  const sorted = (names: readonly string[]): string => JSON.stringify(names.toSorted());
+  const applies = (entry: KnownFinding): boolean =>
+    entry.system === system && (nemesis.length === 0 || sorted(entry.nemesis) === sorted(nemesis));
+  return { quarantine: known.filter(applies), quarantineElsewhere: known.filter(entry => !applies(entry)) };
+}
+
+export function waivedSignatures({ quarantine, date }: Policy): readonly string[] {
+  return quarantine.filter(({ expires }) => expires >= date).map(({ signature }) => signature);
+}
+
+/** What reports show about the quarantine of a finding. Of two entries, the one that lasts longer counts. */
+export function quarantineMark(signature: string, policy: Policy): Mark {
+  const isSame = (entry: KnownFinding): boolean => entry.signature === signature;
+  const [entry] = policy.quarantine.filter(isSame).toSorted((one, other) => other.expires.localeCompare(one.expires));
+  if (entry) {
+    const { reason, issue, owner, expires } = entry;
+    return { quarantine: { reason, issue, owner, expires, isOver: expires < policy.date } };
+  }
+  const knownElsewhere = policy.quarantineElsewhere.filter(isSame).map(({ system, nemesis }) => ({ system, nemesis }));
+  return knownElsewhere.length === 0 ? {} : { knownElsewhere };
+}
+
+/** Marks the findings for reports, with the cause of the verdict first and quarantined findings last. */
+export function withQuarantine(diagnosis: Diagnosis, policy: Policy, cause?: string): Diagnosis {
+  const findings = diagnosis.findings.map(finding => ({ ...finding, ...quarantineMark(finding.signature, policy) }));
+  const rank = (finding: Finding): number => (finding.signature === cause ? 0 : isNew(finding) ? 1 : 2);
+  return { ...diagnosis, findings: findings.toSorted((one, other) => rank(one) - rank(other)) };
+}
+
+export function isNew({ quarantine }: { readonly quarantine?: { readonly isOver: boolean } | undefined }): boolean {
+  return quarantine === undefined || quarantine.isOver;
+}
+
+/** A sentence for each finding with an entry: `quarantined until 2027-01-31: Stale reads, reads are local (@storage, #12)`. */
+export function quarantineInWords(
+  findings: readonly (Mark & Pick<Finding, 'signature' | 'title'>)[],
+): readonly string[] {
+  return findings.flatMap(({ quarantine, knownElsewhere, signature, title }) => {
+    if (!quarantine) {
+      const places = knownElsewhere?.map(({ system, nemesis }) => `${system} under the nemesis ${nemesis.join(', ')}`);
+      return places ? [`not quarantined here: ${signature}, only for ${places.join('; ')}`] : [];
+    }
+    const { reason, issue, owner, expires, isOver } = quarantine;
+    const state = isOver ? `the quarantine ended on ${expires}` : `quarantined until ${expires}`;
+    return [`${state}: ${title}, ${reason} (${owner}, ${issue})`];
+  });
+}

@@ -1,0 +1,68 @@
+/**
+ * The record of a run: its problems and how it ended. Problems are only ever added, and none says what the verdict is.
+ * Messages and titles are for display; no decision reads them.
+ */
+import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
+
+export interface RunRecord {
+  readonly problems: readonly Problem[];
+  readonly end: Ending;
+  /** Why deadlines prove nothing in this run, such as a machine that was too busy. */
+  readonly disturbed?: string;
+  /** The summaries of the checks that succeeded. */
+  readonly passed?: readonly string[];
+  /** Observations that may explain a problem. */
+  readonly remarks?: readonly string[];
+}
+
+/** `bailed`: stopped by `--bail`. `aborted`: stopped by an error. */
+export const endings = ['complete', 'bailed', 'interrupted', 'aborted', 'not-started'] as const;
+export type Ending = (typeof endings)[number];
+
+export type Problem = ViolationProblem | HarnessProblem | CheckProblem;
+
+/** A finding of the checkers, or a node that crashed. */
+export interface ViolationProblem {
+  readonly kind: 'violation';
+  /** `lost-write` */
+  readonly id: string;
+  readonly signature: string;
+  /** The checkers' ids for it, such as `lost-element`. */
+  readonly aliases: readonly string[];
+  /** Whether it might have gone away with more time. */
+  readonly isTimeDependent: boolean;
+  readonly title: string;
+  readonly messages: readonly string[];
+}
+
+/** An error of ordeal, the host or the configuration. It says nothing about the system. */
+export interface HarnessProblem {
+  readonly kind: 'harness';
+  readonly code: string;
+  readonly exit: ExitCode;
+  readonly title?: string;
+  readonly messages: readonly string[];
+}
+
+/** `undiagnosed`: a violation that no finding names, so no quarantine can cover it. */
+export const checkProblemKinds = ['undiagnosed', 'undecided', 'untested', 'threshold'] as const;
+
+export interface CheckProblem {
+  readonly kind: (typeof checkProblemKinds)[number];
+  /** The checker or the step that reports it. */
+  readonly code: string;
+  readonly title?: string;
+  readonly messages: readonly string[];
+}
+
+/** Adds the error that ended a run. */
+export function abortedBy(error: Error, record: RunRecord): RunRecord {
+  const problem = harnessProblem(error);
+  const isInterrupted = record.end === 'interrupted' || problem.exit === exitCode.interrupted;
+  return { ...record, problems: [...record.problems, problem], end: isInterrupted ? 'interrupted' : 'aborted' };
+}
+
+export function harnessProblem(error: Error): HarnessProblem {
+  const { code, exit } = error instanceof OrdealError ? error : { code: 'INTERNAL', exit: exitCode.software };
+  return { kind: 'harness', code, exit, messages: [error.message] };
+}

@@ -1,0 +1,133 @@
+/**
+ * Decides one run from its record and its policy. Nothing else chooses a verdict, its cause, or whether to retry.
+ *
+ * The most severe problem wins: fail, error, unknown, vacuous, limit. So an error never hides a finding, and only a complete
+ * run without a problem passes.
+ */
+import { type ExitCode, exitCode } from '../base/errors.ts';
+import { defaultPolicy, isNamedBy, type Policy } from './policy.ts';
+import { quarantineInWords, quarantineMark, waivedSignatures } from './quarantine.ts';
+import type { Ending, Problem, RunRecord, ViolationProblem } from './record.ts';
+import { exitOf, labelOf, type RunVerdict, type Status, type Verdict } from './verdict.ts';
+
+export interface Decision {
+  readonly verdict: Verdict;
+  readonly got: Status;
+  readonly end: Ending;
+  /** Whether the run met its expectation, or passed if it had none. */
+  readonly asExpected: boolean;
+  /** What the run contributes to the exit code of its suite: 0 if it came out as expected. */
+  readonly exit: ExitCode;
+  /** The violations that fail the run, most severe first. */
+  readonly blocking: readonly ViolationProblem[];
+  /** The violations in quarantine. */
+  readonly waived: readonly ViolationProblem[];
+  /** The id of the expected violation, or else of the one that explains the verdict. */
+  readonly anomaly: string | null;
+  /** Whether the run passed: it counts towards a fix, and its cluster can be reused. */
+  readonly isClean: boolean;
+  /** Why another attempt may replace this run: an error of the harness, or a busy machine. Null: it must count. */
+  readonly retry: 'harness' | 'disturbed' | null;
+}
+
+/** Most severe first. */
+const kinds: Readonly<Record<Problem['kind'], { readonly verdict: RunVerdict; readonly title: string }>> = {
+  violation: { verdict: 'fail', title: 'A violation was found' },
+  undiagnosed: { verdict: 'fail', title: 'A violation was found' },
+  harness: { verdict: 'error', title: 'The test itself failed' },
+  undecided: { verdict: 'unknown', title: 'No violation found, but not everything was checked' },
+  untested: { verdict: 'vacuous', title: 'Too little was tested' },
+  threshold: { verdict: 'limit', title: 'A threshold was crossed' },
+};
+
+export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): Decision {
+  const { end } = record;
+  const waived = record.problems.filter(isViolation).filter(each => waivedSignatures(policy).includes(each.signature));
+  const problems = problemsThatCount(record, waived);
+  const verdict = verdictOf({ ...record, problems }, waived, policy);
+  const blocking = problems.filter(isViolation);
+  const { expect } = policy;
+  const named = blocking.find(violation => expect !== null && isNamedBy(expect, violation));
+  const isMatch = verdict.verdict === (expect?.verdict ?? 'pass') && (!expect?.anomaly.length || named !== undefined);
+  const asExpected = isMatch && (end === 'complete' || end === 'bailed');
+  const exit = asExpected ? exitCode.pass : expect === null ? verdict.exit : unexpectedExit(record, verdict, isMatch);
+  const isClean = verdict.verdict === 'pass';
+  return {
+    verdict,
+    got: end === 'not-started' && verdict.verdict !== 'fail' ? 'not run' : labelOf(verdict),
+    end,
+    asExpected,
+    exit,
+    blocking,
+    waived,
+    anomaly: (named ?? blocking[0] ?? (isClean ? waived[0] : undefined))?.id ?? null,
+    isClean,
+    retry: asExpected ? null : retryOf(verdict, record),
+  };
+}
+
+/** Whether the run showed this finding, in quarantine or not. */
+export function shows({ blocking, waived }: Decision, signature: string): boolean {
+  return [...blocking, ...waived].some(found => found.signature === signature || found.aliases.includes(signature));
+}
+
+/** A wrong response stays wrong on a slow machine, but a missed deadline proves nothing there. */
+function problemsThatCount({ problems, disturbed, end }: RunRecord, waived: readonly Problem[]): readonly Problem[] {
+  const open = problems.filter(problem => !waived.includes(problem));
+  const counted = open.map((problem): Problem => {
+    if (disturbed === undefined || !dependsOnTime(problem)) return problem;
+    const messages = [`${disturbed}, so what depends on time was not checked`, ...problem.messages];
+    return { kind: 'undecided', code: 'disturbed', messages };
+  });
+  const isUnexplained = end === 'interrupted' || (end !== 'complete' && counted.length === 0);
+  if (!isUnexplained) return counted;
+  const what = end === 'interrupted' ? 'was interrupted' : 'ended early';
+  return [{ kind: 'undecided', code: end, title: `The run ${what}`, messages: [`the run ${what}`] }, ...counted];
+}
+
+function dependsOnTime(problem: Problem): boolean {
+  return isViolation(problem) ? problem.isTimeDependent : problem.kind !== 'harness' && problem.kind !== 'undiagnosed';
+}
+
+function verdictOf(record: RunRecord, waived: readonly ViolationProblem[], policy: Policy): Verdict {
+  const { problems, end, passed = [], remarks = [] } = record;
+  const quarantineOf = (violations: readonly ViolationProblem[]): readonly string[] =>
+    quarantineInWords(violations.map(each => ({ ...each, ...quarantineMark(each.signature, policy) })));
+  const severity = Object.keys(kinds);
+  const [cause] = problems.toSorted((one, other) => severity.indexOf(one.kind) - severity.indexOf(other.kind));
+  if (!cause) {
+    const title = waived.length === 0 ? 'No violation found' : 'Only known findings';
+    return { verdict: 'pass', exit: exitCode.pass, title, reasons: [...passed, ...quarantineOf(waived)] };
+  }
+  const { verdict, title } = kinds[cause.kind];
+  const shown = [cause.kind, 'harness'].flatMap(kind => problems.filter(problem => problem.kind === kind));
+  const reasons = [...shown.flatMap(({ messages }) => messages), ...quarantineOf(shown.filter(isViolation))];
+  const exit = cause.kind === 'harness' ? harnessExit(record) : exitOf[verdict];
+  return {
+    verdict,
+    exit: end === 'interrupted' ? exitCode.interrupted : exit,
+    title: cause.title ?? title,
+    reasons: [...new Set(reasons), ...remarks],
+    ...(isViolation(cause) && { cause: cause.signature }),
+  };
+}
+
+/** The last error is the one that ended the run; a lost engine, for example, explains the errors before it. */
+function harnessExit({ problems }: RunRecord): ExitCode {
+  return problems.findLast(problem => problem.kind === 'harness')?.exit ?? exitCode.software;
+}
+
+/** Another verdict than expected fails the case, unless the run says nothing about the system. */
+function unexpectedExit(record: RunRecord, { verdict, exit }: Verdict, isMatch: boolean): ExitCode {
+  if (record.end === 'interrupted' || verdict === 'error') return exit;
+  return isMatch ? harnessExit(record) : exitCode.fail;
+}
+
+function retryOf({ verdict, exit }: Verdict, { disturbed }: RunRecord): Decision['retry'] {
+  if (exit === exitCode.software || exit === exitCode.unavailable) return 'harness';
+  return verdict === 'unknown' && exit === exitCode.unknown && disturbed !== undefined ? 'disturbed' : null;
+}
+
+function isViolation(problem: Problem): problem is ViolationProblem {
+  return problem.kind === 'violation';
+}

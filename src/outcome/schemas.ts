@@ -1,0 +1,42 @@
+/**
+ * Records and policies as they are stored in a run directory.
+ */
+import { z } from 'zod';
+import { exitCode } from '../base/errors.ts';
+import type { Policy } from './policy.ts';
+import { checkProblemKinds, endings, type RunRecord } from './record.ts';
+import { runVerdicts } from './verdict.ts';
+
+const text = z.string();
+const texts = z.array(text);
+const problem = { code: text, title: text.exactOptional(), messages: texts };
+const violation = { id: text, signature: text, aliases: texts, isTimeDependent: z.boolean() };
+
+export const exitSchema = z.literal(Object.values(exitCode));
+
+export const recordSchema: z.ZodType<RunRecord> = z.object({
+  problems: z.array(
+    z.discriminatedUnion('kind', [
+      z.object({ kind: z.literal('violation'), ...violation, title: text, messages: texts }),
+      z.object({ kind: z.literal('harness'), exit: exitSchema, ...problem }),
+      z.object({ kind: z.enum(checkProblemKinds), ...problem }),
+    ]),
+  ),
+  end: z.enum(endings),
+  disturbed: text.exactOptional(),
+  passed: texts.exactOptional(),
+  remarks: texts.exactOptional(),
+});
+
+const entries = z.array(
+  z.object({ signature: text, system: text, nemesis: texts, reason: text, issue: text, owner: text, expires: text }),
+);
+
+export const policySchema: z.ZodType<Policy> = z.object({
+  date: text,
+  quarantine: entries,
+  quarantineElsewhere: entries,
+  expect: z.object({ verdict: z.enum(runVerdicts), anomaly: texts }).nullable(),
+  thresholds: texts,
+  bail: z.boolean(),
+});
