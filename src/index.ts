@@ -173,6 +173,7 @@ export type { FaultWindow, History, Operations } from './history/history.ts';
  */
 
 export { type Client, DefiniteError, type InvokeContext } from './client/client.ts';
+export type { OperationErrorCode } from './history/error-code.ts';
 export type { Completion, Invocation } from './history/event.ts';
 export type { Cluster } from './runtime/cluster.ts';
 export { type ExternalSystem, externalSystem } from './system/external/external.ts';

@@ -5,6 +5,7 @@
  * sets the deadlines. When one passes, the runner aborts the signal, records `info`, and replaces the client.
  */
 import { AssertionError } from '../base/assert.ts';
+import type { CodedError, OperationErrorCode } from '../history/error-code.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 
 export interface InvokeContext {
@@ -33,6 +34,16 @@ export interface Client extends AsyncDisposable {
 /** The operation had no effect and never will. */
 export class DefiniteError extends Error {
   override readonly name = 'DefiniteError';
+}
+
+/** A `DefiniteError` whose completion has an error code. */
+export class CodedFailure extends DefiniteError {
+  readonly errorCode: OperationErrorCode;
+
+  constructor({ error, errorCode }: CodedError) {
+    super(error);
+    this.errorCode = errorCode;
+  }
 }
 
 /** A row in the table of the errors that a store answers with. */
@@ -65,6 +76,7 @@ export function couldNotConnect(error: unknown): never {
 
 /** Returns the completion for an error that a client threw. Throws a failed assertion again: it is a bug of ours. */
 export function completionOfError(error: unknown): Completion {
+  if (error instanceof CodedFailure) return { type: 'fail', error: error.message, errorCode: error.errorCode };
   return { type: error instanceof DefiniteError ? 'fail' : 'info', error: messageOf(error) };
 }
 

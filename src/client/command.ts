@@ -12,10 +12,11 @@ import type { NodeName, ProcessId } from '../base/names.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import { showValue } from '../base/text.ts';
 import { type Clock, withDeadline } from '../base/time.ts';
+import { type CodedError, knownErrorCode } from '../history/error-code.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 import { noAnswer } from '../history/malformed-answer.ts';
-import type { ClientPipe } from '../runtime/processes/client-processes.ts';
-import { type Client, DefiniteError, type Transcript, messageOf } from './client.ts';
+import { type ClientPipe, UnreadableLineError } from '../runtime/processes/client-processes.ts';
+import { type Client, CodedFailure, type Transcript, messageOf } from './client.ts';
 
 export interface CommandClientOptions {
   /** The client closes it when it is closed, or does not get ready. */
@@ -93,7 +94,7 @@ class CommandClient implements Client {
 
   // Ignores the signal: a caller that aborts it also closes the client, which ends the operation.
   async invoke({ f, key, value }: Invocation): Promise<Completion> {
-    if (this.over !== null) throw new DefiniteError(`not asked: ${this.over}`);
+    if (this.over !== null) throw new CodedFailure({ error: `not asked: ${this.over}`, errorCode: 'client-ended' });
     const id = ++this.serial;
     return await new Promise<Completion>(end => {
       this.open = { id, end };
@@ -109,7 +110,7 @@ class CommandClient implements Client {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.finish('the client was closed');
+    this.finish({ error: 'the client was closed', errorCode: 'client-ended' });
     await this.pipe[Symbol.asyncDispose]();
   }
 
@@ -118,9 +119,10 @@ class CommandClient implements Client {
       for (let next = await lines.next(); next.done !== true; next = await lines.next()) this.hear(next.value);
       // From now on it gets no more operations, but how it ended is known a little later.
       this.over ??= 'the client program ended';
-      this.finish(`the client program ended${await lastStory(this.pipe, true)}`);
+      this.finish({ error: `the client program ended${await lastStory(this.pipe, true)}`, errorCode: 'client-ended' });
     } catch (error) {
-      this.finish(`the client program cannot be heard: ${(error as Error).message}`);
+      const errorCode = error instanceof UnreadableLineError ? 'malformed-response' : 'client-ended';
+      this.finish({ error: `the client program cannot be heard: ${(error as Error).message}`, errorCode });
     }
   }
 
@@ -137,9 +139,9 @@ class CommandClient implements Client {
     open?.end(answer);
   }
 
-  private finish(reason: string): void {
-    this.over ??= reason;
-    this.open?.end({ type: 'info', error: reason });
+  private finish(reason: CodedError): void {
+    this.over ??= reason.error;
+    this.open?.end({ type: 'info', ...reason });
     this.open = null;
   }
 }
@@ -154,9 +156,11 @@ function answerTo(id: number, line: string): Completion | string {
   if (!outcomes.has(type)) return 'its "type" is none of ok, fail, info';
   if (said['id'] !== id) return `its "id" is not ${id}`;
   if (error !== undefined && typeof error !== 'string') return 'its "error" is not text';
+  const errorCode = knownErrorCode(said['errorCode']);
   return {
     type: type as Completion['type'],
     ...('value' in said ? { value: said['value'] } : {}),
     ...(error === undefined ? {} : { error }),
+    ...(errorCode === undefined ? {} : { errorCode }),
   };
 }

@@ -18,7 +18,7 @@ import { orElse } from '../base/or-else.ts';
 import { hide, hideIn, mapTexts } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
 import { maximumDepth } from '../history/json/intern.ts';
-import { mayNotBeMissing, notBase64, noValueAt, reportsAnError } from '../history/malformed-answer.ts';
+import { notBase64, noValueAt } from '../history/malformed-answer.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';
@@ -74,10 +74,12 @@ export function isHttpRead(f: string): boolean {
   return reads.has(f);
 }
 
-/** Before an answer that the description does not list. */
-export const unlisted = 'no declared outcome matches: ';
-/** Before an answer that is `ok` by its status alone. */
-export const errorForValue = 'the answer has an error in place of its value: ';
+const doubts = {
+  'error-in-body':
+    'the answer reports an error, or just speaks of a timeout (declare with json or body which answers are ok)',
+  'error-instead-of-value': 'the answer has an error in place of its value',
+  'doubtful-not-found': 'an answer that speaks of a timeout does not prove that the key is missing',
+} as const;
 
 export interface Reading {
   /** What a read returns that finds nothing. @default null */
@@ -101,11 +103,11 @@ export function completionOf(
     // A success that should be JSON with a value, and is no JSON, may be a damaged value.
     const wanted = outcomes.find(({ status, value }) => isInJson(value) && matches({ status }, answer, json))?.value;
     const isDamaged = wanted && answer.status < 300 && json() === undefined;
-    return { type: 'info', error: isDamaged ? missing(wanted, answer) : `${unlisted}${said}` };
+    return isDamaged ? missing(wanted, answer) : unlisted(answer);
   }
   const isTimeout = speaksOfTimeout(answer.body);
   if (matched.outcome === 'not-found' && isHttpRead(f)) {
-    if (isTimeout) return { type: 'info', error: `${mayNotBeMissing}${said}` };
+    if (isTimeout) return doubted('doubtful-not-found', answer);
     // Where the status does not tell, a person must see what was taken for a missing key.
     return { type: 'ok', value: empty, ...(answer.status === 404 ? {} : { error: said }) };
   }
@@ -122,8 +124,8 @@ export function completionOf(
   const notKept = (source: HttpSource): boolean => (valueIn(source, answer, json) ?? null) === null;
   const lacking = value === undefined ? (matched.value ?? Object.values(keep).find(notKept)) : undefined;
   // Only an error in JSON excuses what is lacking: a damaged answer may contain any word.
-  if (lacking) return { type: 'info', error: reported ? `${errorForValue}${said}` : missing(lacking, answer) };
-  if (reported || (isTimeout && !looksAtBody(matched))) return { type: 'info', error: `${reportsAnError}${said}` };
+  if (lacking) return reported ? doubted('error-instead-of-value', answer) : missing(lacking, answer);
+  if (reported || (isTimeout && !looksAtBody(matched))) return doubted('error-in-body', answer);
   return value === undefined ? { type: 'ok' } : { type: 'ok', value: asWritten(value) };
 }
 
@@ -132,17 +134,29 @@ export function keptFrom(keep: Readonly<Record<string, HttpSource>>, answer: Htt
   return Object.fromEntries(Object.entries(keep).map(([name, source]) => [name, valueIn(source, answer, json)]));
 }
 
-function missing(source: HttpSource, answer: HttpAnswer): string {
+function doubted(errorCode: keyof typeof doubts, answer: HttpAnswer): Completion {
+  return { type: 'info', error: `${doubts[errorCode]}: ${inWords(answer)}`, errorCode };
+}
+
+/** Server errors and timeouts get no code: their outcome is unknown, so the description is right to omit them. */
+function unlisted(answer: HttpAnswer): Completion {
+  const { status, body } = answer;
+  const error = `no declared outcome matches: ${inWords(answer)}`;
+  if (status >= 500 || status === 408 || speaksOfTimeout(body)) return { type: 'info', error };
+  return { type: 'info', error, errorCode: status < 300 ? 'unlisted-success' : 'unlisted-status' };
+}
+
+function missing(source: HttpSource, answer: HttpAnswer): Completion {
   const encoded =
     typeof source === 'object' && 'base64' in source ? valueIn(source.base64, answer, jsonOf(answer)) : null;
   const [wrong] = undecodable(encoded);
-  if (wrong !== undefined) return notBase64(hideIn(wrong));
+  if (wrong !== undefined) return { type: 'info', ...notBase64(hideIn(wrong)) };
   const where = typeof source === 'string' ? source : Object.values(source).join();
-  return noValueAt(where, inWords(answer));
+  return { type: 'info', ...noValueAt(where, inWords(answer)) };
 }
 
 /** A rule for other answers often matches these as well. To call them `info` invents nothing. `"timed_out": false` says the opposite. */
-export function speaksOfTimeout(text: string): boolean {
+function speaksOfTimeout(text: string): boolean {
   return /time(d[ _-]?|[ _-])?out|deadline/i.test(text.replaceAll(/"[^"]*"\s*:\s*(false|null)/g, ''));
 }
 
@@ -257,4 +271,10 @@ export function inWords({ status, headers: { location }, body }: HttpAnswer): st
   const text = hide(hide(body).replace(/\s+/g, ' ').trim());
   const to = status < 300 || location === undefined ? '' : ` to ${hide(location)}`;
   return `status ${status}${to}${text === '' ? '' : `, ${text.slice(0, longestQuote)}`}`;
+}
+
+/** The part of an error that `inWords` wrote, for quoting it in another message. */
+export function quotedResponse(error: string): Readonly<Record<'response' | 'status', string>> {
+  const [response = error, status = 'STATUS'] = /status (\d+).*/s.exec(error) ?? [];
+  return { response, status };
 }

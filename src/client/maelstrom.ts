@@ -57,12 +57,12 @@ async function ask(endpoint: Endpoint, node: NodeName, body: Body): Promise<Body
 }
 
 function success(reply: Body, exchange: Exchange, expected: { node: NodeName; type: string }): Completion {
-  if (reply.type !== expected.type) return { type: 'info', error: answerOfOtherType(expected, reply.type) };
+  if (reply.type !== expected.type) return { type: 'info', ...answerOfOtherType(expected, reply.type) };
   try {
     return exchange.result ? { type: 'ok', value: exchange.result(reply) } : { type: 'ok' };
   } catch (error) {
     if (!(error instanceof MalformedReply)) throw error;
-    return { type: 'info', error: malformedAnswer(expected, error.message) };
+    return { type: 'info', ...malformedAnswer(expected, error.message) };
   }
 }
 

@@ -1,15 +1,17 @@
 /**
- * Why operations did not succeed: their errors, grouped by text, with the nodes and the times at which they occurred.
+ * Why operations did not succeed: their errors, grouped by code and text, with the nodes and the times at which they occurred.
  *
  * Errors that differ only in numbers (ports, addresses, ids) count as one, with `*` where they differ.
  */
 import type { Nanos, NodeName } from '../base/names.ts';
 import { commonText, withoutNumbers } from '../checker/measure/frequent-error.ts';
 import { absent, columnsOf, isRefused, outcomeCodes } from '../history/columns/columns.ts';
+import { errorCodeOf, type OperationErrorCode } from '../history/error-code.ts';
 import type { History } from '../history/history.ts';
 
 export interface ErrorGroup {
   readonly text: string;
+  readonly code?: OperationErrorCode;
   readonly count: number;
   /** In the order of the header; empty when no client was bound to a node. */
   readonly nodes: readonly NodeName[];
@@ -23,20 +25,22 @@ const mostGroups = 20;
 
 export function errorGroups({ operations, header }: History): readonly ErrorGroup[] {
   const columns = columnsOf(operations);
-  const { error, errors, f, functions, node, nodes, outcome, returnTime } = columns;
+  const { error, errorCode, errors, f, functions, node, nodes, outcome, returnTime } = columns;
   const groups = new Map<string, Group>();
-  const byError = errors.map(text => {
-    const name = withoutNumbers(text);
-    const group = groups.get(name) ?? emptyGroup();
+  const patterns = errors.map(withoutNumbers);
+  const groupOf = (id: number): Group => {
+    const code = errorCodeOf(errorCode[id] as number);
+    const name = `${code} ${patterns[error[id] as number]}`;
+    const group = groups.get(name) ?? { ...emptyGroup(), code };
     groups.set(name, group);
     return group;
-  });
+  };
   const silent = emptyGroup('no answer, and no error');
   const failed = emptyGroup('failed, and no error was recorded');
   for (let id = 0; id < outcome.length; id++) {
     if (outcome[id] === outcomeCodes.ok || isRefused(columns, id)) continue;
     const unexplained = outcome[id] === outcomeCodes.fail ? failed : silent;
-    const group = error[id] === absent ? unexplained : (byError[error[id] as number] as Group);
+    const group = error[id] === absent ? unexplained : groupOf(id);
     if (group !== unexplained) group.texts.add(errors[error[id] as number] as string);
     group.count++;
     group.nodes.add(node[id] as number);
@@ -51,10 +55,11 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
     .filter(({ count }) => count > 0)
     .toSorted((one, other) => other.count - one.count)
     .slice(0, mostGroups)
-    .map(({ texts, count, from, to, ...where }) => {
+    .map(({ texts, code, count, from, to, ...where }) => {
       const names = new Set(Array.from(where.nodes, nameOf).filter(name => name !== ''));
       return {
         text: commonText(texts),
+        ...(code && { code }),
         count,
         nodes: [
           ...header.nodes.filter(name => names.has(name)),
@@ -68,6 +73,7 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
 }
 
 interface Group {
+  readonly code?: OperationErrorCode | undefined;
   readonly texts: Set<string>;
   readonly nodes: Set<number>;
   readonly functions: Set<number>;

@@ -4,6 +4,7 @@
 import type { Nanos } from '../base/names.ts';
 import { ColumnsBuilder, Row } from './columns/builder.ts';
 import { absent, ColumnOperations } from './columns/columns.ts';
+import { errorCodeId } from './error-code.ts';
 import type {
   CompletionEvent,
   FaultEvent,
@@ -147,6 +148,7 @@ export class HistoryAssembly {
       const hasResult = event.value !== undefined && event.type !== 'info';
       row.value = hasResult ? columns.values.id(event.value, ownsValues) : absent;
       row.error = event.error === undefined ? absent : columns.errors.id(event.error, true);
+      row.errorCode = errorCodeId(event.errorCode);
     }
   }
 

@@ -5,7 +5,9 @@
  * plots. An invocation is recorded before the request is sent, and a completion after the answer has arrived. So the
  * interval of an operation may be too wide, but never too narrow.
  */
+import { type FormatVersion, formatVersion } from '../base/format-version.ts';
 import type { Key, Nanos, NodeName, ProcessId } from '../base/names.ts';
+import type { OperationErrorCode } from './error-code.ts';
 
 /**
  * `ok`: the operation took effect. `fail`: it did not and never will. `info`: unknown; it may still take effect at any
@@ -24,7 +26,9 @@ export interface Invocation<I = unknown> {
 export interface Completion<O = unknown> {
   readonly type: Outcome;
   readonly value?: O;
+  /** For people. No decision depends on it. */
   readonly error?: string;
+  readonly errorCode?: OperationErrorCode;
 }
 
 /**
@@ -174,7 +178,8 @@ export type AnswerKind = (typeof answerKinds)[number];
 
 /** The first line of a file. */
 export interface HistoryHeader {
-  readonly ordeal: 1;
+  /** The format of the file that was read. Files are always written in the current format. */
+  readonly ordeal: FormatVersion;
   /** The system under test and its options, for people. */
   readonly system: string;
   readonly workload: string;
@@ -194,7 +199,7 @@ export interface HistoryHeader {
 
 /** The header of a history that has none. */
 export const unknownHeader: HistoryHeader = {
-  ordeal: 1,
+  ordeal: formatVersion,
   system: 'unknown',
   workload: 'unknown',
   model: null,

@@ -2,6 +2,7 @@
  * An operation: an invocation and its completion. Models and checkers work with these.
  */
 import type { Key, Nanos, NodeName, ProcessId } from '../base/names.ts';
+import type { OperationErrorCode } from './error-code.ts';
 import type { Outcome } from './event.ts';
 
 export interface Operation<I = unknown, O = unknown> {
@@ -17,6 +18,8 @@ export interface Operation<I = unknown, O = unknown> {
   /** The result of an `ok`, or what a `fail` observed, like `refused` for a cas. Otherwise undefined. */
   readonly output: O | undefined;
   readonly error: string | null;
+  /** Decide on this, never on the text of `error`. */
+  readonly errorCode?: OperationErrorCode | undefined;
   /** Index of the invocation. */
   readonly call: number;
   /** Index of the completion; `Infinity` for an `info`, which may take effect at any later time. */

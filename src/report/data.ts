@@ -117,7 +117,8 @@ export interface LeftOut {
  * The columns of `history/columns/columns.ts` with text in their tables. Times are whole microseconds in nanoseconds;
  * if `hasTimes` is false, each event counts as a microsecond.
  */
-export interface ReportOperations extends Omit<OperationColumns, 'nodes' | 'functions' | 'keys' | 'values' | 'errors'> {
+export interface ReportOperations
+  extends Omit<OperationColumns, 'nodes' | 'functions' | 'keys' | 'values' | 'errors' | 'errorCode'> {
   readonly length: number;
   /** "" for processes that are not bound to a node. */
   readonly nodes: readonly string[];

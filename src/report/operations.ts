@@ -16,7 +16,7 @@ const leastLimit = 80;
 
 /** `cut`: how many keys, values and errors were cut. */
 export function reportOperations(history: History): { readonly operations: ReportOperations; readonly cut: number } {
-  const columns = columnsOf(history.operations);
+  const { errorCode: _, ...columns } = columnsOf(history.operations);
   const span = hasTimes(history) ? 1 : eventSpan;
   let cut = 0;
   const shorten = (text: string, limit: number): string => {

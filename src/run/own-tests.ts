@@ -14,7 +14,7 @@ import { eachThread } from '../generator/threads.ts';
 import { timeLimit } from '../generator/timing.ts';
 import { once } from '../generator/values.ts';
 import { assertionsFunction } from '../history/own-tests/assertions.ts';
-import { exitedWith, ofKind } from '../history/own-tests/test-command.ts';
+import { ofKind } from '../history/own-tests/test-command.ts';
 import type { OwnTests } from '../system/system.ts';
 import { type Asking, askClients, type Stage } from './stage.ts';
 
@@ -26,8 +26,6 @@ export interface OwnTestsOptions extends Stage {
 }
 
 const collectMs = 30_000;
-/** How a command ends that was killed with its container: by signal 9. */
-const killed = exitedWith(128 + 9);
 
 export class OwnTestsRun {
   private readonly options: OwnTestsOptions;
@@ -118,7 +116,7 @@ export class OwnTestsRun {
       ...asking,
       firstProcess: this.nextProcess,
       onEvent: event => {
-        this.wasKilled ||= event.type === 'info' || (event.type === 'fail' && event.error?.startsWith(killed) === true);
+        this.wasKilled ||= event.type === 'info' || (event.type === 'fail' && event.errorCode === 'command-killed');
       },
     });
   }

@@ -7,6 +7,7 @@
  */
 import { present } from '../base/assert.ts';
 import { throwWithNotes } from '../base/errors.ts';
+import { formatVersion } from '../base/format-version.ts';
 import type { ProcessId } from '../base/names.ts';
 import { Random } from '../base/random.ts';
 import { hideIn } from '../base/secrets/secrets.ts';
@@ -126,7 +127,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
     },
     onLines: options.onLines,
     header: {
-      ordeal: 1,
+      ordeal: formatVersion,
       system: describeSystem(plan),
       workload: plan.workload,
       ...(operationsOf === undefined ? {} : { operationsOf }),

@@ -53,7 +53,9 @@ export class Clients {
     this.waiting++;
     this.record({ type: 'invoke', process, node, f, key, value });
     if (host.isDown) return end({ type: 'fail', error: 'the node is down' });
-    timeline.at(timeline.nowMs + patienceMs, () => end({ type: 'info', error: 'no answer within a second' }));
+    timeline.at(timeline.nowMs + patienceMs, () =>
+      end({ type: 'info', error: 'no answer within a second', errorCode: 'timeout' }),
+    );
     host.request({ f, key, value }, end);
   }
 

@@ -5,6 +5,7 @@ import { present } from '../../src/base/assert.ts';
 import type { Key, NodeName } from '../../src/base/names.ts';
 import { faultKinds } from '../../src/fault/kinds/catalogue.ts';
 import { historyFromEvents } from '../../src/history/assemble.ts';
+import type { OperationErrorCode } from '../../src/history/error-code.ts';
 import {
   type EventDraft,
   type FaultRecord,
@@ -23,6 +24,7 @@ export interface Told {
   readonly outcome?: Outcome | 'open';
   readonly output?: unknown;
   readonly error?: string;
+  readonly errorCode?: OperationErrorCode | undefined;
   /** @default a new one each time */
   readonly process?: number;
 }
@@ -35,7 +37,7 @@ export class Story {
 
   constructor(workload: string, nodes: readonly NodeName[] = ['n1', 'n2', 'n3'], model: string | null = null) {
     this.header = {
-      ordeal: 1,
+      ordeal: 2,
       system: 'told',
       workload,
       model,
@@ -65,6 +67,7 @@ export class Story {
       process,
       ...(told.output === undefined ? {} : { value: told.output }),
       ...(told.error === undefined ? {} : { error: told.error }),
+      ...(told.errorCode && { errorCode: told.errorCode }),
     });
   }
 

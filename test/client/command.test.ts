@@ -2,10 +2,9 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../src/base/time.ts';
-import { type Client, DefiniteError } from '../../src/client/client.ts';
+import { type Client, CodedFailure, DefiniteError } from '../../src/client/client.ts';
 import { commandClient } from '../../src/client/command.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
-import { whyUnjudged } from '../../src/history/malformed-answer.ts';
 import type { ClientPipe } from '../../src/runtime/processes/client-processes.ts';
 import { FakeClock, settled } from '../fake-clock.ts';
 import { answering, ScriptedPipe } from './scripted-pipe.ts';
@@ -90,8 +89,11 @@ describe('an operation', () => {
       const pipe = answering((_message, self) => self.say(line));
       await using client = await connected(pipe);
       const ended = await invoke(client, add);
-      expect(ended).toEqual({ type: 'info', error: expect.stringContaining(error) as string });
-      expect(whyUnjudged(ended.error ?? '')).toBe(ended.error);
+      expect(ended).toEqual({
+        type: 'info',
+        error: expect.stringContaining(error) as string,
+        errorCode: 'malformed-response',
+      });
       await expect(invoke(client, add)).rejects.toThrow(DefiniteError);
       expect(pipe.written.length).toBe(2);
     },
@@ -100,7 +102,11 @@ describe('an operation', () => {
   test('is info when the process exits before it answers', async () => {
     const pipe = answering((_message, self) => self.end());
     await using client = await connected(pipe);
-    expect(await invoke(client, add)).toEqual({ type: 'info', error: 'the client program ended' });
+    expect(await invoke(client, add)).toEqual({
+      type: 'info',
+      error: 'the client program ended',
+      errorCode: 'client-ended',
+    });
   });
 
   test('is info when the pipe breaks while reading or writing', async () => {
@@ -125,7 +131,11 @@ describe('an operation', () => {
       [Symbol.asyncDispose]: async () => undefined,
     };
     await using other = await connected(unheard);
-    expect(await invoke(other, add)).toEqual({ type: 'info', error: 'the client program cannot be heard: EIO' });
+    expect(await invoke(other, add)).toEqual({
+      type: 'info',
+      error: 'the client program cannot be heard: EIO',
+      errorCode: 'client-ended',
+    });
   });
 
   test('is fail when the process had already exited or had answered without a request', async () => {
@@ -133,7 +143,9 @@ describe('an operation', () => {
     await using client = await connected(gone);
     gone.end();
     await settled();
-    await expect(invoke(client, add)).rejects.toThrow(new DefiniteError('not asked: the client program ended'));
+    await expect(invoke(client, add)).rejects.toThrow(
+      new CodedFailure({ error: 'not asked: the client program ended', errorCode: 'client-ended' }),
+    );
 
     const talkative = answering(() => undefined);
     await using other = await connected(talkative);
@@ -149,7 +161,7 @@ describe('an operation', () => {
     const client = await connected(pipe);
     const open = invoke(client, add);
     await client[Symbol.asyncDispose]();
-    expect(await open).toEqual({ type: 'info', error: 'the client was closed' });
+    expect(await open).toEqual({ type: 'info', error: 'the client was closed', errorCode: 'client-ended' });
     expect(pipe.disposed).toBe(true);
   });
 });
@@ -197,7 +209,7 @@ describe('a process', () => {
     const pipe = processOf(smallSet);
     await using client = await commandClient({ pipe, hello, clock: systemClock(), readyDeadlineMs: 30_000 });
     const ended = await invoke(client, { ...add, value: 'die' });
-    expect(ended).toEqual({ type: 'info', error: 'the client program ended' });
+    expect(ended).toEqual({ type: 'info', error: 'the client program ended', errorCode: 'client-ended' });
     await expect(invoke(client, read)).rejects.toThrow(DefiniteError);
   });
 });

@@ -280,6 +280,7 @@ describe('an operation of several steps', () => {
     expect(await ending(client, write)).toEqual({
       type: 'fail',
       error: 'no value at $.version: status 200, {"timeout":30,"version":3#',
+      errorCode: 'missing-value',
     });
   });
 

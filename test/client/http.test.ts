@@ -13,7 +13,7 @@ import { completionOf, keptFrom, outcomesFor, type HttpOutcome } from '../../src
 import { partsOf, requestFor } from '../../src/client/http-request.ts';
 import { atJsonPath, parseJsonPath } from '../../src/client/json-path.ts';
 import type { Invocation } from '../../src/history/event.ts';
-import { whyUnjudged } from '../../src/history/malformed-answer.ts';
+import { isUnchecked } from '../../src/history/error-code.ts';
 
 const servers: (Server | TcpServer)[] = [];
 afterEach(() => {
@@ -192,8 +192,8 @@ describe('a declared client', () => {
   });
 
   test('does not take a quoted page for a client program that cannot be heard', () => {
-    expect(whyUnjudged('the client program cannot be heard: what it answered is not text in UTF-8')).not.toBeNull();
-    expect(whyUnjudged('no declared outcome matches: status 500, the key is not text in UTF-8')).toBeNull();
+    const page = { status: 500, headers: {}, body: 'the key is not text in UTF-8' };
+    expect(completionOf([], 'read', page).errorCode).toBeUndefined();
   });
 
   test('does not follow redirects within a node', async () => {
@@ -202,6 +202,7 @@ describe('a declared client', () => {
     expect(await outcome(client, write)).toEqual({
       type: 'info',
       error: 'no declared outcome matches: status 307 to /elsewhere',
+      errorCode: 'unlisted-status',
     });
   });
 
@@ -373,16 +374,18 @@ describe('outcomes', () => {
     expect(completionOf(missing, 'read', { status: 200, headers: {}, body: '{}' })).toEqual({
       type: 'info',
       error: 'no value at $.gone: status 200, {}',
+      errorCode: 'missing-value',
     });
   });
 
   test('that are ok without their value keep the run from passing', () => {
     const rules = declared({ outcome: 'ok', status: [200], value: '$.v' });
     for (const body of ['{}', '{"v":1#?', '{"timeout":30,"v":1#?', '{"timeout":30,"w":1}']) {
-      const { error = '' } = completionOf(rules, 'read', { status: 200, headers: {}, body });
-      expect(whyUnjudged(error)).toBe(
-        `no value at $.v: status 200, ${body}. If the store may answer so, declare what that means, with not-found or fail`,
-      );
+      expect(completionOf(rules, 'read', { status: 200, headers: {}, body })).toEqual({
+        type: 'info',
+        error: `no value at $.v: status 200, ${body}`,
+        errorCode: 'missing-value',
+      });
     }
   });
 
@@ -390,11 +393,11 @@ describe('outcomes', () => {
     'with the value %j keep the run from passing when a success is no JSON',
     value => {
       const rules = declared({ outcome: 'ok', status: [200], body: '"v":\\d+}', value });
-      const why = (status: number, body: string) =>
-        whyUnjudged(completionOf(rules, 'read', { status, headers: {}, body }).error ?? '');
-      expect(why(200, '{"ok":true,"v":1\uFFFD}')).toContain('no value at $.v');
-      expect(why(200, '{"timeout":30,"v":1\uFFFD}')).toContain('no value at $.v');
-      expect([why(200, '{"ok":false}'), why(202, 'busy')]).toEqual([null, null]);
+      const blocks = (status: number, body: string) =>
+        isUnchecked(completionOf(rules, 'read', { status, headers: {}, body }).errorCode);
+      expect(blocks(200, '{"ok":true,"v":1\uFFFD}')).toBe(true);
+      expect(blocks(200, '{"timeout":30,"v":1\uFFFD}')).toBe(true);
+      expect([blocks(200, '{"ok":false}'), blocks(202, 'busy')]).toEqual([false, false]);
     },
   );
 
@@ -404,8 +407,8 @@ describe('outcomes', () => {
       { outcome: 'fail', status: [], body: '^ERR' },
     );
     for (const body of ['{"error":"timeout"}', '{"ok":false}', 'ERR timeout']) {
-      const { type, error = '' } = completionOf(rules, 'read', { status: 200, headers: {}, body });
-      expect([type, whyUnjudged(error)], body).toEqual(['info', null]);
+      const { type, errorCode } = completionOf(rules, 'read', { status: 200, headers: {}, body });
+      expect([type, isUnchecked(errorCode)], body).toEqual(['info', false]);
     }
   });
 
@@ -511,7 +514,9 @@ describe('outcomes', () => {
     const ending = (v: unknown) =>
       completionOf(rules, 'read', { status: 200, headers: {}, body: JSON.stringify({ v }) });
     expect(['MT\r\nAx\n', null].map(v => ending(v).value)).toEqual([101, null]);
-    expect(['tw==', '101', 101, [['MQ=='], ['tw==']]].map(v => whyUnjudged(ending(v).error ?? ''))).toEqual([
+    const endings = ['tw==', '101', 101, [['MQ=='], ['tw==']]].map(ending);
+    for (const { errorCode } of endings) expect(errorCode).toBe('malformed-response');
+    expect(endings.map(({ error }) => error)).toEqual([
       'the value is not text in base64: "tw=="',
       'the value is not text in base64: "101"',
       'the value is not text in base64: 101',

@@ -59,12 +59,12 @@ async function commandsRun(end: Completion, seed = 'a-2'): Promise<readonly stri
 
 test('finally_ runs after commands that have ended by themselves, well or not', async () => {
   expect((await commandsRun({ type: 'ok' })).at(-1)).toBe('finally_check');
-  expect((await commandsRun({ type: 'fail', error: exitedWith(1) })).at(-1)).toBe('finally_check');
+  expect((await commandsRun({ type: 'fail', ...exitedWith(1) })).at(-1)).toBe('finally_check');
 });
 
 test('eventually_ runs in its place when a command was killed, by us or with its container', async () => {
   expect((await commandsRun({ type: 'info', error: 'killed' })).at(-1)).toBe('eventually_check');
-  expect((await commandsRun({ type: 'fail', error: exitedWith(137) })).at(-1)).toBe('eventually_check');
+  expect((await commandsRun({ type: 'fail', ...exitedWith(137) })).at(-1)).toBe('eventually_check');
 });
 
 test('the seed that a run prints decides which of the two ends it has', async () => {

@@ -16,8 +16,8 @@ function said(
 ) {
   const story = new Story(workload, ['n1']);
   for (const [status, body] of answers) {
-    const { error = '' } = completionOf(outcomes, f, { status, body, headers: {} });
-    story.run('n1', f, { key: 1, input: 1, outcome: 'info', error });
+    const { error = '', errorCode } = completionOf(outcomes, f, { status, body, headers: {} });
+    story.run('n1', f, { key: 1, input: 1, outcome: 'info', error, errorCode });
   }
   for (let count = 0; count < answers.length; count++) story.run('n1', f, { key: 1, input: 1 });
   const history = story.history();

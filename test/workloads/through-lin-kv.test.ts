@@ -20,7 +20,7 @@ const ok: Completion = { type: 'ok' };
 const refused: Completion = { type: 'fail', value: 'refused', error: 'another' };
 const unknown: Completion = { type: 'info', error: 'x' };
 const holds = (value: unknown): Completion => ({ type: 'ok', value });
-const damaged = (value: unknown): Completion => ({ type: 'fail', error: damagedValue(value) });
+const damaged = (value: unknown): Completion => ({ type: 'fail', ...damagedValue(value) });
 
 describe('cas-counter', () => {
   const increment: Invocation = { f: 'increment', key: null, value: null };

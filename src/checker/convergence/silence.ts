@@ -15,8 +15,8 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { NodeName } from '../../base/names.ts';
 import { enumerate } from '../../base/text.ts';
+import { hidesResult } from '../../history/error-code.ts';
 import type { History } from '../../history/history.ts';
-import { isDoubted, whyUnjudged } from '../../history/malformed-answer.ts';
 import type { Operation } from '../../history/operation.ts';
 import { frequentError } from '../measure/frequent-error.ts';
 import { type Standings, subjectName } from './standings.ts';
@@ -50,9 +50,7 @@ export function findSilence(history: History, asked: readonly Operation[], { sub
   const silent: Silence[] = [];
   const late: NodeName[] = [];
   const never: NodeName[] = [];
-  const unjudged = unanswered.filter(
-    ({ error }) => error !== null && (isDoubted(error) || whyUnjudged(error) !== null),
-  );
+  const unjudged = unanswered.filter(({ errorCode }) => hidesResult(errorCode));
   const unclear = [...new Set(unjudged.map(({ node }) => node ?? ''))];
   for (const [node, missing] of groupBy(unanswered, read => read.node ?? '')) {
     if (unclear.includes(node)) continue;

@@ -11,10 +11,10 @@
  *
  * How it can mislead: it only counts. One success of each function is enough.
  */
-import { countOf, cut, enumerate, showCount } from '../../base/text.ts';
+import { countOf, enumerate, showCount } from '../../base/text.ts';
 import { columnsOf } from '../../history/columns/columns.ts';
+import { errorCodeOf, isUnchecked } from '../../history/error-code.ts';
 import { describeFault, isForeign } from '../../history/event.ts';
-import { whyUnjudged } from '../../history/malformed-answer.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { commandKind } from '../../history/own-tests/test-command.ts';
 import type { FaultWindow, History } from '../../history/history.ts';
@@ -101,12 +101,15 @@ function check(history: History, expected: Expectation): CheckResult {
 
 /** A sentence about them; null when there are none. */
 function unreadAnswers(history: History): string | null {
-  if (columnsOf(history.operations).errors.every(error => whyUnjudged(error) === null)) return null;
+  if (!columnsOf(history.operations).errorCode.some(id => isUnchecked(errorCodeOf(id)))) return null;
   const found: string[] = [];
-  for (const { id, f, outcome, error } of history.operations) {
-    const why = outcome === 'ok' || error === null ? null : whyUnjudged(error);
-    // The path into a value may have hundreds of steps.
-    if (why !== null) found.push(`${f} #${id}: ${why.replace(/^\S+/, path => cut(path, 40))}`);
+  for (const { id, f, outcome, error, errorCode } of history.operations) {
+    if (outcome === 'ok' || !isUnchecked(errorCode)) continue;
+    const advice =
+      errorCode === 'missing-value'
+        ? '. If the store may answer so, declare what that means, with not-found or fail'
+        : '';
+    found.push(`${f} #${id}: ${error ?? errorCode}${advice}`);
   }
   if (found.length === 0) return null;
   return `${countOf(found.length, 'answer')} could not be judged, and may have been wrong; the first, of ${found[0]}. Mend the store, or its client if the store did not say that`;

@@ -18,7 +18,7 @@ export function commandProperties(history: History): readonly FoundProperty[] {
     groupBy(operations, ({ f }) => f),
     ([name, runs]): FoundProperty => {
       const property = { id: `command ${name}`, name };
-      const failed = runs.filter(run => (hasExited(run.error) || hangsAlone(run)) && !wasKilled(history, run));
+      const failed = runs.filter(run => (hasExited(run.errorCode) || hangsAlone(run)) && !wasKilled(history, run));
       const [first] = failed;
       if (!first) {
         const hasSucceeded = runs.some(({ outcome }) => outcome === 'ok');
@@ -34,8 +34,8 @@ export function commandProperties(history: History): readonly FoundProperty[] {
 
 const withoutFaults: readonly (CommandKind | null)[] = ['first', 'eventually', 'finally'];
 
-function hangsAlone({ f, error }: Operation): boolean {
-  return withoutFaults.includes(commandKind(f)) && error?.startsWith('timeout: ') === true;
+function hangsAlone({ f, errorCode }: Operation): boolean {
+  return withoutFaults.includes(commandKind(f)) && errorCode === 'timeout';
 }
 
 function wasKilled({ faults }: History, { node, call, return: end }: Operation): boolean {

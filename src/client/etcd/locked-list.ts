@@ -15,7 +15,7 @@ import type { Random } from '../../base/random.ts';
 import { sleep } from '../../base/time.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { damagedValue, isWholeList } from '../../history/malformed-answer.ts';
-import { DefiniteError, withoutEffect } from '../client.ts';
+import { CodedFailure, DefiniteError, withoutEffect } from '../client.ts';
 import { parsed } from '../stored-json.ts';
 import { base64, guardedList, type KeyValue, keyValues, lockName } from './keys.ts';
 import { ask, type LockOptions, takeLock } from './lease-lock.ts';
@@ -41,7 +41,7 @@ async function add(element: unknown, options: LockedListOptions): Promise<Comple
   let mayComeLate = false;
   try {
     const seen = await readList(options, options.fenced ? { key } : null);
-    if (!isWholeList(seen.elements)) throw new DefiniteError(damagedValue(seen.elements));
+    if (!isWholeList(seen.elements)) throw new CodedFailure(damagedValue(seen.elements));
     await sleep(clock, random.integer(0, longestHoldMs));
     return await write([...seen.elements, element], seen.lock, options);
   } catch (error) {

@@ -6,7 +6,7 @@ import type { Random } from '../../base/random.ts';
 import { type Access, accessesOf } from '../../history/access.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { damagedValue } from '../../history/malformed-answer.ts';
-import { type Client, DefiniteError, withoutEffect } from '../client.ts';
+import { type Client, CodedFailure, withoutEffect } from '../client.ts';
 import { connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import { addRow, allRows, changeText, type Rows, readText, replaceText } from './rows.ts';
@@ -39,7 +39,7 @@ const operations: Operations<Numbered> = {
       const found: number[] = [];
       const look = (key: number) => async (draw: Random) => {
         const balance = await balanceOf(options, key, draw);
-        if (typeof balance !== 'number') throw new DefiniteError(damagedValue(balance));
+        if (typeof balance !== 'number') throw new CodedFailure(damagedValue(balance));
         found.push(balance);
       };
       const change = (key: number, at: number, by: number) => async (draw: Random) =>

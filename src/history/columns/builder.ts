@@ -22,6 +22,8 @@ export class Row {
   key = absent as number;
   value = absent as number;
   error = absent as number;
+  /** See `errorCodeId`. */
+  errorCode = 0;
 }
 
 export class ColumnsBuilder {
@@ -70,6 +72,7 @@ export class ColumnsBuilder {
     c.returnTime[id] = row.time;
     c.output[id] = mayEcho && row.type === 'fail' && row.value === c.input[id] ? absent : row.value;
     c.error[id] = row.error;
+    c.errorCode[id] = row.errorCode;
   }
 
   /** Returns the columns. They use the memory of the builder, so the builder must not be used again. */

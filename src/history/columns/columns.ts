@@ -10,6 +10,7 @@
 import { assert } from '../../base/assert.ts';
 import { buckets } from '../../base/buckets.ts';
 import type { Key, NodeName } from '../../base/names.ts';
+import { errorCodeOf } from '../error-code.ts';
 import type { Outcome } from '../event.ts';
 import type { Operations } from '../history.ts';
 import type { Operation } from '../operation.ts';
@@ -38,6 +39,8 @@ export interface OperationColumns {
   readonly outcome: Uint8Array;
   /** Positions in `errors`, or `absent`. */
   readonly error: Int32Array;
+  /** Values of `errorCodeId`. */
+  readonly errorCode: Uint8Array;
   /** Indexes of the invocations. */
   readonly call: Int32Array;
   /** Indexes of the completions, even those of an `info`, or `absent`. */
@@ -83,6 +86,7 @@ export class ColumnOperations implements Operations {
       outcome,
       output: output === absent ? undefined : c.values[output],
       error: error === absent ? null : (c.errors[error] as string),
+      errorCode: errorCodeOf(c.errorCode[id] as number),
       call: c.call[id] as number,
       return: outcome === 'info' ? Number.POSITIVE_INFINITY : (c.completion[id] as number),
       callTime: c.callTime[id] as number,

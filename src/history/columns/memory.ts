@@ -31,6 +31,7 @@ export function allocate(capacity: number): Arrays {
     output: integers(),
     outcome: new Uint8Array(memory(1, capacity)),
     error: integers(),
+    errorCode: new Uint8Array(memory(1, capacity)),
     call: integers(),
     completion: integers(),
     callTime: numbers(),

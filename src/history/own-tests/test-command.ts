@@ -3,6 +3,7 @@
  * because they were written for Antithesis.
  */
 import type { NodeName } from '../../base/names.ts';
+import type { CodedError, OperationErrorCode } from '../error-code.ts';
 import { assertionsFunction } from './assertions.ts';
 
 /** The workload of a system that is tested by what it brings along. */
@@ -47,13 +48,16 @@ export function ofKind(commands: readonly TestCommand[], ...kinds: readonly Comm
   return commands.filter(({ name }) => kinds.some(kind => kind === commandKind(name)));
 }
 
-const exit = 'exit code ';
+const killedExitCode = 128 + 9;
 
-/** How the error of a command begins that ended by itself. */
-export function exitedWith(code: number): string {
-  return `${exit}${code}`;
+/** The error of a command that exited with a non-zero code. */
+export function exitedWith(code: number, lastLine = ''): CodedError {
+  return {
+    error: `exit code ${code}${lastLine === '' ? '' : `: ${lastLine}`}`,
+    errorCode: code === killedExitCode ? 'command-killed' : 'command-failed',
+  };
 }
 
-export function hasExited(error: string | null): boolean {
-  return error?.startsWith(exit) === true;
+export function hasExited(code: OperationErrorCode | undefined): boolean {
+  return code === 'command-failed' || code === 'command-killed';
 }

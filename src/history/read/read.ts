@@ -5,6 +5,7 @@
  * killed, everything before it is read and `truncated` says so. What is wrong anywhere else is refused with file, line
  * and column, and never guessed at.
  */
+import { upgradeHistory } from '../../legacy/history.ts';
 import type { History } from '../history.ts';
 import { memberOffset } from '../json/scan.ts';
 import { readApplication } from './application.ts';
@@ -39,6 +40,10 @@ export interface ReadOptions {
  * Errors: `CANNOT_READ_HISTORY`, `MALFORMED_HISTORY` with the place, `UNKNOWN_FORMAT` when it cannot be guessed.
  */
 export function readHistory(path: string, options: ReadOptions = {}): History {
+  return upgradeHistory(readAsStored(path, options));
+}
+
+function readAsStored(path: string, options: ReadOptions): History {
   const { header = 'required', independent = 'guess' } = options;
   const file = fileName(path);
   const rest = readBlocks(path);

@@ -7,7 +7,9 @@
  * is a result. Decoding is strict, but it checks each line alone; the reader checks whether the lines agree with each
  * other.
  */
+import { describeNewerFormat, formatVersion, isNewerFormat, upgradeHint } from '../../base/format-version.ts';
 import { type JsonObject } from '../../base/json-object.ts';
+import { errorCodes, knownErrorCode, type OperationErrorCode } from '../error-code.ts';
 import {
   answerKinds,
   type CompletionEvent,
@@ -51,7 +53,7 @@ const faultMembers = [
 const roleMembers = ['type', 'node', 'leads', 'term'];
 
 export function encodeHeader(header: HistoryHeader): string {
-  return `${JSON.stringify(header, headerMembers)}\n`;
+  return `${JSON.stringify({ ...header, ordeal: formatVersion }, headerMembers)}\n`;
 }
 
 export function encodeTrailer(trailer: HistoryTrailer): string {
@@ -84,6 +86,7 @@ export function writeEvent(out: JsonBytes, event: HistoryEvent): JsonBytes {
       out.ascii(',"process":').value(event.process).ascii(',"type":').value(event.type);
       if (event.value !== undefined) out.ascii(',"value":').value(event.value);
       if (event.error !== undefined) out.ascii(',"error":').value(event.error);
+      if (event.errorCode !== undefined) out.ascii(',"errorCode":').value(event.errorCode);
   }
   return out.ascii('}\n');
 }
@@ -99,9 +102,13 @@ export function encodeEvent(event: HistoryEvent): string {
  * Returns a completion without undefined members. Spreading would do the same, but takes longer than writing the line.
  */
 export function completionEvent(
-  parts: Omit<CompletionEvent, 'error'> & { error: string | undefined },
+  parts: Omit<CompletionEvent, 'error' | 'errorCode'> & {
+    error: string | undefined;
+    errorCode?: OperationErrorCode | undefined;
+  },
 ): CompletionEvent {
-  const { index, time, process, type, value, error } = parts;
+  const { index, time, process, type, value, error, errorCode } = parts;
+  if (errorCode !== undefined) return { ...completionEvent({ index, time, process, type, value, error }), errorCode };
   if (error === undefined) {
     return value === undefined ? { index, time, process, type } : { index, time, process, type, value };
   }
@@ -123,13 +130,12 @@ export function decodeLine(raw: JsonObject): Line {
 
 function decodeHeader(members: Members): HistoryHeader {
   const version = members.raw['ordeal'];
-  if (version !== 1) {
-    const message = `the format version is ${JSON.stringify(version)}, but this ordeal reads only version 1`;
-    members.fail('ordeal', message, 'use a newer ordeal');
-  }
+  if (isNewerFormat(version)) members.fail('ordeal', describeNewerFormat('the history', version), upgradeHint);
+  if (version !== 1 && version !== formatVersion)
+    members.mustBe('ordeal', `a format version from 1 to ${formatVersion}`);
   members.only(headerMembers);
   return {
-    ordeal: 1,
+    ordeal: version,
     system: members.string('system'),
     workload: members.string('workload'),
     ...(members.raw['operationsOf'] === undefined ? {} : { operationsOf: members.string('operationsOf') }),
@@ -147,7 +153,7 @@ function decodeTrailer(members: Members): HistoryTrailer {
   return { events: members.whole('events'), digest: members.string('digest') };
 }
 
-const completed = ['index', 'time', 'process', 'type', 'f', 'key', 'value', 'node', 'error'];
+const completed = ['index', 'time', 'process', 'type', 'f', 'key', 'value', 'node', 'error', 'errorCode'];
 /** The members that a line may have, by type. */
 const eventMembers: Readonly<Record<HistoryEvent['type'], readonly string[]>> = {
   invoke: ['index', 'time', 'process', 'type', 'f', 'key', 'value', 'node'],
@@ -164,6 +170,7 @@ const types = Object.keys(eventMembers) as HistoryEvent['type'][];
 function decodeEvent(members: Members): HistoryEvent {
   const type = members.oneOf('type', types);
   members.only(eventMembers[type]);
+  if (members.raw['errorCode'] !== undefined) members.oneOf('errorCode', errorCodes);
   if (type !== 'fault' && type !== 'replica' && type !== 'role' && type !== 'phase') return decodeOperation(members);
   const place = { index: members.whole('index'), time: members.time() };
   return { ...place, ...decodeOther(members, type) };
@@ -188,7 +195,7 @@ const operationTypes = ['invoke', 'ok', 'fail', 'info'] as const;
  * several times as fast.
  */
 export function decodeOperation(members: Members): InvokeEvent | CompletionEvent {
-  const { value, f, key, node, error } = members.raw;
+  const { value, f, key, node, error, errorCode } = members.raw;
   const type = members.oneOf('type', operationTypes);
   const isInvocation = type === 'invoke';
   return {
@@ -201,6 +208,7 @@ export function decodeOperation(members: Members): InvokeEvent | CompletionEvent
     value: isInvocation ? (value ?? null) : value,
     node: isInvocation || node !== undefined ? members.node() : undefined,
     error: isInvocation || error === undefined ? undefined : members.string('error'),
+    errorCode: isInvocation ? undefined : knownErrorCode(errorCode),
   } as InvokeEvent | CompletionEvent;
 }
 

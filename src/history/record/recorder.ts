@@ -19,6 +19,7 @@ import { isJsonObject } from '../../base/json-object.ts';
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
 import { hide, hideIn } from '../../base/secrets/secrets.ts';
 import type { Clock } from '../../base/time.ts';
+import { knownErrorCode } from '../error-code.ts';
 import type {
   Completion,
   CompletionEvent,
@@ -131,6 +132,7 @@ export class Recorder implements AsyncDisposable {
   /** Must be called after the answer has arrived. */
   complete(process: ProcessId, completion: Completion): CompletionEvent {
     const { type, value, error } = completion;
+    const errorCode = knownErrorCode(completion.errorCode);
     if (type !== 'ok' && type !== 'fail' && type !== 'info')
       throw new AssertionError(`an operation does not end "${String(type)}"`);
     this.assertUsable();
@@ -140,7 +142,15 @@ export class Recorder implements AsyncDisposable {
     const make = (): CompletionEvent | string =>
       (value === undefined ? null : jsonHindrance(value, 'value')) ??
       errorHindrance(error) ??
-      completionEvent({ index, time: this.time(), process, type, value: hideIn(value), error: hideIn(error) });
+      completionEvent({
+        index,
+        time: this.time(),
+        process,
+        type,
+        value: hideIn(value),
+        error: hideIn(error),
+        errorCode,
+      });
     const event = writeOrRefuse(this.waiting, () => `the completion of process ${process}`, make);
     this.ledger.complete(process, type);
     return this.count(event);

@@ -3,6 +3,7 @@
  */
 import { AssertionError } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { cut } from '../../base/text.ts';
 import type { HistoryEvent } from '../event.ts';
 import { jsonHindrance } from '../json/storable.ts';
 import { writeEvent } from './codec.ts';
@@ -27,15 +28,15 @@ export function writeOrRefuse<E extends HistoryEvent>(out: JsonBytes, what: () =
     if (error instanceof AssertionError) throw error;
     hindrance = error instanceof Error ? error.message : String(error);
   }
-  throw new OrdealError(`${what()} cannot be recorded: ${hindrance}`, {
+  throw new OrdealError(`${what()} cannot be recorded: ${shortenPath(hindrance)}`, {
     code: 'UNRECORDABLE_VALUE',
     hint: 'a value must be JSON: null, booleans, numbers, strings, lists and plain objects of them',
   });
 }
 
-/** Why the answer of an operation is missing, if its error is the refusal of its completion; otherwise null. */
-export function whyUnrecorded(error: string): string | null {
-  return /^the completion of process \d+ cannot be recorded: (.*)/s.exec(error)?.[1] ?? null;
+/** The path into a value may have hundreds of steps. */
+function shortenPath(hindrance: string): string {
+  return hindrance.replace(/^\S+/, path => cut(path, 40));
 }
 
 export function keyHindrance(key: unknown): string | null {

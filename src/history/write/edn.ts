@@ -10,6 +10,7 @@
  * the file gives the same history again, but with new indexes that have no gaps.
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { formatVersion } from '../../base/format-version.ts';
 import type { CompletionEvent, HistoryEvent, InvokeEvent } from '../event.ts';
 import type { History } from '../history.ts';
 import { eventsOf } from './events.ts';
@@ -20,7 +21,7 @@ export function* ednLines(history: History): Generator<string> {
   const isKeyed = [...operations.byKey().keys()].some(key => key !== null);
   const independent = isKeyed && !operations.functions.includes('txn');
   const open = new Map<number, InvokeEvent>();
-  const header = `, :ordeal/header ${ednText({ ...history.header, independent })}`;
+  const header = `, :ordeal/header ${ednText({ ...history.header, ordeal: formatVersion, independent })}`;
   for (const [index, event] of eventsOf(history).entries()) {
     yield `{${members(event, open, independent)}, :time ${event.time}, :index ${index}${index === 0 ? header : ''}}\n`;
   }
@@ -37,7 +38,8 @@ function members(event: HistoryEvent, open: Map<number, InvokeEvent>, independen
   open.delete(event.process);
   const { value, echo } = answer(invocation, event);
   const error = event.error === undefined ? '' : `, :error ${ednString(event.error)}`;
-  return `${operation(event, invocation, value, independent)}${error}${echo}`;
+  const code = event.errorCode === undefined ? '' : `, :errorCode ${ednString(event.errorCode)}`;
+  return `${operation(event, invocation, value, independent)}${error}${code}${echo}`;
 }
 
 function operation(

@@ -18,12 +18,12 @@ export function eventsOf(history: History): readonly HistoryEvent[] {
   }
   const { completion } = columnsOf(history.operations);
   for (const operation of history.operations) {
-    const { id, call, callTime, process, node, f, key, input, output, error } = operation;
+    const { id, call, callTime, process, node, f, key, input, output, error, errorCode } = operation;
     events.push({ index: call, time: callTime, process, type: 'invoke', f, key, value: input, node });
     const index = completion[id] as number;
     if (index < 0) continue;
     const { returnTime: time, outcome: type } = operation;
-    events.push(completionEvent({ index, time, process, type, value: output, error: error ?? undefined }));
+    events.push(completionEvent({ index, time, process, type, value: output, error: error ?? undefined, errorCode }));
   }
   return events.toSorted((a, b) => a.index - b.index);
 }

@@ -220,7 +220,7 @@ class Interpretation {
       return recorder.complete(process, completion);
     } catch (error) {
       if (!(error instanceof OrdealError && error.code === 'UNRECORDABLE_VALUE')) throw error;
-      return recorder.complete(process, { type: 'info', error: error.message });
+      return recorder.complete(process, { type: 'info', error: error.message, errorCode: 'unrecordable-value' });
     }
   }
 
@@ -251,7 +251,7 @@ class Interpretation {
       if (now < operation.deadline) {
         this.nextDeadline = soonest(this.nextDeadline, operation.deadline);
       } else if (operation.sent) {
-        this.end(operation, { type: 'info', error: `timeout: no answer within ${timeoutMs} ms` });
+        this.end(operation, { type: 'info', error: `timeout: no answer within ${timeoutMs} ms`, errorCode: 'timeout' });
         operation.context.abort(new DeadlineError(operation.invocation.f, timeoutMs));
       } else {
         this.end(operation, notConnected(`no answer within ${timeoutMs} ms`));

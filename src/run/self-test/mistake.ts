@@ -23,7 +23,9 @@ export function mistakeIn({ trial, attempt, before }: Missed): OrdealError {
   const what = isNonsense ? 'it breaks the protocol of client programs' : trial.otherwise;
   const related = before?.invocation.key === invocation.key ? [before, attempt] : [attempt];
   const program = transcript?.program ?? '';
-  const isKnown = program === '' || !isOfClient || completion.error?.includes(program) === true;
+  // These errors already say what became of the program.
+  const isInError = completion.errorCode === 'client-ended' || completion.errorCode === 'malformed-response';
+  const isKnown = program === '' || !isOfClient || isInError;
   const lines = [...hideIn(related).flatMap(shown), ...(isKnown ? [] : [`the program: ${program}`])].map(
     line => `\n  ${line}`,
   );

@@ -24,11 +24,14 @@ import { whyNotStarted } from './why-not-started.ts';
 /** The input and output of a client's process, line by line. Disposing of it ends the process. */
 export interface ClientPipe extends AsyncDisposable {
   write(line: string): void;
-  /** Every line that the process prints, in order; ends with the process. Throws when it is not in UTF-8. */
+  /** Every line that the process prints, in order; ends with the process. May throw an `UnreadableLineError`. */
   readonly lines: AsyncIterable<string>;
   /** How the process ended, if it has, and the last lines that it wrote to standard error. @default nothing is known */
   story?(): string;
 }
+
+/** The process printed a line that is too long, or not UTF-8. */
+export class UnreadableLineError extends Error {}
 
 /** A pipe of this machine. */
 export interface ProcessPipe extends ClientPipe {
@@ -125,10 +128,9 @@ async function* linesOf(child: ReturnType<typeof startChild>, program: Program):
     maxBytes: maxLineBytes,
     onLine: line => lines.push(line),
     onOverlong() {
-      throw new Error(`a line is longer than ${maxLineBytes >> 20} MiB`);
+      throw new UnreadableLineError(`a line is longer than ${maxLineBytes >> 20} MiB`);
     },
   });
-  const textOf = (line: Buffer): string => decodeUtf8(line).replace(/\r?\n$/, '');
   // The stream flows on while nobody takes lines, so that the process can end.
   for await (const [chunk] of on(child.stdout, 'data', { close: ['end', 'close'], highWaterMark: 1024 })) {
     splitter.push(chunk as Buffer);
@@ -136,4 +138,12 @@ async function* linesOf(child: ReturnType<typeof startChild>, program: Program):
   }
   const rest = splitter.end();
   if (rest) yield textOf(rest);
+}
+
+function textOf(line: Buffer): string {
+  try {
+    return decodeUtf8(line).replace(/\r?\n$/, '');
+  } catch (cause) {
+    throw new UnreadableLineError((cause as Error).message, { cause });
+  }
 }

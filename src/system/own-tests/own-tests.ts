@@ -160,7 +160,7 @@ export class RunningTests implements OwnTests, AsyncDisposable {
     if (code === 0) return { type: 'ok' };
     if (code === null) return { type: 'info', error: killed.aborted ? 'killed, because its time was over' : 'killed' };
     const [last = ''] = output.trimEnd().split('\n').slice(-1);
-    return { type: 'fail', error: `${exitedWith(code)}${last === '' ? '' : `: ${last}`}` };
+    return { type: 'fail', ...exitedWith(code, last) };
   }
 
   /** Looks for files by which tests ask for quiet time. */

@@ -34,7 +34,7 @@ function byWriting(writeBack: (held: unknown, list: readonly unknown[]) => Invoc
     if (read.type !== 'ok') return { ...read, type: 'fail' };
     const list = held ?? [];
     if (f === 'read') return { ...read, value: list };
-    if (!isWholeList(list)) return { type: 'fail', error: damagedValue(list) };
+    if (!isWholeList(list)) return { type: 'fail', ...damagedValue(list) };
     return await ask(writeBack(held, [...list, element]));
   };
 }

@@ -38,7 +38,7 @@ async function byComparing({ f }: Invocation, ask: Parameters<CarryOut>[1]): Pro
   if (read.type !== 'ok') return { ...read, type: 'fail' };
   const number = held ?? 0;
   if (f === 'read') return { ...read, value: number };
-  if (!isCount(number)) return { type: 'fail', error: damagedValue(number) };
+  if (!isCount(number)) return { type: 'fail', ...damagedValue(number) };
   const written = await ask({ f: 'cas', key, value: [held, number + 1] });
   return written.type === 'ok' ? { ...written, value: number + 1 } : written;
 }

@@ -74,7 +74,7 @@ async function byParity({ f, key, value: token }: Invocation, ask: Ask): Promise
   const { value: held = null, ...read } = await ask({ f: 'read', key, value: null });
   if (read.type !== 'ok') return { ...read, type: 'fail' };
   const number = held ?? 0;
-  if (!isCount(number)) return { type: 'fail', error: damagedValue(number) };
+  if (!isCount(number)) return { type: 'fail', ...damagedValue(number) };
   if (number % 2 === 1) return { type: 'fail', value: 'refused', error: 'another client holds the lock' };
   const taken = await ask({ f: 'cas', key, value: [held, number + 1] });
   return taken.type === 'ok' ? { ...taken, value: number + 1 } : taken;

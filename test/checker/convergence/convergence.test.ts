@@ -140,7 +140,12 @@ describe('silent replicas', () => {
 
   test('one whose answers cannot be recorded is not silent', () => {
     const error = 'the completion of process 2 cannot be recorded: value is Infinity';
-    const story = round(worked(), 5, 5).run('n3', 'get', { key: 'x', outcome: 'info', error });
+    const story = round(worked(), 5, 5).run('n3', 'get', {
+      key: 'x',
+      outcome: 'info',
+      error,
+      errorCode: 'unrecordable-value',
+    });
     expect(verdictOf(convergence, story.history())).toMatchObject({
       validity: 'unknown',
       detail: expect.stringContaining('the answers of n3 could not be judged') as unknown,
@@ -160,8 +165,8 @@ describe('silent replicas', () => {
       { outcome: 'not-found', status: [404] },
       { outcome: 'fail', status: [503] },
     ] as const;
-    const { error = '' } = completionOf(outcomes, 'get', { status, headers: {}, body });
-    const story = round(worked(), 5, 5).run('n3', 'get', { key: 'x', outcome: 'fail', error });
+    const { error = '', errorCode } = completionOf(outcomes, 'get', { status, headers: {}, body });
+    const story = round(worked(), 5, 5).run('n3', 'get', { key: 'x', outcome: 'fail', error, errorCode });
     const verdict = verdictOf(convergence, story.history());
     expect(verdict.validity).toBe(validity);
     expect(JSON.stringify(verdict)).toContain(`status ${status}`);

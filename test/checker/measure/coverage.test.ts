@@ -142,7 +142,7 @@ test('that we have asked for the assertions of tests is no success of the system
 });
 
 test('an operation that failed because it found a damaged value keeps the run from passing', () => {
-  const story = new Story('lin-kv').run('n1', 'read').run('n1', 'read', { outcome: 'fail', error: damagedValue('2x') });
+  const story = new Story('lin-kv').run('n1', 'read').run('n1', 'read', { outcome: 'fail', ...damagedValue('2x') });
   expect(verdictOf(coverage, story.history())).toMatchObject({
     validity: 'unknown',
     detail: expect.stringContaining('read #1: the store holds a damaged value: "2x"') as unknown,
@@ -151,11 +151,13 @@ test('an operation that failed because it found a damaged value keeps the run fr
 
 test('an answer that could not be recorded may have been wrong, so the verdict is unknown', () => {
   const error = 'the completion of process 2 cannot be recorded: value is Infinity';
-  const story = new Story('lin-kv').run('n1', 'read').run('n1', 'read', { outcome: 'info', error });
+  const story = new Story('lin-kv')
+    .run('n1', 'read')
+    .run('n1', 'read', { outcome: 'info', error, errorCode: 'unrecordable-value' });
   expect(verdictOf(coverage, story.history())).toMatchObject({
     validity: 'unknown',
     reason: 'unclear',
     detail:
-      '1 answer could not be judged, and may have been wrong; the first, of read #1: value is Infinity. Mend the store, or its client if the store did not say that',
+      '1 answer could not be judged, and may have been wrong; the first, of read #1: the completion of process 2 cannot be recorded: value is Infinity. Mend the store, or its client if the store did not say that',
   });
 });

@@ -101,7 +101,7 @@ test('no fault is blamed for a failed assertion, because nobody knows when it fa
 });
 
 describe('a test command', () => {
-  const failed = { outcome: 'fail', error: 'exit code 1: no route to host' } as const;
+  const failed = { outcome: 'fail', error: 'exit code 1: no route to host', errorCode: 'command-failed' } as const;
 
   test('fails by any exit code but 0, and the report says what it printed last', () => {
     const story = told().run('client', 'parallel_driver_a', failed).run('client', 'parallel_driver_a');
@@ -111,7 +111,7 @@ describe('a test command', () => {
   });
 
   test('fails when it hangs although there are no faults; a driver may hang with the network', () => {
-    const hangs = { outcome: 'info', error: 'timeout: no answer within 120000 ms' } as const;
+    const hangs = { outcome: 'info', error: 'timeout: no answer within 120000 ms', errorCode: 'timeout' } as const;
     const story = told().run('client', 'parallel_driver_a', hangs).run('client', 'eventually_a', hangs);
     expect(explanations(properties, story.history())).toEqual([
       'eventually_a failed in client, 1 time of 1: timeout: no answer within 120000 ms',

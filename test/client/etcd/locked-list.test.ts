@@ -128,7 +128,11 @@ describe.each(modes)('%s', (_, fenced) => {
     await using etcd = await FakeEtcd.start();
     await using one = holder(etcd, fenced);
     etcd.set(listKey, '{}');
-    expect(await one.add(3)).toEqual({ type: 'fail', error: 'the store holds a damaged value: {}' });
+    expect(await one.add(3)).toEqual({
+      type: 'fail',
+      error: 'the store holds a damaged value: {}',
+      errorCode: 'corrupt-value',
+    });
     expect(await one.read()).toEqual({ type: 'ok', value: {} });
   });
 

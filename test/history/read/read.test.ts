@@ -238,7 +238,7 @@ describe('a malformed file is refused with its place', () => {
       ':53 (key valeu): the member "valeu" is unknown (did you mean "value"?)',
     );
     expect(second('{"index":1,"time":5,"process":3,"type":"ok","colour":5}')).toBe(
-      ':54 (key colour): the member "colour" is unknown (one of index, time, process, type, f, key, value, node, error)',
+      ':54 (key colour): the member "colour" is unknown (one of index, time, process, type, f, key, value, node, error, errorCode)',
     );
     expect(second('{"index":1,"time":5,"process":3,"type":"ok","value":5,"value":6}')).toBe(
       ':55: the member "value" is a duplicate',
@@ -363,8 +363,8 @@ describe('a malformed file is refused with its place', () => {
   test('when the header is missing, wrong or not in the first line', () => {
     expect(refusal(`${small[0]}\n`)).toBe('history:1:1: the first line is not the header of a history');
     expect(refusal('hello\n')).toBe('history:1:1: not JSON: expected a value, but found "h"');
-    expect(refusal(`${headerLine.replace('"ordeal":1', '"ordeal":2')}\n`)).toBe(
-      'history:1:11 (key ordeal): the format version is 2, but this ordeal reads only version 1 (use a newer ordeal)',
+    expect(refusal(`${headerLine.replace('"ordeal":2', '"ordeal":3')}\n`)).toBe(
+      'history:1:11 (key ordeal): the history has format version 3, but this ordeal reads versions up to 2 (it was written by a newer release: upgrade ordeal)',
     );
     expect(refusal(`${headerLine.replace('"seed":"7"', '"seed":7')}\n`)).toBe(
       'history:1:68 (key seed): "seed" must be a string',
@@ -420,7 +420,7 @@ describe('a history of another tool', () => {
     expect(history.truncated).toBeNull();
     expect(history.eventCount).toBe(5);
     expect(history.header).toEqual({
-      ordeal: 1,
+      ordeal: 2,
       system: 'unknown',
       workload: 'unknown',
       model: null,

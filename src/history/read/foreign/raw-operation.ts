@@ -9,7 +9,7 @@ const names = ['type', 'process', 'f', 'key', 'value', 'node', 'error', 'index',
 /** Shorter names resemble each other by chance. */
 const longNames = names.filter(({ length }) => length >= 3);
 /** Members that our own export adds: see `write/edn.ts`. */
-const ownNames = ['ordeal/header', 'ordeal/event', 'ordeal/echo'] as const;
+const ownNames = ['ordeal/header', 'ordeal/event', 'ordeal/echo', 'errorCode'] as const;
 
 export type RawOperation = ReturnType<typeof rawOperation>;
 
@@ -28,6 +28,7 @@ export function rawOperation(line: number, members: readonly unknown[]) {
     header: members[9],
     event: members[10],
     echo: members[11],
+    errorCode: members[12],
     /** Whether the value is a keyword. In a `fail` or an `info`, that is the reason and not a value. */
     isKeyword: false,
     /** Whether the value is tagged as a pair of a key and a value. */
