@@ -44,7 +44,11 @@ function outputsOf({ record, policy, decision }, ending = {}) {
   const { verdict } = decision;
   const findings = record.problems
     .filter(problem => problem.kind === 'violation' && problem !== problems.crash)
-    .map(problem => ({ ...problem, leftOut: 0, cases: [{ key: null, sentences: [problem.id], operations: [] }] }));
+    .map(problem => ({
+      ...problem,
+      leftOut: 0,
+      cases: [{ key: null, expected: null, actual: null, sentences: [problem.id], operations: [] }],
+    }));
   const diagnosis = withQuarantine({ findings, unexplained: 0, errors: [] }, policy, verdict.cause);
   const judgement = { diagnosis, results: [], truncated: null, notes: [], operations: [] };
   const run = callRun({ ...decision, ...policy, name: 'a', plan, seconds: 1, run: { judgement }, directory: 'a' });

@@ -172,11 +172,11 @@ test('GitHub takes ten annotations of a level, so the last one counts the rest',
 test('as Markdown, several runs are a table, followed by those that did not come out as expected', () => {
   const summaryOf = ({ directory }: CallRun): string | null =>
     directory === null ? null : `summary of ${directory}\n`;
-  expect(callMarkdown(callOf(good), summaryOf)).toBe('summary of /runs/1\n');
+  expect(callMarkdown({ ...callOf(good), exit: 0 }, summaryOf)).toBe('summary of /runs/1\n');
   expect(
     callMarkdown(callOf(good, { ...bad, name: 'bad' }, { ...broken, name: 'broken' }), summaryOf),
   ).toMatchInlineSnapshot(`
-    "## ❌ 1 of 3 runs as expected
+    "## FAIL: 1 of 3 runs as expected
 
     | | run | expected | got | |
     | --- | --- | --- | --- | --- |

@@ -4,7 +4,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lastNightVerdict } from '../../../src/report/many-runs/cells.ts';
 import { findRuns, findShardRecords } from '../../../src/report/many-runs/find-runs.ts';
 import { indexOfRuns } from '../../../src/report/many-runs/many-runs.ts';
 import { newsLines } from '../../../src/report/many-runs/news.ts';
@@ -35,8 +34,8 @@ test('shards of last night that did not come back, or not to their end, are name
     madeAt: `${at}:00.000Z`,
     shardRecords,
   });
-  expect([lastNightVerdict(index), ...newsLines(index, []).map(({ text }) => text)]).toEqual([
-    'unfinished',
+  expect([index.verdict, ...newsLines(index, []).map(({ text }) => text)]).toEqual([
+    'unknown',
     'shards 2 and 4 of 5 did not come back (seed a)',
     'shard 3 of 5 did not get to the end (seed a)',
     'shard 2 of 2 did not come back (seed noon)',
@@ -54,13 +53,13 @@ test('the last run counts once, also where its link has become a copy', () => {
 });
 
 test('an episode that tested nothing counts only if none of its case tested something', () => {
-  const vacuous = { at, verdict: 'vacuous', shortRunOf: 'a' } as const;
+  const vacuous = { at, verdict: 'vacuous', group: 'a' } as const;
   const verdicts = [
-    [told(vacuous), told({ at, shortRunOf: 'a' })],
-    [told(vacuous), told({ at, shortRunOf: 'b' })],
-    [told(vacuous), told({ at, shortRunOf: 'a', about: 'etcd, lin-kv, kill-one' })],
+    [told(vacuous), told({ at, group: 'a' })],
+    [told(vacuous), told({ at, group: 'b' })],
+    [told(vacuous), told({ at, group: 'a', about: 'etcd, lin-kv, kill-one' })],
     [told({ at, verdict: 'vacuous' }), told({ at })],
-  ].map(runs => lastNightVerdict(indexOf(runs)));
+  ].map(runs => indexOf(runs).verdict);
   expect(verdicts).toEqual(['pass', 'vacuous', 'vacuous', 'vacuous']);
 });
 
