@@ -9,6 +9,7 @@ import type { Checker } from './checker.ts';
 import { consistent, type ConsistentOptions } from './consistency/consistent.ts';
 import { consistenciesIn, consistencyModels, isConsistency } from './consistency/levels.ts';
 import { convergence } from './convergence/convergence.ts';
+import { liveness } from './liveness.ts';
 import { availability } from './measure/availability.ts';
 import { coverage, coverageChecker, type Expectation } from './measure/coverage.ts';
 import { staleReads } from './measure/stale-reads.ts';
@@ -25,6 +26,7 @@ export const checkers: readonly Checker[] = [
   coverage,
   ...consistencyModels.map(({ name, summary }) => ({ ...consistent([name]), summary })),
   convergence,
+  liveness,
   staleReads,
   ...workloadCheckers,
   application,
@@ -38,7 +40,7 @@ export function checkerByName(name: string, options: CheckerOptions = {}): Check
   if (name === 'properties' && options.expectation?.otherRuns) return propertiesChecker(options.expectation.otherRuns);
   const checker = byName(checkers, { kind: 'checker', name });
   // To these, it does not matter what the data holds at first.
-  if (options.initial === undefined || [availability, coverage, convergence].includes(checker)) return checker;
+  if (options.initial === undefined || [availability, coverage, convergence, liveness].includes(checker)) return checker;
   throw new OrdealError(`the checker ${name} takes no initial value`, {
     code: 'NO_SUCH_BEGINNING',
     hint: 'leave the initial value out, or judge by a model alone: --model NAME --checker linearizable',

@@ -6,6 +6,7 @@ import type { Place } from '../base/errors.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
+import type { LivenessMode } from '../history/liveness.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
 import type { Described } from './described/described.ts';
@@ -46,6 +47,8 @@ export interface RunRequest {
   readonly timeout?: string;
   readonly latency?: string;
   readonly convergeWithin?: string;
+  /** Whether the store must accept and show a new write after healing. @default 'required' */
+  readonly liveness?: LivenessMode;
   /** What must hold even if no answer was wrong: `latency_p99 < 2s`. Otherwise a run has the verdict `limit`. */
   readonly thresholds?: readonly string[];
   /** The path of a YAML file with findings that are known and do not fail the run. */

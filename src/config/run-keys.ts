@@ -10,6 +10,7 @@ import { isJsonObject } from '../base/json-object.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
+import { livenessModes } from '../history/liveness.ts';
 import { networkKinds } from '../runtime/docker/spec.ts';
 import { topologyNames } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
@@ -103,6 +104,7 @@ const keys = {
   timeout: choice('timeout', text),
   latency: choice('latency', text),
   'converge-within': choice('convergeWithin', text),
+  liveness: choice('liveness', word(livenessModes)),
   thresholds: choice('thresholds', some(notMap(text, "['recovery < 15s', 'latency_p99 < 2s']"))),
   quarantine: choice('quarantine', path),
   seed: choice('seed', textOrNumber),

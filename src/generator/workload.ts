@@ -9,6 +9,7 @@ import type { TestCommand } from '../history/own-tests/test-command.ts';
 import type { Model } from '../model/model.ts';
 import type { Accounts } from './accounts.ts';
 import type { Generator } from './generator.ts';
+import type { Probe } from './probe.ts';
 import type { SelfTest } from './trial.ts';
 
 export interface WorkloadOptions {
@@ -32,6 +33,11 @@ export interface Workload extends Importable {
   readonly summary: string;
   /** The names of all its operations. */
   readonly functions: readonly string[];
+  /**
+   * The functions that do not write. A `txn` is classified by its accesses.
+   * @default those of the final reads, and those named like a built-in read
+   */
+  readonly readFunctions?: readonly string[];
   /** What the reads return. It is written into the history, where checkers read it. */
   readonly answers: AnswerKind;
   /** What a read over HTTP returns that finds nothing. That of the built-in workload counts which the system knows. @default null */
@@ -71,6 +77,8 @@ export interface Workload extends Importable {
   readOn?(read: Invocation, answer: unknown): Invocation | null;
   /** Nodes that agree are asked again until their answers show these. @default agreement is enough */
   accounts?(): Accounts;
+  /** Shows that the healed store still works. @default that of `operationsOf`, or else `main` continues until a write succeeds */
+  readonly probe?: Probe;
 }
 
 export function keysOf({ keysOf: own }: Pick<Workload, 'keysOf'>, invocation: Invocation): readonly Key[] {

@@ -11,6 +11,7 @@ import type {
   HistoryEvent,
   HistoryHeader,
   InvokeEvent,
+  LivenessEvent,
   PhaseEvent,
   ReplicaEvent,
   RoleEvent,
@@ -43,7 +44,7 @@ export function historyFromEvents(header: HistoryHeader, events: Iterable<Histor
 
 /** The event, if it is as its type says and a file could hold it. Throws `Malformed`. */
 function checked(event: HistoryEvent): HistoryEvent {
-  if (event.type === 'fault' || event.type === 'phase' || event.type === 'role') return event;
+  if (event.type === 'fault' || event.type === 'phase' || event.type === 'role' || event.type === 'liveness') return event;
   const isReplica = event.type === 'replica';
   const value = isReplica ? event.state : event.value;
   const hindrance = value === undefined ? null : jsonHindrance(value, isReplica ? 'state' : 'value');
@@ -63,6 +64,7 @@ export class HistoryAssembly {
   private readonly phases: PhaseEvent[] = [];
   private readonly replicas: ReplicaEvent[] = [];
   private readonly roles: RoleEvent[] = [];
+  private liveness: LivenessEvent | null = null;
   private lastIndex = -1;
   private lastTime = 0;
 
@@ -76,7 +78,7 @@ export class HistoryAssembly {
    * a `fail` may have its argument as the value, which is no result and is dropped.
    */
   add(event: HistoryEvent, mayEcho = false): void {
-    if (event.type !== 'fault' && event.type !== 'phase' && event.type !== 'replica' && event.type !== 'role') {
+    if (event.type !== 'fault' && event.type !== 'phase' && event.type !== 'replica' && event.type !== 'role' && event.type !== 'liveness') {
       this.fill(event);
       this.addRow(this.row, mayEcho);
       return;
@@ -85,7 +87,9 @@ export class HistoryAssembly {
     if (event.type === 'fault') this.fault(event);
     else if (event.type === 'phase') this.phases.push(event);
     else if (event.type === 'role') this.roles.push(event);
-    else this.replicas.push(event);
+    else if (event.type === 'replica') this.replicas.push(event);
+    else if (this.liveness === null) this.liveness = event;
+    else throw new Malformed('a history has only one liveness event', { key: 'type' });
   }
 
   /** Adds an invocation or a completion whose values are already in the tables of `columns`. */
@@ -129,6 +133,7 @@ export class HistoryAssembly {
       phases: this.phases,
       replicas: this.replicas,
       roles: this.roles,
+      ...(this.liveness && { liveness: this.liveness }),
       duration: this.lastTime,
     };
   }

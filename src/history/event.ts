@@ -8,6 +8,7 @@
 import { type FormatVersion, formatVersion } from '../base/format-version.ts';
 import type { Key, Nanos, NodeName, ProcessId } from '../base/names.ts';
 import type { OperationErrorCode } from './error-code.ts';
+import type { LivenessRecord } from './liveness.ts';
 
 /**
  * `ok`: the operation took effect. `fail`: it did not and never will. `info`: unknown; it may still take effect at any
@@ -147,7 +148,7 @@ export interface RoleEvent extends Recorded, Role {
   readonly node: NodeName;
 }
 
-export const phases = ['start', 'warmup', 'main', 'heal', 'settle', 'final-reads', 'stop'] as const;
+export const phases = ['start', 'warmup', 'main', 'heal', 'settle', 'final-reads', 'liveness', 'stop'] as const;
 export type PhaseName = (typeof phases)[number];
 
 export interface PhaseEvent extends Recorded {
@@ -155,7 +156,13 @@ export interface PhaseEvent extends Recorded {
   readonly name: PhaseName;
 }
 
-export type HistoryEvent = InvokeEvent | CompletionEvent | FaultEvent | ReplicaEvent | RoleEvent | PhaseEvent;
+/** Ends the `liveness` phase. A history has at most one. */
+export interface LivenessEvent extends Recorded {
+  readonly type: 'liveness';
+  readonly probe: LivenessRecord;
+}
+
+export type HistoryEvent = InvokeEvent | CompletionEvent | FaultEvent | ReplicaEvent | RoleEvent | PhaseEvent | LivenessEvent;
 
 /** An event that has no index and no time yet. */
 export type EventDraft = HistoryEvent extends infer E

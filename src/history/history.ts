@@ -5,7 +5,7 @@
  * hundred as an object, so `operations.get(id)` makes the object only when it is needed.
  */
 import type { Key, Nanos } from '../base/names.ts';
-import type { FaultRecord, HistoryHeader, PhaseEvent, PhaseName, ReplicaEvent, RoleEvent } from './event.ts';
+import type { FaultRecord, HistoryHeader, LivenessEvent, PhaseEvent, PhaseName, ReplicaEvent, RoleEvent } from './event.ts';
 import type { LineNumbers } from './line-numbers.ts';
 import type { Operation } from './operation.ts';
 import type { RecordedTransaction } from './recorded-transaction.ts';
@@ -45,6 +45,8 @@ export interface History {
   readonly replicas: readonly ReplicaEvent[];
   /** In order. Empty when the system cannot tell who leads, and in histories of other tools. */
   readonly roles: readonly RoleEvent[];
+  /** Missing when the run ended early, and in histories of older releases and other tools. */
+  readonly liveness?: LivenessEvent;
   /** The lines of the events in the file. Missing when the history was not read from a file. */
   readonly lines?: LineNumbers;
   /** What else was recorded of the transactions of an application, by the id of the operation. Missing in other histories. */

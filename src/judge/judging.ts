@@ -11,6 +11,7 @@ import { anomaliesIn } from '../checker/anomalies.ts';
 import type { CheckerOptions } from '../checker/catalogue.ts';
 import type { Budget, Checker, CheckResult } from '../checker/checker.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
+import { liveness } from '../checker/liveness.ts';
 import { type Availability, availabilityOf } from '../checker/measure/availability.ts';
 import { type Coverage, coverageOf, type Expectation } from '../checker/measure/coverage.ts';
 import { UnsupportedOperation } from '../checker/unsupported.ts';
@@ -18,7 +19,7 @@ import { citedInDiagnosis, type Diagnosis, diagnose } from '../diagnosis/diagnos
 import { allWorkloads } from '../workloads/catalogue.ts';
 import { columnsOf } from '../history/columns/columns.ts';
 import { isForeign } from '../history/event.ts';
-import type { History } from '../history/history.ts';
+import { type History, phaseStart } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { fileName, type ReadOptions, readHistory } from '../history/read/read.ts';
@@ -89,6 +90,11 @@ export function* judgingHistory(
   const measures = measuresOf(history);
   const names = [...new Set([...measures, ...chosenCheckers(task, history)])];
   const checkers = names.map(name => checkerByName(name, task));
+  // Not looked up by name: a custom checker may be called `liveness` too, and then both run.
+  if (phaseStart(history, 'liveness') !== null && !checkers.includes(liveness)) {
+    names.push(liveness.name);
+    checkers.push(liveness);
+  }
   const hasModel = names.some(isConsistency);
   if (task.initial !== undefined && !hasModel) throw initialForNobody(task);
   const notes = [...history.notes, ...(hasModel ? notesOnKeys(history) : [])];

@@ -6,6 +6,7 @@ import type { Importable } from '../base/imports.ts';
 import { checkerByName, checkers } from '../checker/catalogue.ts';
 import type { Checker } from '../checker/checker.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
+import { liveness } from '../checker/liveness.ts';
 import { models } from '../model/catalogue.ts';
 import type { Model } from '../model/model.ts';
 import type { CheckerByName } from './judging.ts';
@@ -25,7 +26,7 @@ function isChecker(object: Importable): object is Checker {
 /** Checkers are found by their names, so the second of a name would never judge. Throws `CONFLICTING_FLAGS`. */
 export function checkersAmong(own: readonly Importable[], { mayReplace = true } = {}): readonly Checker[] {
   const all = [...new Set(own.filter(isChecker))];
-  const isBuiltIn = (name: string): boolean => isConsistency(name) || checkers.some(other => other.name === name);
+  const isBuiltIn = (name: string): boolean => isConsistency(name) || checkers.some(other => other !== liveness && other.name === name);
   const second = all.find(
     (one, at) =>
       all.findIndex(({ name }) => name === one.name) < at || (!mayReplace && isOwn(one) && isBuiltIn(one.name)),

@@ -11,6 +11,7 @@ import type { Checker } from '../checker/checker.ts';
 import type { OtherRuns } from '../checker/properties/properties.ts';
 import type { FaultKind, ScheduledFault } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
+import type { LivenessMode } from '../history/liveness.ts';
 import type { Latency } from '../runtime/link/link-state.ts';
 import type { DescribedChoice } from '../system/described/described.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
@@ -55,6 +56,8 @@ export interface Plan {
   readonly convergenceDeadlineMs: number;
   /** Whether the system does not promise that its replicas converge. */
   readonly mayDiverge?: boolean;
+  /** Whether the store must still work after healing. @default 'required' */
+  readonly liveness?: LivenessMode;
   /** What must hold even if no answer was wrong: `latency_p99 < 2s`. @default none */
   readonly thresholds?: readonly string[];
   /** Which episode of its call this is, counted from 1. Left out for any other run. */

@@ -1,6 +1,6 @@
 /**
  * One run, in two acts. First *safety*: anything may break, and no answer may be wrong. Then *convergence*: everything is
- * healed, the replicas catch up, and final reads show whether they agree.
+ * healed, the replicas catch up, and final reads show whether they agree. Last, a new write shows that the store still works.
  *
  * A run records and never judges. However it ends (in time, by an error, by Ctrl-C, because a node died), the same steps
  * follow: heal, stop the nodes, close the history. Nothing waits without a deadline.
@@ -24,6 +24,8 @@ import type { OpenSystem, Traffic } from '../system/system.ts';
 import { askedOperations, carryOutBy } from './carried-out.ts';
 import { finalReads, replicaOf } from './final-reads.ts';
 import { type Hit, Hits } from './hits.ts';
+import { Activity } from './liveness/activity.ts';
+import { checkLiveness } from './liveness/liveness.ts';
 import { Ledger } from './nemesis/ledger.ts';
 import { RunningNemesis } from './nemesis/nemesis.ts';
 import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
@@ -117,12 +119,14 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
   const { plan, workload, directory, clock } = options;
   const random = Random.fromSeed(plan.seed);
   const hits = new Hits();
+  const activity = new Activity();
   const operationsOf = options.system.workloads.includes(workload.name) ? undefined : workload.operationsOf;
   await using recorder = Recorder.create({
     path: directory.history,
     clock,
     onEvent(event) {
       hits.see(event);
+      activity.see(event);
       options.onEvent?.(event);
     },
     onLines: options.onLines,
@@ -142,13 +146,12 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
   recorder.phase('start');
   await using open = await openSystem(options, random);
   if (open.environment) writeJson(directory.environment, hideIn(open.environment));
-  const facts = await bothActs({ ...options, recorder, open, random });
+  const facts = await bothActs({ ...options, recorder, open, random, activity });
   recorder.phase('stop');
   const { signal, enough } = options;
   onResult({
     facts: {
       ...hideIn(facts),
-      ...(open.traffic ? { traffic: open.traffic() } : {}),
       interrupted: signal.aborted,
       reach: {
         workloads: options.system.workloads,
@@ -203,6 +206,7 @@ interface Acts extends RunOptions {
   readonly recorder: Recorder;
   readonly open: OpenSystem;
   readonly random: Random;
+  readonly activity: Activity;
 }
 
 async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
@@ -255,14 +259,18 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   await nemesis.heal();
   const [errors, notReady] = [[...nemesis.errors], [...nemesis.notReady]];
   const isHealed = errors.length + notReady.length === 0;
+  let agreed = false;
   if (!signal.aborted && isHealed) {
     recorder.phase('settle');
     const lacking = await settle(acts, plan.convergenceDeadlineMs);
     const { nextProcess, ...used } = safety ?? { keys: [], nextProcess: firstProcess };
-    const agreed = await finalReads({ ...acts, ...used, firstProcess: nextProcess });
+    agreed = await finalReads({ ...acts, ...used, firstProcess: nextProcess });
     if (agreed && lacking !== null) notReady.push(...(await neverSettled(acts)));
     await tests?.last();
   }
+  // Messages are reported per operation, so those of the probe must not count.
+  const traffic = open.traffic?.();
+  if (safety && !signal.aborted) await checkLiveness({ ...acts, safety, isHealed, agreed });
   await tests?.collect();
   const skipped = [...nemesis.skipped];
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
@@ -273,6 +281,7 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     ...(notReady.length > 0 ? { notReady } : {}),
     crashed,
     skipped,
+    ...(traffic && { traffic }),
     ...(notes.length > 0 ? { notes } : {}),
   };
 }

@@ -6,9 +6,13 @@ import type { Key, ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import { nanosPerMs, nanosPerSecond } from '../base/time.ts';
 import type { Accounts } from '../generator/accounts.ts';
+import type { Generator } from '../generator/generator.ts';
+import { around } from '../generator/step.ts';
 import { stagger, timeLimit } from '../generator/timing.ts';
 import { keysOf } from '../generator/workload.ts';
 import type { Invocation } from '../history/event.ts';
+import { isWrite } from '../workloads/writes.ts';
+import { declaredProbe } from './liveness/declared-probe.ts';
 import type { PlannedRun } from './plan.ts';
 import { askClients, type Stage } from './stage.ts';
 
@@ -16,6 +20,7 @@ export interface SafetyOptions extends Stage, Pick<PlannedRun, 'system'> {
   /** That of the run. */
   readonly random: Random;
   readonly firstProcess: ProcessId;
+  /** Lets the faults begin. Where writes are known it takes one, so that a store that a fault stops is known to have worked. */
   readonly onAnswer: () => void;
 }
 
@@ -28,6 +33,8 @@ export interface SafetyOutcome {
   /** Null when it is enough that the nodes agree. */
   readonly accounts: Accounts | null;
   readonly nextProcess: ProcessId;
+  /** The generator of the workload, in the state that it reached. */
+  readonly generator: Generator<Invocation>;
 }
 
 /** Lets the clients work until the time limit or the abort. */
@@ -38,7 +45,9 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
   const asked = new Map<ProcessId, Invocation>();
   const accounts = options.system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
   const { nodes, concurrency, activeKeys } = plan;
-  const main = workload.main({ random, nodes, concurrency, activeKeys });
+  let generator = workload.main({ random, nodes, concurrency, activeKeys });
+  const main = tracked(generator, latest => (generator = latest));
+  const readFunctions = declaredProbe(options) && workload.readFunctions;
   const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
   const paced = stagger({ meanIntervalNanos, random: random.fork('stagger') }, main);
   const nextProcess = await askClients(options, {
@@ -47,14 +56,31 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
     signal,
     firstProcess,
     onEvent(event) {
-      if (event.type === 'invoke') for (const key of keysOf(workload, event)) keys.add(key);
-      if (event.type === 'ok') onAnswer();
-      if (accounts === null) return;
-      if (event.type === 'invoke') asked.set(event.process, event);
-      else accounts.take(present(asked.get(event.process)), event.type, event.value);
+      if (event.type === 'invoke') {
+        for (const key of keysOf(workload, event)) keys.add(key);
+        asked.set(event.process, event);
+        return;
+      }
+      const invocation = present(asked.get(event.process));
+      if (event.type === 'ok' && (!readFunctions || isWrite(invocation, readFunctions))) onAnswer();
+      accounts?.take(invocation, event.type, event.value);
       // Its process retires.
       if (event.type === 'info') asked.delete(event.process);
     },
   });
-  return { keys: [...keys].slice(-mostFinalKeys), accounts, nextProcess };
+  return { keys: [...keys].slice(-mostFinalKeys), accounts, nextProcess, generator };
+}
+
+/** Reports the state of `inner` after each event. */
+function tracked<T>(inner: Generator<T>, report: (latest: Generator<T>) => void): Generator<T> {
+  const wrap = (changed: Generator<T>): Generator<T> => tracked(changed, report);
+  const self: Generator<T> = {
+    next: context => around(inner.next(context), self, inner, wrap),
+    after(event, thread) {
+      const changed = inner.after(event, thread);
+      report(changed);
+      return changed === inner ? self : wrap(changed);
+    },
+  };
+  return self;
 }

@@ -1,9 +1,12 @@
 /** A workload that ships with ordeal. It brings its checkers and its Maelstrom mapping, so that no other list names them. */
 import type { Checker } from '../checker/checker.ts';
+import type { Probe } from '../generator/probe.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { Exchanges } from './shared/maelstrom.ts';
 
 export interface BuiltInWorkload extends Workload {
+  readonly readFunctions: readonly string[];
+  readonly probe: Probe;
   /** The checkers defined in its folder. They join the checker catalogue; `checkers` says which ones run. */
   readonly ownCheckers?: readonly Checker[];
   /** Ignored with `operationsOf`, where the mapping of that workload applies. @default not available over this protocol */

@@ -115,6 +115,7 @@ const phaseWords = {
   heal: 'heal: undoing every fault',
   settle: 'settle: letting the replicas catch up',
   'final-reads': 'final reads: asking every node what it holds',
+  liveness: 'liveness: does the store still accept writes?',
   stop: 'stop: stopping the nodes',
 } as const;
 

@@ -3,6 +3,7 @@
  */
 import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { livenessModes } from '../../history/liveness.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
 import type { Shard } from '../../session/episodes/draw.ts';
@@ -129,6 +130,7 @@ export const subcommand = new Command('run')
     '--converge-within <duration>',
     'how long the replicas may take to agree after healing, once all of them answer; never: they need not (default: 10s)',
   )
+  .addOption(oneOf('--liveness <mode>', 'whether the store must accept and show a new write after healing, within three times converge-within (default: required)', livenessModes))
   .option(
     '-t, --threshold <text>',
     'what must hold even if no answer is wrong, such as "recovery < 10s" (ordeal list thresholds); repeatable',

@@ -73,6 +73,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     ...(request.slower === undefined ? {} : { slower }),
     operationTimeoutMs: duration(request, 'timeout', defaults.operationTimeoutMs ?? 1_000),
     ...convergenceOf(request, defaults.convergenceDeadlineMs ?? 10_000),
+    ...(request.liveness === undefined ? {} : { liveness: request.liveness }),
   };
 }
 

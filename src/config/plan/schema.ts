@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { awaitedStates } from '../../fault/awaited-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
+import { livenessModes } from '../../history/liveness.ts';
 import type { Plan } from '../../run/plan.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
@@ -78,6 +79,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   operationTimeoutMs: milliseconds.positive(),
   convergenceDeadlineMs: milliseconds,
   mayDiverge: z.boolean().exactOptional(),
+  liveness: z.enum(livenessModes).exactOptional(),
   thresholds: names.exactOptional(),
   episode: z.int().positive().exactOptional(),
   failure: z

@@ -22,6 +22,7 @@ import {
   type InvokeEvent,
   phases,
 } from '../event.ts';
+import { decodeLiveness } from './decode-liveness.ts';
 import { JsonBytes } from './json-bytes.ts';
 import { Members, maximumProcess } from './members.ts';
 
@@ -78,6 +79,9 @@ export function writeEvent(out: JsonBytes, event: HistoryEvent): JsonBytes {
       break;
     case 'role':
       out.text(`,${JSON.stringify(event, roleMembers).slice(1, -1)}`);
+      break;
+    case 'liveness':
+      out.ascii(',"type":"liveness","probe":').value(event.probe);
       break;
     case 'phase':
       out.ascii(',"type":"phase","name":').value(event.name);
@@ -164,6 +168,7 @@ const eventMembers: Readonly<Record<HistoryEvent['type'], readonly string[]>> = 
   replica: ['index', 'time', 'type', 'node', 'state'],
   role: ['index', 'time', ...roleMembers],
   phase: ['index', 'time', 'type', 'name'],
+  liveness: ['index', 'time', 'type', 'probe'],
 };
 const types = Object.keys(eventMembers) as HistoryEvent['type'][];
 
@@ -172,11 +177,13 @@ function decodeEvent(members: Members): HistoryEvent {
   members.only(eventMembers[type]);
   if (members.raw['errorCode'] !== undefined) members.oneOf('errorCode', errorCodes);
   if (type !== 'fault' && type !== 'replica' && type !== 'role' && type !== 'phase') return decodeOperation(members);
+  if (type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info') return decodeOperation(members);
   const place = { index: members.whole('index'), time: members.time() };
   return { ...place, ...decodeOther(members, type) };
 }
 
-function decodeOther(members: Members, type: 'fault' | 'replica' | 'role' | 'phase'): EventDraft {
+function decodeOther(members: Members, type: 'fault' | 'replica' | 'role' | 'phase' | 'liveness'): EventDraft {
+  if (type === 'liveness') return { type, probe: decodeLiveness(members) };
   if (type === 'phase') return { type, name: members.oneOf('name', phases) };
   if (type === 'replica') return { type, node: members.string('node'), state: members.record('state') };
   if (type === 'role') {

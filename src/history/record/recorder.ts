@@ -29,6 +29,7 @@ import type {
   HistoryHeader,
   Invocation,
   InvokeEvent,
+  LivenessEvent,
   PhaseEvent,
   PhaseName,
   ReplicaEvent,
@@ -36,6 +37,7 @@ import type {
   RoleEvent,
 } from '../event.ts';
 import { jsonHindrance } from '../json/storable.ts';
+import type { LivenessRecord } from '../liveness.ts';
 import { ProcessLedger } from '../process-ledger.ts';
 import { completionEvent, encodeHeader, encodeTrailer, writeEvent } from './codec.ts';
 import { JsonBytes } from './json-bytes.ts';
@@ -181,6 +183,11 @@ export class Recorder implements AsyncDisposable {
     this.assertUsable();
     const role = term === undefined ? { leads } : { leads, term };
     return this.record({ index: this.events, time: this.time(), type: 'role', node, ...role });
+  }
+
+  liveness(probe: LivenessRecord): LivenessEvent {
+    this.assertUsable();
+    return this.record({ index: this.events, time: this.time(), type: 'liveness', probe });
   }
 
   phase(name: PhaseName): PhaseEvent {

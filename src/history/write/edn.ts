@@ -29,7 +29,7 @@ export function* ednLines(history: History): Generator<string> {
 
 function members(event: HistoryEvent, open: Map<number, InvokeEvent>, independent: boolean): string {
   const { type } = event;
-  if (type === 'fault' || type === 'phase' || type === 'replica' || type === 'role') return nemesis(event);
+  if (type === 'fault' || type === 'phase' || type === 'replica' || type === 'role' || type === 'liveness') return nemesis(event);
   if (type === 'invoke') {
     open.set(event.process, event);
     return operation(event, event, event.value, independent);
@@ -74,6 +74,7 @@ function nemesis(event: OtherEvent): string {
 
 function inWords(event: OtherEvent): readonly [f: string, value: unknown] {
   if (event.type === 'phase') return ['phase', event.name];
+  if (event.type === 'liveness') return ['liveness', event.probe.status];
   if (event.type === 'replica') return ['replica', { [event.node]: event.state }];
   if (event.type === 'role') return ['role', `${event.node} ${event.leads ? 'leads' : 'does not lead'}`];
   const { kind, description, evidence } = event.fault;

@@ -9,6 +9,7 @@ import { completionEvent } from '../record/codec.ts';
 /** Returns the events in order. The value of an `info` is missing, because a history does not keep it. */
 export function eventsOf(history: History): readonly HistoryEvent[] {
   const events: HistoryEvent[] = [...history.phases, ...history.replicas, ...history.roles];
+  if (history.liveness) events.push(history.liveness);
   for (const { fault, begin, beginTime, end, endTime } of history.faults) {
     const isOpen = end === Infinity;
     const { tookEffect: _, evidence: _1, releasedAt: _2, cutFrom: _3, cutUntil: _4, ...begun } = fault;

@@ -47,8 +47,11 @@ export async function minimiseHistory(history: History, options: HistoryOptions)
   const ofKey = all.filter(id => history.operations.get(id).key === cases[0].key);
   const start = [[], cited.filter(id => !proof.includes(id)), ofKey].find(shows) ?? all;
   const part = partOf(await smallestOf(start, shows, budget));
-  const withoutCopies = part.filter(({ type }) => type !== 'replica');
-  return historyFromEvents(history.header, isSame(foundIn(withoutCopies)) ? withoutCopies : part);
+  const smallest = ['replica', 'liveness'].reduce((kept, optional) => {
+    const rest = kept.filter(event => (event.type === 'phase' ? event.name : event.type) !== optional);
+    return isSame(foundIn(rest)) ? rest : kept;
+  }, part);
+  return historyFromEvents(history.header, smallest);
 }
 
 /** Delta debugging: takes out ever smaller pieces, until no single item can go. */

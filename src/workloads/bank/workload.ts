@@ -12,6 +12,7 @@ import { accepted, unusedNumber } from '../../generator/trial.ts';
 import { generate } from '../../generator/values.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { bank as checker } from './checker.ts';
+import { probe } from './probe.ts';
 
 /** Few, so that transfers meet. */
 const accounts: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7];
@@ -20,6 +21,7 @@ export const bank: BuiltInWorkload = {
   name: 'bank',
   summary: 'transfers between accounts, each a transaction; the total must never change',
   functions: ['transfer', 'read'],
+  readFunctions: ['read'],
   answers: 'other',
   model: null,
   checkers: ['bank', 'convergence'],
@@ -46,6 +48,7 @@ export const bank: BuiltInWorkload = {
   },
   finalReads: () => [readAccounts(accounts)],
   ownCheckers: [checker],
+  probe,
 };
 
 function readAccounts(value: readonly number[]) {

@@ -4,6 +4,7 @@
  */
 import { elementAccounts } from '../../generator/accounts.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
+import { elementProbe } from '../shared/element-probe.ts';
 import { growing, growingSelfTest, readAll } from '../shared/growing.ts';
 import { maelstrom } from './maelstrom.ts';
 
@@ -11,6 +12,7 @@ export const broadcast: BuiltInWorkload = {
   name: 'broadcast',
   summary: 'messages that are sent to one node must reach all nodes',
   functions: ['broadcast', 'read'],
+  readFunctions: ['read'],
   answers: 'messages',
   empty: [],
   model: null,
@@ -20,4 +22,5 @@ export const broadcast: BuiltInWorkload = {
   finalReads: () => [readAll],
   accounts: () => elementAccounts('broadcast'),
   maelstrom,
+  probe: elementProbe('broadcast'),
 };

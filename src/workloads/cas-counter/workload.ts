@@ -12,6 +12,7 @@ import { damagedValue } from '../../history/malformed-answer.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { readAll } from '../shared/growing.ts';
 import { casCounter as checker } from './checker.ts';
+import { probe } from './probe.ts';
 
 const readShare = 0.2;
 
@@ -19,6 +20,7 @@ export const casCounter: BuiltInWorkload = {
   name: 'cas-counter',
   summary: 'a counter that is increased by compare-and-set; no two clients may get the same number',
   functions: ['increment', 'read'],
+  readFunctions: ['read'],
   answers: 'other',
   empty: 0,
   through: { 'lin-kv': byComparing },
@@ -28,6 +30,7 @@ export const casCounter: BuiltInWorkload = {
     generate(index => (random.fork(index).chance(readShare) ? readAll : { f: 'increment', key: null, value: null })),
   finalReads: () => [readAll],
   ownCheckers: [checker],
+  probe,
 };
 
 const key = 0;

@@ -4,11 +4,13 @@ import { generate } from '../../generator/values.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { echo as checker } from './checker.ts';
 import { maelstrom } from './maelstrom.ts';
+import { probe } from './probe.ts';
 
 export const echo: BuiltInWorkload = {
   name: 'echo',
   summary: 'sends texts; every answer must be the text that was sent',
   functions: ['echo'],
+  readFunctions: [],
   answers: 'other',
   model: null,
   checkers: ['echo'],
@@ -17,4 +19,5 @@ export const echo: BuiltInWorkload = {
   finalReads: () => [],
   ownCheckers: [checker],
   maelstrom,
+  probe,
 };

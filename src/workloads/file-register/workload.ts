@@ -27,6 +27,7 @@ import type { Invocation } from '../../history/event.ts';
 import { casRegister } from '../../model/cas-register.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { linKv } from '../lin-kv/workload.ts';
+import { probe } from '../rw-kv/probe.ts';
 
 /** Few, so that the attempts to create a file follow each other closely. */
 const usualKeys = 2;
@@ -43,6 +44,7 @@ export const fileRegister: BuiltInWorkload = {
   main: ({ random, activeKeys = usualKeys }) =>
     onNumberedKeys({ random, activeKeys, operationsPerKey, perKey: key => file(key, random.fork('key', key)) }),
   selfTest: { isRecorded: false, trials },
+  probe,
 };
 
 /** Each content is written once, so that a read shows which write it saw. */

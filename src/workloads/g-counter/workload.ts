@@ -6,6 +6,7 @@ import type { BuiltInWorkload } from '../built-in.ts';
 import { readAll } from '../shared/growing.ts';
 import { counter as checker } from './checker.ts';
 import { maelstrom } from './maelstrom.ts';
+import { probe } from './probe.ts';
 
 /** The deltas differ, so that a wrong sum shows which of them may be missing. */
 export const deltas = { low: 1, high: 5 };
@@ -27,6 +28,7 @@ export const gCounter: BuiltInWorkload = {
   name: 'g-counter',
   summary: 'a counter that only grows; every acknowledged delta must count exactly once',
   functions: ['add', 'read'],
+  readFunctions: ['read'],
   answers: 'other',
   empty: 0,
   model: null,
@@ -41,4 +43,5 @@ export const gCounter: BuiltInWorkload = {
   accounts: () => sumAccounts({ mayBeMore: true }),
   ownCheckers: [checker],
   maelstrom,
+  probe,
 };

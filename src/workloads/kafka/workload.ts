@@ -15,6 +15,7 @@ import type { Invocation } from '../../history/event.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { kafka as checker } from './checker.ts';
 import { maelstrom } from './maelstrom.ts';
+import { logProbe } from './probe.ts';
 
 /** Texts, because they are names of members; numbers in them, because Maelstrom's are and its nodes may parse them. */
 const keys = ['0', '1', '2'];
@@ -26,6 +27,7 @@ export const kafka: BuiltInWorkload = {
   name: 'kafka',
   summary: 'append-only logs with offsets; no acknowledged message may be lost, moved or duplicated',
   functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'],
+  readFunctions: ['poll', 'list_committed_offsets'],
   answers: 'logs',
   model: null,
   checkers: ['kafka'],
@@ -38,6 +40,7 @@ export const kafka: BuiltInWorkload = {
   },
   ownCheckers: [checker],
   maelstrom,
+  probe: logProbe(keys),
 };
 
 function trials(round: number): readonly Trial[] {

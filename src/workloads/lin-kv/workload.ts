@@ -26,6 +26,7 @@ import type { Invocation } from '../../history/event.ts';
 import { casRegister } from '../../model/cas-register.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { maelstrom } from './maelstrom.ts';
+import { probe } from './probe.ts';
 
 const usualKeys = 5;
 /** Between half as many and this many: enough to catch a stale read, few enough to be judged quickly. */
@@ -41,6 +42,7 @@ export const linKv: BuiltInWorkload = {
   name: 'lin-kv',
   summary: 'reads, writes and compare-and-set; each key must behave as if there were one copy of it',
   functions: ['read', 'write', 'cas'],
+  readFunctions: ['read'],
   answers: 'register',
   isKeyed: true,
   model: casRegister,
@@ -58,6 +60,7 @@ export const linKv: BuiltInWorkload = {
   },
   finalReads: keys => keys.map(key => ({ f: 'read', key, value: null })),
   maelstrom,
+  probe,
 };
 
 export function registers({ random, activeKeys = usualKeys }: WorkloadOptions, shares: Shares): Generator<Invocation> {

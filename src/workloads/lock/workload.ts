@@ -18,6 +18,7 @@ import { tokenOf } from '../../model/fenced-mutex.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { isCount } from '../cas-counter/workload.ts';
 import { lock as checker } from './checker.ts';
+import { probe } from './probe.ts';
 
 const usualLocks = 2;
 const operationsPerLock = 120;
@@ -26,6 +27,7 @@ export const lock: BuiltInWorkload = {
   name: 'lock',
   summary: 'locks that are acquired and released; two clients must not hold one at once, and fencing tokens must grow',
   functions: ['acquire', 'release'],
+  readFunctions: [],
   answers: 'other',
   isKeyed: true,
   through: { 'lin-kv': byParity },
@@ -48,6 +50,7 @@ export const lock: BuiltInWorkload = {
   },
   finalReads: () => [],
   ownCheckers: [checker],
+  probe,
 };
 
 /** The tokens of the processes that hold the lock, as far as they know. */

@@ -15,6 +15,7 @@ import type { Invocation } from '../../history/event.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { overwritten as checker } from './checker.ts';
 import { maelstrom } from './maelstrom.ts';
+import { probe } from './probe.ts';
 
 const keys = ['k1', 'k2', 'k3', 'k4', 'k5'];
 /** How many operations a thread does on one key before it takes another. Even, so that half of all operations are gets. */
@@ -25,6 +26,7 @@ export const lwwMap: BuiltInWorkload = {
   name: 'lww-map',
   summary: 'a map in which the last writer wins; a value that a node has overwritten must not come back',
   functions: ['put', 'remove', 'get'],
+  readFunctions: ['get'],
   answers: 'other',
   model: null,
   checkers: ['overwritten', 'convergence'],
@@ -33,6 +35,7 @@ export const lwwMap: BuiltInWorkload = {
   finalReads: used => used.map(key => ({ f: 'get', key, value: null })),
   ownCheckers: [checker],
   maelstrom,
+  probe,
 };
 
 function trials(round: number): readonly Trial[] {

@@ -11,6 +11,7 @@ import type { Invocation } from '../../history/event.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { atLeastOnce } from './at-least-once.ts';
 import { atMostOnce } from './at-most-once.ts';
+import { probe } from './probe.ts';
 
 const enqueueShare = 0.6;
 /** How often a node must say that there is nothing before the answers are compared. */
@@ -22,6 +23,7 @@ export const queue: BuiltInWorkload = {
   name: 'queue',
   summary: 'messages that are enqueued and dequeued; each that was acknowledged must come out',
   functions: ['enqueue', 'dequeue'],
+  readFunctions: ['dequeue'],
   answers: 'other',
   model: null,
   checkers: ['at-least-once'],
@@ -32,6 +34,7 @@ export const queue: BuiltInWorkload = {
   readOn: (read, message) => ((message ?? null) === null ? null : read),
   accounts: messageAccounts,
   ownCheckers: [atLeastOnce, atMostOnce],
+  probe,
 };
 
 function trials(round: number): readonly Trial[] {

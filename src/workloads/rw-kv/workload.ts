@@ -2,6 +2,7 @@
 import type { BuiltInWorkload } from '../built-in.ts';
 import { linKv, registers, trials } from '../lin-kv/workload.ts';
 import { maelstrom } from './maelstrom.ts';
+import { probe } from './probe.ts';
 
 export const rwKv: BuiltInWorkload = {
   ...linKv,
@@ -11,4 +12,5 @@ export const rwKv: BuiltInWorkload = {
   main: options => registers(options, { reads: 0.5, writes: 0.5 }),
   selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
   maelstrom,
+  probe,
 };

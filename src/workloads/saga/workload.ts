@@ -15,11 +15,13 @@ import type { Invocation } from '../../history/event.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { growing, readAll } from '../shared/growing.ts';
 import { saga as checker } from './checker.ts';
+import { probe } from './probe.ts';
 
 export const saga: BuiltInWorkload = {
   name: 'saga',
   summary: 'work with a step in each of several services; each step is carried out once, or all are undone',
   functions: ['start', 'read'],
+  readFunctions: ['read'],
   answers: 'other',
   empty: [],
   model: null,
@@ -31,6 +33,7 @@ export const saga: BuiltInWorkload = {
   finalReads: () => [readAll],
   accounts: () => elementAccounts('start', step => Math.abs(Number(step))),
   ownCheckers: [checker],
+  probe,
 };
 
 function start(value: number): Invocation {

@@ -10,6 +10,7 @@ import type { Generator } from '../../generator/generator.ts';
 import { accepted, contained, type SelfTest, unusedNumber } from '../../generator/trial.ts';
 import type { Workload } from '../../generator/workload.ts';
 import type { Invocation } from '../../history/event.ts';
+import { elementProbe } from './element-probe.ts';
 
 export interface GrowingOptions {
   /** The name of the operation that adds an element. */
@@ -48,6 +49,8 @@ export const readAll: Invocation = { f: 'read', key: null, value: null };
 /** What every workload has whose operations are `add` and `read` of a set. */
 export const addsToSet = {
   functions: ['add', 'read'],
+  readFunctions: ['read'],
+  probe: elementProbe('add'),
   answers: 'set',
   empty: [],
   model: null,

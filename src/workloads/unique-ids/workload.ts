@@ -4,11 +4,13 @@ import { repeat } from '../../generator/values.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { uniqueIds as checker } from './checker.ts';
 import { maelstrom } from './maelstrom.ts';
+import { probe } from './probe.ts';
 
 export const uniqueIds: BuiltInWorkload = {
   name: 'unique-ids',
   summary: 'identifiers that every node generates; no two may be equal',
   functions: ['generate'],
+  readFunctions: [],
   answers: 'other',
   model: null,
   checkers: ['unique-ids'],
@@ -17,4 +19,5 @@ export const uniqueIds: BuiltInWorkload = {
   finalReads: () => [],
   ownCheckers: [checker],
   maelstrom,
+  probe,
 };

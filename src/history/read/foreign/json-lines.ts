@@ -11,7 +11,7 @@ import type { ForeignOperations } from './operations.ts';
 import { MemberNames, type RawOperation, rawOperation } from './raw-operation.ts';
 
 /** Types of our own events that are not operations. A file without a header may have them. */
-const otherEvents: readonly unknown[] = ['fault', 'phase', 'replica', 'role'];
+const otherEvents: readonly unknown[] = ['fault', 'phase', 'replica', 'role', 'liveness'];
 
 export class JsonLines implements OperationSource {
   lost: string | null = null;

@@ -7,10 +7,13 @@ import { type Access, accessesOf } from '../../../history/access.ts';
 import type { Completion } from '../../../history/event.ts';
 import { isNothing, listAppend, rwRegister } from '../../../model/transactional.ts';
 import { type Shape, transactions, type Writing } from './generate.ts';
+import { transactionProbe } from './probe.ts';
 
 export function transactional(writing: Writing, places: number, shape: Shape) {
   return {
     functions: ['txn'],
+    readFunctions: [],
+    probe: transactionProbe(writing),
     answers: 'other',
     model: writing === 'append' ? listAppend : rwRegister,
     checkers: ['linearizable', 'convergence'],

@@ -1,0 +1,94 @@
+/**
+ * Liveness: after healing, the store accepts a new write, and every node that serves reads comes to show it.
+ *
+ * It runs on every history that has a `liveness` phase. Histories of older releases and of other tools have none.
+ */
+import { countOf, enumerate, times } from '../base/text.ts';
+import { formatNanos } from '../base/time.ts';
+import type { History } from '../history/history.ts';
+import { type LivenessRecord, type ProbeAttempt, unmetChecks } from '../history/liveness.ts';
+import type { Checker, CheckResult } from './checker.ts';
+import { createFlaws, type Flaw } from './flaws/flaws.ts';
+import { inMs } from './measure/answer-times.ts';
+import { showError } from './measure/frequent-error.ts';
+
+const checker = 'liveness';
+
+const kinds = {
+  'writes-unavailable': { noun: 'write outage', violation: 'writes-unavailable' },
+  'write-not-visible': { noun: 'invisible write', violation: 'write-not-visible' },
+  'unresponsive-node': { noun: 'unresponsive node', violation: 'no-answer' },
+} as const;
+
+const notProbed = {
+  missing: 'the history has no completed liveness probe',
+  'not-healed': 'not checked, because the cluster could not be healed',
+  'never-wrote': 'not checked, because no write of the workload succeeded',
+} as const;
+
+export const liveness: Checker = {
+  name: checker,
+  summary: 'after healing, the store accepts a new write, and every node that serves reads shows it',
+  judgesEnd: true,
+  anomalies: Object.keys(kinds),
+  check,
+};
+
+function check(history: History): CheckResult {
+  const probe = history.liveness?.probe;
+  if (probe === undefined) return noData('missing');
+  const { status } = probe;
+  if (status === 'probed') return checkProbe(probe);
+  if (status !== 'waived') return noData(status);
+  const summary = 'waived: the run does not show that the store still works after healing';
+  return { checker, validity: 'valid', isMeasure: true, summary, stats: { status } };
+}
+
+function noData(status: keyof typeof notProbed): CheckResult {
+  const detail = notProbed[status];
+  return { checker, validity: 'unknown', reason: 'no-data', detail, summary: detail, stats: { status } };
+}
+
+function checkProbe(probe: LivenessRecord): CheckResult {
+  const { status, visibility, writes, checks } = probe;
+  const accepted = writes.find(({ result }) => result === 'ok');
+  if (accepted && visibility !== 'none' && checks.length === 0) return noData('missing');
+  const flaws = createFlaws(checker, kinds);
+  const problems: string[] = [];
+  const report = (kind: keyof typeof kinds, what: string, attempts: readonly ProbeAttempt[]): void => {
+    const problem = `${what} within ${formatNanos(longest(attempts))}`;
+    problems.push(problem);
+    flaws.add(kind, () => explain(problem, attempts));
+  };
+  const { stale, silent } = unmetChecks(probe);
+  if (!accepted) report('writes-unavailable', 'no node accepted a write', writes);
+  else if (stale.length > 0)
+    report('write-not-visible', `${accepted.node} accepted a write, but ${names(stale)} did not show it`, stale);
+  for (const attempt of silent) report('unresponsive-node', `${attempt.node} served no request`, [attempt]);
+  const summary = accepted && problems.length === 0 ? describeSuccess(probe, accepted) : problems.join('; ');
+  const stats = { status, writeMs: inMs(longest(writes)), checkMs: inMs(longest(checks)) };
+  return { ...flaws.result({ stats, summary, missing: null }), summary };
+}
+
+function describeSuccess({ visibility, checks }: LivenessRecord, accepted: ProbeAttempt): string {
+  if (visibility === 'none') return `${accepted.node} still processed a write after healing; it was not read back`;
+  const showing = checks.filter(({ result }) => result === 'ok').length;
+  return `${accepted.node} accepted a new write after healing, and ${showing} of ${countOf(checks.length, 'node')} showed it`;
+}
+
+function explain(problem: string, attempts: readonly ProbeAttempt[]): Flaw {
+  const lines = [
+    `After all faults were healed, ${problem}:`,
+    ...attempts.map(({ node, count, exchange }) => `- ${node}, tried ${times(count)}: ${showError(exchange, 300)}`),
+    'If the store only needs longer, raise converge-within. If it need not recover, set liveness to waived.',
+  ];
+  return { explanation: lines.join('\n'), operations: [] };
+}
+
+function names(attempts: readonly ProbeAttempt[]): string {
+  return enumerate(attempts.map(({ node }) => node));
+}
+
+function longest(attempts: readonly ProbeAttempt[]): number {
+  return attempts.reduce((most, { elapsed }) => Math.max(most, elapsed), 0);
+}

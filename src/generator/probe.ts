@@ -1,0 +1,29 @@
+/** A liveness probe: the new write that a healed store must accept, and the read that shows it. */
+import type { NodeName } from '../base/names.ts';
+import type { Completion, Invocation } from '../history/event.ts';
+
+export interface Probe {
+  /**
+   * Makes one attempt through one node. `fresh` is greater than every key and number that the workload has used.
+   * Resolves to the check for this write; to `true` if no read can show it; to `false` if it was not accepted.
+   */
+  write(client: ProbeClient, fresh: number): Promise<ProbeCheck | boolean>;
+  /** Whether a read removes the write, so that only one node can show it. @default false */
+  readonly isConsumed?: boolean;
+}
+
+/** Whether this node shows the write. Repeated until it does, or the deadline passes. */
+export type ProbeCheck = (client: ProbeClient) => Promise<boolean>;
+
+export interface ProbeClient {
+  readonly node: NodeName;
+  /** Resolves to the result. Any outcome other than `ok` ends the attempt as failed. */
+  call(invocation: Invocation): Promise<unknown>;
+  /** Resolves to the completion, whatever its outcome. */
+  send(invocation: Invocation): Promise<Completion>;
+}
+
+/** Whether the store processed the request. A `fail` with a value, such as a refused compare-and-set, counts. */
+export function wasProcessed({ type, value = null }: Completion): boolean {
+  return type === 'ok' || (type === 'fail' && value !== null);
+}

@@ -1,0 +1,61 @@
+/**
+ * What the liveness probe observed after the final reads. Its requests are not operations of the history: they come after
+ * the state that the other checkers call final, so only the `liveness` checker may see them.
+ */
+import type { Nanos, NodeName } from '../base/names.ts';
+
+export const livenessModes = ['required', 'waived'] as const;
+export type LivenessMode = (typeof livenessModes)[number];
+
+/** `not-healed`: a fault could not be undone. `never-wrote`: no write of the run succeeded, so the client may be at fault. */
+export const probeStatuses = ['probed', 'waived', 'not-healed', 'never-wrote'] as const;
+
+/** Who must show the new write. `none`: the workload has no read that could. */
+export const visibilities = ['every-node', 'some-node', 'none'] as const;
+export type Visibility = (typeof visibilities)[number];
+
+/** `stale`: the node responded, but did not show the write. */
+export const attemptResults = ['ok', 'stale', 'failed'] as const;
+
+/** The last attempt of one step on one node. */
+export interface ProbeAttempt {
+  readonly node: NodeName;
+  readonly result: (typeof attemptResults)[number];
+  /** The number of attempts, including this one. */
+  readonly count: number;
+  /** From the start of the step to the end of this attempt. */
+  readonly elapsed: Nanos;
+  /** For people: its last request and the response. */
+  readonly exchange: string;
+}
+
+export interface ProbeObservations {
+  readonly visibility: Visibility;
+  /** Nodes that are known to serve clients, and so must respond. Others may refuse, as followers of a leader do. */
+  readonly serving: readonly NodeName[];
+  readonly writes: readonly ProbeAttempt[];
+  /** After an accepted write: reads of it or, without visibility, a request to each serving node. */
+  readonly checks: readonly ProbeAttempt[];
+}
+
+export interface LivenessRecord extends ProbeObservations {
+  readonly status: (typeof probeStatuses)[number];
+  /** The functions of the workload that do not write. */
+  readonly readFunctions: readonly string[];
+}
+
+export const noObservations: ProbeObservations = { visibility: 'none', serving: [], writes: [], checks: [] };
+
+export interface UnmetChecks {
+  readonly stale: readonly ProbeAttempt[];
+  readonly silent: readonly ProbeAttempt[];
+}
+
+/** The checks that keep the probe waiting, and that fail the run at the deadline. */
+export function unmetChecks({ visibility, serving, checks }: Omit<ProbeObservations, 'writes'>): UnmetChecks {
+  const isUnseen = visibility !== 'none' && checks.every(({ result }) => result !== 'ok');
+  const stale = visibility === 'every-node' || isUnseen ? checks.filter(({ result }) => result === 'stale') : [];
+  const nobodyResponds = isUnseen && stale.length === 0;
+  const silent = checks.filter(({ node, result }) => result === 'failed' && (nobodyResponds || serving.includes(node)));
+  return { stale, silent };
+}

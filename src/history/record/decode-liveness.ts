@@ -1,0 +1,34 @@
+/** Decodes the record of a `liveness` event. */
+import { isJsonObject } from '../../base/json-object.ts';
+import { attemptResults, type LivenessRecord, type ProbeAttempt, probeStatuses, visibilities } from '../liveness.ts';
+import { Members } from './members.ts';
+
+/** Throws `Malformed`. */
+export function decodeLiveness(line: Members): LivenessRecord {
+  const members = new Members(line.record('probe'), 'probe.');
+  members.only(['status', 'readFunctions', 'visibility', 'serving', 'writes', 'checks']);
+  return {
+    status: members.oneOf('status', probeStatuses),
+    readFunctions: members.strings('readFunctions'),
+    visibility: members.oneOf('visibility', visibilities),
+    serving: members.strings('serving'),
+    writes: decodeAttempts(members, 'writes'),
+    checks: decodeAttempts(members, 'checks'),
+  };
+}
+
+function decodeAttempts(probe: Members, name: string): readonly ProbeAttempt[] {
+  const list = probe.raw[name];
+  if (!Array.isArray(list) || !list.every(isJsonObject)) return probe.mustBe(name, 'a list of objects');
+  return list.map((raw, position) => {
+    const members = new Members(raw, `probe.${name}.${position}.`);
+    members.only(['node', 'result', 'count', 'elapsed', 'exchange']);
+    return {
+      node: members.string('node'),
+      result: members.oneOf('result', attemptResults),
+      count: members.whole('count'),
+      elapsed: members.whole('elapsed'),
+      exchange: members.string('exchange'),
+    };
+  });
+}

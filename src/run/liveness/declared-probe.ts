@@ -1,0 +1,21 @@
+/** Finds the probe that a workload declares, or may borrow from the built-in workload whose operations it uses. */
+import type { Probe } from '../../generator/probe.ts';
+import { workloads } from '../../workloads/catalogue.ts';
+import type { PlannedRun } from '../plan.ts';
+
+export interface DeclaredProbe {
+  readonly probe: Probe;
+  /** Whether the workload expects the nodes to share their data. */
+  readonly isReplicated: boolean;
+}
+
+export function declaredProbe({ workload, system }: Pick<PlannedRun, 'workload' | 'system'>): DeclaredProbe | null {
+  const { name, operationsOf = name, probe, functions, checkers } = workload;
+  // A copy of a built-in workload inherits its probe, which need not suit the copy.
+  if (probe && !workloads.some(each => each.probe === probe)) return { probe, isReplicated: true };
+  const original = workloads.find(each => each.name === name && each.probe === probe);
+  const builtIn = original ?? workloads.find(each => each.name === operationsOf && !system.workloads.includes(name));
+  if (!builtIn?.functions.every(f => functions.includes(f))) return null;
+  const isReplicated = checkers.includes('convergence') || !builtIn.checkers.includes('convergence');
+  return { probe: builtIn.probe, isReplicated };
+}

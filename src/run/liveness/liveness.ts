@@ -1,0 +1,94 @@
+/**
+ * The liveness phase of a run. It follows the final reads, because a new write could repair a divergence before they see it.
+ */
+import type { NodeName } from '../../base/names.ts';
+import { messageOf } from '../../client/client.ts';
+import { type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
+import type { Invocation } from '../../history/event.ts';
+import { type LivenessRecord, noObservations } from '../../history/liveness.ts';
+import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
+import { notConnected } from '../interpreter/connection.ts';
+import type { PlannedRun } from '../plan.ts';
+import type { SafetyOutcome } from '../safety-act.ts';
+import { Asker } from '../self-test/asker.ts';
+import type { Stage } from '../stage.ts';
+import type { Activity } from './activity.ts';
+import { declaredProbe } from './declared-probe.ts';
+import { defaultProbe } from './default-probe.ts';
+
+export interface LivenessOptions extends Stage, Pick<PlannedRun, 'system'> {
+  readonly activity: Activity;
+  readonly safety: SafetyOutcome;
+  readonly isHealed: boolean;
+  /** Whether the final reads agreed before their deadline. */
+  readonly agreed: boolean;
+}
+
+/** A probe that was interrupted leaves no record. */
+export async function checkLiveness(options: LivenessOptions): Promise<void> {
+  const { workload, safety, recorder, signal } = options;
+  recorder.phase('liveness');
+  const readFunctions = readFunctionsOf(workload, safety.keys);
+  const { status, ...observations } = await observe(options, readFunctions);
+  if (!signal.aborted) recorder.liveness({ status, readFunctions, ...observations });
+}
+
+async function observe(
+  options: LivenessOptions,
+  readFunctions: readonly string[],
+): Promise<Omit<LivenessRecord, 'readFunctions'>> {
+  const { plan, open, activity, safety, clock, signal } = options;
+  if (plan.liveness === 'waived') return { status: 'waived', ...noObservations };
+  if (!options.isHealed) return { status: 'not-healed', ...noObservations };
+  const declared = declaredProbe(options);
+  // A custom workload that only reads is probed with its reads.
+  const onlyReads = !declared && [...activity.invoked].every(f => f !== 'txn' && readFunctions.includes(f));
+  const writes = (invocation: Invocation): boolean => onlyReads || isWrite(invocation, readFunctions);
+  const [last] = [...activity.lastSuccess.values()].filter(writes).toSorted((a, b) => b.index - a.index);
+  if (last === undefined) return { status: 'never-wrote', ...noObservations };
+
+  const { operationTimeoutMs, concurrency: threads } = plan;
+  const lastWrite = { f: last.f, key: last.key, value: last.value };
+  const probe =
+    declared?.probe ??
+    defaultProbe({ generator: safety.generator, threads, isWrite: writes, lastWrite, activity, clock });
+  const isShared = declared?.isReplicated === true && !probe.isConsumed && !plan.mayDiverge;
+  await using asker = new Asker({ connect: open.connect.bind(open), recorder: null, clock, signal, operationTimeoutMs });
+  asker.nextProcess = activity.nextProcess;
+  let fresh = activity.greatestNumber;
+  const observations = await runProbe({
+    probe,
+    nodes: plan.nodes.toSorted((a, b) => Number(b === last.node) - Number(a === last.node)),
+    visibility: isShared ? 'every-node' : 'some-node',
+    // The default probe could only ask them for writes, which a read-only replica may refuse.
+    serving: declared ? servingNodes(options, isShared) : [],
+    send: (node, invocation) =>
+      asker.ask(node, invocation).then(
+        ({ completion }) => completion,
+        (error: unknown) => notConnected(messageOf(error)),
+      ),
+    fresh: () => ++fresh,
+    ...deadlines(options),
+    operationTimeoutMs,
+    clock,
+    signal,
+  });
+  return { status: 'probed', ...observations };
+}
+
+/** As long as the final reads wait for a silent node. Replicas that have just missed that deadline get no second write. */
+function deadlines({ plan, agreed }: LivenessOptions): Pick<ProbeOptions, 'writeDeadlineMs' | 'checkDeadlinesMs'> {
+  const { convergenceDeadlineMs: unitMs } = plan;
+  return { writeDeadlineMs: 3 * unitMs, checkDeadlinesMs: agreed ? [unitMs, 2 * unitMs] : [unitMs] };
+}
+
+function servingNodes({ plan, workload, activity }: LivenessOptions, isShared: boolean): readonly NodeName[] {
+  const { finalReaders, servesAlongside } = activity;
+  const readers = plan.nodes.filter(node => finalReaders.get(node));
+  // Where `convergence` runs, it reports the nodes that were already silent in the final reads.
+  const unheard = workload.checkers.includes('convergence')
+    ? []
+    : plan.nodes.filter(node => servesAlongside.holdsFor(node) && !finalReaders.has(node));
+  // A single reader may be a leader, and another node may have taken over since.
+  return [...(isShared && readers.length > 1 ? readers : []), ...unheard];
+}
