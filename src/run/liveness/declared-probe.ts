@@ -15,7 +15,11 @@ export function declaredProbe({ workload, system }: Pick<PlannedRun, 'workload' 
   if (probe && !workloads.some(each => each.probe === probe)) return { probe, isReplicated: true };
   const original = workloads.find(each => each.name === name && each.probe === probe);
   const builtIn = original ?? workloads.find(each => each.name === operationsOf && !system.workloads.includes(name));
-  if (!builtIn?.functions.every(f => functions.includes(f))) return null;
+  if (!builtIn) return null;
+  // A workload may use only some of the operations, as `rw-kv` does of `lin-kv`.
+  const relatives = workloads.filter(({ model }) => model !== null && model === builtIn.model);
+  const lender = [builtIn, ...relatives].find(each => each.functions.every(f => functions.includes(f)));
+  if (!lender) return null;
   const isReplicated = checkers.includes('convergence') || !builtIn.checkers.includes('convergence');
-  return { probe: builtIn.probe, isReplicated };
+  return { probe: lender.probe, isReplicated };
 }

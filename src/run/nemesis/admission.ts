@@ -106,7 +106,7 @@ export class Admission {
     latestMs: number,
     stateHolds: StateQuestion | null,
   ): Promise<AdmittedFault | string> {
-    if (!this.hasAnswered) return 'no operation had succeeded yet';
+    if (!this.hasAnswered) return 'no write had succeeded yet';
     if (stateHolds && !(await this.ask(stateHolds, false))) return `${planned.when?.state} did not occur`;
     const kind = faultKind(planned.kind, this.options.ownKinds);
     const ask = asksPrimaries(planned.target) ? this.options.primaries : undefined;

@@ -21,7 +21,7 @@ export function noLeaderNote({ schedule }: Pick<Plan, 'schedule'>, hasLed: boole
   return ['no node ever said that it leads, so the seed chose the nodes for faults of the leader'];
 }
 
-/** `3 of 5 faults were skipped: fault #1 (kill n2) was not over yet (2); no operation had succeeded yet` */
+/** `3 of 5 faults were skipped: fault #1 (kill n2) was not over yet (2); no write had succeeded yet` */
 export function skippedNote(skipped: readonly SkippedFault[], planned: number): string[] {
   // When none began, the checker `coverage` says so, with the reasons.
   if (skipped.length === 0 || skipped.length === planned) return [];

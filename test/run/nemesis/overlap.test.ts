@@ -158,7 +158,7 @@ describe('the first fault', () => {
     await scene.clock.until(1_000);
     answer();
     await scene.clock.until(3_000);
-    expect(reasons(scene.nemesis)).toEqual(['no operation had succeeded yet']);
+    expect(reasons(scene.nemesis)).toEqual(['no write had succeeded yet']);
     expect(scene.times).toEqual(['begin 2 at 1000', 'end 2 at 2000']);
   });
 });
