@@ -61,7 +61,7 @@ export const availability: Checker = {
       of: ({ p99Ms }) => p99Ms,
     },
     recovery: {
-      summary: 'longest time without a success after a fault had ended',
+      summary: 'longest time without a successful read, or without a successful write, after a fault had ended',
       unit: 'duration',
       of: ({ recoveryMs }) => recoveryMs,
     },

@@ -2,7 +2,7 @@
  * Coverage: did the run test anything? A run that passes because nothing was answered, or because no fault took effect, is
  * vacuous, and that is not a pass.
  *
- * A run is vacuous when it has no operations; when no operation of some function succeeded; when faults were planned and none
+ * A run is vacuous when it has no operations; when no operation of some function, or no write, succeeded; when faults were planned and none
  * began, or none took effect; or when no final read was answered. Anything less is only noted: one of several faults without
  * effect, or a function that was never called. Of a history of another tool nobody knows what its run was meant to do, so it is
  * vacuous only when no operation succeeded at all.
@@ -24,6 +24,7 @@ import type { OtherRuns } from '../properties/properties.ts';
 import { finalOperations } from '../convergence/final-reads.ts';
 import { availabilityOf, sumOf } from './availability.ts';
 import { frequentError } from './frequent-error.ts';
+import { countWrites, type WriteCounts } from './writes.ts';
 
 /** What the run was meant to do. Members that are left out are not checked. */
 export interface Expectation {
@@ -49,6 +50,7 @@ export interface Coverage {
     readonly unended: readonly string[];
   };
   readonly functions: Readonly<Record<string, { readonly asked: number; readonly ok: number }>>;
+  readonly writes: WriteCounts;
   readonly finalReads: { readonly asked: number; readonly answered: number };
 }
 
@@ -126,7 +128,11 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
     ([name, { asked, ok }]) => asked > 0 && ok === 0 && commandKind(name) === null,
   );
   const undrawn = Object.entries(functions).flatMap(([name, { asked }]) => (asked === 0 ? [name] : []));
+  const writes = countWrites(history);
+  // Read-only transactions have the same function as the others, so they would hide this.
+  const neverCommitted = (functions['txn']?.ok ?? 0) > 0 && writes.asked > 0 && writes.ok === 0;
   const lacks = [
+    ...(neverCommitted ? [`no write was committed, in ${countOf(writes.asked, 'attempt')}`] : []),
     ...fallen.flatMap(([name, { asked }]) => [
       `no ${name} succeeded, of ${showCount(asked)} that ${asked === 1 ? 'was' : 'were'} asked for`,
       ...frequentError(callsOf(history, name)),
@@ -156,6 +162,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
     ],
     faults,
     functions,
+    writes,
     finalReads,
   };
 }

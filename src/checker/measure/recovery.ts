@@ -10,11 +10,13 @@
  *
  * Faults that overlap are healed together, when the last of them ends. A node that was killed is healed when it is started
  * again, not when it is ready. A fault that had no effect explains nothing. The end of a fault can itself disturb a system that
- * had coped with it, so a standstill counts if it begins within 2 s. It lasts at most until the next fault.
+ * had coped with it, so a standstill counts if it begins within 2 s. If nothing succeeded before the next fault, it continues after
+ * that one, without the time in which a fault was in force. Reads and writes are also measured separately, and the longest counts.
  *
  * How it can mislead: time in which no client asked does not count, and this includes the time between the last fault and the
  * final reads. A slow rate of operations looks like a slow recovery, and so does a machine that stood still itself.
  */
+import { present } from '../../base/assert.ts';
 import { countBelow } from '../../base/bisect.ts';
 import type { Nanos } from '../../base/names.ts';
 import { formatNanos, nanosPerSecond } from '../../base/time.ts';
@@ -23,6 +25,7 @@ import { type FaultRecord, nameFault } from '../../history/event.ts';
 import { type FaultWindow, type History, hasTimes, phaseStart } from '../../history/history.ts';
 import { answerTimes, type Span } from './answer-times.ts';
 import { askedUntil } from './asked-until.ts';
+import { outagesOf } from './outages.ts';
 
 export interface Recovery {
   /** The fault that ended last before the standstill. */
@@ -33,6 +36,8 @@ export interface Recovery {
   readonly from: Nanos;
   /** How long clients asked and nothing succeeded. */
   readonly time: Nanos;
+  /** Set if only these stood still for so long. */
+  readonly only?: 'reads' | 'writes';
 }
 
 const aftershock: Nanos = 2 * nanosPerSecond;
@@ -48,19 +53,69 @@ export function recoveries(history: History): readonly Recovery[] {
   const idle = { from: askedUntil(history), to: phaseStart(history, 'final-reads')?.time ?? Number.POSITIVE_INFINITY };
   // Between the final reads that follow, nobody asks again and again.
   const recovered = ok[countBelow(ok, idle.to)] ?? Number.POSITIVE_INFINITY;
-  const asked = ({ from, to }: Span): Nanos =>
-    to - from - Math.max(0, Math.min(to, idle.to) - Math.max(from, idle.from));
-  return heals(history.faults).flatMap(({ fault: { id, kind, description }, healed, next }) => {
-    const end = Math.min(next, lastCall, recovered);
-    let longest = { from: healed, time: 0 };
-    for (let from = healed, at = countBelow(ok, healed); from < Math.min(end, healed + aftershock); at++) {
-      const to = Math.min(ok[at] ?? end, end);
-      const time = asked({ from, to });
-      if (time > longest.time) longest = { from, time };
-      from = to;
-    }
+  const all = heals(history.faults);
+  const probeWait = Math.max(0, ...(history.liveness?.probe.writes ?? []).map(({ elapsed }) => elapsed));
+  const measures: readonly Measure[] = [
+    { ends: ok, startOf: at => ok[at - 1] ?? 0, until: Math.min(lastCall, recovered), overrun: 0 },
+    ...(['writes', 'reads'] as const).map(only => {
+      const { from, to } = outagesOf(history, only);
+      const startOf = (at: number): Nanos => from[at] ?? Number.POSITIVE_INFINITY;
+      return {
+        only,
+        ends: to,
+        startOf,
+        until: Math.min(lastCall, idle.from),
+        overrun: only === 'writes' ? probeWait : 0,
+      };
+    }),
+  ];
+  return all.flatMap(({ fault: { id, kind, description }, healed }, position) => {
+    const longest = measures
+      .map(measure => longestAfter(all.slice(position), measure, idle))
+      .reduce((best, other) => (other.time > best.time ? other : best));
     return longest.time === 0 ? [] : { fault: { id, kind, description }, healed, ...longest };
   });
+}
+
+/** The spans without a success, of all operations or of one kind. */
+interface Measure extends Pick<Recovery, 'only'> {
+  readonly ends: Float64Array | readonly Nanos[];
+  readonly startOf: (position: number) => Nanos;
+  /** When clients stopped trying. */
+  readonly until: Nanos;
+  /** Added to a span that never ended: how long the liveness probe went on trying. */
+  readonly overrun: Nanos;
+}
+
+/** The longest standstill that begins soon after the first of these heals. */
+function longestAfter(
+  remaining: readonly Heal[],
+  measure: Measure,
+  idle: Span,
+): Pick<Recovery, 'from' | 'time' | 'only'> {
+  const { healed, next } = present(remaining[0]);
+  const { ends, startOf, until, overrun, only } = measure;
+  let longest = { from: healed, time: 0 };
+  for (let at = countBelow(ends, healed); at <= ends.length; at++) {
+    const from = Math.max(healed, startOf(at));
+    if (from >= Math.min(next, healed + aftershock)) break;
+    const hadRecovered = (ends[at - 1] ?? -1) >= healed;
+    const end = Math.min(ends[at] ?? Number.POSITIVE_INFINITY, hadRecovered ? next : Number.POSITIVE_INFINITY);
+    const time =
+      faultFreeTime({ from, to: Math.min(end, until) }, remaining, idle) + (Number.isFinite(end) ? 0 : overrun);
+    if (time > longest.time) longest = { from, time };
+  }
+  return { ...longest, ...(only && { only }) };
+}
+
+function faultFreeTime(span: Span, remaining: readonly Heal[], idle: Span): Nanos {
+  let time = 0;
+  for (const { healed, next } of remaining) {
+    const [from, to] = [Math.max(span.from, healed), Math.min(span.to, next)];
+    if (from >= span.to) break;
+    time += to - from - Math.max(0, Math.min(to, idle.to) - Math.max(from, idle.from));
+  }
+  return time;
 }
 
 /** The slowest; null when no fault ended. */
@@ -69,8 +124,8 @@ export function slowestRecovery(history: History): Recovery | null {
 }
 
 /** `13.100 s from 20.900 s on, after fault #3 (partition n1 | n2 n3) was lifted at 20.500 s` */
-export function recoveryInWords({ fault, healed, from, time }: Recovery): string {
-  return `${formatNanos(time)} from ${formatNanos(from)} on, after ${nameFault(fault)} was lifted at ${formatNanos(healed)}`;
+export function recoveryInWords({ fault, healed, from, time, only }: Recovery): string {
+  return `${formatNanos(time)}${only ? ` (${only} only)` : ''} from ${formatNanos(from)} on, after ${nameFault(fault)} was lifted at ${formatNanos(healed)}`;
 }
 
 interface Heal {

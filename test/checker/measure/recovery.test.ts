@@ -50,9 +50,9 @@ describe('the time without an ok after a fault', () => {
     expect(standstills(faults, [[1500, 7000]])).toEqual(['#1 5050 ms']);
   });
 
-  test('ends with the next fault', () => {
+  test('continues after the next fault, without the time of that fault', () => {
     expect(standstills([...fault(1, 1000, 2000), ...fault(2, 5000, 6000)], [[1500, 9000]])).toEqual([
-      '#1 3000 ms',
+      '#1 6050 ms',
       '#2 3050 ms',
     ]);
   });
