@@ -17,6 +17,7 @@ import {
   toStringMethod,
   tuple,
 } from 'fast-check';
+import type { LivenessMode } from './history/liveness.ts';
 import {
   type ClientRequest,
   type Episode,
@@ -43,6 +44,8 @@ export interface EpisodeOptions {
   readonly finalReads: readonly ClientRequest[];
   /** What may go wrong. @default everything that the simulation can do */
   readonly faults?: readonly FaultName[];
+  /** Whether the store must accept and show a new write after the final reads. @default 'required' */
+  readonly liveness?: LivenessMode;
 }
 
 const mostOperations = 30;
@@ -65,6 +68,7 @@ export function episodes({
   operation,
   nodes = 3,
   finalReads,
+  liveness,
   faults = Object.keys(simulatedFaults) as FaultName[],
 }: EpisodeOptions): Arbitrary<Episode> {
   faults.forEach(requireFault);
@@ -90,7 +94,12 @@ export function episodes({
     finalReads: constant(finalReads),
   }).map(({ beginMs, ...drawn }) => {
     const later = <T extends { readonly atMs: number }>(item: T): T => ({ ...item, atMs: beginMs + item.atMs });
-    const episode = { ...drawn, faults: drawn.faults.map(later), operations: drawn.operations.map(later) };
+    const episode = {
+      ...drawn,
+      faults: drawn.faults.map(later),
+      operations: drawn.operations.map(later),
+      ...(liveness && { liveness }),
+    };
     return Object.defineProperty(episode, toStringMethod, { value: () => episodeText(episode) });
   });
 }

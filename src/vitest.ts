@@ -14,7 +14,6 @@ import { sum } from './base/sum.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
 import { recordOf } from './outcome/problems.ts';
 import { decideRun } from './outcome/run.ts';
-import { nothingToLose } from './workloads/shared/ending.ts';
 import type { History } from './history/history.ts';
 import { judgeInMemory } from './judge/judge.ts';
 import type { Judgement } from './judge/judging.ts';
@@ -22,6 +21,7 @@ import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
 import { asUserMeans } from './session/judge-file.ts';
 import { isStuckInFinalReads } from './simulation/final-reads.ts';
+import { withExpectedVisibility } from './simulation/liveness.ts';
 
 interface WithModel {
   readonly model: string | Model;
@@ -71,11 +71,10 @@ function result(recorded: Recorded, asked: Asked, isNot: boolean) {
   const { verdict } = decideRun(recordOf(judgement));
   const explained = explanation(judgement, verdict, width);
   const message = [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n');
-  const { functions, finalReads } = judgement.coverage;
+  const { functions, finalReads, writes } = judgement.coverage;
   const isIdle = sum(Object.values(functions).map(({ ok }) => ok)) === finalReads.answered;
-  const isEmpty = verdict.reasons.some(reason => reason.endsWith(nothingToLose));
   // A store that has worked, and then does not answer its final reads, is itself to blame.
-  if (verdict.verdict === 'vacuous' && (isEmpty || !isStuckInFinalReads(history))) throw testedNothing(message);
+  if (verdict.verdict === 'vacuous' && (writes.ok === 0 || !isStuckInFinalReads(history))) throw testedNothing(message);
   if (verdict.verdict === 'pass' && isIdle)
     throw testedNothing('Nothing was tested: no operation succeeded before the final reads');
   return { pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass', message: () => message };
@@ -89,7 +88,10 @@ function testedNothing(message: string): Error {
 function judged(recorded: Recorded, asked: Asked): { readonly history: History; readonly judgement: Judgement } {
   if (!recorded || recorded instanceof Promise) throw new TypeError('this is not a history: write await simulate(...)');
   try {
-    const history = wholeHistory(recorded);
+    const history = withExpectedVisibility(wholeHistory(recorded), {
+      isReplicated: asked.checkers.some(name => name === 'convergence' || name === 'linearizable'),
+      hasCustomModel: typeof asked.model === 'object',
+    });
     return { history, judgement: judgeInMemory(history, asUserMeans({ file: 'the history', ...asked })) };
   } catch (error) {
     const lacksModel = error instanceof OrdealError && error.code === 'NO_MODEL';

@@ -40,7 +40,8 @@ export function checkerByName(name: string, options: CheckerOptions = {}): Check
   if (name === 'properties' && options.expectation?.otherRuns) return propertiesChecker(options.expectation.otherRuns);
   const checker = byName(checkers, { kind: 'checker', name });
   // To these, it does not matter what the data holds at first.
-  if (options.initial === undefined || [availability, coverage, convergence, liveness].includes(checker)) return checker;
+  if (options.initial === undefined || [availability, coverage, convergence, liveness].includes(checker))
+    return checker;
   throw new OrdealError(`the checker ${name} takes no initial value`, {
     code: 'NO_SUCH_BEGINNING',
     hint: 'leave the initial value out, or judge by a model alone: --model NAME --checker linearizable',

@@ -65,8 +65,16 @@ const table = {
   'failed-command': ['A test command failed', 'its exit code was not 0, and no fault had killed its container'],
   'malformed-answer': ['Malformed answers', 'an answer has not the form that its request asks for'],
   'wrong-answer': ['Wrong answers', 'the answers contradict each other in a way that has no shorter name'],
-  'writes-unavailable': ['The store stopped accepting writes', 'after healing, no node accepted a new write before the deadline', 'by a deadline'],
-  'write-not-visible': ['New writes do not become visible', 'after healing, a node that serves reads did not show a new write before the deadline', 'by a deadline'],
+  'writes-unavailable': [
+    'The store stopped accepting writes',
+    'after healing, no node accepted a new write before the deadline',
+    'by a deadline',
+  ],
+  'write-not-visible': [
+    'New writes do not become visible',
+    'after healing, a node that serves reads did not show a new write before the deadline',
+    'by a deadline',
+  ],
 } as const satisfies Readonly<Record<string, readonly [title: string, meaning: string, judged?: 'by a deadline']>>;
 
 export type Violation = keyof typeof table;

@@ -14,8 +14,12 @@ import { jsonHindrance } from '../history/json/storable.ts';
 import { type ProbeAttempt, type ProbeObservations, unmetChecks } from '../history/liveness.ts';
 import type { Probe, ProbeCheck, ProbeClient } from './probe.ts';
 
-export interface ProbeOptions extends Pick<ProbeObservations, 'visibility' | 'serving'> {
+export interface ProbeOptions extends Pick<ProbeObservations, 'visibility'> {
   readonly probe: Probe;
+  /** The nodes that must respond to the check. */
+  readonly readers: readonly NodeName[];
+  /** The nodes that must accept a write too, if the probe has no check. */
+  readonly writers: readonly NodeName[];
   /** The node most likely to accept a write comes first. */
   readonly nodes: readonly NodeName[];
   /** Must resolve within `operationTimeoutMs`, apart from connecting. */
@@ -37,12 +41,12 @@ const longestPauseMs = 200;
 const minimumRounds = 2;
 
 export async function runProbe(options: ProbeOptions): Promise<ProbeObservations> {
-  const { serving, checkDeadlinesMs } = options;
-  const [deadlineMs, nextDeadlineMs, ...laterMs] = checkDeadlinesMs;
+  const [deadlineMs, nextDeadlineMs, ...laterMs] = options.checkDeadlinesMs;
   const { writes, accepted } = await offerWrite(options);
-  if (accepted === false) return { visibility: options.visibility, serving, writes, checks: [] };
+  if (accepted === false) return { visibility: options.visibility, serving: [], writes, checks: [] };
   const visibility = accepted === true ? 'none' : options.visibility;
-  const checks = await checkNodes({ ...options, visibility }, accepted, deadlineMs);
+  const serving = accepted === true ? options.writers : options.readers;
+  const checks = await checkNodes({ ...options, visibility, serving }, accepted, deadlineMs);
   const observations = { visibility, serving, writes, checks };
   if (isSatisfied(observations) || nextDeadlineMs === undefined) return observations;
   return await runProbe({ ...options, checkDeadlinesMs: [nextDeadlineMs, ...laterMs] });
@@ -59,7 +63,10 @@ async function offerWrite(options: ProbeOptions): Promise<Offered> {
   await repeat(options, options.writeDeadlineMs, async () => {
     // The same for all nodes, because a node may accept only the keys of its own shard.
     const fresh = options.fresh();
-    const write: Task = async client => ((accepted = await options.probe.write(client, fresh)) ? 'ok' : 'failed');
+    const write: Task = async client => {
+      accepted = await options.probe.write(client, fresh);
+      return accepted ? 'ok' : 'failed';
+    };
     for (const node of options.nodes) if (await attempts.make(node, write)) return true;
     return false;
   });
@@ -67,7 +74,7 @@ async function offerWrite(options: ProbeOptions): Promise<Offered> {
 }
 
 async function checkNodes(
-  options: ProbeOptions,
+  options: ProbeOptions & Pick<ProbeObservations, 'serving'>,
   check: ProbeCheck | true,
   deadlineMs: number,
 ): Promise<readonly ProbeAttempt[]> {

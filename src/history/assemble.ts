@@ -44,7 +44,8 @@ export function historyFromEvents(header: HistoryHeader, events: Iterable<Histor
 
 /** The event, if it is as its type says and a file could hold it. Throws `Malformed`. */
 function checked(event: HistoryEvent): HistoryEvent {
-  if (event.type === 'fault' || event.type === 'phase' || event.type === 'role' || event.type === 'liveness') return event;
+  if (event.type === 'fault' || event.type === 'phase' || event.type === 'role' || event.type === 'liveness')
+    return event;
   const isReplica = event.type === 'replica';
   const value = isReplica ? event.state : event.value;
   const hindrance = value === undefined ? null : jsonHindrance(value, isReplica ? 'state' : 'value');
@@ -78,7 +79,13 @@ export class HistoryAssembly {
    * a `fail` may have its argument as the value, which is no result and is dropped.
    */
   add(event: HistoryEvent, mayEcho = false): void {
-    if (event.type !== 'fault' && event.type !== 'phase' && event.type !== 'replica' && event.type !== 'role' && event.type !== 'liveness') {
+    if (
+      event.type !== 'fault' &&
+      event.type !== 'phase' &&
+      event.type !== 'replica' &&
+      event.type !== 'role' &&
+      event.type !== 'liveness'
+    ) {
       this.fill(event);
       this.addRow(this.row, mayEcho);
       return;

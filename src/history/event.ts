@@ -162,7 +162,14 @@ export interface LivenessEvent extends Recorded {
   readonly probe: LivenessRecord;
 }
 
-export type HistoryEvent = InvokeEvent | CompletionEvent | FaultEvent | ReplicaEvent | RoleEvent | PhaseEvent | LivenessEvent;
+export type HistoryEvent =
+  | InvokeEvent
+  | CompletionEvent
+  | FaultEvent
+  | ReplicaEvent
+  | RoleEvent
+  | PhaseEvent
+  | LivenessEvent;
 
 /** An event that has no index and no time yet. */
 export type EventDraft = HistoryEvent extends infer E

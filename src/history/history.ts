@@ -5,7 +5,15 @@
  * hundred as an object, so `operations.get(id)` makes the object only when it is needed.
  */
 import type { Key, Nanos } from '../base/names.ts';
-import type { FaultRecord, HistoryHeader, LivenessEvent, PhaseEvent, PhaseName, ReplicaEvent, RoleEvent } from './event.ts';
+import type {
+  FaultRecord,
+  HistoryHeader,
+  LivenessEvent,
+  PhaseEvent,
+  PhaseName,
+  ReplicaEvent,
+  RoleEvent,
+} from './event.ts';
 import type { LineNumbers } from './line-numbers.ts';
 import type { Operation } from './operation.ts';
 import type { RecordedTransaction } from './recorded-transaction.ts';

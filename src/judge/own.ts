@@ -26,7 +26,8 @@ function isChecker(object: Importable): object is Checker {
 /** Checkers are found by their names, so the second of a name would never judge. Throws `CONFLICTING_FLAGS`. */
 export function checkersAmong(own: readonly Importable[], { mayReplace = true } = {}): readonly Checker[] {
   const all = [...new Set(own.filter(isChecker))];
-  const isBuiltIn = (name: string): boolean => isConsistency(name) || checkers.some(other => other !== liveness && other.name === name);
+  const isBuiltIn = (name: string): boolean =>
+    isConsistency(name) || checkers.some(other => other !== liveness && other.name === name);
   const second = all.find(
     (one, at) =>
       all.findIndex(({ name }) => name === one.name) < at || (!mayReplace && isOwn(one) && isBuiltIn(one.name)),

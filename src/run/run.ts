@@ -34,7 +34,7 @@ import { describeSystem, type PlannedRun } from './plan.ts';
 import { addRecorded } from './recorded-operations.ts';
 import { Roles } from './roles.ts';
 import { type RunDirectory, writeJson } from './run-directory.ts';
-import { safetyAct } from './safety-act.ts';
+import { type SafetyOutcome, safetyAct } from './safety-act.ts';
 import { neverSettled, settle } from './settle.ts';
 import { testClient } from './self-test/self-test.ts';
 
@@ -259,15 +259,9 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   await nemesis.heal();
   const [errors, notReady] = [[...nemesis.errors], [...nemesis.notReady]];
   const isHealed = errors.length + notReady.length === 0;
-  let agreed = false;
-  if (!signal.aborted && isHealed) {
-    recorder.phase('settle');
-    const lacking = await settle(acts, plan.convergenceDeadlineMs);
-    const { nextProcess, ...used } = safety ?? { keys: [], nextProcess: firstProcess };
-    agreed = await finalReads({ ...acts, ...used, firstProcess: nextProcess });
-    if (agreed && lacking !== null) notReady.push(...(await neverSettled(acts)));
-    await tests?.last();
-  }
+  const used = safety ?? { keys: [], accounts: null, nextProcess: firstProcess };
+  const { agreed = false, unsettled = [] } = !signal.aborted && isHealed ? await converge(acts, used, tests) : {};
+  notReady.push(...unsettled);
   // Messages are reported per operation, so those of the probe must not count.
   const traffic = open.traffic?.();
   if (safety && !signal.aborted) await checkLiveness({ ...acts, safety, isHealed, agreed });
@@ -284,6 +278,20 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     ...(traffic && { traffic }),
     ...(notes.length > 0 ? { notes } : {}),
   };
+}
+
+/** The second act. `unsettled` says what is missing if the nodes never worked together again. */
+async function converge(
+  acts: Acts,
+  { nextProcess, ...used }: Pick<SafetyOutcome, 'keys' | 'accounts' | 'nextProcess'>,
+  tests: OwnTestsRun | null,
+): Promise<{ readonly agreed: boolean; readonly unsettled: readonly string[] }> {
+  acts.recorder.phase('settle');
+  const lacking = await settle(acts, acts.plan.convergenceDeadlineMs);
+  const agreed = await finalReads({ ...acts, ...used, firstProcess: nextProcess });
+  const unsettled = agreed && lacking !== null ? await neverSettled(acts) : [];
+  await tests?.last();
+  return { agreed, unsettled };
 }
 
 /** Returns the number of the next process. Throws when the client does not understand the system. */

@@ -11,14 +11,16 @@ import {
   type Completion,
   type EventDraft,
   type HistoryEvent,
+  type Invocation,
   type PhaseName,
   unknownHeader,
 } from '../history/event.ts';
 import type { History } from '../history/history.ts';
+import type { LivenessRecord } from '../history/liveness.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClientRequest, PlannedFault } from './episode.ts';
 
-const patienceMs = 1000;
+export const patienceMs = 1000;
 
 export class Clients {
   /** How many operations took effect. */
@@ -37,6 +39,19 @@ export class Clients {
   ask(node: NodeName, { f, key = null, value = null }: ClientRequest, onAnswer?: (answer: unknown) => void): void {
     const idle = this.idle.get(node) ?? [];
     const process = idle.shift() ?? this.processes++;
+    this.waiting++;
+    this.record({ type: 'invoke', process, node, f, key, value });
+    this.send(node, { f, key, value }, completion => {
+      this.waiting--;
+      if (completion.type === 'ok') this.succeeded++;
+      if (completion.type !== 'info') idle.push(process);
+      this.record({ ...completion, process });
+      if (completion.type === 'ok') onAnswer?.(completion.value);
+    });
+  }
+
+  /** Sends a request without recording it, and calls back exactly once. */
+  send(node: NodeName, invocation: Invocation, onEnd: (completion: Completion) => void): void {
     const { timeline } = this.cluster;
     const host = this.cluster.host(node);
     let isOver = false;
@@ -44,19 +59,13 @@ export class Clients {
       if (isOver) return;
       isOver = true;
       host.forget(end);
-      this.waiting--;
-      if (completion.type === 'ok') this.succeeded++;
-      if (completion.type !== 'info') idle.push(process);
-      this.record({ ...completion, process });
-      if (completion.type === 'ok') onAnswer?.(completion.value);
+      onEnd(completion);
     };
-    this.waiting++;
-    this.record({ type: 'invoke', process, node, f, key, value });
     if (host.isDown) return end({ type: 'fail', error: 'the node is down' });
     timeline.at(timeline.nowMs + patienceMs, () =>
       end({ type: 'info', error: 'no answer within a second', errorCode: 'timeout' }),
     );
-    host.request({ f, key, value }, end);
+    host.request(invocation, end);
   }
 
   /** Goes on until no operation waits for its answer any more. */
@@ -67,6 +76,10 @@ export class Clients {
 
   phase(name: PhaseName): void {
     this.record({ type: 'phase', name });
+  }
+
+  liveness(probe: LivenessRecord): void {
+    this.record({ type: 'liveness', probe });
   }
 
   fault(id: number, phase: 'begin' | 'end', { kind, nodes }: PlannedFault): void {

@@ -7,6 +7,7 @@
 import { unknownName } from '../base/by-name.ts';
 import { withHintInMessage } from '../base/errors.ts';
 import type { Key, NodeName } from '../base/names.ts';
+import type { LivenessMode } from '../history/liveness.ts';
 
 export interface Episode {
   /** Decides how long each message takes, and what `Machine.random` returns. */
@@ -17,6 +18,8 @@ export interface Episode {
   readonly faults: readonly PlannedFault[];
   /** What every node is asked when all faults are over, until all give the same answers or ten seconds have passed. */
   readonly finalReads: readonly ClientRequest[];
+  /** Whether the store must accept and show a new write after the final reads. @default 'required' */
+  readonly liveness?: LivenessMode;
 }
 
 /** What a client asks: `{ f: 'write', key: 'x', value: 1 }`. */
@@ -63,7 +66,7 @@ export function requireFault(name: string): void {
 }
 
 /** The episode as an object in JavaScript, with a line for each fault and each operation. */
-export function episodeText({ seed, nodes, faults, operations, finalReads }: Episode): string {
+export function episodeText({ seed, nodes, faults, operations, finalReads, liveness }: Episode): string {
   const list = (name: string, items: readonly object[]): string =>
     items.length === 0
       ? `  ${name}: [],`
@@ -75,6 +78,7 @@ export function episodeText({ seed, nodes, faults, operations, finalReads }: Epi
     list('faults', faults),
     list('operations', operations),
     list('finalReads', finalReads),
+    ...(liveness === undefined ? [] : [`  liveness: ${JSON.stringify(liveness)},`]),
     '}',
   ].join('\n');
 }

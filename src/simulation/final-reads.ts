@@ -21,7 +21,7 @@ import type { ClientRequest } from './episode.ts';
 
 const pauseMs = 500;
 /** How long the nodes have to agree. */
-const deadlineMs = 10_000;
+export const deadlineMs = 10_000;
 
 /** Errors: `NOTHING_ANSWERED`. */
 export async function readFinally(cluster: Cluster, clients: Clients, reads: readonly ClientRequest[]): Promise<void> {

@@ -14,6 +14,7 @@ import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
 import { type Episode, requireFault } from './episode.ts';
 import { readFinally } from './final-reads.ts';
+import { checkLiveness } from './liveness.ts';
 import type { Machine, SimulatedNode } from './machine.ts';
 
 /**
@@ -57,6 +58,7 @@ async function run(episode: Episode, start: (machine: Machine) => SimulatedNode)
   await cluster.advance(Math.max(0, ...ends));
   await clients.answered();
   if (reads.length > 0) await readFinally(cluster, clients, reads);
+  await checkLiveness(cluster, clients, episode);
   cluster.stop();
   return clients.history();
 }

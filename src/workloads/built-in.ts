@@ -7,6 +7,8 @@ import type { Exchanges } from './shared/maelstrom.ts';
 export interface BuiltInWorkload extends Workload {
   readonly readFunctions: readonly string[];
   readonly probe: Probe;
+  /** The function that a healthy store accepts whatever it holds. A simulation probes liveness with it. */
+  readonly unconditionalWrite?: string;
   /** The checkers defined in its folder. They join the checker catalogue; `checkers` says which ones run. */
   readonly ownCheckers?: readonly Checker[];
   /** Ignored with `operationsOf`, where the mapping of that workload applies. @default not available over this protocol */

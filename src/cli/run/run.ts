@@ -130,7 +130,13 @@ export const subcommand = new Command('run')
     '--converge-within <duration>',
     'how long the replicas may take to agree after healing, once all of them answer; never: they need not (default: 10s)',
   )
-  .addOption(oneOf('--liveness <mode>', 'whether the store must accept and show a new write after healing, within three times converge-within (default: required)', livenessModes))
+  .addOption(
+    oneOf(
+      '--liveness <mode>',
+      'whether the store must accept and show a new write after healing, within three times converge-within (default: required)',
+      livenessModes,
+    ),
+  )
   .option(
     '-t, --threshold <text>',
     'what must hold even if no answer is wrong, such as "recovery < 10s" (ordeal list thresholds); repeatable',

@@ -176,7 +176,6 @@ function decodeEvent(members: Members): HistoryEvent {
   const type = members.oneOf('type', types);
   members.only(eventMembers[type]);
   if (members.raw['errorCode'] !== undefined) members.oneOf('errorCode', errorCodes);
-  if (type !== 'fault' && type !== 'replica' && type !== 'role' && type !== 'phase') return decodeOperation(members);
   if (type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info') return decodeOperation(members);
   const place = { index: members.whole('index'), time: members.time() };
   return { ...place, ...decodeOther(members, type) };

@@ -29,7 +29,8 @@ export function* ednLines(history: History): Generator<string> {
 
 function members(event: HistoryEvent, open: Map<number, InvokeEvent>, independent: boolean): string {
   const { type } = event;
-  if (type === 'fault' || type === 'phase' || type === 'replica' || type === 'role' || type === 'liveness') return nemesis(event);
+  if (type === 'fault' || type === 'phase' || type === 'replica' || type === 'role' || type === 'liveness')
+    return nemesis(event);
   if (type === 'invoke') {
     open.set(event.process, event);
     return operation(event, event, event.value, independent);

@@ -19,10 +19,11 @@ export class Activity {
   readonly invoked = new Set<string>();
   /** Nodes that answered a final read, and whether they answered their latest one. */
   readonly finalReaders = new Map<NodeName, boolean>();
-  /** By node: it succeeds again after another node did. */
-  readonly servesAlongside = new Habit();
   /** By function: it fails between two successes on the same node. */
-  readonly failsRoutinely = new Habit();
+  private readonly routineFailures = new Map<string, Habit>();
+  /** A node succeeds again after another node did. */
+  private readonly alternation = new Habit();
+  private readonly succeeded = new Set<NodeName>();
   private readonly pending = new Map<ProcessId, InvokeEvent>();
   private phase: PhaseName = 'start';
   private activeFaults = 0;
@@ -38,6 +39,15 @@ export class Activity {
       this.activeFaults += event.phase === 'begin' ? 1 : -1;
       this.recent.clear();
     }
+  }
+
+  /** Whether this node served clients, in a store where several nodes do so at a time. */
+  servesAlongside(node: NodeName): boolean {
+    return this.alternation.holds() && this.succeeded.has(node);
+  }
+
+  failsRoutinely(f: string): boolean {
+    return this.routineFailures.get(f)?.holds() ?? false;
   }
 
   private invoke(event: InvokeEvent): void {
@@ -65,29 +75,29 @@ export class Activity {
     const functions = this.recent.get(node);
     if (type === 'fail' && functions?.has(f)) functions.set(f, true);
     if (type !== 'ok') return;
-    this.servesAlongside.observe(node, functions !== undefined && this.lastNode !== node);
-    this.failsRoutinely.observe(f, functions?.get(f) === true);
+    this.succeeded.add(node);
+    this.alternation.observe(functions !== undefined && this.lastNode !== node);
+    if (!this.routineFailures.has(f)) this.routineFailures.set(f, new Habit());
+    this.routineFailures.get(f)?.observe(functions?.get(f) === true);
     this.recent.set(node, (functions ?? new Map<string, boolean>()).set(f, false));
     this.lastNode = node;
   }
 }
 
 const minimumCount = 3;
-const minimumShare = 0.2;
+const minimumShare = 0.1;
 
 /** Something that accompanies too many successes to be an accident. */
 class Habit {
-  private readonly counts = new Map<string, { seen: number; total: number }>();
+  private seen = 0;
+  private total = 0;
 
-  observe(subject: string, isSeen: boolean): void {
-    const count = this.counts.get(subject) ?? { seen: 0, total: 0 };
-    count.total++;
-    if (isSeen) count.seen++;
-    this.counts.set(subject, count);
+  observe(isSeen: boolean): void {
+    this.total++;
+    if (isSeen) this.seen++;
   }
 
-  holdsFor(subject: string): boolean {
-    const { seen = 0, total = 0 } = this.counts.get(subject) ?? {};
-    return seen >= Math.max(minimumCount, minimumShare * total);
+  holds(): boolean {
+    return this.seen >= Math.max(minimumCount, minimumShare * this.total);
   }
 }

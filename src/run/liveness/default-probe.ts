@@ -34,7 +34,7 @@ export function defaultProbe(options: DefaultProbeOptions): Probe {
         const completion = await client.send(invocation);
         step.complete(completion);
         if (completion.type === 'info') return false;
-        if (isWrite(invocation)) return wasProcessed(completion) || activity.failsRoutinely.holdsFor(invocation.f);
+        if (isWrite(invocation)) return wasProcessed(completion) || activity.failsRoutinely(invocation.f);
       }
       // A healthy store may reject a duplicate, so any definite outcome will do.
       return (await client.send(lastWrite)).type !== 'info';

@@ -53,15 +53,22 @@ async function observe(
     declared?.probe ??
     defaultProbe({ generator: safety.generator, threads, isWrite: writes, lastWrite, activity, clock });
   const isShared = declared?.isReplicated === true && !probe.isConsumed && !plan.mayDiverge;
-  await using asker = new Asker({ connect: open.connect.bind(open), recorder: null, clock, signal, operationTimeoutMs });
+  await using asker = new Asker({
+    connect: open.connect.bind(open),
+    recorder: null,
+    clock,
+    signal,
+    operationTimeoutMs,
+  });
   asker.nextProcess = activity.nextProcess;
   let fresh = activity.greatestNumber;
   const observations = await runProbe({
     probe,
     nodes: plan.nodes.toSorted((a, b) => Number(b === last.node) - Number(a === last.node)),
     visibility: isShared ? 'every-node' : 'some-node',
-    // The default probe could only ask them for writes, which a read-only replica may refuse.
-    serving: declared ? servingNodes(options, isShared) : [],
+    readers: servingNodes(options, isShared),
+    // Where the workload also reads, a node that served clients may be a read-only replica.
+    writers: readFunctions.length === 0 && activity.finalReaders.size === 0 ? servingNodes(options, false) : [],
     send: (node, invocation) =>
       asker.ask(node, invocation).then(
         ({ completion }) => completion,
@@ -83,12 +90,14 @@ function deadlines({ plan, agreed }: LivenessOptions): Pick<ProbeOptions, 'write
 }
 
 function servingNodes({ plan, workload, activity }: LivenessOptions, isShared: boolean): readonly NodeName[] {
-  const { finalReaders, servesAlongside } = activity;
+  const { finalReaders, invoked } = activity;
   const readers = plan.nodes.filter(node => finalReaders.get(node));
-  // Where `convergence` runs, it reports the nodes that were already silent in the final reads.
-  const unheard = workload.checkers.includes('convergence')
+  // `convergence` reports a node that was silent in the final reads, provided that it had been read before.
+  const isReported =
+    workload.checkers.includes('convergence') && (workload.readFunctions ?? []).every(f => invoked.has(f));
+  const unheard = isReported
     ? []
-    : plan.nodes.filter(node => servesAlongside.holdsFor(node) && !finalReaders.has(node));
+    : plan.nodes.filter(node => activity.servesAlongside(node) && !finalReaders.has(node));
   // A single reader may be a leader, and another node may have taken over since.
   return [...(isShared && readers.length > 1 ? readers : []), ...unheard];
 }

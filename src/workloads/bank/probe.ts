@@ -6,13 +6,13 @@ import { unusedNumber } from '../../generator/trial.ts';
 const firstAccount = unusedNumber + 1_000_000;
 
 export const probe: Probe = {
-async write(writer, fresh) {
-const accounts = [firstAccount + 2 * fresh, firstAccount + 2 * fresh + 1];
-await writer.call({ f: 'transfer', key: null, value: [...accounts, 1] });
-return async reader => {
-const balances = await reader.call({ f: 'read', key: null, value: accounts });
-// An earlier attempt with an unknown outcome may have moved money too.
-return Array.isArray(balances) && balances[0] < 0 && balances[1] > 0;
-};
-},
+  async write(writer, fresh) {
+    const accounts = [firstAccount + 2 * fresh, firstAccount + 2 * fresh + 1];
+    await writer.call({ f: 'transfer', key: null, value: [...accounts, 1] });
+    return async reader => {
+      const balances = await reader.call({ f: 'read', key: null, value: accounts });
+      // An earlier attempt with an unknown outcome may have moved money too.
+      return Array.isArray(balances) && balances[0] < 0 && balances[1] > 0;
+    };
+  },
 };

@@ -12,6 +12,7 @@ export const broadcast: BuiltInWorkload = {
   name: 'broadcast',
   summary: 'messages that are sent to one node must reach all nodes',
   functions: ['broadcast', 'read'],
+  unconditionalWrite: 'broadcast',
   readFunctions: ['read'],
   answers: 'messages',
   empty: [],

@@ -20,6 +20,7 @@ export const casCounter: BuiltInWorkload = {
   name: 'cas-counter',
   summary: 'a counter that is increased by compare-and-set; no two clients may get the same number',
   functions: ['increment', 'read'],
+  unconditionalWrite: 'increment',
   readFunctions: ['read'],
   answers: 'other',
   empty: 0,

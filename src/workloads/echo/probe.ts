@@ -2,8 +2,8 @@
 import type { Probe } from '../../generator/probe.ts';
 
 export const probe: Probe = {
-async write(writer, fresh) {
-await writer.call({ f: 'echo', key: null, value: `Please echo ${fresh}` });
-return true;
-},
+  async write(writer, fresh) {
+    await writer.call({ f: 'echo', key: null, value: `Please echo ${fresh}` });
+    return true;
+  },
 };

@@ -10,6 +10,7 @@ export const echo: BuiltInWorkload = {
   name: 'echo',
   summary: 'sends texts; every answer must be the text that was sent',
   functions: ['echo'],
+  unconditionalWrite: 'echo',
   readFunctions: [],
   answers: 'other',
   model: null,

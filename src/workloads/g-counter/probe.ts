@@ -5,9 +5,9 @@ import { readAll } from '../shared/growing.ts';
 const delta = 1000;
 
 export const probe: Probe = {
-async write(writer) {
-const before = Number(await writer.call(readAll));
-await writer.call({ f: 'add', key: null, value: delta });
-return async reader => Number(await reader.call(readAll)) > before + delta / 2;
-},
+  async write(writer) {
+    const before = Number(await writer.call(readAll));
+    await writer.call({ f: 'add', key: null, value: delta });
+    return async reader => Number(await reader.call(readAll)) > before + delta / 2;
+  },
 };

@@ -28,6 +28,7 @@ export const gCounter: BuiltInWorkload = {
   name: 'g-counter',
   summary: 'a counter that only grows; every acknowledged delta must count exactly once',
   functions: ['add', 'read'],
+  unconditionalWrite: 'add',
   readFunctions: ['read'],
   answers: 'other',
   empty: 0,

@@ -3,21 +3,22 @@ import { isJsonObject } from '../../base/json-object.ts';
 import type { Probe } from '../../generator/probe.ts';
 
 export function logProbe(keys: readonly string[]): Probe {
-return {
-async write(writer, fresh) {
-const offsets: Record<string, unknown> = {};
-const messages = keys.map((key, position) => ({ key, value: fresh * keys.length + position }));
-for (const { key, value } of messages) offsets[key] = await writer.call({ f: 'send', key, value });
-await writer.call({ f: 'commit_offsets', key: null, value: offsets });
-return async reader => {
-// One log at a time, because a store may limit the size of a response.
-for (const { key, value } of messages) {
-const logs = await reader.call({ f: 'poll', key: null, value: { [key]: offsets[key] } });
-const log = isJsonObject(logs) ? logs[key] : null;
-if (!Array.isArray(log) || !log.some((entry: unknown) => Array.isArray(entry) && entry[1] === value)) return false;
-}
-return true;
-};
-},
-};
+  return {
+    async write(writer, fresh) {
+      const offsets: Record<string, unknown> = {};
+      const messages = keys.map((key, position) => ({ key, value: fresh * keys.length + position }));
+      for (const { key, value } of messages) offsets[key] = await writer.call({ f: 'send', key, value });
+      await writer.call({ f: 'commit_offsets', key: null, value: offsets });
+      return async reader => {
+        // One log at a time, because a store may limit the size of a response.
+        for (const { key, value } of messages) {
+          const logs = await reader.call({ f: 'poll', key: null, value: { [key]: offsets[key] } });
+          const log = isJsonObject(logs) ? logs[key] : null;
+          if (!Array.isArray(log) || !log.some((entry: unknown) => Array.isArray(entry) && entry[1] === value))
+            return false;
+        }
+        return true;
+      };
+    },
+  };
 }

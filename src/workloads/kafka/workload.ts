@@ -27,6 +27,7 @@ export const kafka: BuiltInWorkload = {
   name: 'kafka',
   summary: 'append-only logs with offsets; no acknowledged message may be lost, moved or duplicated',
   functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'],
+  unconditionalWrite: 'send',
   readFunctions: ['poll', 'list_committed_offsets'],
   answers: 'logs',
   model: null,

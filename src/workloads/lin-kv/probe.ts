@@ -2,13 +2,13 @@
 import { type Probe, wasProcessed } from '../../generator/probe.ts';
 
 export const probe: Probe = {
-async write(writer, fresh) {
-await writer.call({ f: 'write', key: fresh, value: fresh });
-// A weakly consistent store may refuse the swap, or keep either value.
-if (!wasProcessed(await writer.send({ f: 'cas', key: fresh, value: [fresh, fresh + 1] }))) return false;
-return async reader => {
-const value = await reader.call({ f: 'read', key: fresh, value: null });
-return value === fresh || value === fresh + 1;
-};
-},
+  async write(writer, fresh) {
+    await writer.call({ f: 'write', key: fresh, value: fresh });
+    // A weakly consistent store may refuse the swap, or keep either value.
+    if (!wasProcessed(await writer.send({ f: 'cas', key: fresh, value: [fresh, fresh + 1] }))) return false;
+    return async reader => {
+      const value = await reader.call({ f: 'read', key: fresh, value: null });
+      return value === fresh || value === fresh + 1;
+    };
+  },
 };

@@ -42,6 +42,7 @@ export const linKv: BuiltInWorkload = {
   name: 'lin-kv',
   summary: 'reads, writes and compare-and-set; each key must behave as if there were one copy of it',
   functions: ['read', 'write', 'cas'],
+  unconditionalWrite: 'write',
   readFunctions: ['read'],
   answers: 'register',
   isKeyed: true,

@@ -2,9 +2,9 @@
 import type { Probe } from '../../generator/probe.ts';
 
 export const probe: Probe = {
-async write(writer, fresh) {
-const token = await writer.call({ f: 'acquire', key: fresh, value: null });
-await writer.call({ f: 'release', key: fresh, value: token });
-return true;
-},
+  async write(writer, fresh) {
+    const token = await writer.call({ f: 'acquire', key: fresh, value: null });
+    await writer.call({ f: 'release', key: fresh, value: token });
+    return true;
+  },
 };

@@ -26,6 +26,7 @@ export const lwwMap: BuiltInWorkload = {
   name: 'lww-map',
   summary: 'a map in which the last writer wins; a value that a node has overwritten must not come back',
   functions: ['put', 'remove', 'get'],
+  unconditionalWrite: 'put',
   readFunctions: ['get'],
   answers: 'other',
   model: null,

@@ -23,6 +23,7 @@ export const queue: BuiltInWorkload = {
   name: 'queue',
   summary: 'messages that are enqueued and dequeued; each that was acknowledged must come out',
   functions: ['enqueue', 'dequeue'],
+  unconditionalWrite: 'enqueue',
   readFunctions: ['dequeue'],
   answers: 'other',
   model: null,

@@ -8,8 +8,8 @@ import type { Random } from '../../base/random.ts';
 import { folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { accepted, contained, type SelfTest, unusedNumber } from '../../generator/trial.ts';
-import type { Workload } from '../../generator/workload.ts';
 import type { Invocation } from '../../history/event.ts';
+import type { BuiltInWorkload } from '../built-in.ts';
 import { elementProbe } from './element-probe.ts';
 
 export interface GrowingOptions {
@@ -49,6 +49,7 @@ export const readAll: Invocation = { f: 'read', key: null, value: null };
 /** What every workload has whose operations are `add` and `read` of a set. */
 export const addsToSet = {
   functions: ['add', 'read'],
+  unconditionalWrite: 'add',
   readFunctions: ['read'],
   probe: elementProbe('add'),
   answers: 'set',
@@ -56,4 +57,4 @@ export const addsToSet = {
   model: null,
   main: ({ random }) => growing({ f: 'add', random }),
   finalReads: () => [readAll],
-} as const satisfies Partial<Workload>;
+} as const satisfies Partial<BuiltInWorkload>;

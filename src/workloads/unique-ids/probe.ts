@@ -2,8 +2,8 @@
 import type { Probe } from '../../generator/probe.ts';
 
 export const probe: Probe = {
-async write(writer) {
-await writer.call({ f: 'generate', key: null, value: null });
-return true;
-},
+  async write(writer) {
+    await writer.call({ f: 'generate', key: null, value: null });
+    return true;
+  },
 };

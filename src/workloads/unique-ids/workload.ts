@@ -10,6 +10,7 @@ export const uniqueIds: BuiltInWorkload = {
   name: 'unique-ids',
   summary: 'identifiers that every node generates; no two may be equal',
   functions: ['generate'],
+  unconditionalWrite: 'generate',
   readFunctions: [],
   answers: 'other',
   model: null,

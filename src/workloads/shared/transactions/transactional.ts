@@ -2,16 +2,17 @@
  * What all workloads of transactions have in common: how clients are tested, and what is read in the end.
  */
 import { type Trial, unusedNumber } from '../../../generator/trial.ts';
-import type { Workload } from '../../../generator/workload.ts';
 import { type Access, accessesOf } from '../../../history/access.ts';
 import type { Completion } from '../../../history/event.ts';
 import { isNothing, listAppend, rwRegister } from '../../../model/transactional.ts';
+import type { BuiltInWorkload } from '../../built-in.ts';
 import { type Shape, transactions, type Writing } from './generate.ts';
 import { transactionProbe } from './probe.ts';
 
 export function transactional(writing: Writing, places: number, shape: Shape) {
   return {
     functions: ['txn'],
+    unconditionalWrite: 'txn',
     readFunctions: [],
     probe: transactionProbe(writing),
     answers: 'other',
@@ -22,7 +23,7 @@ export function transactional(writing: Writing, places: number, shape: Shape) {
     selfTest: { isRecorded: false, trials: round => trials(writing, round) },
     // Each has its key, so that the answers of the nodes are compared key by key.
     finalReads: keys => keys.map(key => ({ f: 'txn', key, value: [['r', key, null]] })),
-  } as const satisfies Partial<Workload>;
+  } as const satisfies Partial<BuiltInWorkload>;
 }
 
 function trials(writing: Writing, round: number): readonly Trial[] {
