@@ -62,7 +62,8 @@ describe('a run', () => {
         [Symbol.asyncDispose]: async () => undefined,
       }),
     });
-    const given = options(plan);
+    // The probe would draw numbers that are not in the history.
+    const given = options({ ...plan, liveness: 'waived' });
     const facts = await run({ ...given, system });
     expect(facts).toEqual({
       errors: [],

@@ -40,7 +40,7 @@ describe.each([1, 3])('on %d nodes', nodes => {
 
   test('a queue that never gets empty is not asked for ever, and does not pass', async () => {
     const history = await simulate(
-      episode(nodes, { f: 'enqueue' }, dequeue),
+      { ...episode(nodes, { f: 'enqueue' }, dequeue), liveness: 'waived' },
       store(() => () => 1),
     );
     expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('still had messages');

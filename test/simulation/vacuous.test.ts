@@ -14,10 +14,11 @@ interface Property {
   readonly start: (machine: Machine) => SimulatedNode;
   readonly finalReads?: readonly ClientRequest[];
   readonly model?: string;
+  readonly liveness?: 'required' | 'waived';
 }
 
-async function check({ start, finalReads = [dequeue], model }: Property) {
-  const drawn = episodes({ operation: enqueue, finalReads, nodes: 2, faults: ['partition'] });
+async function check({ start, finalReads = [dequeue], model, liveness = 'required' }: Property) {
+  const drawn = episodes({ operation: enqueue, finalReads, nodes: 2, faults: ['partition'], liveness });
   const property = fc.asyncProperty(drawn, async episode => {
     const history = await simulate(episode, start);
     if (model === undefined) expect(history).toPassCheckers('at-least-once');
@@ -97,8 +98,12 @@ test.each<[string, Property]>([
   ['there are no final reads', { start: store(queue), finalReads: [] }],
   ['every change is refused', { start: refusing }],
   ['only final reads succeed', { start: refusing, model: 'queue' }],
-])('a property does not pass if %s', async (_, property) => {
-  expect(await check(property)).toMatchObject({ failed: true, counterexample: null, numRuns: 0 });
+])('a property does not pass, even with liveness waived, if %s', async (_, property) => {
+  expect(await check({ ...property, liveness: 'waived' })).toMatchObject({
+    failed: true,
+    counterexample: null,
+    numRuns: 0,
+  });
 });
 
 test('reads that succeed beside changes that are refused do not show that nothing is lost', async () => {
@@ -106,6 +111,9 @@ test('reads that succeed beside changes that are refused do not show that nothin
     { atMs: 0, node: 'n1', f: 'enqueue', value: 1 },
     { atMs: 1, node: 'n1', ...dequeue },
   ];
-  const history = await simulate({ seed: 1, nodes: 1, operations, faults: [], finalReads: [dequeue] }, refusing);
+  const history = await simulate(
+    { seed: 1, nodes: 1, operations, faults: [], finalReads: [dequeue], liveness: 'waived' },
+    refusing,
+  );
   expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('nothing was written with success');
 });

@@ -41,8 +41,7 @@ export function silentNodes({ header }: History, answers: readonly Operation[]):
   return header.nodes.filter(name => answers.every(({ node }) => node !== null && node !== name));
 }
 
-/** The matchers for Vitest recognise an episode without writes by this sentence. */
-export const nothingToLose = 'nothing was written with success, so nothing could be lost';
+const nothingToLose = 'nothing was written with success, so nothing could be lost';
 
 /** Why final reads prove nothing without an acknowledged change; otherwise null. */
 export function nothingWritten(acknowledged: number): string | null {
