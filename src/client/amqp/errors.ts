@@ -7,21 +7,39 @@
  *
  * A message that is refused by `basic.nack` has no code. It may be in a part of the replicas, so nothing is certain.
  *
- * Sources: the specification of AMQP 0-9-1, and `rabbit_channel.erl` of RabbitMQ 3.10. Those marked "(seen)" were provoked.
+ * Sources are in `rabbit_channel.erl` of RabbitMQ 3.10.8.
  */
 import { isDefiniteIn, type KnownError } from '../client.ts';
 
 const replyCodes: readonly (KnownError<number> & { readonly name: string })[] = [
-  { code: 312, name: 'NO_ROUTE', meaning: 'no queue took the message (seen)', definite: true },
-  { code: 403, name: 'ACCESS_REFUSED', meaning: 'checked before the message is routed', definite: true },
-  { code: 404, name: 'NOT_FOUND', meaning: 'there is no such exchange or queue (seen)', definite: true },
+  {
+    code: 312,
+    name: 'NO_ROUTE',
+    meaning: 'no queue took the message',
+    definite: true,
+    source: 'process_routing_mandatory',
+  },
+  {
+    code: 403,
+    name: 'ACCESS_REFUSED',
+    meaning: 'checked before the message is routed',
+    definite: true,
+    source: 'handle_method for basic.publish',
+  },
+  {
+    code: 404,
+    name: 'NOT_FOUND',
+    meaning: 'there is no such exchange',
+    definite: true,
+    source: 'handle_method for basic.publish',
+  },
   {
     code: 320,
     name: 'CONNECTION_FORCED',
-    meaning: 'the node stops; half of such messages stayed (seen)',
+    meaning: 'the node stops; half of such messages stayed',
     definite: false,
   },
-  { code: 541, name: 'INTERNAL_ERROR', meaning: 'something crashed on the way (seen)', definite: false },
+  { code: 541, name: 'INTERNAL_ERROR', meaning: 'something crashed on the way', definite: false },
 ];
 
 /** Whether an error with this code proves that nothing happened. One that is not in the table proves nothing. */

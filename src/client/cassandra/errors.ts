@@ -5,9 +5,9 @@
  * looks twice: before the replicas agree on it (then the answer names SERIAL), and again before they store it (then it names the level
  * of the write). In the second case they have agreed, and the next one who reads the partition completes it.
  *
- * Sources: `doc/native_protocol_v4.spec`; for what is definite, `StorageProxy` of 5.0.6.
+ * Sources are in Cassandra 5.0.9. Paxos starts another round only if no replica accepted the last proposal.
  */
-import { DefiniteError } from '../client.ts';
+import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
 import type { Reader } from '../wire.ts';
 
 const unavailable = 0x1000;
@@ -15,18 +15,26 @@ const unavailable = 0x1000;
  * Everything else leaves it open what became of a write: also "overloaded" (0x1001), which a node may say after it has sent the write to
  * some replicas.
  */
-const definite: ReadonlySet<number> = new Set([
-  unavailable,
-  // The statement is not CQL, the user may not do this, or it does not fit the tables.
-  0x2000,
-  0x2100,
-  0x2200,
-]);
+const cassandraErrors: readonly KnownError<number>[] = [
+  {
+    code: unavailable,
+    meaning: 'too few replicas are alive',
+    definite: true,
+    source: 'StorageProxy.performWrite, StorageProxy.doPaxos, Paxos.begin',
+  },
+  { code: 0x2100, meaning: 'the user may not do this', definite: true, source: 'QueryProcessor.processStatement' },
+  {
+    code: 0x2200,
+    meaning: 'the statement does not fit the tables',
+    definite: true,
+    source: 'QueryProcessor.processStatement, StorageProxy.cas',
+  },
+];
 
 /** The error in an answer. `begins` is the consistency level without which the request does not begin. */
 export function refusal(answer: Reader, begins: number): Error {
   const code = answer.int32();
   const message = `${answer.text()} (0x${code.toString(16).padStart(4, '0')})`;
   const hasBegun = code === unavailable && answer.int16() !== begins;
-  return definite.has(code) && !hasBegun ? new DefiniteError(message) : new Error(message);
+  return isDefiniteIn(cassandraErrors, code) && !hasBegun ? new DefiniteError(message) : new Error(message);
 }

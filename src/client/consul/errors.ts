@@ -4,16 +4,31 @@
  * All of them come with the status 500, so only the text tells them apart. A server that is not the leader passes the leader's text on,
  * behind words of its own.
  *
- * Sources: `canRetry` in agent/consul/rpc.go of Consul 1.12, and raft.go of hashicorp/raft 1.3.
+ * Sources are in Consul 1.7.3 and hashicorp/raft 1.1.2.
  */
 import { DefiniteError, type KnownError } from '../client.ts';
 import type { HttpAnswer } from '../http-connection.ts';
 
 /** By a part of the text. */
 const consulErrors: readonly KnownError<string>[] = [
-  { code: 'No cluster leader', meaning: 'nobody was asked, or who was asked does not lead', definite: true },
-  { code: 'node is not the leader', meaning: 'refused before it is in the log', definite: true },
-  { code: 'timed out enqueuing operation', meaning: 'the leader was too busy to take it', definite: true },
+  {
+    code: 'No cluster leader',
+    meaning: 'nobody was asked, or who was asked does not lead',
+    definite: true,
+    source: 'agent/consul/rpc.go: forward, canRetry',
+  },
+  {
+    code: 'node is not the leader',
+    meaning: 'refused before it is in the log',
+    definite: true,
+    source: 'raft.go: runFollower, runCandidate, leaderLoop',
+  },
+  {
+    code: 'timed out enqueuing operation',
+    meaning: 'the leader was too busy to take it',
+    definite: true,
+    source: 'api.go: ApplyLog',
+  },
   { code: 'leadership lost while committing log', meaning: 'the next leader may commit it', definite: false },
   { code: 'EOF', meaning: 'the leader has closed the connection without an answer', definite: false },
 ];

@@ -8,7 +8,7 @@
  * status alone: the gateway answers 503 both for requests that were refused and for requests that may still be carried
  * out.
  *
- * Sources: provoked with etcd 3.4.23; those marked "sources" are from `server/etcdserver/v3_server.go` and `api/v3rpc`.
+ * Sources are below `server/etcdserver` of etcd, at commit c34dc7ee0.
  */
 import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
 import { DefiniteError, type KnownError } from '../client.ts';
@@ -19,17 +19,53 @@ const unpromised = 'the proposal may be in the log and be committed later';
 
 /** `code` is the status code of gRPC. */
 export const etcdErrors: readonly (KnownError<number> & { readonly text: string })[] = [
-  { code: 3, text: 'key is not provided', definite: true, meaning: early },
-  { code: 3, text: 'duplicate key given in txn request', definite: true, meaning: early },
-  { code: 3, text: 'too many operations in txn request', definite: true, meaning: `${early} (sources)` },
-  { code: 3, text: 'request is too large', definite: true, meaning: early },
-  { code: 5, text: 'requested lease not found', definite: true, meaning: 'every member refuses to apply it' },
-  { code: 8, text: 'mvcc: database space exceeded', definite: true, meaning: 'no member applies it; reads go on' },
-  { code: 8, text: 'too many requests', definite: true, meaning: `${early} (sources)` },
+  { code: 3, text: 'key is not provided', definite: true, source: 'api/v3rpc/key.go: checkPutRequest', meaning: early },
+  {
+    code: 3,
+    text: 'duplicate key given in txn request',
+    definite: true,
+    source: 'api/v3rpc/key.go: checkIntervals',
+    meaning: early,
+  },
+  {
+    code: 3,
+    text: 'too many operations in txn request',
+    definite: true,
+    source: 'api/v3rpc/key.go: checkTxnRequest',
+    meaning: early,
+  },
+  {
+    code: 3,
+    text: 'request is too large',
+    definite: true,
+    source: 'v3_server.go: processInternalRaftRequestOnce',
+    meaning: early,
+  },
+  {
+    code: 5,
+    text: 'requested lease not found',
+    definite: true,
+    source: 'txn/put.go: checkLease',
+    meaning: 'every member refuses to apply it',
+  },
+  {
+    code: 8,
+    text: 'mvcc: database space exceeded',
+    definite: false,
+    meaning: 'apply/quota.go applies the write that crosses the quota, and then reports this',
+  },
+  {
+    code: 8,
+    text: 'too many requests',
+    definite: true,
+    source: 'v3_server.go: processInternalRaftRequestOnce',
+    meaning: early,
+  },
   {
     code: 11,
     text: 'mvcc: required revision is a future revision',
     definite: true,
+    source: 'txn/range.go: checkRange',
     meaning: 'checked before it is applied',
   },
   // After 7 s, from a member that is cut off or has no quorum.

@@ -5,21 +5,36 @@
  * sounds definite (the target is no member, the partition is migrating) may hide an earlier attempt that has taken effect. Only the CP
  * subsystem reports the earlier one then.
  *
- * Sources: `RaftInvocation` (`notifyThrowable`, `onException`), `PartitionInvocation` and the exceptions in `com.hazelcast.cp.exception` of
- * Hazelcast 5.3.8; `InvocationService` of hazelcast-client 5.3.0.
+ * Sources are in Hazelcast 5.3.8.
  */
 import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
 
 /** By the name of the class in the driver. */
 export const failures: readonly KnownError<string>[] = [
-  { code: 'NotLeaderError', meaning: 'no member that was asked leads the CP group', definite: true },
-  { code: 'LeaderDemotedError', meaning: 'a new leader has removed the operation from the log', definite: true },
+  {
+    code: 'NotLeaderError',
+    meaning: 'no member that was asked leads the CP group',
+    definite: true,
+    source: 'NotLeaderException, RaftInvocation.notifyThrowable',
+  },
+  {
+    code: 'LeaderDemotedError',
+    meaning: 'a new leader has removed the operation from the log',
+    definite: true,
+    source: 'LeaderDemotedException, RaftInvocation.notifyThrowable',
+  },
   {
     code: 'LockOwnershipLostError',
     meaning: 'the session of the holder has ended, and its lock with it',
     definite: true,
+    source: 'FencedLock.unlock',
   },
-  { code: 'IllegalMonitorStateError', meaning: 'the client does not hold the lock', definite: true },
+  {
+    code: 'IllegalMonitorStateError',
+    meaning: 'the client does not hold the lock',
+    definite: true,
+    source: 'FencedLock.unlock',
+  },
   { code: 'StaleAppendRequestError', meaning: 'the leader was replaced before it knew the outcome', definite: false },
   {
     code: 'CannotReplicateError',

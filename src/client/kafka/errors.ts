@@ -5,27 +5,39 @@
  * it has stored already and that wait for its followers, which may have them. A coordinator translates such errors of its own topic
  * into 15 and 16.
  *
- * Sources: the list of error codes in Kafka's documentation; for what is definite, `ReplicaManager` and `DelayedProduce` of 3.9.
+ * `DelayedProduce.tryComplete` can also report "unknown topic or partition" (3) after the append.
+ *
+ * Sources are in Kafka 3.9, at commit da32dcab2c.
  */
 import { DefiniteError, type KnownError } from '../client.ts';
 
 export const topicExists = 36;
 
 const kafkaErrors: readonly KnownError<number>[] = [
-  { code: 1, meaning: 'the log has no such offset', definite: true },
-  { code: 2, meaning: 'the message is damaged', definite: true },
-  { code: 3, meaning: 'the broker knows no such topic or partition', definite: true },
-  { code: 5, meaning: 'the partition has no leader', definite: true },
+  { code: 1, meaning: 'the log has no such offset', definite: false },
+  { code: 2, meaning: 'the message is damaged', definite: true, source: 'UnifiedLog.append' },
+  { code: 3, meaning: 'the broker knows no such topic or partition', definite: false },
+  { code: 5, meaning: 'the partition has no leader', definite: false },
   { code: 6, meaning: 'the broker does not lead the partition', definite: false },
   { code: 7, meaning: 'the followers did not confirm in time', definite: false },
-  { code: 10, meaning: 'the message is too large', definite: true },
-  { code: 14, meaning: 'the coordinator is still loading the offsets', definite: true },
+  { code: 10, meaning: 'the message is too large', definite: true, source: 'UnifiedLog.append' },
+  {
+    code: 14,
+    meaning: 'the coordinator is still loading the offsets',
+    definite: true,
+    source: 'GroupCoordinator.validateGroupStatus',
+  },
   { code: 15, meaning: 'the coordinator is not available', definite: false },
   { code: 16, meaning: 'the broker is not the coordinator', definite: false },
-  { code: 19, meaning: 'fewer replicas are in sync than min.insync.replicas', definite: true },
+  {
+    code: 19,
+    meaning: 'fewer replicas are in sync than min.insync.replicas',
+    definite: true,
+    source: 'Partition.appendRecordsToLeader',
+  },
   { code: 20, meaning: 'the message was stored, but by fewer replicas than min.insync.replicas', definite: false },
-  { code: topicExists, meaning: 'the topic exists', definite: true },
-  { code: 38, meaning: 'there are fewer brokers than replicas', definite: true },
+  { code: topicExists, meaning: 'the topic exists', definite: false },
+  { code: 38, meaning: 'there are fewer brokers than replicas', definite: false },
   { code: 56, meaning: 'the broker could not write to its disk', definite: false },
 ];
 

@@ -5,17 +5,37 @@
  * How it can mislead: `SERVER_ERROR` says that the server could not carry out the command, which sounds definite. But a
  * `set` that finds no memory removes the old value.
  *
- * Sources: doc/protocol.txt; `process_update_command` in proto_text.c of memcached 1.6.18.
+ * Sources are in memcached 1.6.18.
  */
 import { isDefiniteIn, type KnownError } from '../client.ts';
 
 /** By the first word of the reply. */
 export const refusals: readonly KnownError<string>[] = [
-  { code: 'EXISTS', meaning: 'another client has written since the token was given out', definite: true },
-  { code: 'NOT_STORED', meaning: 'there is a value, and add needs that there is none', definite: true },
-  { code: 'NOT_FOUND', meaning: 'there is no value, and cas needs one', definite: true },
-  { code: 'ERROR', meaning: 'the command is unknown, or too many clients are connected', definite: true },
-  { code: 'CLIENT_ERROR', meaning: 'the command is malformed: its key is longer than 250 bytes', definite: true },
+  {
+    code: 'EXISTS',
+    meaning: 'another client has written since the token was given out',
+    definite: true,
+    source: 'doc/protocol.txt',
+  },
+  {
+    code: 'NOT_STORED',
+    meaning: 'there is a value, and add needs that there is none',
+    definite: true,
+    source: 'doc/protocol.txt',
+  },
+  { code: 'NOT_FOUND', meaning: 'there is no value, and cas needs one', definite: true, source: 'doc/protocol.txt' },
+  {
+    code: 'ERROR',
+    meaning: 'the command is unknown, or too many clients are connected',
+    definite: true,
+    source: 'doc/protocol.txt',
+  },
+  {
+    code: 'CLIENT_ERROR',
+    meaning: 'the command is malformed: its key is longer than 250 bytes',
+    definite: true,
+    source: 'proto_text.c: process_update_command, complete_nread_ascii',
+  },
   { code: 'SERVER_ERROR', meaning: 'there is no memory, or the value is too large', definite: false },
 ];
 

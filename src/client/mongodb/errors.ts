@@ -5,18 +5,32 @@
  * was to be written. An error of the write concern (`writeConcernError`) comes afterwards: the document is written, and only the
  * replicas have not confirmed it. So the same code, such as that of a primary that steps down, means one thing here and another there.
  *
- * Sources: `error_codes.yml`, and `RunCommandAndWaitForWriteConcern` in `service_entry_point_shard_role.cpp` of MongoDB. Those marked
- * "(seen)" were provoked with 8.3.
+ * The source is MongoDB's command dispatch, which rejects a whole command before it runs. It proves nothing about `writeErrors`.
  */
 import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
 import type { Document } from './connection.ts';
 
 const mongodbErrors: readonly KnownError<number>[] = [
-  { code: 10_107, meaning: 'the node is not the primary (seen)', definite: true },
-  { code: 13_435, meaning: 'the node is a secondary, and only the primary may answer (seen)', definite: true },
-  { code: 13_436, meaning: 'the node is neither primary nor secondary: it starts, or rolls back', definite: true },
-  { code: 11_000, meaning: 'there is a document with this key already (seen)', definite: true },
-  { code: 112, meaning: 'another operation writes the same document', definite: true },
+  {
+    code: 10_107,
+    meaning: 'the node is not the primary',
+    definite: true,
+    source: 'ExecCommandDatabase::_initiateCommand',
+  },
+  {
+    code: 13_435,
+    meaning: 'the node is a secondary, and only the primary may answer',
+    definite: true,
+    source: 'ExecCommandDatabase::_initiateCommand',
+  },
+  {
+    code: 13_436,
+    meaning: 'the node is neither primary nor secondary: it starts, or rolls back',
+    definite: true,
+    source: 'ExecCommandDatabase::_initiateCommand',
+  },
+  { code: 11_000, meaning: 'there is a document with this key already', definite: false },
+  { code: 112, meaning: 'another operation writes the same document', definite: false },
   // These interrupt a command wherever it is.
   { code: 11_600, meaning: 'the node stops', definite: false },
   { code: 11_602, meaning: 'the node is no longer the primary', definite: false },
@@ -30,7 +44,7 @@ export function errorIn(reply: Document): Error | null {
   const [refused] = (writeErrors ?? []) as readonly Document[];
   if (reply['ok'] === 1 && refused === undefined) return null;
   const error = refused ?? reply;
-  const isDefinite = isDefiniteIn(mongodbErrors, error['code']);
+  const isDefinite = refused === undefined && isDefiniteIn(mongodbErrors, error['code']);
   return isDefinite ? new DefiniteError(described(error)) : new Error(described(error));
 }
 

@@ -8,7 +8,7 @@ import { driver } from '../driver.ts';
 import type { ConnectOptions } from '../socket.ts';
 import { type Driven, opened, type Result, type SqlConnection } from '../sql/connection.ts';
 import { passwordOf, type SqlSettings } from '../sql/settings.ts';
-import { isDefinite } from './errors.ts';
+import { deadlock, isDefinite } from './errors.ts';
 
 /** Rejects as `opened` does. `database` may be empty. */
 export async function openConnection(
@@ -37,10 +37,24 @@ export async function openConnection(
             return resolve({ rows, changed: (answer as Mysql.ResultSetHeader).affectedRows ?? 0 });
           }
           if (error.fatal) driven.ended = true;
-          reject(isDefinite(error.errno) ? new DefiniteError(`${error.message} (${error.errno})`) : error);
+          if (!isDefinite(error.errno)) return reject(error);
+          const definite = new DefiniteError(`${error.message} (${error.errno})`);
+          if (error.errno !== deadlock) return reject(definite);
+          void mayHaveLostCluster(client).then(isLost => reject(isLost ? error : definite));
         });
       }),
   };
   for (const event of ['error', 'end']) client.on(event, () => (driven.ended = true));
   return await opened(driven, options);
+}
+
+/** False for a server without Galera, which names no provider. */
+function mayHaveLostCluster(client: Mysql.Connection): Promise<boolean> {
+  return new Promise(resolve => {
+    client.query("SHOW STATUS WHERE Variable_name IN ('wsrep_provider_name', 'wsrep_ready')", (error, rows) => {
+      if (error) return resolve(true);
+      const status = new Map(Array.isArray(rows) ? (rows as unknown as [string, string][]) : []);
+      resolve(status.get('wsrep_provider_name') === 'Galera' && status.get('wsrep_ready') !== 'ON');
+    });
+  });
 }

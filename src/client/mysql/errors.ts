@@ -5,27 +5,68 @@
  * How it can mislead: an error during COMMIT (1180) sounds definite, but a node of Galera answers so as well when it does not know what
  * became of the transaction on the others.
  *
- * Sources: the list of error codes in MariaDB's manual. Those marked "(seen)" were provoked.
+ * Sources are in MariaDB 10.11.18. Errors while connecting need no row, since no operation was sent.
  */
+import { isDefiniteIn, type KnownError } from '../client.ts';
 
-const refusals = [
-  { number: 1020, meaning: 'the row has changed since the transaction began (seen)' },
-  { number: 1040, meaning: 'there are too many connections' },
-  { number: 1044, meaning: 'the user may not use this database' },
-  { number: 1045, meaning: 'the user is not known, or the password is wrong' },
-  { number: 1047, meaning: 'the node is not part of the cluster, and executes nothing (seen)' },
-  { number: 1049, meaning: 'there is no such database' },
-  { number: 1062, meaning: 'a unique key has the value already (seen)' },
-  { number: 1064, meaning: 'the statement is wrong' },
-  { number: 1114, meaning: 'there is no room for the table' },
-  { number: 1146, meaning: 'there is no such table' },
-  { number: 1205, meaning: 'a lock was not free in time (seen)' },
-  { number: 1213, meaning: 'a deadlock, or with Galera a conflict with another node, also at COMMIT (seen)' },
-  { number: 1290, meaning: 'the server only reads' },
-  { number: 1792, meaning: 'the transaction only reads' },
+/**
+ * Galera reports a failed certification as a deadlock. It does the same when a node loses the cluster while replicating a transaction
+ * that was told to abort (wsrep-lib, `certify_commit`), and others may have received that one. So the node must still be connected.
+ */
+export const deadlock = 1213;
+
+const mysqlErrors: readonly KnownError<number>[] = [
+  {
+    code: 1020,
+    meaning: 'the row has changed since the transaction began',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: 1047,
+    meaning: 'the node is not part of the cluster',
+    definite: true,
+    source: 'sql_parse.cc: mysql_execute_command',
+  },
+  {
+    code: 1062,
+    meaning: 'a unique key has the value already',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: 1114,
+    meaning: 'there is no room for the table',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: 1205,
+    meaning: 'a lock was not free in time',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: deadlock,
+    meaning: 'a deadlock, or a conflict with another node',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: 1290,
+    meaning: 'the server is read-only',
+    definite: true,
+    source: 'sql_parse.cc: mysql_execute_command; handler.cc: ha_commit_trans',
+  },
+  {
+    code: 1792,
+    meaning: 'the transaction is read-only',
+    definite: true,
+    source: 'sql_parse.cc: mysql_execute_command',
+  },
 ];
 
 /** Whether an error with this number proves that nothing happened. One that is not in the table proves nothing. */
 export function isDefinite(number: number | undefined): boolean {
-  return refusals.some(known => known.number === number);
+  return isDefiniteIn(mysqlErrors, number);
 }

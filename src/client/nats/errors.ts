@@ -4,7 +4,7 @@
  * A leader that is cut off accepts a message and cannot commit it; then no answer comes at all. How it can mislead: "stream store
  * failed" and "insufficient resources" come from one replica, and others may have stored the message.
  *
- * Source: `server/errors.json` of nats-server. 10037, 10071 and the status 503 were provoked with 2.9.10.
+ * Sources are below `server` of nats-server, at commit 1787eee03. The status 503 is sent by `client.go` if nobody got the message.
  */
 import { isJsonObject, type JsonObject, parseJsonObject } from '../../base/json-object.ts';
 import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
@@ -12,12 +12,21 @@ import type { NatsReply } from './connection.ts';
 
 export const noMessageFound = 10_037;
 export const wrongLastSequence = 10_071;
+export const writeInFlight = 10_164;
 
 const jetStreamErrors: readonly KnownError<number>[] = [
-  { code: wrongLastSequence, meaning: 'somebody has written since the value was read', definite: true },
-  { code: noMessageFound, meaning: 'the key has no value', definite: true },
-  { code: 10_059, meaning: 'there is no such stream', definite: true },
-  { code: 10_039, meaning: 'JetStream is not enabled for the account', definite: true },
+  {
+    code: wrongLastSequence,
+    meaning: 'somebody has written since the value was read',
+    definite: true,
+    source: 'stream.go: processJetStreamMsgWithBatch',
+  },
+  {
+    code: writeInFlight,
+    meaning: 'another write to the key is being replicated',
+    definite: true,
+    source: 'jetstream_batching.go: checkMsgHeadersPreClusteredProposal',
+  },
   { code: 10_008, meaning: 'there is no leader at the moment, or it does not answer the member', definite: false },
   { code: 10_077, meaning: 'a replica could not write to its disk', definite: false },
 ];

@@ -7,30 +7,31 @@
  * session proves nothing, whatever its code. And a COMMIT in a transaction that had failed is answered without an error, but with the
  * word ROLLBACK.
  *
- * Sources: appendix A of PostgreSQL's manual. Those marked "(seen)" were provoked.
+ * Source of every row: `xact.c` of PostgreSQL 15.18. Deferred constraints and serialization are checked before `CommitTransaction`
+ * writes the commit record, and aborting a transaction after that is a PANIC. A cancellation (57014) is not listed: it is asynchronous, and is
+ * only held off until the commit is done.
  */
 
 /** By code or by class. */
 const refusals = [
   {
     code: '0A',
-    meaning: 'the statement is not supported here, such as a serializable transaction on a standby (seen)',
+    meaning: 'the statement is not supported here, such as a serializable transaction on a standby',
   },
   { code: '22', meaning: 'a value does not fit' },
-  { code: '23', meaning: 'a constraint forbids it, such as a unique key (seen)' },
-  { code: '25', meaning: 'the transaction cannot do this: it has failed before, or only reads (seen)' },
+  { code: '23', meaning: 'a constraint forbids it, such as a unique key' },
+  { code: '25', meaning: 'the transaction cannot do this: it has failed before, or only reads' },
   { code: '28', meaning: 'the user is not known' },
   { code: '3D', meaning: 'there is no such database' },
   { code: '3F', meaning: 'there is no such schema' },
-  { code: '40001', meaning: 'others have changed what the transaction relies on (seen)' },
+  { code: '40001', meaning: 'others have changed what the transaction relies on' },
   { code: '40002', meaning: 'a constraint that is checked at the end forbids it' },
-  { code: '40P01', meaning: 'a deadlock, of which this transaction was the victim (seen)' },
-  { code: '42', meaning: 'the statement is wrong, or the user may not do this (seen)' },
-  { code: '53', meaning: 'there is no room: on the disk, in memory, or for a connection (seen)' },
+  { code: '40P01', meaning: 'a deadlock, of which this transaction was the victim' },
+  { code: '42', meaning: 'the statement is wrong, or the user may not do this' },
+  { code: '53', meaning: 'there is no room: on the disk, in memory, or for a connection' },
   { code: '54', meaning: 'a limit of the program' },
-  { code: '55', meaning: 'an object is not in the right state, such as a lock that is not free (seen)' },
-  { code: '57014', meaning: 'the statement was cancelled, or took too long (seen)' },
-  { code: '57P03', meaning: 'the server starts, stops or recovers, and accepts no connection (seen)' },
+  { code: '55', meaning: 'an object is not in the right state, such as a lock that is not free' },
+  { code: '57P03', meaning: 'the server starts, stops or recovers, and accepts no connection' },
 ];
 
 /** Whether an error with this code proves that nothing happened. One that is not in the table proves nothing. */

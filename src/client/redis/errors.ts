@@ -8,42 +8,62 @@
  * How it can mislead: the table is valid for a single command, and for a script whose last step is its only write. An
  * error in reply to `WAIT` says nothing about the write before it, which has happened.
  *
- * Sources: src/server.c, src/cluster.c and src/sentinel.c of Redis 7.0. Errors marked "(known)" are taken from there;
- * all others were reproduced.
+ * Sources are in Redis 7.0.15. Inside a script, `scriptCall` makes its checks before each command, too.
  */
 import { isDefiniteIn, type KnownError } from '../client.ts';
 
 /** By the first word of the reply. */
 export const redisErrors: readonly KnownError<string>[] = [
   { code: 'ERR', meaning: 'anything else; from Infinispan also a write that timed out half done', definite: false },
-  { code: 'READONLY', meaning: 'this node is a replica', definite: true },
-  { code: 'LOADING', meaning: 'the node is loading its data from disk', definite: true },
+  { code: 'READONLY', meaning: 'this node is a replica', definite: true, source: 'processCommand' },
+  { code: 'LOADING', meaning: 'the node is loading its data from disk', definite: true, source: 'processCommand' },
   {
     code: 'MASTERDOWN',
     meaning: 'the replica has lost its primary and is configured not to return old data',
     definite: true,
+    source: 'processCommand',
   },
-  { code: 'NOREPLICAS', meaning: 'fewer replicas are connected than min-replicas-to-write requires', definite: true },
-  { code: 'MISCONF', meaning: 'the data cannot be saved, so writes are refused', definite: true },
-  { code: 'OOM', meaning: 'the memory limit is reached', definite: true },
-  { code: 'BUSY', meaning: 'a script keeps the node busy', definite: true },
-  { code: 'WRONGTYPE', meaning: 'the key holds another type', definite: true },
-  { code: 'EXECABORT', meaning: 'the transaction was aborted before it started', definite: true },
-  { code: 'CLUSTERDOWN', meaning: 'the cluster does not serve this slot', definite: true },
-  { code: 'MOVED', meaning: 'another node serves this slot', definite: true },
-  { code: 'ASK', meaning: 'the slot is moving to another node (known)', definite: true },
-  { code: 'TRYAGAIN', meaning: 'the keys are moving to another node (known)', definite: true },
-  { code: 'CROSSSLOT', meaning: 'the keys are in different slots (known)', definite: true },
-  { code: 'NOSCRIPT', meaning: 'the script is not loaded (known)', definite: true },
-  { code: 'NOAUTH', meaning: 'a password is required (known)', definite: true },
-  { code: 'WRONGPASS', meaning: 'the password is wrong (known)', definite: true },
-  { code: 'NOPERM', meaning: 'the user may not do this (known)', definite: true },
-  { code: 'DENIED', meaning: 'protected mode refuses other machines (known)', definite: true },
-  { code: 'UNBLOCKED', meaning: 'the node became a replica while the command was blocked (known)', definite: false },
-  { code: 'IOERR', meaning: 'the other side of a migration did not answer (known)', definite: false },
+  {
+    code: 'NOREPLICAS',
+    meaning: 'fewer replicas are connected than min-replicas-to-write requires',
+    definite: true,
+    source: 'processCommand',
+  },
+  {
+    code: 'MISCONF',
+    meaning: 'the data cannot be saved, so writes are refused',
+    definite: true,
+    source: 'processCommand',
+  },
+  { code: 'OOM', meaning: 'the memory limit is reached', definite: true, source: 'processCommand' },
+  { code: 'BUSY', meaning: 'a script keeps the node busy', definite: true, source: 'processCommand' },
+  { code: 'WRONGTYPE', meaning: 'the key holds another type', definite: true, source: 'saddCommand' },
+  {
+    code: 'EXECABORT',
+    meaning: 'the transaction was aborted before it started',
+    definite: true,
+    source: 'execCommand',
+  },
+  {
+    code: 'CLUSTERDOWN',
+    meaning: 'the cluster does not serve this slot',
+    definite: true,
+    source: 'clusterRedirectClient',
+  },
+  { code: 'MOVED', meaning: 'another node serves this slot', definite: true, source: 'clusterRedirectClient' },
+  { code: 'ASK', meaning: 'the slot is moving to another node', definite: true, source: 'clusterRedirectClient' },
+  { code: 'TRYAGAIN', meaning: 'the keys are moving to another node', definite: true, source: 'clusterRedirectClient' },
+  { code: 'CROSSSLOT', meaning: 'the keys are in different slots', definite: true, source: 'clusterRedirectClient' },
+  { code: 'NOSCRIPT', meaning: 'the script is not loaded', definite: true, source: 'evalGenericCommand' },
+  { code: 'NOAUTH', meaning: 'a password is required', definite: true, source: 'processCommand' },
+  { code: 'WRONGPASS', meaning: 'the password is wrong', definite: true, source: 'authCommand' },
+  { code: 'NOPERM', meaning: 'the user may not do this', definite: true, source: 'processCommand' },
+  { code: 'DENIED', meaning: 'protected mode refuses other machines', definite: true, source: 'clientAcceptHandler' },
+  { code: 'UNBLOCKED', meaning: 'the node became a replica while the command was blocked', definite: false },
+  { code: 'IOERR', meaning: 'the other side of a migration did not answer', definite: false },
 ];
 
-/** The texts of `ERR` that are definite all the same. */
+/** The texts of `ERR` that are definite all the same. Sources: `processCommand`, `acceptCommonHandler`. */
 const neverBegun = /^ERR (unknown command|max number of clients)/;
 
 /** Whether this reply proves that nothing happened. One that is not in the table proves nothing, whatever its text says. */

@@ -4,7 +4,8 @@
  * How it can mislead: the status says nothing, since nearly every exception is a 403. And a DataNode writes a file by several
  * requests to the NameNode, of which the first empties it. So what is definite for a rename is not for a write.
  *
- * Sources: "Error Responses" in the WebHDFS REST API; `FSDirRenameOp` and `FSDirWriteFileOp` of Hadoop 3.4.1.
+ * Sources, in Hadoop 3.5.0: `FSDirWriteFileOp.startFile` and `FSDirRenameOp.validateOverwrite` for a name that is taken;
+ * `FSNamesystem.checkNameNodeSafeMode` and `FSDirRenameOp.validateRenameSource` for a rename that never began.
  */
 import { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';

@@ -55,7 +55,6 @@ describe('the table', () => {
       '3 too many operations in txn request',
       '3 request is too large',
       '5 requested lease not found',
-      '8 mvcc: database space exceeded',
       '8 too many requests',
       '11 mvcc: required revision is a future revision',
     ]);

@@ -163,7 +163,8 @@ describe.each(modes)('%s', (_, fenced) => {
 
   test.each([
     [503, 14, 'etcdserver: request timed out', 'info'],
-    [429, 8, 'etcdserver: mvcc: database space exceeded', 'fail'],
+    [429, 8, 'etcdserver: mvcc: database space exceeded', 'info'],
+    [429, 8, 'etcdserver: too many requests', 'fail'],
   ])('a write that is answered with %i is as the table says', async (status, code, error, type) => {
     await using etcd = await FakeEtcd.start();
     await using one = holder(etcd, fenced);

@@ -74,7 +74,7 @@ describe('an operation', () => {
       'refused because the document exists',
       write,
       { ok: 1, n: 0, writeErrors: [{ code: 11_000, errmsg: 'no' }] },
-      'fail: no (11000)',
+      'info: no (11000)',
     ],
     ['interrupted by an election', write, refused(11_602), 'info: no (11602)'],
     ['refused for an unknown reason', write, refused(1), 'info: no (1)'],

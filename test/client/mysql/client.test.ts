@@ -9,7 +9,7 @@ import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 
 /** A number is an error. Everything that the script does not mention succeeds. */
-type Script = Readonly<Record<string, number | 'close' | 'silence' | 'list'>>;
+type Script = Readonly<Record<string, number | 'close' | 'silence' | 'list' | 'ON' | 'OFF'>>;
 
 async function scriptedServer(script: Script) {
   const heard: string[] = [];
@@ -35,9 +35,16 @@ async function scriptedServer(script: Script) {
       if (answer === 'close') return void stream.destroy();
       if (answer === 'silence') return;
       if (typeof answer === 'number') return connection.writeError({ code: answer, message: 'no' });
-      if (word !== 'SELECT') return connection.writeOk({ affectedRows: 1 });
+      if (word !== 'SELECT' && word !== 'SHOW') return connection.writeOk({ affectedRows: 1 });
       const names = { catalog: 'def', schema: '', table: '', orgTable: '', name: 'content', orgName: 'content' };
       const column = { ...names, characterSet: 33, columnLength: 99, columnType: 253, flags: 0, decimals: 0 };
+      if (answer === 'ON' || answer === 'OFF') {
+        const status = [
+          { name: 'wsrep_provider_name', content: 'Galera' },
+          { name: 'wsrep_ready', content: answer },
+        ];
+        return connection.writeTextResult(status, [{ ...column, name: 'name' }, column]);
+      }
       connection.writeTextResult(answer === 'list' ? [{ content: '5,6' }] : [], [column]);
     };
     // The second is for SET.
@@ -81,6 +88,9 @@ test.each<[string, Script, string]>([
   ['that finds nothing', {}, 'ok [["r",3,null],["append",3,7]]'],
   ['that is the victim of a deadlock', { SELECT: 1213 }, 'fail: no (1213)'],
   ['in conflict with another node', { COMMIT: 1213 }, 'fail: no (1213)'],
+  ['rejected by a connected Galera node', { COMMIT: 1213, SHOW: 'ON' }, 'fail: no (1213)'],
+  ['rejected by a Galera node that lost its cluster', { COMMIT: 1213, SHOW: 'OFF' }, 'info: no'],
+  ['rejected by a node that then goes away', { COMMIT: 1213, SHOW: 'close' }, 'info: no'],
   ['whose COMMIT went wrong', { COMMIT: 1180 }, 'info: no'],
   ['that is lost before COMMIT', { SELECT: 'close' }, 'fail: Connection lost: The server closed the connection.'],
   ['that is lost at COMMIT', { COMMIT: 'close' }, 'info: Connection lost: The server closed the connection.'],

@@ -176,9 +176,16 @@ describe('an error of the server', () => {
       'MARSHALLINGERROR',
       'OPERATIONTIMEOUT',
       'UNKNOWNSESSION',
+      'NEWCONFIGNOQUORUM',
+      'RECONFIGINPROGRESS',
       'APIERROR',
+      'NOTEMPTY',
       'INVALIDCALLBACK',
+      'AUTHFAILED',
+      'EPHEMERALONLOCALSESSION',
+      'NOWATCHER',
       'REQUESTTIMEOUT',
+      'RECONFIGDISABLED',
     ]);
     expect(zooKeeperError(-999)).toEqual({ code: -999, name: 'unknown error', definite: false });
   });
