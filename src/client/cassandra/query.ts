@@ -21,28 +21,47 @@ export interface Query {
 /** Each column is the bytes of a value, and empty for null. */
 export type Row = readonly Buffer[];
 
-const flags = { values: 0x01, skipMetadata: 0x02 };
+const flags = { values: 0x01, skipMetadata: 0x02, pagingState: 0x08 };
+const hasMorePages = 0x02;
 const rowsFollow = 2;
 
 /** Rejects with a `DefiniteError` when the statement had no effect and never will. */
-export async function execute(
+export async function execute(connection: CassandraConnection, query: Query): Promise<readonly Row[]> {
+  let page = await requestPage(connection, query, null);
+  const pages = [page];
+  while (page.next !== null) {
+    page = await requestPage(connection, query, page.next);
+    pages.push(page);
+  }
+  return pages.flatMap(({ rows }) => rows);
+}
+
+interface Page {
+  readonly rows: readonly Row[];
+  /** The paging state to continue with; null on the last page. */
+  readonly next: Buffer | null;
+}
+
+async function requestPage(
   connection: CassandraConnection,
   { statement, condition, values = [], level }: Query,
-): Promise<readonly Row[]> {
+  pagingState: Buffer | null,
+): Promise<Page> {
   const isTransaction = level === 'serial' && condition !== undefined;
   const body = Buffer.concat([
     bytes(Buffer.from(isTransaction ? `${statement} ${condition}` : statement)),
     // A transaction names the level at which it is stored, once the replicas have agreed on it.
     int16(levels[isTransaction ? 'quorum' : level]),
-    int8(flags.values | flags.skipMetadata),
+    int8(flags.values | flags.skipMetadata | (pagingState ? flags.pagingState : 0)),
     int16(values.length),
     ...values.map(value => (value === null ? int32(-1) : bytes(Buffer.from(value)))),
+    ...(pagingState ? [bytes(pagingState)] : []),
   ]);
   const { opcode, body: answer } = await connection.ask({ opcode: opcodes.query, body });
   if (opcode === opcodes.error) throw refusal(answer, levels[level]);
-  if (answer.int32() !== rowsFollow) return [];
-  // Flags.
-  answer.int32();
+  if (answer.int32() !== rowsFollow) return { rows: [], next: null };
+  const resultFlags = answer.int32();
   const columns = answer.int32();
-  return answer.list(() => Array.from({ length: columns }, () => answer.bytes()));
+  const next = (resultFlags & hasMorePages) === 0 ? null : answer.bytes();
+  return { rows: answer.list(() => Array.from({ length: columns }, () => answer.bytes())), next };
 }

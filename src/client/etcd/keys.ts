@@ -40,6 +40,7 @@ export interface KeyValue {
 
 /** What the answer to a range holds. The gateway leaves out what is empty. */
 export function keyValues(range: JsonObject): readonly KeyValue[] {
+  if (range['more'] === true) throw new Error('the server returned only part of the range');
   const { kvs = [] } = range as { readonly kvs?: readonly JsonObject[] };
   return kvs.map(pair => ({
     key: decoded(pair['key']),

@@ -9,8 +9,9 @@ import { withoutEffect } from '../client.ts';
 import type { Connected, Operations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import type { Brokers } from './brokers.ts';
+import { readToEnd } from './read-to-end.ts';
 import type { StoredMessage } from './records.ts';
-import { commit, committed, fetchFrom, partitionCount, produce } from './requests.ts';
+import { commit, committed, partitionCount, produce } from './requests.ts';
 
 interface KafkaClientOptions extends Connected {
   readonly connection: Brokers;
@@ -81,7 +82,7 @@ async function messagesFrom(brokers: Brokers, offsets: ReadonlyMap<number, numbe
   const found: (readonly [number, readonly StoredMessage[]])[] = [];
   for (const [leader, partitions] of await brokers.leadersOf([...offsets.keys()])) {
     const led = new Map([...offsets].filter(([partition]) => partitions.includes(partition)));
-    found.push(...(await fetchFrom(leader, led)));
+    found.push(...(await readToEnd(leader, led)));
   }
   return new Map(found);
 }

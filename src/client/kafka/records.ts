@@ -2,10 +2,11 @@
  * Batches of messages, as they are sent, stored and fetched (format 2, since Kafka 0.11).
  *
  * Brokers return whole batches, so the first may begin before the offset that was asked for. The last may be cut off, and is then
- * left out. Compressed batches are refused: ours never are.
+ * left out. A broker with a `compression.type` compresses batches that were sent uncompressed.
  */
 import { ProtocolError } from '../socket-connection.ts';
 import { int16, int32, int64, int8, Reader, varint } from '../wire.ts';
+import { decompress } from './compression.ts';
 
 export interface StoredMessage {
   readonly offset: number;
@@ -45,36 +46,45 @@ const headBytes = 12;
 const compression = 0b111;
 const control = 0b10_0000;
 
-export function messagesIn(batches: Buffer): readonly StoredMessage[] {
-  const reader = new Reader(batches);
-  const messages: StoredMessage[] = [];
+export interface Batches {
+  readonly messages: readonly StoredMessage[];
+  /** The offset after the last complete batch, or 0. Transaction markers and compacted records use offsets without being messages. */
+  readonly nextOffset: number;
+}
+
+export function decodeBatches(data: Buffer): Batches {
+  const reader = new Reader(data);
+  const batches: Batches[] = [];
   while (reader.left > headBytes) {
     const first = reader.int64();
     const length = reader.int32();
     if (length > reader.left) break;
-    messages.push(...messagesOf(first, new Reader(reader.take(length))));
+    batches.push(decodeBatch(first, new Reader(reader.take(length))));
   }
-  return messages;
+  return { messages: batches.flatMap(({ messages }) => messages), nextOffset: batches.at(-1)?.nextOffset ?? 0 };
 }
 
-function messagesOf(first: number, batch: Reader): readonly StoredMessage[] {
+function decodeBatch(first: number, batch: Reader): Batches {
   batch.int32();
   const found = batch.int8();
   if (found !== format) throw new ProtocolError(`messages in format ${found}, not ${format}`);
   batch.int32();
   const attributes = batch.int16();
-  if ((attributes & compression) !== 0) throw new ProtocolError('compressed messages, which this client cannot read');
-  // The last offset, two times, and three numbers of the producer.
-  batch.take(4 + 8 + 8 + 8 + 2 + 4);
-  const messages = batch.list(() => {
-    const message = new Reader(batch.take(batch.varint()));
+  const nextOffset = first + batch.int32() + 1;
+  // Two times, and three numbers of the producer.
+  batch.take(8 + 8 + 8 + 2 + 4);
+  const count = batch.int32();
+  if (count === 0 || (attributes & control) !== 0) return { messages: [], nextOffset };
+  const records = new Reader(decompress(attributes & compression, batch.take(batch.left)));
+  const messages = Array.from({ length: count }, () => {
+    const message = new Reader(records.take(records.varint()));
     message.int8();
     message.varint();
     const offset = first + message.varint();
     message.take(message.varint());
     return { offset, value: message.take(message.varint()).toString() };
   });
-  return (attributes & control) === 0 ? messages : [];
+  return { messages, nextOffset };
 }
 
 const castagnoli = 0x82_f6_3b_78;

@@ -6,7 +6,7 @@
 import { present } from '../../base/assert.ts';
 import type { KafkaConnection } from './connection.ts';
 import { expectNone, topicExists } from './errors.ts';
-import { batchOf, messagesIn, type StoredMessage } from './records.ts';
+import { type Batches, batchOf, decodeBatches } from './records.ts';
 import { bytes, int16, int32, int64, int8, list, type Reader, text } from '../wire.ts';
 
 /** The workloads keep their messages in this topic, each log in a partition. */
@@ -115,14 +115,18 @@ export async function produce(connection: KafkaConnection, { partition, value, t
   return present(offsets.get(partition), 'the answer names the partition that was asked for');
 }
 
-/** More than any run writes, and less than brokers refuse to send at once (fetch.max.bytes). */
 const mostBytes = 50 * 1024 * 1024;
 
-/** The messages of each partition from its offset on, as far as all replicas that are in sync have them. */
+export interface Fetched extends Batches {
+  /** The end of what consumers may read: all in-sync replicas have the log up to here. */
+  readonly highWatermark: number;
+}
+
+/** One page of each partition, from its offset on. */
 export async function fetchFrom(
   connection: KafkaConnection,
   offsets: ReadonlyMap<number, number>,
-): Promise<ReadonlyMap<number, readonly StoredMessage[]>> {
+): Promise<ReadonlyMap<number, Fetched>> {
   const places = [...offsets].map(([partition, offset]) => [int32(partition), int64(offset), int32(mostBytes)]);
   const answer = await connection.ask({
     api: 1,
@@ -133,10 +137,13 @@ export async function fetchFrom(
   answer.int32();
   return ofPartitions(answer, offsets.keys(), partition => {
     expectNone(answer.int16());
-    // How far messages may be read, also by readers of finished transactions, and transactions that were aborted.
-    answer.take(8 + 8);
+    const highWatermark = answer.int64();
+    // The last stable offset, and the aborted transactions.
+    answer.int64();
     answer.list(() => answer.take(8 + 8));
-    return messagesIn(answer.bytes()).filter(({ offset }) => offset >= (offsets.get(partition) ?? 0));
+    const { messages, nextOffset } = decodeBatches(answer.bytes());
+    const from = offsets.get(partition) ?? 0;
+    return { messages: messages.filter(({ offset }) => offset >= from), nextOffset, highWatermark };
   });
 }
 

@@ -79,9 +79,16 @@ async function find(options: MongodbClientOptions, filter: Document = {}): Promi
   const { workload, readConcern: level } = options;
   // Otherwise the first answer to a question for everything contains 101 documents.
   const reply = await carryOut(options, { find: workload, filter, batchSize: 10_000_000, readConcern: { level } });
-  const { firstBatch, id } = reply['cursor'] as { readonly firstBatch: readonly Document[]; readonly id: unknown };
-  if (Number(id) !== 0) throw new Error('there is more than fits in one answer');
-  return firstBatch;
+  let cursor = reply['cursor'] as Document;
+  const batches = [cursor['firstBatch']];
+  // The id is 0 once the cursor is exhausted.
+  while (Number(cursor['id']) !== 0) {
+    // The server demands a 64-bit integer, and the decoder turns small ones into numbers.
+    const getMore = BigInt(String(cursor['id']));
+    cursor = (await carryOut(options, { getMore, collection: workload }))['cursor'] as Document;
+    batches.push(cursor['nextBatch']);
+  }
+  return batches.flat() as readonly Document[];
 }
 
 const update = (options: MongodbClientOptions, change: Document): Promise<Document> =>

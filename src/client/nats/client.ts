@@ -15,7 +15,7 @@ import { DefiniteError, withoutEffect } from '../client.ts';
 import type { Connected, Operations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import type { NatsConnection } from './connection.ts';
-import { answerIn, hasCode, noMessageFound, wrongLastSequence } from './errors.ts';
+import { answerIn, hasCode, noMessageFound, writeInFlight, wrongLastSequence } from './errors.ts';
 import { elementOf, elementSubject, keySubject, streams } from './streams.ts';
 
 interface NatsClientOptions extends Connected {
@@ -118,19 +118,23 @@ async function isConfirmed(connection: NatsConnection, subject: string, held: He
     await publish(connection, subject, held);
     return true;
   } catch (error) {
-    if (hasCode(error, wrongLastSequence)) return false;
+    if (hasCode(error, wrongLastSequence) || hasCode(error, writeInFlight)) return false;
     throw error;
   }
 }
 
-/** The leader lists a limited number of subjects at once. */
+/** Pages are slices of the sorted subjects. A concurrent add shifts them, so a subject can repeat, but none is skipped. */
 async function elements(connection: NatsConnection): Promise<readonly unknown[]> {
   const { name, prefix } = streams['g-set'];
-  const found: unknown[] = [];
-  for (;;) {
-    const page = await ask(connection, `STREAM.INFO.${name}`, { subjects_filter: `${prefix}>`, offset: found.length });
+  const found = new Set<string>();
+  for (let offset = 0; ; ) {
+    const page = await ask(connection, `STREAM.INFO.${name}`, { subjects_filter: `${prefix}>`, offset });
     const { subjects } = page['state'] as { readonly subjects?: Readonly<Record<string, number>> };
-    found.push(...Object.keys(subjects ?? {}).map(elementOf));
-    if (found.length >= Number(page['total'] ?? 0)) return found;
+    const listed = Object.keys(subjects ?? {});
+    for (const subject of listed) found.add(subject);
+    offset += listed.length;
+    const total = Number(page['total'] ?? 0);
+    if (offset >= total) return Array.from(found, elementOf);
+    if (listed.length === 0) throw new Error(`the server listed only ${offset} of ${total} subjects`);
   }
 }

@@ -3,7 +3,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { kafkaProtocol } from '../../../src/client/kafka/kafka.ts';
-import { batchOf, messagesIn } from '../../../src/client/kafka/records.ts';
+import { batchOf, decodeBatches } from '../../../src/client/kafka/records.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 import {
@@ -106,5 +106,5 @@ test.each([
 
 test('a batch that the answer cuts off is left out', () => {
   const batch = batchOf('"é"');
-  expect(messagesIn(Buffer.concat([batch, batch.subarray(0, 40)]))).toEqual([{ offset: 0, value: '"é"' }]);
+  expect(decodeBatches(Buffer.concat([batch, batch.subarray(0, 40)])).messages).toEqual([{ offset: 0, value: '"é"' }]);
 });

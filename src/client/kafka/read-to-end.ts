@@ -1,0 +1,35 @@
+/**
+ * Reads partitions to their end. One fetch returns at most one log segment, and at most the broker's `fetch.max.bytes`.
+ *
+ * The end is the high watermark of the first response, so that the read finishes while producers keep writing.
+ */
+import { present } from '../../base/assert.ts';
+import type { KafkaConnection } from './connection.ts';
+import type { StoredMessage } from './records.ts';
+import { fetchFrom } from './requests.ts';
+
+/** The messages of each partition from its offset on. Rejects instead of returning a partial log. */
+export async function readToEnd(
+  leader: KafkaConnection,
+  offsets: ReadonlyMap<number, number>,
+): Promise<ReadonlyMap<number, readonly StoredMessage[]>> {
+  const logs = new Map<number, { readonly end: number; readonly messages: StoredMessage[] }>();
+  const pending = new Map(offsets);
+  while (pending.size > 0) {
+    const pages = await fetchFrom(leader, pending);
+    // One partition can fill the whole response, so progress in any of them is enough.
+    let hasAdvanced = false;
+    for (const [partition, offset] of pending) {
+      const { messages, nextOffset, highWatermark } = present(pages.get(partition));
+      const log = logs.get(partition) ?? { end: highWatermark, messages: [] };
+      logs.set(partition, log);
+      for (const message of messages) log.messages.push(message);
+      hasAdvanced ||= nextOffset > offset;
+      const position = Math.max(offset, nextOffset);
+      if (position < log.end) pending.set(partition, position);
+      else pending.delete(partition);
+    }
+    if (!hasAdvanced && pending.size > 0) throw new Error('the broker returned nothing below its high watermark');
+  }
+  return new Map([...logs].map(([partition, { messages }]) => [partition, messages]));
+}
