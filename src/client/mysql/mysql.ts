@@ -26,6 +26,7 @@ const usualDatabase = 'ordeal';
 
 const dialect: Dialect = {
   onDuplicate: 'ON DUPLICATE KEY UPDATE',
+  insertIfAbsent: row => `INSERT IGNORE INTO ${row}`,
   text: '?',
   createTable: name => [
     `CREATE TABLE IF NOT EXISTS ${name} (id VARCHAR(64) PRIMARY KEY, twin VARCHAR(64) NOT NULL, content LONGTEXT NOT NULL, INDEX (twin))`,
@@ -73,6 +74,8 @@ export const mysqlProtocol = {
     const level = chosen.isolation.replace('-', ' ').toUpperCase();
     await connection
       .query(`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`)
+      // With autocommit off by default, single statements would be acknowledged and never committed.
+      .then(() => connection.query('SET autocommit = 1'))
       .catch((error: unknown) => giveUp(connection, error));
     return sqlClient({ connection, dialect, workload, settings: chosen, clock, random });
   },

@@ -24,6 +24,7 @@ type Settings = z.output<typeof settings>;
 
 const dialect: Dialect = {
   onDuplicate: 'ON CONFLICT (id) DO UPDATE SET',
+  insertIfAbsent: row => `INSERT INTO ${row} ON CONFLICT (id) DO NOTHING`,
   text: '?::text',
   createTable: name => [
     `CREATE TABLE IF NOT EXISTS ${name} (id text PRIMARY KEY, twin text NOT NULL, content text NOT NULL)`,

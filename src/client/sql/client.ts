@@ -9,7 +9,7 @@ import { damagedValue } from '../../history/malformed-answer.ts';
 import { type Client, CodedFailure, withoutEffect } from '../client.ts';
 import { connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
-import { addRow, allRows, changeText, type Rows, readText, replaceText } from './rows.ts';
+import { addRow, allRows, changeText, insertText, type Rows, readText, replaceText } from './rows.ts';
 import { inTransaction, type TransactionOptions } from './transaction.ts';
 
 type Numbered = Rows & TransactionOptions;
@@ -56,6 +56,8 @@ const operations: Operations<Numbered> = {
     ...registers,
     async cas(options, { key, value }) {
       const [from, to] = (value as readonly unknown[]).map(each => JSON.stringify(each)) as [string, string];
+      // A missing row reads as null. Rows are never deleted, so once the insert finds one, the update decides.
+      if (from === 'null' && (await insertText(options, { key: key ?? '', text: to }))) return { type: 'ok' };
       const isReplaced = await replaceText(options, { key: key ?? '', from, to });
       return isReplaced ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the value is another' };
     },

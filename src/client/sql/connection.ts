@@ -24,6 +24,8 @@ export interface Result {
 export interface Dialect {
   /** Follows an INSERT, and precedes what to do with the row that has the key already. */
   readonly onDuplicate: string;
+  /** An INSERT that changes no row if the key exists. `row` is what follows INTO. */
+  insertIfAbsent(row: string): string;
   /** A place for a text, where the database cannot infer the type. */
   readonly text: string;
   /** The statements that create a table of texts by `id`, and by `twin`, which has the same values and an index. */

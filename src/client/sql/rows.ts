@@ -65,6 +65,15 @@ export async function changeText({ connection, dialect, workload }: Rows, change
   await connection.query(`${insert} ${dialect.onDuplicate} content = ${content}`, [id, id, first, added ?? first]);
 }
 
+/** Creates the row and returns true, unless it exists. */
+export async function insertText(
+  { connection, dialect, workload }: Rows,
+  { key, text }: { readonly key: Key; readonly text: string },
+): Promise<boolean> {
+  const statement = dialect.insertIfAbsent(`${tableOf(workload, key)} (id, twin, content) VALUES (?, ?, ?)`);
+  return (await connection.query(statement, [String(key), String(key), text])).changed > 0;
+}
+
 /** Returns whether the row had the expected text. */
 export async function replaceText(
   { connection, workload }: Rows,
@@ -81,7 +90,10 @@ export async function addRow({ connection, workload }: Rows, text: string): Prom
   await connection.query(`INSERT INTO ${elements(workload)} (id, twin, content) VALUES (?, ?, ?)`, [text, text, text]);
 }
 
+/** Without an explicit LIMIT, MySQL silently stops at the server's `sql_select_limit`. */
+const unlimited = `LIMIT ${2 ** 31 - 1}`;
+
 export async function allRows({ connection, workload }: Rows): Promise<readonly string[]> {
-  const { rows } = await connection.query(`SELECT content FROM ${elements(workload)}`);
+  const { rows } = await connection.query(`SELECT content FROM ${elements(workload)} ${unlimited}`);
   return rows.map(([text]) => String(text));
 }
