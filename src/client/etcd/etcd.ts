@@ -1,18 +1,15 @@
 /**
  * The protocol of etcd 3, through its JSON gateway.
- *
- * How it can mislead: after a start the client port accepts connections, but answers nothing until the member has found
- * a leader. So readiness is asked on the port for metrics, which answers at once.
  */
 import { z } from 'zod';
-import { type JsonObject, parseJsonObject } from '../../base/json-object.ts';
+import type { JsonObject } from '../../base/json-object.ts';
 import { compiledFile } from '../../base/package-files.ts';
-import { withDeadline } from '../../base/time.ts';
+import { DeadlineError, withDeadline } from '../../base/time.ts';
 import type { Role } from '../../history/event.ts';
 import type { Client } from '../client.ts';
 import { commandClient } from '../command.ts';
 import { connectedClient } from '../connected-client.ts';
-import { getOnce, type HttpAnswer, HttpConnection } from '../http-connection.ts';
+import { HttpConnection } from '../http-connection.ts';
 import { type ClusterContext, type ConnectContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { parsed } from '../stored-json.ts';
 import { operations } from './client.ts';
@@ -20,7 +17,7 @@ import { call } from './gateway.ts';
 import { guardTransactions } from './guard.ts';
 import { type EtcdWorkload, everything, keyValues, prefixes } from './keys.ts';
 
-export const etcdPorts = { client: 2379, metrics: 2381 } as const;
+export const etcdPort = 2379;
 
 const settings = z.strictObject({
   reads: z
@@ -50,7 +47,7 @@ export const etcdProtocol = {
   summary: 'etcd 3, by its JSON gateway',
   settings,
   workloads: () => Object.keys(prefixes),
-  ports: [etcdPorts.client, etcdPorts.metrics],
+  ports: [etcdPort],
   operationTimeoutMs: workload => (workload in lockDeadlinesMs ? lockedTimeoutMs : null),
   ready,
   prepare,
@@ -59,17 +56,21 @@ export const etcdProtocol = {
   replica,
 } satisfies Protocol<typeof settings>;
 
-/** Ready when it answers, with or without a leader. */
-async function ready(context: NodeContext<Settings>): Promise<string | null> {
-  const { status, body } = await health(context);
-  return parseJsonObject(body)?.['health'] === undefined
-    ? `${context.node} answers with HTTP ${status}: ${body.slice(0, 100)}`
-    : null;
-}
+const silenceMs = 500;
 
-/** What the member says of itself; `true` when it has a leader and can read through it. */
-export async function health(context: NodeContext<unknown>): Promise<HttpAnswer> {
-  return await getOnce(portOf(context, etcdPorts.metrics), '/health');
+/**
+ * A restarted member accepts connections but sends nothing until it finds a leader, which may be down. So a connection that stays
+ * open counts as ready, too. A proxy with no server behind it closes the connection.
+ */
+async function ready(context: NodeContext<Settings>): Promise<string | null> {
+  const { node, clock, signal } = context;
+  await using connection = await HttpConnection.opened(portOf(context, etcdPort));
+  try {
+    await withDeadline({ clock, deadlineMs: silenceMs, what: node, signal }, stop => connection.get('/version', stop));
+  } catch (error) {
+    if (!(error instanceof DeadlineError)) throw error;
+  }
+  return null;
 }
 
 async function prepare(context: ClusterContext<Settings>): Promise<void> {
@@ -82,7 +83,7 @@ async function connect(context: ConnectContext<Settings>): Promise<Client> {
   const { workload, settings: chosen } = context;
   const lockDeadlineMs = lockDeadlinesMs[workload];
   if (lockDeadlineMs !== undefined) return await connectToProcess(context, lockDeadlineMs);
-  const connection = await HttpConnection.opened(portOf(context, etcdPorts.client));
+  const connection = await HttpConnection.opened(portOf(context, etcdPort));
   return connectedClient({ connection, workload, reads: chosen.reads, adds: chosen.adds }, operations);
 }
 
@@ -96,7 +97,7 @@ async function connectToProcess(context: ConnectContext<Settings>, lockDeadlineM
     hello: {
       process: id,
       node,
-      endpoint: context.endpoint(node, etcdPorts.client),
+      endpoint: context.endpoint(node, etcdPort),
       fenced: chosen.lock === 'fenced',
       lockDeadlineMs,
       seed: random.integer(0, 0x7fff_ffff),
@@ -133,6 +134,6 @@ export async function ask(
   deadlineMs: number,
 ): Promise<JsonObject> {
   const { node, clock, signal } = context;
-  await using connection = new HttpConnection(portOf(context, etcdPorts.client));
+  await using connection = new HttpConnection(portOf(context, etcdPort));
   return await withDeadline({ clock, deadlineMs, what: node, signal }, stop => call(connection, path, body, stop));
 }

@@ -7,6 +7,7 @@
  *
  * Source: the client protocol in the documentation of NATS, tried with nats-server 2.9.10.
  */
+import { parseJsonObject } from '../../base/json-object.ts';
 import { type ConnectOptions, connectTo } from '../socket.ts';
 import { ProtocolError, SocketConnection } from '../socket-connection.ts';
 
@@ -32,7 +33,10 @@ interface Login {
 const inbox = '_INBOX.ordeal';
 
 /** Rejects when there is no server: nothing of an operation was sent. */
-export async function openConnection(options: ConnectOptions, login?: Login): Promise<NatsConnection> {
+export async function openConnection(
+  options: ConnectOptions,
+  login?: Login,
+): Promise<NatsConnection & { readonly serverName: string }> {
   return await connectTo(options, async socket => {
     const parser = new ReplyParser();
     // Unique in the whole cluster, which delivers a reply wherever somebody listens for it.
@@ -49,7 +53,7 @@ export async function openConnection(options: ConnectOptions, login?: Login): Pr
       push: piece => parser.push(piece),
     });
     await connection.ask('hello');
-    return connection;
+    return Object.assign(connection, { serverName: parser.serverName });
   });
 }
 
@@ -83,6 +87,8 @@ const message = /^H?MSG (\S+) 1 (?:.*? )??(?:(\d+) )?(\d+)$/;
 class ReplyParser {
   /** The inbox of the request that has no reply yet. */
   awaited: string | null = null;
+  /** From the server's greeting. */
+  serverName = '';
   /** One character for each byte, since lengths are in bytes. */
   private rest = '';
   private owesPong = false;
@@ -118,7 +124,8 @@ class ReplyParser {
     this.rest = this.rest.slice(all.length);
     if (line === 'PONG') return { status: null, body: '' };
     if (line === 'PING') this.owesPong = true;
-    else if (!line.startsWith('INFO ') && line !== '+OK') throw new ProtocolError(line.slice(0, 200));
+    else if (line.startsWith('INFO ')) this.serverName = String(parseJsonObject(line.slice(5))?.['server_name']);
+    else if (line !== '+OK') throw new ProtocolError(line.slice(0, 200));
     return 'other';
   }
 

@@ -1,17 +1,17 @@
 /**
  * The protocol of NATS with JetStream, spoken to one server, which passes requests on to the leader of the stream.
  */
+import { addAbortListener } from 'node:events';
 import { z } from 'zod';
-import { isJsonObject, type JsonObject, parseJsonObject } from '../../base/json-object.ts';
+import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
 import type { Role } from '../../history/event.ts';
 import { connectedClient } from '../connected-client.ts';
-import { getOnce } from '../http-connection.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { ask, operations } from './client.ts';
 import { openConnection } from './connection.ts';
 import { configurationOf, streamOf, streams } from './streams.ts';
 
-export const natsPorts = { client: 4222, monitoring: 8222 } as const;
+export const natsPort = 4222;
 
 const settings = z.strictObject({
   reads: z
@@ -32,11 +32,14 @@ export const natsProtocol = {
   summary: 'NATS with JetStream: key-value buckets and streams',
   settings,
   workloads: () => Object.keys(streams),
-  ports: [natsPorts.client, natsPorts.monitoring],
-  ready: context => monitored(context, '/healthz?js-enabled-only=true').then(() => null),
+  ports: [natsPort],
+  async ready(context) {
+    using _ = await openConnection(portOf(context, natsPort));
+    return null;
+  },
   prepare,
   async connect(context) {
-    const connection = await openConnection(portOf(context, natsPorts.client));
+    const connection = await openConnection(portOf(context, natsPort));
     return connectedClient({ connection, workload: context.workload, reads: context.settings.reads }, operations);
   },
   role,
@@ -49,44 +52,36 @@ export function replicaCount({ nodes, settings: { replicas } }: ClusterContext<N
 /** Creates the stream. Where it exists with another configuration, this is an error. */
 async function prepare(context: ClusterContext<NatsSettings>): Promise<void> {
   const { workload } = context;
-  using connection = await openConnection(portOf(atFirstNode(context), natsPorts.client));
+  using connection = await openConnection(portOf(atFirstNode(context), natsPort));
   const configuration = configurationOf(workload, replicaCount(context));
   await ask(connection, `STREAM.CREATE.${streamOf(workload).name}`, configuration);
 }
 
 /** Null when the stream has a leader and all its replicas are up to date; otherwise what is missing. */
 export async function streamMisses(context: ClusterContext<unknown>): Promise<string | null> {
-  using connection = await openConnection(portOf(atFirstNode(context), natsPorts.client));
-  const { cluster } = await ask(connection, `STREAM.INFO.${streamOf(context.workload).name}`);
-  const { leader, replicas = [] } = (cluster ?? {}) as {
-    readonly leader?: string;
-    readonly replicas?: readonly JsonObject[];
-  };
+  const { leader, replicas = [] } = await streamGroup(atFirstNode(context));
   if (context.nodes.length > 1 && !leader) return 'the stream has no leader';
   const behind = replicas.find(({ current }) => current !== true);
   return behind ? `${String(behind['name'])} is not up to date` : null;
 }
 
-/** What the server itself believes of the stream; its leader may be told later than others that it was replaced. */
+/** Only the leader of the stream responds, so this rejects on a server that cannot reach one. */
 async function role(context: NodeContext<unknown>): Promise<Role> {
-  const { server_name: own } = await monitored(context, '/varz');
-  const cluster = (await ownReplica(context))?.['cluster'];
-  return { leads: isJsonObject(cluster) && cluster['leader'] === own };
+  const group = await streamGroup(context);
+  return { leads: group.leader === group.askedServer };
 }
 
-/** The stream as this server has it, if it has a replica. */
-export async function ownReplica(context: NodeContext<unknown>): Promise<JsonObject | undefined> {
-  const { account_details: accounts } = await monitored(context, '/jsz?streams=true');
-  const details = (Array.isArray(accounts) ? (accounts as readonly JsonObject[]) : []).flatMap(
-    account => (account['stream_detail'] as readonly JsonObject[] | undefined) ?? [],
-  );
-  return details.find(({ name }) => name === streamOf(context.workload).name);
+interface StreamGroup {
+  readonly askedServer: string;
+  readonly leader?: string;
+  readonly replicas?: readonly JsonObject[];
 }
 
-export async function monitored(context: NodeContext<unknown>, path: string): Promise<JsonObject> {
-  const { status, body } = await getOnce(portOf(context, natsPorts.monitoring), path);
-  const answer = parseJsonObject(body);
-  if (status !== 200 || !answer)
-    throw new Error(`${context.node} answers ${path} with ${status}: ${body.slice(0, 100)}`);
-  return answer;
+async function streamGroup(context: NodeContext<unknown>): Promise<StreamGroup> {
+  using connection = await openConnection(portOf(context, natsPort));
+  using _ = addAbortListener(context.signal, () => connection[Symbol.dispose]());
+  const { cluster } = await ask(connection, `STREAM.INFO.${streamOf(context.workload).name}`);
+  const { serverName } = connection;
+  // A standalone server may leave the group out.
+  return { askedServer: serverName, ...(isJsonObject(cluster) ? cluster : { leader: serverName }) };
 }

@@ -7,8 +7,9 @@
 import type { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';
 import { packageFile } from '../../base/package-files.ts';
-import { etcdPorts, etcdProtocol, health } from '../../client/etcd/etcd.ts';
-import type { ClusterContext } from '../../client/protocol.ts';
+import { etcdPort, etcdProtocol } from '../../client/etcd/etcd.ts';
+import { getOnce, type HttpAnswer } from '../../client/http-connection.ts';
+import { type ClusterContext, type NodeContext, portOf } from '../../client/protocol.ts';
 import type { BackupCommands, NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { goImages, goSettings, imageSetting } from '../docker/version.ts';
@@ -21,6 +22,9 @@ const settings = etcdProtocol.settings.extend({
 });
 type Settings = z.output<typeof settings>;
 
+/** Unlike the client port, it responds before the member has found a leader. */
+const metricsPort = 2381;
+
 export const etcd = {
   ...etcdProtocol,
   summary: 'etcd 3.4: keys and locks, replicated by Raft',
@@ -31,7 +35,9 @@ export const etcd = {
   settings,
   defaults,
   without: { wipe: 'a member that has lost its data must be removed and added again by an operator' },
+  ports: [etcdPort, metricsPort],
   pod,
+  ready,
   formed,
   membership: { ...members, joining: context => ({ [configFile]: configuration(context, 'existing') }) },
 } satisfies DockerDescription<typeof settings>;
@@ -62,10 +68,10 @@ function configuration({ node, nodes }: PodContext<Settings>, cluster: 'new' | '
     name: node.name,
     'data-dir': '/data',
     'listen-peer-urls': peerUrl('0.0.0.0'),
-    'listen-client-urls': `http://0.0.0.0:${etcdPorts.client}`,
-    'listen-metrics-urls': `http://0.0.0.0:${etcdPorts.metrics}`,
+    'listen-client-urls': `http://0.0.0.0:${etcdPort}`,
+    'listen-metrics-urls': `http://0.0.0.0:${metricsPort}`,
     'initial-advertise-peer-urls': peerUrl(node.peerAddress),
-    'advertise-client-urls': `http://${node.address}:${etcdPorts.client}`,
+    'advertise-client-urls': `http://${node.address}:${etcdPort}`,
     'initial-cluster': peersOf(nodes),
     'initial-cluster-state': cluster,
     'initial-cluster-token': 'ordeal',
@@ -103,4 +109,17 @@ async function formed(context: ClusterContext<Settings>): Promise<string | null>
   const answers = await Promise.all(context.nodes.map(node => health({ ...context, node })));
   const without = context.nodes.find((_, index) => parseJsonObject(answers[index]?.body ?? '')?.['health'] !== 'true');
   return without === undefined ? null : `${without} has no leader`;
+}
+
+/** Ready when it answers, with or without a leader. */
+async function ready(context: NodeContext<Settings>): Promise<string | null> {
+  const { status, body } = await health(context);
+  return parseJsonObject(body)?.['health'] === undefined
+    ? `${context.node} answers with HTTP ${status}: ${body.slice(0, 100)}`
+    : null;
+}
+
+/** What the member says of itself; `true` when it has a leader and can read through it. */
+async function health(context: NodeContext<unknown>): Promise<HttpAnswer> {
+  return await getOnce(portOf(context, metricsPort), '/health');
 }

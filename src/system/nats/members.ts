@@ -7,10 +7,11 @@
 import type { NodeName } from '../../base/names.ts';
 import { ask } from '../../client/nats/client.ts';
 import { openConnection } from '../../client/nats/connection.ts';
-import { monitored, natsPorts, type NatsSettings, ownReplica, replicaCount } from '../../client/nats/nats.ts';
+import { natsPort, type NatsSettings, replicaCount } from '../../client/nats/nats.ts';
 import { streamOf } from '../../client/nats/streams.ts';
 import { type NodeContext, portOf } from '../../client/protocol.ts';
 import type { Membership } from '../docker/description.ts';
+import { monitored, ownReplica } from './monitoring.ts';
 
 type Context = NodeContext<unknown>;
 
@@ -36,13 +37,13 @@ export const members = {
   async remove(context, { name }) {
     const peer = await peerOf(context, name);
     if (peer === undefined) return;
-    using connection = await openConnection(portOf(context, natsPorts.client), operator);
+    using connection = await openConnection(portOf(context, natsPort), operator);
     await ask(connection, 'SERVER.REMOVE', { peer });
     // Older versions answer when they have proposed it.
     if ((await peerOf(context, name)) !== undefined) throw new Error(`${peer} is still a peer`);
   },
   async replicate(context, { name }) {
-    using connection = await openConnection(portOf(context, natsPorts.client));
+    using connection = await openConnection(portOf(context, natsPort));
     const { cluster, state } = await ask(connection, `STREAM.INFO.${streamOf(context.workload).name}`);
     const { leader, replicas = [] } = cluster as Group;
     if (!leader) throw new Error('the stream has no leader');

@@ -4,10 +4,11 @@
  */
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
-import { natsPorts, natsProtocol, streamMisses } from '../../client/nats/nats.ts';
+import { natsPort, natsProtocol, streamMisses } from '../../client/nats/nats.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { goImages, goSettings, imageSetting } from '../docker/version.ts';
 import { members, operator, serverName } from './members.ts';
+import { monitored, monitoringPort, role } from './monitoring.ts';
 
 const settings = natsProtocol.settings.extend({
   image: imageSetting({ program: 'nats-server', example: 'nats:2.12', builtIn: 'NATS 2.9 of Debian' }),
@@ -31,7 +32,10 @@ export const nats = {
   settings,
   // A new leader is elected after 4 s and more.
   defaults: () => ({ workload: 'g-set', nodes: 3, nemesis: ['partition-random-halves'], slower: 3 }),
+  ports: [natsPort, monitoringPort],
   pod,
+  ready: context => monitored(context, '/healthz?js-enabled-only=true').then(() => null),
+  role,
   formed: streamMisses,
   membership: { ...members, joining: files },
 } satisfies DockerDescription<typeof settings>;
@@ -60,8 +64,8 @@ function files(
   return {
     [file]: [
       `server_name: ${serverName(node.name, replacements)}`,
-      `listen: 0.0.0.0:${natsPorts.client}`,
-      `http: 0.0.0.0:${natsPorts.monitoring}`,
+      `listen: 0.0.0.0:${natsPort}`,
+      `http: 0.0.0.0:${monitoringPort}`,
       `jetstream { store_dir: ${dataPath}, ${sizes}${sync === 'always' ? ', sync_interval: always' : ''} }`,
       // Clients need no password as long as this is the only account.
       `accounts { $SYS { users: [${JSON.stringify(operator)}] } }`,

@@ -3,6 +3,7 @@
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { natsProtocol } from '../../../src/client/nats/nats.ts';
+import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 import { type ScriptedServer, scriptedServer } from '../redis/scripted-server.ts';
 import { connect } from '../redis/servers.ts';
@@ -61,6 +62,7 @@ describe('an operation', () => {
     [cas, [stored(5), acknowledged], 'ok'],
     [cas, [stored(6)], 'fail "refused": the value is 6'],
     [cas, [stored(5), refused(10_071)], 'fail: no (10071)'],
+    [cas, [stored(5), refused(10_164)], 'fail: no (10164)'],
     [cas, [{ raw: 'close' }], 'fail: closed by the server (EOF)'],
     [cas, [stored(5), { raw: 'close' }], 'info: closed by the server (EOF)'],
   ] as const)('%j answered with %j is %s', async (asked, answers, expected) => {
@@ -81,8 +83,8 @@ describe('an operation', () => {
     expect(server.heard.at(-1)).toContain('Nats-Expected-Last-Subject-Sequence: 41');
   });
 
-  test('that compares is refused only when a majority confirms the other value', async () => {
-    const server = await served(stored(6), refused(10_071), stored(5), acknowledged);
+  test.each([10_071, 10_164])('that compares reads again when its confirmation gets %i', async code => {
+    const server = await served(stored(6), refused(code), stored(5), acknowledged);
     await using client = await connect(natsProtocol, {
       servers: { 'n1:4222': server },
       nodes: ['n1'],
@@ -124,4 +126,14 @@ test('a set is read page by page', async () => {
   });
   expect(await outcome(client, { f: 'read' })).toBe('ok [1,2,3]');
   expect(server.heard.at(-1)).toContain('"offset":2');
+});
+
+test.each([
+  [{ cluster: { leader: 'n1' } }, true],
+  [{ cluster: { leader: 'n2' } }, false],
+  [{ cluster: {} }, false],
+  [{}, true],
+])('the role comes from the client port: %j', async (info, leads) => {
+  const { endpoint } = await served(JSON.stringify(info));
+  expect(await natsProtocol.role(contextOf(natsProtocol, { endpoint: () => endpoint }))).toEqual({ leads });
 });

@@ -6,6 +6,8 @@ import { workloadByName } from '../../../src/workloads/catalogue.ts';
 import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
 import type { ClientPipe } from '../../../src/runtime/processes/client-processes.ts';
 import { etcd } from '../../../src/system/etcd/etcd.ts';
+import { etcdProtocol } from '../../../src/client/etcd/etcd.ts';
+import { binaryServer } from '../../client/binary-server.ts';
 import { contextOf } from '../../client/context.ts';
 import { closedPort, FakeEtcd } from '../../client/etcd/fake-etcd.ts';
 
@@ -130,6 +132,17 @@ describe('readiness', () => {
     expect(await ready()).toBe(null);
     member.onRequest = () => ({ status: 404, body: 'what?' });
     expect(await ready()).toBe('n1 answers with HTTP 404: what?');
+  });
+
+  test('the bare client needs only the client port, even of a member that waits for a leader', async () => {
+    await using member = await FakeEtcd.start();
+    await using emptyProxy = await binaryServer(() => 'close');
+    const closed = await closedPort();
+    const ready = (open: typeof closed) =>
+      etcdProtocol.ready(contextOf(etcdProtocol, { endpoint: (_, port) => (port === 2379 ? open : closed) }));
+    member.onRequest = () => 'hang';
+    expect(await ready(member.endpoint())).toBe(null);
+    await expect(ready(emptyProxy.endpoint)).rejects.toMatchObject({ code: 'ECONNRESET' });
   });
 
   test('a node where nothing listens is not ready', async () => {
