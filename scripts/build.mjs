@@ -5,8 +5,11 @@
  * is published: a bundle that holds its dependencies, so that a command loads a few files and an installation brings one
  * package. The entry points of the bundle share their modules: a model imported from `ordeal/models` is the very object
  * that `ordeal/check` knows.
+ *
+ * The build is skipped when neither its inputs nor its outputs have changed. It does not check types: `npm run typecheck` does.
  */
 import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import {
   chmodSync,
@@ -16,6 +19,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
@@ -38,21 +42,45 @@ const entryPoints = {
 /** Parts of dockerode for features that are not used here: BuildKit sessions, and ssh without the `ssh` command. */
 const unusedPackages = /^(ssh2|protobufjs|@grpc\/.*)$/;
 
+const stampFile = join('build', '.stamp');
+
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 // The first `npx ordeal` in a clone links the clone into the cache of npm, which runs `prepare` once more and hides its output.
 const isForNpx = process.env.npm_command === 'exec' && process.env.npm_lifecycle_event === 'prepare';
 if (isForNpx && existsSync('dist/package.json')) process.exit(0);
 /** Packages that users have installed themselves if they import the entry point of the same name. */
 const peers = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).peerDependencies);
-for (const folder of ['build', 'dist']) rmSync(folder, { recursive: true, force: true });
 const named = filesNamedInSource();
-const [, , packages] = await Promise.all([compileModules(), bundleViewer(), bundlePackage()]);
-for (const path of named.data) cpSync(path, join('dist', path), { recursive: true });
-cpSync('build/report/viewer', 'dist/report/viewer', { recursive: true });
-copyTypes();
-writeLicences(packages);
-writeManifest();
+const settings = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'scripts/build.mjs'];
+const inputs = digest(['src', 'README.md', 'LICENSE', 'node_modules/.package-lock.json', ...settings, ...named.data]);
+const stamp = () => `${inputs} ${digest(['build', 'dist'])}`;
+if (!existsSync(stampFile) || readFileSync(stampFile, 'utf8') !== stamp()) {
+  await buildAll();
+  writeFileSync(stampFile, stamp());
+}
 linkCommand();
+
+async function buildAll() {
+  for (const folder of ['build', 'dist']) rmSync(folder, { recursive: true, force: true });
+  const [, , packages] = await Promise.all([compileModules(), bundleViewer(), bundlePackage()]);
+  for (const path of named.data) cpSync(path, join('dist', path), { recursive: true });
+  cpSync('build/report/viewer', 'dist/report/viewer', { recursive: true });
+  copyTypes();
+  writeLicences(packages);
+  writeManifest();
+}
+
+/** A hash of the names and contents of these files and folders. */
+function digest(paths) {
+  const hash = createHash('sha1');
+  const add = path => {
+    const found = statSync(path, { throwIfNoEntry: false });
+    if (found?.isDirectory()) for (const name of readdirSync(path)) add(join(path, name));
+    else if (found && path !== stampFile) hash.update(`${path} ${found.size}\n`).update(readFileSync(path));
+  };
+  for (const path of paths) add(path);
+  return hash.digest('hex');
+}
 
 /** What `compiledFile` and `packageFile` are called with; see `src/base/package-files.ts`. */
 function filesNamedInSource() {
@@ -70,7 +98,7 @@ function filesNamedInSource() {
 }
 
 async function compileModules() {
-  const compiler = spawn('node_modules/.bin/tsc', ['-p', 'tsconfig.build.json'], { stdio: 'inherit' });
+  const compiler = spawn('node_modules/.bin/tsc', ['-p', 'tsconfig.build.json', '--noCheck'], { stdio: 'inherit' });
   const [status] = await once(compiler, 'exit');
   if (status !== 0) process.exit(1);
 }
