@@ -1,7 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { isLong } from './test/fuzz-runs.ts';
 
 const source = fileURLToPath(new URL('src', import.meta.url));
+const ownProjects = ['test/promises/**', 'test/docker/**', 'test/page/**'];
 
 export default defineConfig({
   // As in tsconfig.json: examples import the package by its name.
@@ -16,16 +18,31 @@ export default defineConfig({
     hookTimeout: 60_000,
     // Two cores are what a CI machine has.
     maxWorkers: 2,
+    setupFiles: ['test/seed-properties.ts'],
     projects: [
       {
         extends: true,
+        // `npm test`: quick, and needs only Node.
         test: {
           name: 'unit',
+          testTimeout: isLong ? 600_000 : 60_000,
           include: ['test/**/*.test.ts'],
-          exclude: ['test/promises/**', 'test/docker/**', 'test/page/**'],
+          exclude: ['**/*.e2e.test.ts', ...ownProjects],
           isolate: false,
           setupFiles: ['test/forget-secrets.ts'],
           sequence: { groupOrder: 0 },
+        },
+      },
+      {
+        extends: true,
+        // Tests that start processes, wait for real time or need other tools.
+        test: {
+          name: 'e2e',
+          include: ['test/**/*.e2e.test.ts'],
+          exclude: ownProjects,
+          isolate: false,
+          setupFiles: ['test/forget-secrets.ts'],
+          sequence: { groupOrder: 1 },
         },
       },
       {
@@ -37,7 +54,7 @@ export default defineConfig({
           testTimeout: 180_000,
           fileParallelism: false,
           maxConcurrency: 3,
-          sequence: { groupOrder: 1 },
+          sequence: { groupOrder: 2 },
         },
       },
       {
@@ -48,7 +65,7 @@ export default defineConfig({
           include: ['test/docker/**/*.test.ts'],
           testTimeout: 180_000,
           hookTimeout: 180_000,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
         },
       },
       {
@@ -58,7 +75,7 @@ export default defineConfig({
           name: 'page',
           include: ['test/page/**/*.test.ts'],
           testTimeout: 120_000,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 4 },
         },
       },
     ],

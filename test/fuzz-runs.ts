@@ -1,4 +1,10 @@
-/** How many random runs a property is given. `ORDEAL_FUZZ_RUNS` sets the number for all. */
-export function fuzzRuns(usual: number): number {
-  return Number(process.env['ORDEAL_FUZZ_RUNS'] ?? usual);
+/** `ORDEAL_LONG_TESTS=1` gives property tests their full number of cases, as in CI. */
+export const isLong = process.env['ORDEAL_LONG_TESTS'] === '1';
+
+/**
+ * How many cases a property is given: `full` in a long run, otherwise `quick`, which is a tenth but at least 50.
+ * `ORDEAL_FUZZ_RUNS` sets the number for all.
+ */
+export function fuzzRuns(full: number, quick = Math.max(50, Math.ceil(full / 10))): number {
+  return Number(process.env['ORDEAL_FUZZ_RUNS'] ?? (isLong ? full : Math.min(full, quick)));
 }

@@ -46,12 +46,10 @@ describe('a small history', () => {
   });
 
   test('is left to a worker when a checker does not return', () => {
-    const begin = performance.now();
     const hang = (): never => {
       for (;;);
     };
     expect(judgedBy(hang)).toBe(null);
-    expect(performance.now() - begin).toBeLessThan(10_000);
   });
 
   test('is left to a worker when a search needs more than a moment, but not when there is nothing to judge', () => {

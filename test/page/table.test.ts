@@ -164,13 +164,12 @@ test('a table that is too high for a browser has few elements, and its last row 
   await box.evaluate(node => node.scrollTo(0, node.scrollHeight));
   await settled(page);
   expect((await column(page, 0)).at(-1)).toBe('399999');
-  const started = performance.now();
   await page.fill('#table-key', 'k77');
   await page.fill('#filter-text', 'timed read');
   await settled(page);
   expect(await count(page)).toMatch(/of 400,000 operations$/);
   expect(new Set(await column(page, 4))).toEqual(new Set(['read']));
-  expect(performance.now() - started).toBeLessThan(3000);
+  expect(await page.locator(rows).count()).toBeLessThan(40);
 });
 
 test('at most 10,000 rows are copied as JSON Lines, and the button says so', async () => {

@@ -33,7 +33,7 @@ describe('--bail', () => {
     const culprit = [...history.operations].find(operation => operation.return === index);
     const healed = history.phases.find(({ name }) => name === 'heal');
     expect(culprit?.f).toBe('read');
-    // The thread that checks may still be starting. That the alarm takes less than a second is shown in `live.test.ts`.
+    // The thread that checks may still be starting. That the alarm takes less than a second is shown in `live.e2e.test.ts`.
     const last = Math.max(...[...history.operations].map(({ callTime }) => callTime));
     expect(last - (culprit?.returnTime ?? 0)).toBeLessThan(10e9);
     expect(healed?.time).toBeLessThan(100e9);

@@ -1,5 +1,5 @@
 /**
- * A worker that fails in the way that the name of the model says. `live.test.ts` starts it in place of `live-worker.ts`.
+ * A worker that fails in the way that the name of the model says. `live.e2e.test.ts` starts it in place of `live-worker.ts`.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 
