@@ -27,7 +27,7 @@ export function verdictsInWords(index: IndexFacts, runs: IndexFacts['runs']): st
     .join(', ');
 }
 
-/** ` (2 planted)` for failures of which two were expected, because the system has a planted bug. */
+/** ` (2 expected)` or ` (2 planted)`: the failures that are no surprise. */
 export function plantedWords(
   { combinations }: IndexFacts,
   runs: IndexFacts['runs'],
@@ -35,9 +35,10 @@ export function plantedWords(
 ): string {
   if (verdict !== 'fail') return '';
   const failed = runs.filter(run => run.verdict === 'fail');
-  const planted = failed.filter(run => combinations[run.combination]?.planted).length;
-  if (planted === 0) return '';
-  return planted === failed.length ? ' (planted)' : ` (${showCount(planted)} planted)`;
+  const expected = failed.filter(({ exit }) => exit === 0).length;
+  const count = expected || failed.filter(run => combinations[run.combination]?.planted).length;
+  const share = count === failed.length ? '' : `${showCount(count)} `;
+  return count === 0 ? '' : ` (${share}${expected ? 'expected' : 'planted'})`;
 }
 
 /** `2✗ 3✓` */
