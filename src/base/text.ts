@@ -67,10 +67,14 @@ export function wrap(text: string, width: number): readonly string[] {
   for (const word of text.trim().split(' ')) {
     const line = lines.at(-1) as string;
     if (line === indent) lines[lines.length - 1] = indent + word;
-    else if (line.length + 1 + word.length > width) lines.push(indent + word);
+    else if (width < Infinity && visibleLength(`${line} ${word}`) > width) lines.push(indent + word);
     else lines[lines.length - 1] = `${line} ${word}`;
   }
   return lines;
+}
+
+function visibleLength(text: string): number {
+  return text.replaceAll(/\u001b\[[\d;]*m/g, '').length;
 }
 
 const lone = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;

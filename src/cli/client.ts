@@ -2,10 +2,10 @@
  * `ordeal client`: proves that a client program keeps the rules of `docs/client-protocol.md`, with a store that answers late,
  * refuses, and is cut off.
  */
-import { styleText } from 'node:util';
 import { Command, Option } from 'commander';
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import { hide } from '../base/secrets/secrets.ts';
+import { styled } from '../base/terminal-text.ts';
 import { countOf, cut, shellWord, showValue } from '../base/text.ts';
 import { type Clock, systemClock } from '../base/time.ts';
 import type { Line } from '../client/conformance/program.ts';
@@ -106,7 +106,7 @@ function report(judgements: readonly Judgement[], isOwnStore: boolean): ExitCode
     const [colour, mark] = marks[state];
     const unproven = state === 'unproven' ? ['not checked'] : [];
     const sentence = [promise, ...unproven, ...(why === null ? [] : [hide(why)])].join(': ');
-    process.stdout.write(`${styleText(colour, mark, { stream: process.stdout })} ${sentence}\n`);
+    process.stdout.write(`${styled(colour, mark, { stream: process.stdout })} ${sentence}\n`);
     for (const line of lines) process.stdout.write(`    ${shown(line)}\n`);
   }
   if (isOwnStore)

@@ -1,9 +1,10 @@
 /**
  * Prints the error that ends a command: a user's error with its place and a hint, any other with its stack.
  */
-import { inspect, styleText } from 'node:util';
+import { inspect } from 'node:util';
 import { type ExitCode, exitCode, formatPlace, OrdealError } from '../base/errors.ts';
 import { explained, hostLimit } from '../base/host-error.ts';
+import { styled } from '../base/terminal-text.ts';
 
 /** Returns the exit code. */
 export function printError(thrown: unknown): ExitCode {
@@ -33,4 +34,4 @@ function withStack(error: unknown): string {
   return `${red('bug')} This is a bug in ordeal, unless it comes from a module of yours. If it is ours, please report it with these lines:\n${stack}`;
 }
 
-const red = (text: string): string => styleText('red', text, { stream: process.stderr });
+const red = (text: string): string => styled('red', text, { stream: process.stderr });

@@ -6,10 +6,12 @@
  * enough of it.
  */
 import { closeSync } from 'node:fs';
+import { StringDecoder } from 'node:string_decoder';
 import { isatty } from 'node:tty';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { reasonOf } from '../base/host-error.ts';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
+import { safeForTerminal, TerminalFilter, tagOwnColours } from '../base/terminal-text.ts';
 import { printError } from './failure.ts';
 
 let lost: NodeJS.ErrnoException | null = null;
@@ -35,15 +37,35 @@ export function outliveOutput(): void {
   });
 }
 
-/**
- * Hides secrets in everything that this process prints, whoever prints it. Also escapes the control characters that
- * `JSON.stringify` leaves as they are, and that a terminal would obey.
- */
-export function makeSafe(stream: NodeJS.WriteStream): void {
-  const write = stream.write.bind(stream) as (...parameters: readonly unknown[]) => boolean;
-  const escaped = (control: string): string => `\\u00${control.charCodeAt(0).toString(16)}`;
-  stream.write = (chunk: unknown, ...others: readonly unknown[]) =>
-    write(typeof chunk === 'string' ? hideInOwnWords(chunk).replaceAll(/[\u0080-\u009f]/g, escaped) : chunk, ...others);
+type Write = (...parameters: readonly unknown[]) => boolean;
+
+const originalWrites = new WeakMap<NodeJS.WritableStream, Write>();
+
+/** Hides secrets and escapes control characters and CI commands in everything that is written to the stream, by anyone. */
+export function makeSafe(stream: NodeJS.WritableStream): void {
+  const write = unfilteredWrite(stream);
+  originalWrites.set(stream, write);
+  tagOwnColours();
+  const terminal = new TerminalFilter();
+  const decoder = new StringDecoder();
+  stream.write = (chunk: string | Uint8Array, ...others: readonly unknown[]) => {
+    const encoding = others.find(other => typeof other === 'string') as BufferEncoding | undefined;
+    const callback = others.find(other => typeof other === 'function');
+    const text = decoder.write(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk);
+    return write(terminal.filter(hideInOwnWords(text)), callback);
+  };
+}
+
+/** Bypasses `makeSafe`. The caller must filter any foreign text itself. */
+export function unfilteredWrite(stream: NodeJS.WritableStream): Write {
+  return originalWrites.get(stream) ?? (stream.write.bind(stream) as Write);
+}
+
+/** Writes GitHub workflow commands, one per line. Only the command at the start of each line stays live. */
+export function writeAnnotations(text: string, stream: NodeJS.WritableStream = process.stderr): void {
+  for (const [, rest = ''] of hideInOwnWords(text).matchAll(/^::([^\n]*)/gm)) {
+    unfilteredWrite(stream)(`::${safeForTerminal(rest)}\n`);
+  }
 }
 
 /** `process.exit` alone would drop what a slow reader has not taken yet. */

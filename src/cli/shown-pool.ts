@@ -1,12 +1,12 @@
 /**
  * A pool whose progress is shown: a live panel on a terminal, elsewhere a line every 15 seconds.
  */
-import { styleText } from 'node:util';
-import { createLogUpdate } from 'log-update';
 import { groupBy } from '../base/group-by.ts';
+import { styled } from '../base/terminal-text.ts';
 import { every, nanosPerMs, systemClock } from '../base/time.ts';
 import { showHours } from '../report/many-runs/show.ts';
 import { Pool, type PoolOptions } from '../session/pool/pool.ts';
+import { createPanel } from './panel.ts';
 
 export interface ShownPoolOptions extends Omit<PoolOptions, 'onNotice'> {
   /** Whether only notices are shown. */
@@ -31,7 +31,7 @@ export function shownPool({ quiet, status, ...options }: ShownPoolOptions): Show
   const { stderr } = process;
   const clock = systemClock();
   const elapsedMs = (): number => clock.now() / nanosPerMs;
-  const panel = stderr.isTTY && !process.env['CI'] && !quiet ? createLogUpdate(stderr, { showCursor: true }) : null;
+  const panel = stderr.isTTY && !process.env['CI'] && !quiet ? createPanel(stderr) : null;
   const write: ShownPool['write'] = (text, stream = stderr) => {
     if (text === '') return;
     panel?.clear();
@@ -46,7 +46,7 @@ export function shownPool({ quiet, status, ...options }: ShownPoolOptions): Show
   const stop = every(clock, panel ? panelIntervalMs : plainIntervalMs, () => {
     const [time, running] = [showHours(elapsedMs()), runningLines(pool)];
     if (panel)
-      panel([`${styleText('bold', time)}  ${status().join('\n')}`, ...running.map(line => `  ▶ ${line}`)].join('\n'));
+      panel([`${styled('bold', time)}  ${status().join('\n')}`, ...running.map(line => `  ▶ ${line}`)].join('\n'));
     else if (!quiet) write(`[${time}] ${[...status(), `running: ${running.join(', ') || 'nothing'}`].join('; ')}\n`);
   });
   return {

@@ -2,16 +2,16 @@
  * Shows the progress of a run from its events: a live panel on a terminal; elsewhere a plain line for each phase, for each
  * fault, and every 15 seconds.
  */
-import { styleText } from 'node:util';
-import { createLogUpdate } from 'log-update';
 import { formatDurationMs } from '../../base/duration.ts';
 import type { ProcessId } from '../../base/names.ts';
+import { styled } from '../../base/terminal-text.ts';
 import { type Clock, every, nanosPerMs, nanosPerSecond } from '../../base/time.ts';
 import { describeFault, type FaultRecord, type HistoryEvent } from '../../history/event.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { SessionOptions } from '../../session/session.ts';
+import { createPanel } from '../panel.ts';
 
 /** The callbacks that `runAndJudge` takes. A notice stays on the screen when the panel goes. */
 export interface Progress extends Required<Pick<SessionOptions, 'onEvent' | 'onProgress' | 'onNotice'>> {
@@ -54,11 +54,11 @@ function plainLines({ plan, clock, stream }: ProgressOptions): Progress {
 
 function livePanel({ plan, clock, stream }: ProgressOptions): Progress {
   const tally = emptyTally();
-  const panel = createLogUpdate(stream, { showCursor: true });
+  const panel = createPanel(stream);
   const draw = () => panel(panelLines({ tally, plan, time: clock.now(), width: stream.columns || 80 }).join('\n'));
   const above = (text: string) => {
     panel.clear();
-    stream.write(`${styleText('dim', `[${seconds(clock.now())}]`, { stream })} ${text}\n`);
+    stream.write(`${styled('dim', `[${seconds(clock.now())}]`, { stream })} ${text}\n`);
     draw();
   };
   const stop = every(clock, panelIntervalMs, draw);
@@ -87,11 +87,11 @@ function panelLines(view: { tally: Tally; plan: Plan; time: number; width: numbe
   const share = since / limit;
   const cells = Math.max(10, Math.min(40, view.width - 40));
   const bar = '█'.repeat(Math.round(share * cells)).padEnd(cells, '░');
-  const faults = [...tally.active.values()].map(fault => styleText('yellow', `  ▲ ${describeFault(fault)}`));
+  const faults = [...tally.active.values()].map(fault => styled('yellow', `  ▲ ${describeFault(fault)}`));
   return [
-    `${styleText('bold', tally.phase.padEnd(12))} ${bar} ${seconds(since)} of ${formatDurationMs(plan.timeLimitMs)}`,
+    `${styled('bold', tally.phase.padEnd(12))} ${bar} ${seconds(since)} of ${formatDurationMs(plan.timeLimitMs)}`,
     `  ${operationsLine(tally, plan)}`,
-    ...(faults.length > 0 ? faults : [styleText('dim', `  no fault is active (${tally.faults} so far)`)]),
+    ...(faults.length > 0 ? faults : [styled('dim', `  no fault is active (${tally.faults} so far)`)]),
   ];
 }
 

@@ -16,6 +16,7 @@ import { singleFaults } from '../../config/nemesis/single-faults.ts';
 import { writeIndex } from '../../report/many-runs/many-runs.ts';
 import { requireWritable, writeWhole } from '../../report/page/page.ts';
 import { runDirectory } from '../../run/run-directory.ts';
+import { writeAnnotations } from '../output.ts';
 
 interface ReporterKind {
   readonly summary: string;
@@ -65,7 +66,7 @@ export const reporters: Readonly<Record<string, ReporterKind>> = {
     hasOwnPlace: true,
     write(call) {
       // The runner reads commands from standard error as well, where they are in nobody's way.
-      process.stderr.write(githubAnnotations(call));
+      writeAnnotations(githubAnnotations(call));
       const file = process.env['GITHUB_STEP_SUMMARY'];
       if (file) appendFileSync(file, hide(within(callMarkdown(call, summaryOf), mostSummaryBytes)));
     },

@@ -4,7 +4,7 @@
  * A terminal leaves the reader at the end. So the results of the checkers come first, and then the verdict: what went wrong, how
  * it was seen, where everything is kept, and the command that repeats the run.
  */
-import { styleText } from 'node:util';
+import { styled } from '../../base/terminal-text.ts';
 import { countOf, wrap } from '../../base/text.ts';
 import { otherFailures } from '../../checker/anomalies.ts';
 import { quarantineInWords } from '../../outcome/quarantine.ts';
@@ -75,7 +75,7 @@ const colours = {
 /** A verdict as a coloured label; without colour, only the word. */
 export function verdictLabel(verdict: AnyVerdict, colour: boolean): string {
   const word = verdict.toUpperCase();
-  return colour ? styleText([...colours[verdicts[verdict].tone]], ` ${word} `, { validateStream: false }) : word;
+  return colour ? styled([...colours[verdicts[verdict].tone]], ` ${word} `, { validateStream: false }) : word;
 }
 
 /** The diagnosis of a violation, and the reasons that are not among the results. Empty when there is nothing to explain. */

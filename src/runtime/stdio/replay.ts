@@ -52,7 +52,7 @@ export interface FeedOptions {
   readonly command: readonly [string, ...string[]];
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Gets what the program prints on standard output. Its standard error is ours. */
+  /** Gets what the program prints on standard output. Its standard error goes to ours. */
   readonly output: NodeJS.WritableStream;
 }
 
@@ -63,8 +63,9 @@ export interface FeedOptions {
 export async function feed(messages: readonly Received[], options: FeedOptions): Promise<Fed> {
   const { clock, signal, output } = options;
   const [program, ...words] = options.command;
-  const child = execa(program, words, { stderr: 'inherit', buffer: false, reject: false, cancelSignal: signal });
+  const child = execa(program, words, { buffer: false, reject: false, cancelSignal: signal });
   child.stdout.pipe(output, { end: false });
+  child.stderr.pipe(process.stderr, { end: false });
   const ended = new AbortController();
   const result = child.then(value => {
     ended.abort();

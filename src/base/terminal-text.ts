@@ -1,0 +1,78 @@
+/**
+ * Makes text safe for terminals and CI logs, which obey control characters and commands in what they display.
+ *
+ * All text is untrusted. The only exception is the colours of `styled`, which carry a random tag that no node or file can know.
+ * Characters are escaped as `\u001b`, so strings in JSON and EDN output still parse to the same values.
+ */
+import { styleText } from 'node:util';
+
+/** Extra parameters at the start of our colour sequences; empty until a filter is installed that removes them. */
+let tag = '';
+
+const colours = /\u001b\[[\d;:]*m/g;
+/** Includes line separators and the characters that reorder text. GitLab's section markers need CR and ESC. */
+const controls = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
+/** The runners of GitHub and Azure compare strings by culture, which skips invisible characters. */
+const invisible = /\u001b\[[\d;]*m|[\p{Cf}\p{Mn}\p{Default_Ignorable_Code_Point}]/gu;
+/** `::` starts a GitHub command at the start of a line; `##[` (GitHub, Azure), `##vso[` and `##teamcity[` do so anywhere. */
+const commandStart = /^::$|##[a-z]{0,8}\[$/i;
+const contextLength = '##teamcity['.length;
+
+/** Like `styleText`, but the colours pass through a `TerminalFilter`. */
+export function styled(...[format, text, options]: Parameters<typeof styleText>): string {
+  const [open, close] = styleText(format, ' ', options).replaceAll('[', `[${tag}`).split(' ');
+  return `${open}${text}${close}`;
+}
+
+/** Call this only when all output goes through a `TerminalFilter`. */
+export function tagOwnColours(): void {
+  tag ||= `${crypto.getRandomValues(new Uint8Array(12)).join(';')};`;
+}
+
+/** Filters one stream. It remembers the end of the last write, because a command may be split over several. */
+export class TerminalFilter {
+  /** The last visible characters of the current line, without its indentation. */
+  private context = '';
+
+  filter(text: string): string {
+    return escapeControls(text).replaceAll(/[^\n]*\n|[^\n]+/g, line => {
+      const isEnded = line.endsWith('\n');
+      // Most lines need no closer look, which matters when a whole history is printed.
+      if (isEnded && this.context === '' && /^ *[\w{["][^#]*$/.test(line)) return line;
+      const escaped = this.escapeCommands(line);
+      if (isEnded) this.context = '';
+      return escaped;
+    });
+  }
+
+  private escapeCommands(line: string): string {
+    // A colon or a bracket is a piece of its own, because it may complete the start of a command.
+    return line.replaceAll(/\u001b\[[\d;]*m|[^\u001b:[]+|[:[]/g, piece => {
+      const visible = piece.replaceAll(invisible, '');
+      const seen = this.context === '' ? visible.trimStart() : this.context + visible;
+      const isCommand = (piece === ':' || piece === '[') && commandStart.test(seen);
+      this.context = isCommand ? escape(piece) : seen.slice(-contextLength);
+      return isCommand ? escape(piece) : piece;
+    });
+  }
+}
+
+/** Filters a text that is complete. */
+export function safeForTerminal(text: string): string {
+  return new TerminalFilter().filter(text);
+}
+
+/** Foreign colours and the CR of CRLF are common in logs, so they are dropped instead of escaped. */
+function escapeControls(text: string): string {
+  return text.replaceAll(colourOrControl, found => {
+    if (found.length === 1) return escape(found);
+    if (found === '\r\n') return '\n';
+    return tag !== '' && found.startsWith(tag, 2) ? found.replace(tag, '') : '';
+  });
+}
+
+const colourOrControl = new RegExp(`${colours.source}|\r\n|${controls.source}`, 'g');
+
+function escape(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
