@@ -98,7 +98,7 @@ const machine: Readonly<Record<string, readonly string[]>> = {
   'node:net': ['runtime', 'client', 'system'],
   'node:http': ['runtime', 'client', 'system'],
   'node:worker_threads': ['checker', 'runtime', 'judge'],
-  'node:fs': ['history', 'application', 'runtime', 'system', 'run', 'report', 'config', 'session', 'cli'],
+  'node:fs': ['base', 'history', 'application', 'runtime', 'system', 'run', 'report', 'config', 'session', 'cli'],
 };
 
 interface Import {
@@ -185,6 +185,7 @@ describe('the architecture', () => {
       'cli/record.ts': 'an empty file',
       'report/page/page.ts': 'made from the files of a run, in which they are hidden',
       'runtime/docker/engine/go-program.ts': 'the Dockerfile of a program, which has its name and nothing else',
+      'runtime/log-limit.ts': 'moves text within a log',
       'runtime/processes/process-log.ts':
         'a node writes it itself, and takes nothing from the environment by configuration',
       'session/pool/warm-cluster.ts': 'copies logs, in which they are hidden',

@@ -3,6 +3,8 @@ export function liveSequences(text: string): string[] {
   return text.split('\n').filter(line => {
     if (/(?!\t)[\p{Cc}\p{Bidi_Control}]/u.test(line)) return true;
     const visible = line.replaceAll(/\p{Cf}/gu, '');
-    return visible.trimStart().startsWith('::') || ['##[', '##vso[', '##teamcity['].some(start => visible.includes(start));
+    return (
+      visible.trimStart().startsWith('::') || ['##[', '##vso[', '##teamcity['].some(start => visible.includes(start))
+    );
   });
 }

@@ -11,6 +11,7 @@
 import { Agent, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { mapValues } from '../base/json-object.ts';
+import { jsonExcess, limits } from '../base/limits.ts';
 import { couldNotConnect } from './client.ts';
 import { type ConnectOptions, connectTo } from './socket.ts';
 import { encrypted, type TlsSpec } from './tls.ts';
@@ -35,7 +36,7 @@ export interface HttpAnswer {
 }
 
 /** More than a final read of a large set needs. A longer answer is an error of the server. */
-const mostBodyBytes = 64 * 1024 * 1024;
+const mostBodyBytes = limits.messageBytes;
 
 export class HttpConnection implements AsyncDisposable {
   private readonly options: Omit<HttpOptions, 'signal'>;
@@ -128,5 +129,8 @@ async function readBody(response: IncomingMessage): Promise<string> {
     if (bytes > mostBodyBytes) throw new Error(`the answer is longer than ${mostBodyBytes} bytes`);
     chunks.push(chunk as Buffer);
   }
-  return Buffer.concat(chunks).toString();
+  const body = Buffer.concat(chunks).toString();
+  const excess = jsonExcess(body);
+  if (excess !== null) throw new Error(`the answer ${excess}`);
+  return body;
 }

@@ -2,9 +2,10 @@
  * A folder that a team has prepared for Antithesis: a compose file, whose services bring their tests along. Nothing has to be
  * described: every service is a node, except those that no fault may hit, and those that prepare something and end.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
+import { readLimited } from '../base/read-limited.ts';
 import type { DescribedSystem } from '../system/described/described.ts';
 import { type Compose, composeFileIn, loadCompose } from './compose/compose.ts';
 import { startedWith } from './compose/started.ts';
@@ -24,7 +25,7 @@ export function loadOwnTests(folder: string): RunFile {
   // No variable of the caller's counts. What stands in the .env beside the file is part of the test, and no secret.
   const environment = new UserEnvironment({});
   const variables = join(folder, '.env');
-  if (existsSync(variables)) environment.show(readFileSync(variables, 'utf8'));
+  if (existsSync(variables)) environment.show(readLimited(variables));
   const compose = withMeaningfulLabels(loadCompose({ file, environment }));
   const all = [...compose.services].flatMap(([name, { onDemand }]) => (onDemand ? [] : [name]));
   const { services, notices } = startedWith(all, compose);

@@ -5,9 +5,11 @@
  * How it can mislead: beside a compose file, most YAML belongs to its services. There a configuration is what has the name that
  * `ordeal init` gives it, or names a system or cases.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { readLimited } from '../base/read-limited.ts';
 import { inNumericOrder } from '../base/text.ts';
 import { listSystems } from '../system/catalogue.ts';
 import { composeFileIn } from './compose/compose.ts';
@@ -42,7 +44,9 @@ export function configurationsIn(folder: string): readonly string[] {
 }
 
 function isConfiguration(file: string): boolean {
-  return parse(file).name === 'ordeal' || /^(system|cases|matrix):/m.test(readFileSync(file, 'utf8'));
+  if (parse(file).name === 'ordeal') return true;
+  // Other YAML in the folder, such as an API description, may be larger than a configuration.
+  return /^(system|cases|matrix):/m.test(readLimited(file, limits.storedFileBytes));
 }
 
 function casesIn({ request, cases }: RunFile, file: string): readonly RunCase[] {

@@ -51,11 +51,15 @@ test('no text reaches the terminal with a control sequence or a CI command, howe
 });
 
 test('JSON parses to the same value', () => {
-  const property = fc.property(fc.dictionary(foreign, fc.array(foreign, { maxLength: 2 })), fc.nat(2), (value, indent) => {
-    const json = JSON.stringify(value, null, indent);
-    expect(JSON.parse(printed(json))).toEqual(value);
-    expect(JSON.parse(printed(...byteByByte(json)))).toEqual(value);
-  });
+  const property = fc.property(
+    fc.dictionary(foreign, fc.array(foreign, { maxLength: 2 })),
+    fc.nat(2),
+    (value, indent) => {
+      const json = JSON.stringify(value, null, indent);
+      expect(JSON.parse(printed(json))).toEqual(value);
+      expect(JSON.parse(printed(...byteByByte(json)))).toEqual(value);
+    },
+  );
   fc.assert(property, { numRuns: numRuns / 5 });
 });
 

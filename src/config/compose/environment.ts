@@ -2,10 +2,10 @@
  * The environment of a service: the variables in its files, overridden by its own.
  */
 
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
+import { readLimited } from '../../base/read-limited.ts';
 import type { FileContext } from '../forms.ts';
 import {
   booleanOf,
@@ -51,9 +51,9 @@ function environmentFile(
   const file = resolve(directory, someTextOf(path));
   let text: string;
   try {
-    text = readFileSync(file, 'utf8');
+    text = readLimited(file);
   } catch (error) {
-    if (needed && !booleanOf(needed)) return new Map();
+    if (needed && !booleanOf(needed) && !(error instanceof OrdealError)) return new Map();
     throw invalidValue(path, `cannot be read: ${(error as Error).message}`);
   }
   try {

@@ -17,10 +17,10 @@
  * `client/http-answer.ts` says which outcome counts when several match. Without a match, the operation is `info`; a read is
  * `fail`. An operation may also be a list of steps, which `keep` parts of their answers for later ones.
  */
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { nearest } from '../../base/by-name.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
+import { readLimited } from '../../base/read-limited.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
 import { type HttpOutcome, type HttpSource, isHttpRead, looksAtBody } from '../../client/http-answer.ts';
@@ -76,7 +76,7 @@ function tlsOf(field: Field, directory: string): TlsSpec | null {
 function certificateOf(field: Field, directory: string): string {
   let text: string;
   try {
-    text = readFileSync(resolve(directory, someTextOf(field)), 'utf8');
+    text = readLimited(resolve(directory, someTextOf(field)));
   } catch (error) {
     throw invalidValue(field, `cannot be read: ${(error as Error).message}`);
   }

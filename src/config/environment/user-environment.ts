@@ -5,9 +5,9 @@
  * A plan has only the names of secrets. `storedByName` puts them into the description of a system, and `withValues` looks
  * up their values when the plan is run.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
-import { orElse } from '../../base/or-else.ts';
+import { readLimited } from '../../base/read-limited.ts';
 import { type Secret, shortestSecret } from '../../base/secrets/search.ts';
 import { hide, keepSecret } from '../../base/secrets/secrets.ts';
 import { showCount } from '../../base/text.ts';
@@ -60,8 +60,13 @@ export class UserEnvironment {
 
   /** Looks up a variable here, and then in this `.env` if there is one. Throws an `Error` when that is malformed. */
   withDefaults(file: string): Lookup {
-    const text = orElse(() => readFileSync(file, 'utf8'), null);
-    if (text === null) return this.lookup;
+    let text: string;
+    try {
+      text = readLimited(file);
+    } catch (error) {
+      if (error instanceof OrdealError) throw error;
+      return this.lookup;
+    }
     const parts = new Map<string, readonly Part[]>();
     const values = parseEnvironmentFile(text, name => this.variables[name], parts);
     const fromFile = (name: string): string | undefined => {
@@ -84,10 +89,10 @@ export class UserEnvironment {
   valueIn({ file, variable, defaults, parts: hidden = [] }: Source): string | undefined {
     const outer: Lookup = name => this.variables[name];
     try {
-      const below = parseEnvironmentFile(defaults && existsSync(defaults) ? readFileSync(defaults, 'utf8') : '', outer);
+      const below = parseEnvironmentFile(defaults && existsSync(defaults) ? readLimited(defaults) : '', outer);
       const parts = new Map<string, readonly Part[]>();
       const values = parseEnvironmentFile(
-        readFileSync(file, 'utf8'),
+        readLimited(file),
         name => outer(name) ?? below.get(name) ?? undefined,
         parts,
       );

@@ -1,9 +1,9 @@
 /**
  * Reads a saved `plan.json`. It holds every choice, so nothing else may be chosen beside it.
  */
-import { readFileSync } from 'node:fs';
 import { sep } from 'node:path';
 import { conflict, OrdealError } from '../../base/errors.ts';
+import { readJsonText } from '../../base/read-limited.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunRequest } from '../request.ts';
 import { planSchema } from './schema.ts';
@@ -57,7 +57,7 @@ function flagOf(choice: string): string {
 
 function readJson(file: string): unknown {
   try {
-    return JSON.parse(readFileSync(file, 'utf8'), replacing({ from: here, to: process.cwd() }));
+    return JSON.parse(readJsonText(file), replacing({ from: here, to: process.cwd() }));
   } catch (error) {
     throw new OrdealError(`cannot read the plan: ${(error as Error).message}`, {
       code: 'UNREADABLE_PLAN',

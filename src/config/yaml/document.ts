@@ -3,7 +3,6 @@
  *
  * The place of a value or key is found by its path: `['steps', 1, 'for']`.
  */
-import { readFileSync } from 'node:fs';
 import {
   type Document,
   isAlias,
@@ -14,10 +13,11 @@ import {
   type Pair,
   parseDocument,
   type ScalarTag,
-  visit,
   type YAMLMap,
 } from 'yaml';
 import { OrdealError, type OrdealErrorOptions, type Place } from '../../base/errors.ts';
+import { readLimited } from '../../base/read-limited.ts';
+import { checkNodes, checkTokens, type Refuse } from './structure.ts';
 
 export type DocumentPath = readonly (string | number)[];
 
@@ -34,7 +34,7 @@ export interface YamlDocument {
 /** The text of a file. `what` names it in the error: `the compose file`. */
 export function readText(file: string, what: string, failure: OrdealErrorOptions): string {
   try {
-    return readFileSync(file, 'utf8');
+    return readLimited(file);
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     const reason = code === 'ENOENT' ? 'there is no such file' : message;
@@ -62,11 +62,17 @@ const wholeNumberOfGo: ScalarTag = {
 
 /** Throws `INVALID_YAML`. `file` is the name for the places of errors. `merge` allows merge keys: `<<: *defaults`. */
 export function parseYaml(text: string, file: string, { merge = false, isCompose = false } = {}): YamlDocument {
+  const refuse: Refuse = (problem, offset) => {
+    const before = text.slice(0, offset);
+    throw invalidYaml(problem, { file, line: before.split('\n').length, column: offset - before.lastIndexOf('\n') });
+  };
+  checkTokens(text, refuse);
   const lines = new LineCounter();
   const document = parseDocument(text, {
     lineCounter: lines,
     prettyErrors: false,
     logLevel: 'error',
+    uniqueKeys: false,
     merge,
     customTags: usual => [isCompose ? wholeNumberOfGo : exactDigits, ...usual],
   });
@@ -80,19 +86,12 @@ export function parseYaml(text: string, file: string, { merge = false, isCompose
     const several = problem.code === 'MULTIPLE_DOCS';
     throw invalidYaml(several ? 'a second document begins here' : problem.message, at(problem.pos[0], []));
   }
-  visit(document, {
-    Alias(_, alias, parents) {
-      const anchored = alias.resolve(document);
-      if (anchored && !parents.includes(anchored)) return;
-      const why = anchored ? `*${alias.source} stands inside of its own anchor` : `there is no anchor &${alias.source}`;
-      throw invalidYaml(why, at(alias.range?.[0] ?? 0, []));
-    },
-  });
+  checkNodes(document.contents, refuse);
   let value: unknown;
   try {
-    value = document.toJS();
+    value = document.toJS({ maxAliasCount: -1 });
   } catch (error) {
-    // Aliases may expand without limit.
+    // Such as a merge key whose value is not a map.
     throw invalidYaml((error as Error).message, at(0, []));
   }
   return {

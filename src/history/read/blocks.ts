@@ -6,16 +6,18 @@
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
 import { unpack } from './unpack.ts';
 
 export interface Block {
   /** Whole lines. The final block has the last line, which may have no newline, and the blank lines after it. */
   readonly bytes: Buffer;
   readonly final: boolean;
+  /** The block is a piece of a line that exceeds the size limit. Only EDN, where lines mean nothing, can continue. */
+  readonly partial?: true;
 }
 
 const chunkBytes = 256 * 1024;
-const mostBytes = 64 * 1024 * 1024;
 const newline = 10;
 
 /** Returns Infinity for what can be read only once, like standard input or a pipe, and 0 when there is no such file. */
@@ -41,6 +43,9 @@ export function* readBlocks(path: string): Generator<Block> {
       const start = lastLine(held);
       if (start > 0) yield { bytes: held.subarray(0, start), final: false };
       held = held.subarray(start);
+      if (held.length <= limits.eventBytes) continue;
+      yield { bytes: held, final: false, partial: true };
+      held = Buffer.alloc(0);
     }
     yield { bytes: held, final: true };
   } finally {
@@ -53,10 +58,16 @@ export function* readBlocks(path: string): Generator<Block> {
  * as is held, so that a long line is not copied once for each chunk.
  */
 function withMore(path: string, file: number, held: Buffer): Buffer | null {
-  const size = Math.max(chunkBytes, Math.min(held.length, mostBytes));
+  const size = Math.max(chunkBytes, Math.min(held.length, limits.eventBytes - held.length));
   const buffer = Buffer.allocUnsafe(held.length + size);
   held.copy(buffer);
-  const length = read(path, file, buffer.subarray(held.length));
+  let length = 0;
+  let added: number;
+  // A pipe returns only a little at a time.
+  do {
+    added = read(path, file, buffer.subarray(held.length + length));
+    length += added;
+  } while (added > 0 && length < size && held.length > chunkBytes);
   return length === 0 ? null : buffer.subarray(0, held.length + length);
 }
 

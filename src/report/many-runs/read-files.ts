@@ -1,11 +1,12 @@
 /**
  * Reads the files of a run that may be damaged or incomplete. Problems are returned, not thrown.
  */
-import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { z } from 'zod';
 import { describeNewerFormat, isNewerFormat, upgradeHint } from '../../base/format-version.ts';
 import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
+import { readJsonText } from '../../base/read-limited.ts';
 import { headerSchema } from '../run-report/stored.ts';
 
 export type Read<T> =
@@ -15,7 +16,7 @@ export type Read<T> =
 export function readJsonFile<T>(path: string, schema: z.ZodType<T>): Read<T> {
   const name = basename(path);
   try {
-    const json: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    const json: unknown = JSON.parse(readJsonText(path));
     const version = versionOf(json);
     if (isNewerFormat(version))
       return { value: null, problem: `${describeNewerFormat(name, version)}; ${upgradeHint}` };
@@ -36,6 +37,7 @@ export function versionOf(json: unknown): unknown {
 }
 
 function problemOf({ code, message }: NodeJS.ErrnoException, name: string): string {
+  if (code === 'INPUT_TOO_LARGE') return `${name} cannot be read: ${message}`;
   if (code !== 'ENOENT') return `${name} cannot be read: ${code ?? message}`;
   return name === 'verdict.json' ? 'no verdict.json: the run was killed, or still goes on' : `no ${name}`;
 }

@@ -1,11 +1,12 @@
 /**
  * Reads a run directory and makes its report. The history is not checked again.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import type { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { rejectNewerFormat } from '../../base/format-version.ts';
+import { readJsonText } from '../../base/read-limited.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
 import { policySchema } from '../../outcome/schemas.ts';
@@ -147,7 +148,7 @@ function readStored(path: string, schema: z.ZodType): unknown {
 
 function readJson(path: string): unknown {
   try {
-    return JSON.parse(readFileSync(path, 'utf8'));
+    return JSON.parse(readJsonText(path));
   } catch (error) {
     throw notARun(path, (error as Error).message);
   }

@@ -10,6 +10,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { jsonExcess } from '../../base/limits.ts';
 import { decodeUtf8 } from '../../base/text.ts';
 import type { Clock } from '../../base/time.ts';
 import type { ClientProcesses, ProcessState } from '../cluster.ts';
@@ -141,6 +142,8 @@ async function* linesOf(child: ReturnType<typeof startChild>, program: Program):
 }
 
 function textOf(line: Buffer): string {
+  const excess = jsonExcess(line.toString('latin1'));
+  if (excess !== null) throw new UnreadableLineError(`a line ${excess}`);
   try {
     return decodeUtf8(line).replace(/\r?\n$/, '');
   } catch (cause) {

@@ -4,9 +4,10 @@
  * A line is a slice of the chunk and includes its newline, so it can be passed on to another process without being
  * copied or decoded. Because bytes are split, not text, a character that is spread over two chunks stays intact.
  */
+import { limits } from '../../base/limits.ts';
 
 const newline = 10;
-export const maxLineBytes = 64 << 20;
+export const maxLineBytes = limits.messageBytes;
 
 export interface LineSplitterOptions {
   /** Longer lines are dropped. */
@@ -55,7 +56,7 @@ export class LineSplitter {
     this.parts.push(piece);
     this.partBytes += piece.length;
     if (this.partBytes <= this.options.maxBytes) return;
-    this.options.onOverlong(Buffer.concat(this.parts).subarray(0, 1024));
+    this.options.onOverlong(Buffer.concat(this.parts, Math.min(this.partBytes, 1024)));
     this.skipping = true;
     this.clear();
   }

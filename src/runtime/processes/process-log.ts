@@ -10,6 +10,7 @@
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { wallTime } from '../../base/time.ts';
+import { watchLogSize } from '../log-limit.ts';
 
 const tailBytes = 8_192;
 
@@ -22,11 +23,13 @@ export class ProcessLog implements Disposable {
   /** Where that output ends, once the process has ended. */
   private end: number | null = null;
   private closed = false;
+  private readonly sizeWatch: Disposable;
 
   constructor(path: string) {
     mkdirSync(dirname(path), { recursive: true });
     this.path = path;
     this.descriptor = openSync(path, 'a+');
+    this.sizeWatch = watchLogSize(path);
   }
 
   /** Adds a line of the harness, before the process starts or after it has ended. */
@@ -47,7 +50,7 @@ export class ProcessLog implements Disposable {
   /** The last lines that the process has written since it was last started. */
   tail(lines: number): string {
     if (this.closed) return '';
-    const end = this.end ?? this.size();
+    const end = Math.min(this.end ?? Infinity, this.size());
     const from = Math.max(0, end - tailBytes);
     const text = this.read(from, end - from);
     const output = text.includes(this.begin) ? text.slice(text.indexOf(this.begin) + this.begin.length) : text;
@@ -57,6 +60,7 @@ export class ProcessLog implements Disposable {
   [Symbol.dispose](): void {
     if (this.closed) return;
     this.closed = true;
+    this.sizeWatch[Symbol.dispose]();
     closeSync(this.descriptor);
   }
 

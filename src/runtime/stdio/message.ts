@@ -7,6 +7,7 @@
  * How it can mislead: `src` is what the node claims. The network goes by the process that printed the line.
  */
 import { isJsonObject } from '../../base/json-object.ts';
+import { jsonExcess } from '../../base/limits.ts';
 import type { NodeName } from '../../base/names.ts';
 import { parseWithMarks } from '../../base/large-integers.ts';
 
@@ -26,6 +27,8 @@ export interface Message {
 
 /** Returns the message, or what is wrong with the line: `is not JSON`. */
 export function parseMessage(line: string): Message | string {
+  const excess = jsonExcess(line);
+  if (excess !== null) return excess;
   let value: unknown;
   try {
     value = parseWithMarks(line);

@@ -146,7 +146,9 @@ function shareOf(started: Started, directory: string): OpenSystem {
 async function copyNewLogs({ folder, copiedBytes }: Started, directory: string): Promise<void> {
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
     const [from, to] = [join(folder, name), join(directory, name)];
-    const [found, start] = [statSync(from), copiedBytes.get(name) ?? 0];
+    const [found, copied] = [statSync(from), copiedBytes.get(name) ?? 0];
+    // A log shrinks when it reaches its size limit.
+    const start = found.size < copied ? 0 : copied;
     if (!found.isFile() || found.size <= start) continue;
     copiedBytes.set(name, found.size);
     mkdirSync(dirname(to), { recursive: true });

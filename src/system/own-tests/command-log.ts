@@ -10,6 +10,7 @@ import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { wallTime } from '../../base/time.ts';
 import type { CommandResult } from '../../runtime/command-result.ts';
+import { trimLog } from '../../runtime/log-limit.ts';
 
 export interface EndedCommand extends CommandResult {
   readonly name: string;
@@ -25,7 +26,9 @@ export function logCommand(directory: string, { name, container, time, code, out
   const entry = `--- ordeal ${wallTime()} call ${time} in ${container} ${end} ---\n${hide(output)}`;
   try {
     mkdirSync(folder, { recursive: true });
-    appendFileSync(join(folder, `${name}.log`), `${entry.trimEnd()}\n`);
+    const path = join(folder, `${name}.log`);
+    appendFileSync(path, `${entry.trimEnd()}\n`);
+    trimLog(path);
   } catch {
     // A full disk of ours must not change the outcome of the command.
   }

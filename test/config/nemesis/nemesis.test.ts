@@ -277,7 +277,7 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
       parse(`${head}steps: [\n`),
       parse(`${head}${head}steps: []\n`),
       parse(`${head}steps: *nobody\n`),
-      parse(`${head}steps: &a [&b [x, x], &c [*b, *b, *b, *b], &d [*c, *c, *c, *c], [*d, *d, *d, *d, *d, *d]]\n`),
+      parse(`${head}steps: &a [&b [x, x], &c [*b, *b, *b, *b], &d [*c, *c, *c, *c], [${'*d, '.repeat(2000)}]]\n`),
       parse('hypothesis: !secret It holds.\nsteps: []\n'),
       parse(`${head}---\nsteps: []\n`),
     ];
@@ -285,7 +285,7 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
       "INVALID_YAML: invalid YAML: Flow sequence in block collection must be sufficiently indented and end with a ] at mine.yaml:3:1
       INVALID_YAML: invalid YAML: Map keys must be unique at mine.yaml:2:1
       INVALID_YAML: invalid YAML: there is no anchor &nobody at mine.yaml:2:8
-      INVALID_YAML: invalid YAML: Excessive alias count indicates a resource exhaustion attack at mine.yaml:1:1
+      INVALID_YAML: invalid YAML: with its aliases expanded, the file has more than the limit of 100,000 keys and values at mine.yaml:2:7610
       INVALID_YAML: invalid YAML: Unresolved tag: !secret at mine.yaml:1:13
       INVALID_YAML: invalid YAML: a second document begins here at mine.yaml:2:1"
     `);

@@ -24,8 +24,6 @@ test('a compressed file may have several parts and end with zeros, but what foll
 });
 
 test('a line that is longer than any text is refused as malformed', () => {
-  const lines = new Lines();
-  lines.feed({ bytes: Buffer.alloc(constants.MAX_STRING_LENGTH + 1), final: true });
-  lines.next();
-  expect(() => lines.object()).toThrow(expect.objectContaining({ name: 'Malformed' }));
+  const block = { bytes: Buffer.alloc(constants.MAX_STRING_LENGTH + 1), final: true };
+  expect(() => new Lines().feed(block)).toThrow(expect.objectContaining({ name: 'Malformed' }));
 });

@@ -5,8 +5,9 @@
  * that it has no newline; the reader of the format must find out whether the line is complete.
  */
 
-import { constants, isUtf8 } from 'node:buffer';
+import { isUtf8 } from 'node:buffer';
 import { isJsonObject, type JsonObject, parseJsonObject } from '../../../base/json-object.ts';
+import { jsonExcess, limits, tooLarge } from '../../../base/limits.ts';
 import { parseJson } from '../../json/parse.ts';
 import { beginsJson, memberOffset } from '../../json/scan.ts';
 import { Malformed } from '../../malformed.ts';
@@ -28,11 +29,29 @@ export class Lines {
   private isFinal = false;
   private isUtf8 = true;
 
-  feed({ bytes, final }: Block): void {
+  /** Throws `Malformed` if a line of the block exceeds a limit. */
+  feed({ bytes, final, partial }: Block): void {
+    if (partial) this.refuse(1, tooLarge(limits.eventBytes));
+    if (bytes.length > limits.structures) this.checkLimits(bytes);
     this.bytes = bytes;
     this.at = 0;
     this.isFinal = final;
     this.isUtf8 = isUtf8(bytes);
+  }
+
+  private checkLimits(bytes: Buffer): void {
+    for (let begin = 0, line = 1; begin < bytes.length; line++) {
+      const end = bytes.indexOf(10, begin) + 1 || bytes.length;
+      if (end - begin > limits.eventBytes) this.refuse(line, tooLarge(limits.eventBytes));
+      const excess = end - begin > limits.structures ? jsonExcess(bytes.toString('latin1', begin, end)) : null;
+      if (excess !== null) this.refuse(line, excess);
+      begin = end;
+    }
+  }
+
+  private refuse(lineInBlock: number, excess: string): never {
+    this.number += lineInBlock;
+    throw new Malformed(`the line ${excess}`, { offset: 0, hint: 'does each event have its own line?' });
   }
 
   /** Moves to the next line. Returns false at the end of the block. An empty file has one empty line. */
@@ -57,9 +76,6 @@ export class Lines {
 
   /** The last line. */
   get text(): string {
-    if (this.end - this.begin > constants.MAX_STRING_LENGTH) {
-      throw new Malformed('the line is too long to be read', { offset: 0, hint: 'does each event have its own line?' });
-    }
     const text = this.bytes.toString('utf8', this.begin, this.isUnterminated ? this.end : this.end - 1);
     // Some editors begin a file with a byte order mark.
     return this.number === 1 && text.startsWith('\uFEFF') ? text.slice(1) : text;

@@ -10,6 +10,7 @@ import { StringDecoder } from 'node:string_decoder';
 import type Docker from 'dockerode';
 import { HiddenLines } from '../../../base/secrets/hidden-lines.ts';
 import { wallTime } from '../../../base/time.ts';
+import { watchLogSize } from '../../log-limit.ts';
 
 const keptLines = 100;
 const shownLines = 10;
@@ -18,6 +19,7 @@ const longestLine = 500;
 export class ContainerLog implements AsyncDisposable {
   readonly path: string;
   private readonly file: WriteStream;
+  private readonly sizeWatch: Disposable;
   private lines: readonly string[] = [];
   private end: () => void = () => undefined;
   private following: Promise<void> = Promise.resolve();
@@ -26,6 +28,7 @@ export class ContainerLog implements AsyncDisposable {
     mkdirSync(dirname(path), { recursive: true });
     this.path = path;
     this.file = createWriteStream(path, { flags: 'a' });
+    this.sizeWatch = watchLogSize(path);
     // When our disk is full, the run has greater problems than its logs.
     this.file.on('error', () => undefined);
   }
@@ -87,6 +90,7 @@ export class ContainerLog implements AsyncDisposable {
     this.end();
     await this.following;
     await new Promise<void>(resolve => this.file.end(resolve));
+    this.sizeWatch[Symbol.dispose]();
   }
 }
 

@@ -8,6 +8,7 @@
  * Answers of services do not, because it may need them to get ready.
  */
 import { exitCode, OrdealError } from '../../../base/errors.ts';
+import { limits, tooLarge } from '../../../base/limits.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { hide } from '../../../base/secrets/secrets.ts';
 import { countOf } from '../../../base/text.ts';
@@ -40,6 +41,8 @@ export interface NodeOptions {
 }
 
 const signalDeadlineMs = 2_000;
+/** The first line that is not a message ends the run. After this many the rest is ignored, so that a flood cannot delay that. */
+const maxBrokenLines = 100;
 
 export class StdioNode {
   readonly name: NodeName;
@@ -49,6 +52,7 @@ export class StdioNode {
   private child: NodeProcess | null = null;
   private ready = false;
   private hasServed = false;
+  private brokenLines = 0;
   /** Messages of other nodes that wait; null when the process has answered `init`. */
   private waiting: (string | Buffer)[] | null = null;
   private closed = false;
@@ -177,9 +181,10 @@ export class StdioNode {
       hasServed: () => this.hasServed,
       onLine: line => this.receive(line),
       onRest: rest => this.receiveRest(rest),
-      onOverlong: start => this.broken(start.toString(), 'has more than 64 MB, the most that a message may have'),
+      onOverlong: start => this.broken(start.toString(), tooLarge(limits.messageBytes)),
     });
     this.child = child;
+    this.brokenLines = 0;
     this.ready = false;
     this.waiting = [];
     void child.gone.then(ending => this.gone(child, ending));
@@ -187,6 +192,7 @@ export class StdioNode {
   }
 
   private receive(line: Buffer): void {
+    if (this.brokenLines >= maxBrokenLines) return;
     const text = line.toString();
     const message = parseMessage(text);
     this.hasServed ||= this.ready && typeof message !== 'string' && 'in_reply_to' in message.body;
@@ -200,6 +206,7 @@ export class StdioNode {
   }
 
   private broken(line: string, problem: string): void {
+    this.brokenLines++;
     const error = protocolBroken(this, line, problem);
     if (this.ready) this.options.onTrouble(`${error.message} (${error.hint})`);
     else this.failStart(error);

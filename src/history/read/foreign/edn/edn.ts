@@ -7,7 +7,7 @@
  *
  * How it can mislead: such a quote or bracket looks like a cut if it is in the last operation.
  */
-import { constants } from 'node:buffer';
+import { limits, tooLarge } from '../../../../base/limits.ts';
 import { Malformed } from '../../../malformed.ts';
 import type { Block } from '../../blocks.ts';
 import type { OperationSource } from '../foreign.ts';
@@ -39,16 +39,17 @@ export class EdnOperations implements OperationSource {
     return this.close === null ? null : 'the list of operations has no end';
   }
 
-  feed({ bytes, final }: Block): void {
+  feed({ bytes, final, partial }: Block): void {
     this.isFinal = final;
     this.waiting.push(bytes);
     this.waitingBytes += bytes.length;
     const { scanner } = this;
     const rest = this.bytes.subarray(scanner.at);
     // Waits until the bytes have doubled. Otherwise, an operation of many blocks would be read once for each of them.
-    if (!final && this.waitingBytes < rest.length) return;
+    if (!final && this.waitingBytes < Math.min(rest.length, limits.eventBytes - rest.length)) return;
+    scanner.isPartial = partial === true;
     this.pass(scanner.at);
-    this.bytes = Buffer.concat([rest, ...this.waiting]);
+    this.bytes = rest.length === 0 && this.waiting.length === 1 ? bytes : Buffer.concat([rest, ...this.waiting]);
     this.waiting = [];
     this.waitingBytes = 0;
     scanner.seek(this.bytes, this.bytes.toString('latin1', 0, 3) === '\u00ef\u00bb\u00bf' ? 3 : 0);
@@ -59,16 +60,19 @@ export class EdnOperations implements OperationSource {
     const { begin } = this;
     let { at, newlines } = scanner;
     this.isCut = false;
+    scanner.resetCounts();
     try {
       for (let next = scanner.skip(); next >= 0; next = scanner.skip()) {
         ({ at, newlines } = scanner);
         if (!this.passBracket(next)) return this.operation();
+        at = scanner.at;
       }
       return null;
     } catch (error) {
       // A token at the end of the bytes may be incomplete, so an error in it means nothing.
       const isCut = error instanceof EndOfBytes || (error instanceof Malformed && scanner.endsInToken());
       if (!isCut) throw error;
+      refuseOversized({ begin: at, end: this.bytes.length });
       if (this.isFinal && this.hasOthersAfter(at)) {
         const hint = 'is a quote or a bracket in it not closed?';
         throw new Malformed('this operation never ends, but others seem to follow it', { offset: at, hint });
@@ -83,7 +87,7 @@ export class EdnOperations implements OperationSource {
 
   /** Whether a second operation names its process, or a map or a tag begins a later line that is indented no deeper. */
   private hasOthersAfter(offset: number): boolean {
-    const rest = this.bytes.subarray(offset).toString('latin1', 0, constants.MAX_STRING_LENGTH);
+    const rest = this.bytes.subarray(offset).toString('latin1');
     const beginning = new RegExp(`[\\n\\r][ \\t,]{0,${this.place(offset).column - 1}}[{#]`);
     return rest.split(/:process[\s,";([{#\\]/, 3).length === 3 || beginning.test(rest);
   }
@@ -142,6 +146,7 @@ export class EdnOperations implements OperationSource {
       isKeyword = firstOfValue === colon;
       isPair = scanner.isPair;
     }
+    refuseOversized({ begin: this.begin, end: scanner.at });
     const raw = rawOperation(line, members);
     raw.isKeyword = isKeyword;
     raw.isPair = isPair;
@@ -171,4 +176,10 @@ export class EdnOperations implements OperationSource {
     }
     return begin;
   }
+}
+
+function refuseOversized({ begin, end }: { readonly begin: number; readonly end: number }): void {
+  if (end - begin <= limits.eventBytes) return;
+  const hint = 'is a quote or a bracket in it not closed?';
+  throw new Malformed(`the operation ${tooLarge(limits.eventBytes)}`, { offset: begin, hint });
 }

@@ -17,6 +17,7 @@
  * How it can mislead: `:a`, `a` and `"a"` become the same value. We know of no history that distinguishes them.
  */
 import { canonicalJson } from '../../../../base/canonical-json.ts';
+import { countExcess } from '../../../../base/limits.ts';
 import { maximumDepth } from '../../../json/intern.ts';
 import { Malformed } from '../../../malformed.ts';
 import { EndOfBytes, notEdn, tooDeep } from './errors.ts';
@@ -38,6 +39,11 @@ export class EdnScanner {
   newlines = 0;
   /** Whether the last form was tagged as a pair of a key and a value. */
   isPair = false;
+  /** Whether the bytes end within a line that continues. */
+  isPartial = false;
+  /** What the current operation holds so far. */
+  values = 0;
+  structures = 0;
   private readonly words = new WordTable();
   /** For each keyword, the one that followed it last time. */
   private readonly followers = new Int32Array(mostWords);
@@ -47,6 +53,12 @@ export class EdnScanner {
   seek(bytes: Buffer, at = 0): void {
     this.bytes = bytes;
     this.at = at;
+    this.resetCounts();
+  }
+
+  resetCounts(): void {
+    this.values = 0;
+    this.structures = 0;
   }
 
   /** Skips white space, comments and discarded forms. Returns the first byte of the next form, or -1 at the end. */
@@ -67,6 +79,9 @@ export class EdnScanner {
   value(depth: number): unknown {
     const next = this.bytes[this.at] as number;
     this.isPair = false;
+    this.values++;
+    const excess = countExcess(this);
+    if (excess !== null) throw new Malformed(`the operation ${excess}`, { offset: this.at });
     if (next >= 48 && next <= 57) return this.number();
     if (next === colon) return this.keyword();
     if (next === quote) return this.string();
@@ -103,6 +118,7 @@ export class EdnScanner {
   /** Skips the opening bracket of a list or a map, and checks how deep it is nested. */
   open(depth: number): void {
     if (depth > maximumDepth) throw tooDeep(this.at, 'lists and objects');
+    this.structures++;
     this.at++;
   }
 
@@ -136,6 +152,7 @@ export class EdnScanner {
     const object: Record<string, unknown> = {};
     while (this.within(closeMap, depth) >= 0) {
       const begin = this.at;
+      this.structures++;
       const key = this.value(depth + 1);
       let name = typeof key === 'string' ? key : canonicalJson(key);
       // Maps as keys of maps as keys double in length at each level.
@@ -272,6 +289,7 @@ export class EdnScanner {
   private comment(): void {
     const { bytes } = this;
     while (this.at < bytes.length && bytes[this.at] !== newline && bytes[this.at] !== carriageReturn) this.at++;
+    if (this.isPartial && this.at === bytes.length) throw new EndOfBytes();
   }
 
   private discard(depth: number): void {

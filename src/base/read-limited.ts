@@ -1,0 +1,37 @@
+/** Reads files up to a limit. Bytes are counted as they arrive, because pipes and devices have no size. */
+import { closeSync, openSync, readSync } from 'node:fs';
+import { OrdealError } from './errors.ts';
+import { jsonExcess, limits, tooLarge } from './limits.ts';
+
+const chunkBytes = 64 * 1024;
+
+/** Throws `INPUT_TOO_LARGE`, or the error of the file system. */
+export function readLimited(file: string, maxBytes: number = limits.configurationBytes): string {
+  const descriptor = openSync(file, 'r');
+  try {
+    const buffer = Buffer.allocUnsafe(chunkBytes);
+    const chunks: Buffer[] = [];
+    for (let total = 0; total <= maxBytes; ) {
+      const length = readSync(descriptor, buffer);
+      if (length === 0) return Buffer.concat(chunks).toString();
+      chunks.push(Buffer.from(buffer.subarray(0, length)));
+      total += length;
+    }
+    throw overLimit(file, tooLarge(maxBytes));
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** The text of a plan or another JSON file of a run, if it is safe to parse. Throws like `readLimited`. */
+export function readJsonText(file: string): string {
+  const text = readLimited(file, limits.storedFileBytes);
+  // These files embed values of histories and configurations, which may be at the depth limit themselves.
+  const excess = jsonExcess(text, 2 * limits.depth);
+  if (excess !== null) throw overLimit(file, excess);
+  return text;
+}
+
+function overLimit(file: string, excess: string): OrdealError {
+  return new OrdealError(`the file ${excess}`, { code: 'INPUT_TOO_LARGE', place: { file } });
+}
