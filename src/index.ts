@@ -116,6 +116,7 @@ export type { Hints, Model } from './model/model.ts';
 export { Random } from './base/random.ts';
 export { any, mix } from './generator/choice.ts';
 export type { Generator, GeneratorContext, Step } from './generator/generator.ts';
+export type { Probe, ProbeCheck, ProbeClient } from './generator/probe.ts';
 export { onKeys } from './generator/keys.ts';
 export { limit, until } from './generator/limits.ts';
 export { concat, phases } from './generator/order.ts';

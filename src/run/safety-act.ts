@@ -11,7 +11,7 @@ import { around } from '../generator/step.ts';
 import { stagger, timeLimit } from '../generator/timing.ts';
 import { keysOf } from '../generator/workload.ts';
 import type { Invocation } from '../history/event.ts';
-import { isWrite } from '../workloads/writes.ts';
+import { isWrite, readFunctionsOf } from '../workloads/writes.ts';
 import { declaredProbe } from './liveness/declared-probe.ts';
 import type { PlannedRun } from './plan.ts';
 import { askClients, type Stage } from './stage.ts';
@@ -47,7 +47,7 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
   const { nodes, concurrency, activeKeys } = plan;
   let generator = workload.main({ random, nodes, concurrency, activeKeys });
   const main = tracked(generator, latest => (generator = latest));
-  const readFunctions = declaredProbe(options) && workload.readFunctions;
+  const readFunctions = declaredProbe(options) && readFunctionsOf(workload, []);
   const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
   const paced = stagger({ meanIntervalNanos, random: random.fork('stagger') }, main);
   const nextProcess = await askClients(options, {

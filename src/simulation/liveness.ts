@@ -21,8 +21,12 @@ export async function checkLiveness(cluster: Cluster, clients: Clients, episode:
   const pureReads = episode.finalReads.filter(({ f }) =>
     episode.operations.every(each => each.f !== f || (each.value ?? null) === null),
   );
-  const readFunctions = inferReadFunctions(history.operations.functions, pureReads);
+  const { functions } = history.operations;
+  // The only function of a store, such as one that draws a number, may serve as its final read too.
+  const readFunctions = inferReadFunctions(functions, functions.length > 1 ? pureReads : []);
   const writes = [...history.operations].filter(({ f, input }) => isWrite({ f, value: input }, readFunctions));
+  // A lock that was never released may rightly block every further request.
+  if (functions.includes('acquire') && writes.every(({ f }) => f === 'acquire')) return;
   clients.phase('liveness');
   clients.liveness({ readFunctions, ...(await observe(cluster, clients, { episode, history, writes })) });
 }

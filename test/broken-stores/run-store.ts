@@ -1,0 +1,84 @@
+/** Plans, runs and checks an in-memory store with the code of a real run, in simulated time. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll } from 'vitest';
+import { nanosPerMs } from '../../src/base/time.ts';
+import { planRun } from '../../src/config/plan/plan-run.ts';
+import type { RunRequest } from '../../src/config/request.ts';
+import type { HistoryEvent, PhaseName } from '../../src/history/event.ts';
+import { defaultPolicy } from '../../src/outcome/policy.ts';
+import { run } from '../../src/run/run.ts';
+import { createRunDirectory } from '../../src/run/run-directory.ts';
+import { judgeRun } from '../../src/session/judge-run.ts';
+import type { System } from '../../src/system/system.ts';
+import { isWrite, readFunctionsOf } from '../../src/workloads/writes.ts';
+import { FakeClock } from '../fake-clock.ts';
+import { FakeCluster } from '../fault/fake-cluster.ts';
+import { backupAndRestore, withBackups } from './backups.ts';
+import { type Reference, referenceFor } from './reference.ts';
+import type { Store } from './stores.ts';
+
+const out = mkdtempSync(join(tmpdir(), 'ordeal-stores-'));
+afterAll(() => rmSync(out, { recursive: true, force: true }));
+
+interface Options extends RunRequest {
+  readonly reference?: Reference;
+  /** The workload that the store implements, if it is not the one that runs. */
+  readonly speaks?: string;
+  /** From when to when a node is paused. */
+  readonly faultsMs?: readonly (readonly [number, number])[];
+  readonly signal?: AbortSignal;
+}
+
+const defaults = { nodes: 3, seed: '1', timeLimit: '1s', timeout: '100ms', convergeWithin: '300ms', nemesis: ['none'] };
+const disposable = { [Symbol.asyncDispose]: async () => undefined };
+
+export async function runStore(store: Store, options: Options) {
+  const { reference, speaks, faultsMs = [[400, 500]], signal = new AbortController().signal, ...request } = options;
+  const planned = await planRun({ bin: 'in-memory', ...defaults, ...request });
+  const { workload } = planned;
+  const schedule = [
+    ...(workload.checkers.includes('restore') ? backupAndRestore : []),
+    ...faultsMs.map(([beginMs, endMs]) => ({ beginMs, endMs, kind: 'pause', target: 'n1' })),
+  ].map((fault, at) => ({ ...fault, id: at + 1, parameters: {} }));
+  const plan = { ...planned.plan, nodes: planned.plan.nodes.map((_, at) => `n${at + 1}`), schedule };
+  const clock = new FakeClock();
+  const backed = withBackups(reference ?? referenceFor(workload));
+  const respond = store(backed);
+  const reads = readFunctionsOf(workload, [0]);
+  const moment = { hit: false, phase: 'start' as PhaseName };
+  const onEvent = (event: HistoryEvent) => {
+    if (event.type === 'fault') backed.onFault(event);
+    if (event.type === 'fault' && event.fault.kind === 'pause') moment.hit = true;
+    if (event.type === 'phase') moment.phase = event.name;
+  };
+  const system: System = {
+    name: 'in-memory',
+    summary: '',
+    workloads: [speaks ?? workload.name],
+    clientIsKnown: true,
+    open: async () => ({
+      ...disposable,
+      cluster: new FakeCluster(plan.nodes).with('backups'),
+      connect: async node => ({
+        ...disposable,
+        invoke: async invocation =>
+          respond({
+            node,
+            invocation,
+            writes: isWrite(invocation, reads),
+            nowMs: clock.now() / nanosPerMs,
+            ...moment,
+          }) ?? (await new Promise<never>(() => undefined)),
+      }),
+    }),
+  };
+  const directory = createRunDirectory(mkdtempSync(join(out, 'run-')), plan);
+  const facts = await clock.run(run({ ...planned, plan, system, directory, clock, signal, onEvent }));
+  const policy = { ...defaultPolicy, thresholds: plan.thresholds ?? [] };
+  const { judgement, verdict } = (await judgeRun({ ...planned, plan, directory, facts, policy }))();
+  const liveness = judgement.results.findLast(({ checker }) => checker === 'liveness');
+  const violations = judgement.diagnosis.findings.map(({ violation }) => violation);
+  return { ...verdict, violations, liveness, judgement, directory };
+}

@@ -1,0 +1,109 @@
+/** A simulated store must still work when an episode ends. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import {
+  type ClientRequest,
+  type Completion,
+  type Episode,
+  episodes,
+  type Machine,
+  type SimulatedNode,
+  simulate,
+} from '../../src/fast-check.ts';
+import '../../src/vitest.ts';
+
+const never = new Promise<never>(() => undefined);
+const read = { f: 'read', key: 'x' };
+
+type Defect = (request: { writes: boolean; restarted: boolean }) => Completion | Promise<never> | false;
+
+function register(defect: Defect = () => false) {
+  return (machine: Machine): SimulatedNode => {
+    const restarted = machine.disk.read().length > 0;
+    return {
+      receive: () => undefined,
+      request({ f, value }) {
+        const response = defect({ writes: f !== 'read', restarted });
+        if (response !== false) return response;
+        if (f === 'read') return { type: 'ok', value: machine.disk.read().at(-1) ?? null };
+        machine.disk.append(value);
+        machine.disk.flush();
+        return { type: 'ok' };
+      },
+    };
+  };
+}
+
+function check(defect?: Defect, f = 'write') {
+  const operation = fc.oneof(
+    fc.constant(read),
+    fc.nat().map(value => ({ f, key: 'x', value })),
+  );
+  const property = fc.asyncProperty(
+    episodes({ operation, nodes: 1, faults: ['kill'], finalReads: [read] }),
+    async episode => {
+      const history = await simulate(episode, register(defect));
+      if (f === 'write') expect(history).toBeLinearizable('register');
+      else expect(history).toPassCheckers('convergence');
+    },
+  );
+  return fc.check(property, { seed: 1, numRuns: 20, maxSkipsPerRun: 2, endOnFailure: true });
+}
+
+const defects = Object.entries<Defect>({
+  'never responds': () => never,
+  'hangs after a restart': ({ restarted }) => restarted && never,
+  'refuses every write': ({ writes }) => writes && { type: 'fail' },
+  'never responds to a write': ({ writes }) => writes && never,
+  'hangs on writes after a restart': ({ writes, restarted }) => writes && restarted && never,
+});
+const unknownWrite = 'assign';
+
+test.each(defects)('a store that %s fails, whatever its write is called', async (_, defect) => {
+  expect((await check(defect)).counterexample).not.toBeNull();
+  expect((await check(defect, unknownWrite)).failed).toBe(true);
+});
+
+test('a store that turns read-only after a restart fails', async () => {
+  expect(
+    (await check(({ writes, restarted }) => writes && restarted && { type: 'fail' })).counterexample,
+  ).not.toBeNull();
+});
+
+test('a healthy store passes', async () => {
+  expect(await check()).toMatchObject({ failed: false, numRuns: 20 });
+  expect(await check(undefined, unknownWrite)).toMatchObject({ failed: false, numRuns: 20 });
+});
+
+function onEachNode(nodes: number, request: ClientRequest, finalReads: ClientRequest[] = [read]): Episode {
+  const operations = Array.from({ length: nodes }, (_, at) => ({ ...request, atMs: 0, node: `n${at + 1}` }));
+  return { seed: 1, nodes, faults: [], operations, finalReads };
+}
+
+test.each([1, 'one'])('nodes that agree on %j by chance must replicate only if the checkers say so', async value => {
+  const episode = onEachNode(2, { f: 'write', key: 'x', value });
+  const history = await simulate(episode, register());
+  expect(history).not.toBeLinearizable('register');
+  expect(history).toPassCheckers('sequential', { model: 'register' });
+  expect(await simulate({ ...episode, liveness: 'waived' }, register())).toBeLinearizable('register');
+});
+
+test.each<[string, Completion | Promise<never>]>([
+  ['refuses', { type: 'fail' }],
+  ['blocks', never],
+])('a lock that is still held, and %s others, is healthy', async (_, whenHeld) => {
+  let requests = 0;
+  const lock: SimulatedNode = {
+    receive: () => undefined,
+    request: () => (requests++ === 0 ? { type: 'ok' } : whenHeld),
+  };
+  expect(await simulate(onEachNode(1, { f: 'acquire' }, []), () => lock)).toBeLinearizable('mutex');
+});
+
+test('the only function of a store may also be its final read', async () => {
+  let id = 0;
+  const node: SimulatedNode = { receive: () => undefined, request: () => ({ type: 'ok', value: id++ }) };
+  expect(await simulate(onEachNode(1, { f: 'generate' }, [{ f: 'generate' }]), () => node)).toPassCheckers(
+    'unique-ids',
+  );
+});
