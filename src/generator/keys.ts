@@ -26,6 +26,11 @@ export interface KeysOptions<T> {
   readonly operationsPerKey?: number;
   /** The fewest operations on one key, as a part of `operationsPerKey`. @default 0.9 */
   readonly shortest?: number;
+  /**
+   * Whether the first keys are cut short by different amounts. Keys then retire at a steady pace from the start, so every fault
+   * finds some that are never written again, whose final reads prove a loss. @default false
+   */
+  readonly isStaggered?: boolean;
 }
 
 /** The key of the n-th operation follows from the seed and n. */
@@ -37,6 +42,16 @@ export function onKeys<T>(options: KeysOptions<T>): Generator<T> {
 /** The keys 0, 1, 2 and so on, each with between half of `operationsPerKey` and all of them. Nodes for Maelstrom expect numbers. */
 export function onNumberedKeys<T>(options: Omit<KeysOptions<T>, 'keys' | 'shortest'>): Generator<T> {
   return onKeys({ ...options, shortest: 0.5, keys: serial => serial });
+}
+
+const recentKeys = 250;
+const olderKeys = 50;
+
+/** A long run has too many keys to read on every node: the latest ones, and an even sample of the rest, which shows an early loss. */
+export function keysForFinalReads(used: readonly Key[]): readonly Key[] {
+  const older = used.slice(0, -recentKeys);
+  const stride = Math.ceil(older.length / olderKeys);
+  return [...older.filter((_, at) => at % stride === 0), ...used.slice(-recentKeys)];
 }
 
 /** An active key. A *place* holds one active key after another. */
@@ -113,7 +128,8 @@ function askPlace<T>(
     if (slot === null) {
       const key = options.keys(begun);
       if (key === null) return null;
-      slot = { serial: begun++, generator: freshKey(options, key) };
+      slot = { serial: begun, generator: freshKey(options, key, begun) };
+      begun++;
     }
     const step = slot.generator.next(at.context);
     if (step.kind !== 'done') return { step, serial: slot.serial, begun };
@@ -122,12 +138,13 @@ function askPlace<T>(
   throw new AssertionError(`the generators of ${emptyKeysInARow} keys in a row had no operation`);
 }
 
-function freshKey<T>(options: KeysOptions<T>, key: Key): Generator<T> {
+function freshKey<T>(options: KeysOptions<T>, key: Key, serial: number): Generator<T> {
   const { operationsPerKey, shortest = 0.9, random } = options;
   const generator = options.perKey(key);
   if (operationsPerKey === undefined) return generator;
   const part = shortest + (1 - shortest) * random.fork('length', key).fraction();
-  return limit(Math.max(1, Math.round(operationsPerKey * part)), generator);
+  const stagger = options.isStaggered ? Math.min(1, (serial + 1) / options.activeKeys) : 1;
+  return limit(Math.max(1, Math.round(operationsPerKey * stagger * part)), generator);
 }
 
 /** Tells the key that gave the operation, unless another key has taken its place. */

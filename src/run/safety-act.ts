@@ -7,6 +7,7 @@ import type { Random } from '../base/random.ts';
 import { nanosPerMs, nanosPerSecond } from '../base/time.ts';
 import type { Accounts } from '../generator/accounts.ts';
 import type { Generator } from '../generator/generator.ts';
+import { keysForFinalReads } from '../generator/keys.ts';
 import { around } from '../generator/step.ts';
 import { stagger, timeLimit } from '../generator/timing.ts';
 import { keysOf } from '../generator/workload.ts';
@@ -23,9 +24,6 @@ export interface SafetyOptions extends Stage, Pick<PlannedRun, 'system'> {
   /** Lets the faults begin. Where writes are known it takes one, so that a store that a fault stops is known to have worked. */
   readonly onAnswer: () => void;
 }
-
-/** Final reads ask every node for every key. A long run uses many keys; the last ones are enough. */
-const mostFinalKeys = 250;
 
 /** What the second act must know about the first. */
 export interface SafetyOutcome {
@@ -68,7 +66,7 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
       if (event.type === 'info') asked.delete(event.process);
     },
   });
-  return { keys: [...keys].slice(-mostFinalKeys), accounts, nextProcess, generator };
+  return { keys: keysForFinalReads([...keys]), accounts, nextProcess, generator };
 }
 
 /** Reports the state of `inner` after each event. */

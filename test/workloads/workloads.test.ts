@@ -219,15 +219,18 @@ describe('lin-kv', () => {
       run('lin-kv', 3000, options).map(({ value: { f, key, value } }) =>
         f === 'cas' ? [f, key, (value as unknown[])[1]] : [f, key, value],
       );
-    const calm = choices({ threads: 1 });
+    const calm = choices({ threads: 1, outcome: register() });
     expect(choices({ latencyNanos: jitter, outcome: register() })).toEqual(calm);
     expect(choices({ threads: 7, outcome: () => ({ type: 'info' }) })).toEqual(calm);
   });
 
-  test('about five keys are in use at a time, each for 60 to 120 operations', () => {
+  test('about five keys are in use at a time, after the first four each for 60 to 120 operations', () => {
     const operations = run('lin-kv', 6000);
-    const lengths = [...groupBy(operations, ({ value }) => value.key)].slice(0, 40).map(([, ofKey]) => ofKey.length);
-    expect(Math.min(...lengths)).toBeGreaterThanOrEqual(60);
+    const lengths = [...groupBy(operations, ({ value }) => value.key)]
+      .toSorted(([one], [other]) => Number(one) - Number(other))
+      .slice(0, 40)
+      .map(([, ofKey]) => ofKey.length);
+    expect(Math.min(...lengths.slice(4))).toBeGreaterThanOrEqual(60);
     expect(Math.max(...lengths)).toBeLessThanOrEqual(120);
     for (let from = 0; from < 6000; from += 50) {
       const used = new Set(operations.slice(from, from + 50).map(({ value }) => value.key));

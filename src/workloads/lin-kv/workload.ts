@@ -10,6 +10,7 @@ import type { Key } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import { type Ended, folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
+import { holdWritesWhileStale } from '../../generator/hold-writes.ts';
 import { onNumberedKeys } from '../../generator/keys.ts';
 import {
   accepted,
@@ -65,8 +66,9 @@ export const linKv: BuiltInWorkload = {
 };
 
 export function registers({ random, activeKeys = usualKeys }: WorkloadOptions, shares: Shares): Generator<Invocation> {
-  const perKey = (key: Key): Generator<Invocation> => register(key, random.fork('key', key), shares);
-  return onNumberedKeys({ random, activeKeys, operationsPerKey, perKey });
+  const perKey = (key: Key): Generator<Invocation> =>
+    holdWritesWhileStale(register(key, random.fork('key', key), shares));
+  return onNumberedKeys({ random, activeKeys, operationsPerKey, perKey, isStaggered: true });
 }
 
 /** Nodes that were written for Maelstrom expect numbers, so the keys are numbers as well. */
