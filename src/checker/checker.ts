@@ -42,6 +42,8 @@ export interface Anomaly {
   readonly violation?: Violation;
   /** For an anomaly that a test of the user's has named. @default the title of the violation */
   readonly title?: string;
+  /** The second half of its finding's signature; set it to keep that stable when `title` changes. @default `title`, or the workload */
+  readonly subject?: string;
   /** Sentences for somebody who does not know the theory. May have several lines. */
   readonly explanation: string;
   /** The ids of the operations that show it; see `Operation.id`. */
@@ -116,6 +118,11 @@ export type CheckResult = {
       /** The gravest or clearest first; not every one of ten thousand. */
       readonly anomalies: readonly [Anomaly, ...Anomaly[]];
       readonly refuted?: RefutedKeys;
+      /**
+       * Set by a checker that reports every kind of anomaly in one pass: what the history is apart from those.
+       * @default a quarantine removes the cited responses and runs the checker again
+       */
+      readonly remainder?: 'valid' | 'unknown';
     }
   | {
       readonly validity: 'unknown';

@@ -93,8 +93,17 @@ export const violations: readonly ViolationWords[] = Object.entries(table).map((
   summary,
 }));
 
-/** The title of `stale-read` where no later read has what was missing. The signature stays, because the defect may be the same. */
-export const staleOrLost = 'Stale reads or lost writes';
+/** A `stale-read` that cannot be told from a loss. It has its own signature, so that a quarantine of stale reads does not excuse it. */
+export const staleOrLost = {
+  name: 'stale-or-lost',
+  title: 'Stale reads or lost writes',
+  summary: 'a read missed an earlier write, and the history does not show whether the store still had it',
+} as const;
+
+/** What a signature can begin with, the most severe first. */
+export const findingIds: readonly string[] = violations.flatMap(({ name }) =>
+  name === 'stale-read' ? [staleOrLost.name, name] : [name],
+);
 
 /** Found by the run and not by a checker: a process ended, and no fault had killed it. */
 export const nodeDied = { name: 'node-died', title: 'A node died' } as const;

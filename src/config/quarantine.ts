@@ -10,7 +10,7 @@
  *       expires: 2027-03-31
  */
 import { suggestion } from '../base/by-name.ts';
-import { violations } from '../checker/violations.ts';
+import { findingIds } from '../checker/violations.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import { descriptionOf, systemFor } from '../system/catalogue.ts';
 import { nemesisByName } from './nemesis/nemesis.ts';
@@ -59,13 +59,12 @@ function entryOf(field: Field): KnownFinding {
 function signatureOf(field: Field): string {
   const text = someTextOf(field);
   const [violation = '', workload] = text.split(':');
-  const known = violations.map(({ name }) => name);
-  if (workload && known.some(name => name === violation)) return text;
+  if (workload && findingIds.includes(violation)) return text;
   throw invalidValue(
     field,
     `${JSON.stringify(text)} is not the signature of a finding`,
     workload && text.split(':').length === 2
-      ? suggestion(violation, known)
+      ? suggestion(violation, findingIds)
       : 'it looks like stale-read:lin-kv, and stands in verdict.json under diagnosis.findings',
   );
 }

@@ -4,7 +4,7 @@
 import { nearest, suggestion } from '../base/by-name.ts';
 import { isJsonObject, type JsonObject } from '../base/json-object.ts';
 import { checkers } from '../checker/catalogue.ts';
-import { nodeDied, violations } from '../checker/violations.ts';
+import { findingIds, nodeDied } from '../checker/violations.ts';
 import { abbreviates } from '../legacy/outcome-names.ts';
 import type { CaseExpectation } from '../outcome/policy.ts';
 import { type RunVerdict, runVerdicts } from '../outcome/verdict.ts';
@@ -112,7 +112,8 @@ function anomalyOf(field: Field, { checkers: asked = [] }: RunRequest): string {
   const asWritten = someTextOf(field);
   const [wanted = ''] = asWritten.toLowerCase().split(':');
   const names = [
-    ...[...violations, nodeDied].map(({ name }) => name),
+    ...findingIds,
+    nodeDied.name,
     ...checkers.flatMap(({ name, anomalies = [] }) => (anomalies.length === 0 ? [] : [...anomalies, name])),
   ];
   const isOwn = asked.some(checker => !checkers.some(({ name }) => name === checker));

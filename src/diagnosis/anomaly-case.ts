@@ -4,7 +4,7 @@
 import { countOf, enumerate, showValue } from '../base/text.ts';
 import type { Anomaly } from '../checker/checker.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
-import { staleOrLost } from '../checker/violations.ts';
+import { staleOrLost, type Violation, violationTitle } from '../checker/violations.ts';
 import { silentNodes } from '../workloads/shared/ending.ts';
 import { nameFault } from '../history/event.ts';
 import type { History } from '../history/history.ts';
@@ -12,11 +12,15 @@ import type { Operation } from '../history/operation.ts';
 import { assertionsFunction } from '../history/own-tests/assertions.ts';
 import { sameValue } from '../model/value.ts';
 import { type Causes, causesOf } from './causes.ts';
-import type { CitedOperation, FoundCase } from './finding.ts';
+import { culpritsOf, staleReadIn } from './culprits.ts';
+import type { CitedOperation, FoundCase, Refusal } from './finding.ts';
 import { doubtsAbout } from './missed-writes.ts';
+import { endsStale } from './stale-or-lost.ts';
+import { stepsOf, stepsOn } from './steps.ts';
 import { rivalLeaders } from './words.ts';
 
-export function anomalyCase(history: History, anomaly: Anomaly, initial: unknown): FoundCase {
+/** `checked`: what the checker saw, which under a quarantine lacks some responses of `history`. */
+export function anomalyCase(history: History, anomaly: Anomaly, refusal: Refusal, checked: History): FoundCase {
   const { violation = 'wrong-answer', key, explanation } = anomaly;
   const operations = anomaly.operations
     .map(id => history.operations.get(id))
@@ -25,12 +29,28 @@ export function anomalyCase(history: History, anomaly: Anomaly, initial: unknown
     .toSorted((one, other) => one.id - other.id);
   const [first, last] = [operations[0], operations.at(-1)];
   const causes = first && last ? causesOf(history, { promised: first, broken: last }) : { faults: [], during: null };
-  const doubt =
-    violation === 'stale-read' ? mayBeLost(doubtsAbout(history, operations, initial)) : mayBeKept(history, anomaly);
+  const parts = partsOf(anomaly, operations);
+  const isUnnamed = mayBeStale(violation, refusal);
+  const stale = violation === 'stale-read' || isUnnamed ? staleReadIn(checked, anomaly) : null;
+  const missed = violation === 'stale-read' ? doubtsAbout(history, operations, refusal.refuted?.initial) : null;
+  const doubt = missed ? mayBeLost(missed.sentences) : mayBeKept(history, anomaly);
+  const isUpdate = missed !== null && stale === null && last?.f === 'cas';
+  const isUnresolved =
+    isUpdate ||
+    ((missed ?? stale) !== null &&
+      operations.flatMap(stepsOf).some(step => endsStale(history, stepsOn(history, step))));
+  // A user's checker may spell out the default title.
+  const title = anomaly.title === violationTitle(violation) ? undefined : anomaly.title;
+  const subject = anomaly.subject ?? title;
+  const reason = isUnresolved ? 'unresolved' : isUnnamed && stale !== null ? 'overwritten' : missed?.doubt;
   return {
     violation,
+    subject,
+    unnamedKind: violation === 'wrong-answer' && subject === undefined ? anomaly.kind : undefined,
     shownAs: doubt?.title,
-    ...(anomaly.title === undefined ? {} : { title: anomaly.title }),
+    ...(title === undefined ? {} : { title }),
+    ...(subject === undefined && { isLate: missed?.isLate === true && !isUpdate, doubt: reason }),
+    removals: () => (stale === null ? culpritsOf(checked, anomaly, parts) : [stale]),
     key,
     sentences: [
       ...explanation.split('\n'),
@@ -40,10 +60,21 @@ export function anomalyCase(history: History, anomaly: Anomaly, initial: unknown
     ],
     expected: null,
     actual: null,
-    operations: partsOf(anomaly, operations),
+    operations: parts,
     faults: causes.faults.map(({ fault }) => fault.id),
     weight: causes.during === null ? 0 : 1,
   };
+}
+
+/** Whether stale reads alone can cause an anomaly that its checker has given this other name. */
+function mayBeStale(violation: Violation, { refuted, levels = [] }: Refusal): boolean {
+  if (refuted?.holds === 'value') return violation === 'wrong-answer' || violation === 'wrong-order';
+  if (refuted?.holds === 'elements') return violation === 'wrong-answer';
+  // If the transactions are serializable, only real time or session order is violated.
+  const isSerializable = levels.some(
+    ({ name, validity }) => validity === 'valid' && ['serializable', 'session-serializable'].includes(name),
+  );
+  return isSerializable && violation !== 'stale-read' && violation !== 'uncommitted-read';
 }
 
 /** What the history leaves open, although the usual title would claim it. */
@@ -53,7 +84,7 @@ interface Doubt {
 }
 
 function mayBeLost(sentences: readonly string[]): Doubt | null {
-  return sentences.length === 0 ? null : { title: staleOrLost, sentences };
+  return sentences.length === 0 ? null : { title: staleOrLost.title, sentences };
 }
 
 function mayBeKept(history: History, { kind }: Anomaly): Doubt | null {

@@ -11,7 +11,7 @@ import { groupBy } from '../base/group-by.ts';
 import type { Key } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import { shareName } from '../checker/flaws/flaws.ts';
-import { type Violation, violations } from '../checker/violations.ts';
+import { staleOrLost, type Violation, violations } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
 import { anomalyCase } from './anomaly-case.ts';
 import { type ErrorGroup, errorGroups } from './errors.ts';
@@ -19,12 +19,17 @@ import type { Case, Finding, FoundCase, Refusal } from './finding.ts';
 import { lostWrites } from './missed-writes.ts';
 import { phantomCases } from './phantoms.ts';
 import { valueCases } from './registers/registers.ts';
+import { signatureOf } from './signature.ts';
+import { provenBy, resolveDoubts } from './stale-or-lost.ts';
 import { hiddenDifference } from './words.ts';
 
 export interface Diagnosis {
   /** The gravest first; empty when nothing is wrong. */
   readonly findings: readonly Finding[];
-  /** How many keys are wrong in a way that no finding names, because they are too many or too hard to explain. */
+  /**
+   * How many keys are wrong in a way that no finding names, because they are too many or too hard to explain. Under a quarantine: how
+   * many checks could not be shown valid without the excused responses.
+   */
   readonly unexplained: number;
   /** Why operations did not succeed, the most frequent first. */
   readonly errors: readonly ErrorGroup[];
@@ -32,34 +37,54 @@ export interface Diagnosis {
 
 const mostCases = 100;
 
-interface CheckedCase extends FoundCase {
+export interface CheckedCase extends FoundCase {
   readonly checker: string;
 }
 
 export function diagnose(history: History, results: readonly CheckResult[]): Diagnosis {
   const refusals = results.filter(result => result.validity === 'invalid');
-  const ofAll = (casesFor: (result: Refusal) => readonly FoundCase[]): readonly CheckedCase[] =>
-    refusals.flatMap(result => casesFor(result).map(each => ({ ...each, checker: result.checker })));
-  const named = ofAll(result => casesIn(history, result));
-  const isLossKnown = named.some(({ violation }) => violation === 'lost-write');
-  const found = isLossKnown ? named : [...named, ...ofAll(result => lostWrites(history, result))];
-  const byViolation = groupBy(found, ({ violation }) => violation);
+  const found = findCases(history, refusals);
   return {
-    findings: violations.flatMap(({ name: violation, title: usual }) => {
-      const byTitle = groupBy(byViolation.get(violation) ?? [], ({ title = usual }) => title);
-      return Array.from(byTitle, ([title, cases]): Finding => {
-        const isUsual = title === usual;
-        return {
-          violation,
-          signature: `${violation}:${isUsual ? history.header.workload : title}`,
-          title: clearestOfEachKey(cases)[0]?.shownAs ?? title,
-          ...casesOf(history, cases, isUsual ? counted(refusals, violation) : 0),
-        };
-      });
-    }),
+    findings: findingsOf(history, refusals, resolveDoubts(found, provenBy(found))),
     unexplained: refusals.reduce((sum, result) => sum + unexplainedKeys(result, found), 0),
     errors: errorGroups(history),
   };
+}
+
+/** `checked`: the history that gave these results, if responses were removed from it. */
+export function findCases(
+  history: History,
+  refusals: readonly Refusal[],
+  checked: History = history,
+): readonly CheckedCase[] {
+  const ofAll = (casesFor: (result: Refusal) => readonly FoundCase[]): readonly CheckedCase[] =>
+    refusals.flatMap(result => casesFor(result).map(each => ({ ...each, checker: result.checker })));
+  const named = ofAll(result => casesIn(history, result, checked));
+  const isLossKnown = named.some(({ violation }) => violation === 'lost-write');
+  return isLossKnown ? named : [...named, ...ofAll(result => lostWrites(checked, result))];
+}
+
+/** One finding for each signature. */
+export function findingsOf(
+  history: History,
+  refusals: readonly Refusal[],
+  found: readonly CheckedCase[],
+): readonly Finding[] {
+  const listed = found.filter(({ isSymptom }) => !isSymptom);
+  return violations.flatMap(({ name: violation, title: usual }) => {
+    const own = listed.filter(each => each.violation === violation);
+    const doubtfulFirst = [...own.filter(({ doubt }) => doubt), ...own.filter(({ doubt }) => !doubt)];
+    const bySignature = groupBy(violation === 'stale-read' ? doubtfulFirst : own, each => signatureOf(history, each));
+    return Array.from(bySignature, ([signature, cases]): Finding => {
+      const { title = usual, shownAs = title, subject, doubt } = present(clearestOfEachKey(cases)[0]);
+      return {
+        violation,
+        signature,
+        title: violation === 'stale-read' ? (doubt ? staleOrLost.title : title) : shownAs,
+        ...casesOf(history, cases, subject === undefined ? counted(refusals, violation) : 0),
+      };
+    });
+  });
 }
 
 /** `count`: how many of these cases there are, explained or not; null if nobody has counted them. */
@@ -107,7 +132,9 @@ function counted(results: readonly Refusal[], violation: Violation): number | nu
 function clearestOfEachKey(cases: readonly CheckedCase[]): readonly CheckedCase[] {
   const inOrder = cases.toSorted(
     (one, other) =>
-      Number(one.shownAs !== undefined) - Number(other.shownAs !== undefined) || other.weight - one.weight,
+      Number(other.isLate ?? false) - Number(one.isLate ?? false) ||
+      Number(one.shownAs !== undefined) - Number(other.shownAs !== undefined) ||
+      other.weight - one.weight,
   );
   const keys = new Set<Key>();
   return inOrder.filter(({ key }) => key === null || (!keys.has(key) && keys.add(key)));
@@ -124,11 +151,12 @@ export function citedInDiagnosis({ findings }: Pick<Diagnosis, 'findings'>): rea
   return findings.flatMap(({ cases }) => cases.flatMap(({ operations }) => operations.map(({ id }) => id)));
 }
 
-function casesIn(history: History, { checker, anomalies, refuted }: Refusal): readonly FoundCase[] {
+function casesIn(history: History, refusal: Refusal, checked: History): readonly FoundCase[] {
+  const { checker, anomalies, refuted } = refusal;
   const byTime = checker === 'linearizable' ? refuted : undefined;
-  const ofValues = byTime?.holds === 'value' ? valueCases(history, byTime) : [];
+  const ofValues = byTime?.holds === 'value' ? valueCases(checked, byTime) : [];
   const explained = new Set(ofValues.map(({ key }) => key));
   const others = anomalies.filter(anomaly => !explained.has(anomaly.key));
-  const hidden = byTime?.holds === 'elements' ? phantomCases(history, byTime, anomalies) : [];
-  return [...ofValues, ...others.map(anomaly => anomalyCase(history, anomaly, refuted?.initial)), ...hidden];
+  const hidden = byTime?.holds === 'elements' ? phantomCases(checked, byTime, anomalies) : [];
+  return [...ofValues, ...others.map(anomaly => anomalyCase(history, anomaly, refusal, checked)), ...hidden];
 }

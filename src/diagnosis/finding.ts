@@ -82,6 +82,24 @@ export interface FoundCase extends Case {
   readonly weight: number;
   /** The title for readers, where the usual one would say more than this case proves. The signature stays. */
   readonly shownAs?: string | undefined;
+  /** The second half of the signature. @default the workload */
+  readonly subject?: string | undefined;
+  /** The anomaly's kind, if its checker gave it neither a violation nor a title. All such cases share one signature. */
+  readonly unnamedKind?: string | undefined;
+  /** Whether a later read found the write that this one missed. */
+  readonly isLate?: boolean;
+  /**
+   * Why it may be a stale read or something worse. `overwritten`: nobody saw the missed write again, but nothing is missing at the
+   * end. `unresolved`: something is, or an update relied on the old value.
+   */
+  readonly doubt?: 'overwritten' | 'unresolved' | undefined;
+  /** Whether it is a consequence of another case, and not listed. */
+  readonly isSymptom?: boolean;
+  /** What to remove from the history if the case is excused as this violation. */
+  readonly removals: (violation: Violation) => readonly Removal[];
 }
+
+/** An operation's response, by id; or one element of a set or list, from its write and from every read. */
+export type Removal = number | { readonly key: Key | null; readonly element: unknown };
 
 export type Refusal = Extract<CheckResult, { readonly validity: 'invalid' }>;

@@ -16,8 +16,13 @@ import type { FoundCase, Refusal } from './finding.ts';
 import { adding, holder, isAnswer, isEmpty, isWrite, type KeyStep, stepsOf, stepsOn, taking } from './steps.ts';
 import { at, duringFault, faultAfter, node, notFoundLater, rivalLeaders } from './words.ts';
 
-/** Of the stale read that an anomaly cites: why something may be lost all the same. Nothing if it was only late. */
-export function doubtsAbout(history: History, operations: readonly Operation[], initial: unknown): readonly string[] {
+/** What became of the write that a cited read missed. `sentences` say why something may be lost; empty if it was only late. */
+export function doubtsAbout(
+  history: History,
+  operations: readonly Operation[],
+  initial: unknown,
+): Pick<FoundCase, 'isLate' | 'doubt' | 'sentences'> {
+  if (isCountReachedLater(history, operations)) return { isLate: true, sentences: [] };
   const cited = operations.flatMap(stepsOf);
   const completed = cited.filter(({ operation }) => operation.outcome === 'ok');
   // What was there at first counts as added before all else. An answer that is cited alone lacks some of it.
@@ -28,9 +33,23 @@ export function doubtsAbout(history: History, operations: readonly Operation[], 
   const late = [...cited, ...(completed.length === 1 ? first : [])].find(change =>
     isFoundLater(history, change, cited),
   );
-  if (!late) return [cited.some(({ f }) => f === 'remove') ? notFoundLater('the removal') : notFoundLater()];
+  if (!late) {
+    const isMissing = cited.some(step => missingInTheEnd(stepsOn(history, step), first) !== null);
+    const sentence = cited.some(({ f }) => f === 'remove') ? notFoundLater('the removal') : notFoundLater();
+    return { doubt: isMissing ? 'unresolved' : 'overwritten', sentences: [sentence] };
+  }
   const missing = missingInTheEnd(stepsOn(history, late), first);
-  return missing ? [missing, notFoundLater('that')] : [];
+  return missing
+    ? { isLate: true, doubt: 'unresolved', sentences: [missing, notFoundLater('that')] }
+    : { isLate: true, sentences: [] };
+}
+
+/** For a counter whose increments return the new number. Had it been reset, its checker would report lost updates. */
+function isCountReachedLater({ operations }: History, [before, read]: readonly Operation[]): boolean {
+  if (!before || !read || !operations.functions.includes('increment')) return false;
+  return [...operations].some(
+    ({ call, outcome, output }) => call > read.call && outcome === 'ok' && Number(output) >= Number(before.output),
+  );
 }
 
 /** What the last read lacks although nothing removes it, in a sentence. `first`: what was there at first. */
@@ -116,6 +135,8 @@ export function lostWrites(history: History, { checker, refuted }: Refusal): rea
 
 interface Loss {
   readonly write: KeyStep;
+  /** Every write that the same proof shows to be lost. */
+  readonly all: readonly KeyStep[];
   /** The reads that lack it, in order of their calls. */
   readonly reads: readonly Operation[];
   /** An earlier read that had it. */
@@ -134,7 +155,7 @@ function goneInTheEnd(steps: readonly KeyStep[], finals: readonly KeyStep[]): Lo
   if (!write) return null;
   const reads = finals.map(({ operation }) => operation).toSorted((one, other) => one.id - other.id);
   const missing = enumerate(lacked.map(({ value }) => showValue(value)));
-  return { write, reads, proof: `In the end, no replica has ${missing}: see the ${finalReads(reads)}.` };
+  return { write, all: lacked, reads, proof: `In the end, no replica has ${missing}: see the ${finalReads(reads)}.` };
 }
 
 /** An entry that the last read of each node lacks, and in whose place the very last one has another. No lag leads to that. */
@@ -150,7 +171,7 @@ function displaced(steps: readonly KeyStep[]): Loss | null {
     const had = shownBy ? `#${shownBy.id} read it as entry ${place}` : `It was told that it is entry ${place}`;
     const instead = `the last read (#${last.operation.id}) has ${showValue(entries[place])} in its place`;
     const proof = `${had}, but ${instead}: the list went on without ${showValue(write.value)}.`;
-    return { write, reads: [last.operation], shownBy, proof };
+    return { write, all: [write], reads: [last.operation], shownBy, proof };
   };
   for (const { operation, value } of gone.size === 0 ? [] : plainReads(steps)) {
     if (operation.return > last.operation.call || !Array.isArray(value)) continue;
@@ -189,7 +210,7 @@ function neverTaken(steps: readonly KeyStep[], finals: readonly KeyStep[] | null
   const later = finals ? '' : ', although a later item did';
   const hidden = unknown === 0 ? '' : ` Removals of unknown outcome can have taken only ${unknown} of them.`;
   const proof = `${missing} never came out${later}, and in the end ${enumerate(reads.map(atNode))} found nothing left.${hidden}`;
-  return { write, reads, proof };
+  return { write, all: gone, reads, proof };
 }
 
 function onlyGrows(steps: readonly KeyStep[]): boolean {
@@ -203,7 +224,7 @@ function plainReads(steps: readonly KeyStep[]): readonly KeyStep[] {
 }
 
 /** The last one of each node, and all that had not returned when the very last one began; in order of their calls. */
-function lastReads(steps: readonly KeyStep[]): readonly KeyStep[] {
+export function lastReads(steps: readonly KeyStep[]): readonly KeyStep[] {
   const reads = plainReads(steps);
   const byNode = new Map(reads.map(read => [read.operation.node, read]));
   const begin = reads.at(-1)?.operation.call ?? 0;
@@ -223,7 +244,7 @@ function isAcknowledged(step: KeyStep, before: number): boolean {
 
 function lostCase(
   history: History,
-  { write: { operation: write, f, key, value }, reads, shownBy, proof }: Loss,
+  { write: { operation: write, f, key, value }, all, reads, shownBy, proof }: Loss,
 ): FoundCase {
   const [broken = write] = reads;
   const causes = causesOf(history, { promised: write, broken });
@@ -245,5 +266,11 @@ function lostCase(
     ].toSorted((one, other) => one.id - other.id),
     faults: causes.faults.map(({ fault }) => fault.id),
     weight: causes.during === null ? 0 : 1,
+    removals: () =>
+      all.map(lost =>
+        adding.has(lost.f) && reads.every(({ output }) => typeof output !== 'string')
+          ? { key, element: lost.value }
+          : lost.operation.id,
+      ),
   };
 }

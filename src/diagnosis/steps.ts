@@ -3,6 +3,7 @@
  *
  * How it can mislead: operations are known by their names, so this says nothing about a model of the user's.
  */
+import { groupBy } from '../base/group-by.ts';
 import type { Key } from '../base/names.ts';
 import type { Access } from '../history/access.ts';
 import type { History } from '../history/history.ts';
@@ -21,7 +22,8 @@ export interface KeyStep {
 export const taking = new Set(['dequeue', 'pop', 'take']);
 const reading = new Set([...taking, 'r', 'read', 'get']);
 export const adding = new Set(['add', 'append']);
-const writing = new Set([...adding, 'w', 'write', 'cas', 'put', 'enqueue', 'push']);
+export const replacing: ReadonlySet<string> = new Set(['w', 'write', 'cas', 'put']);
+const writing = new Set([...adding, ...replacing, 'enqueue', 'push']);
 
 export function stepsOf(operation: Operation): readonly KeyStep[] {
   const { f, key, input, output, outcome } = operation;
@@ -34,13 +36,22 @@ export function stepsOf(operation: Operation): readonly KeyStep[] {
   return steps.map(access => ({ operation, f: access[0], key: access[1], value: access[2] }));
 }
 
+const transactionSteps = new WeakMap<History['operations'], ReadonlyMap<Key | null, readonly KeyStep[]>>();
+
 export function stepsOn(
   { operations }: History,
   { operation, key }: Pick<KeyStep, 'operation' | 'key'>,
 ): readonly KeyStep[] {
-  const ids = operation.f === 'txn' ? undefined : operations.byKey().get(key);
-  const steps = ids ? Array.from(ids, id => stepsOf(operations.get(id))) : Array.from(operations, stepsOf);
-  return steps.flat().filter(step => step.key === key);
+  if (operation.f !== 'txn')
+    return Array.from(operations.byKey().get(key) ?? [], id => stepsOf(operations.get(id))).flat();
+  const byKey = transactionSteps.get(operations) ?? groupBy(Array.from(operations, stepsOf).flat(), step => step.key);
+  transactionSteps.set(operations, byKey);
+  return byKey.get(key) ?? [];
+}
+
+/** Whether an operation is known to change nothing. */
+export function isPlainRead({ f }: Operation): boolean {
+  return ['read', 'get', 'contains'].includes(f);
 }
 
 export function isWrite({ f }: KeyStep): boolean {

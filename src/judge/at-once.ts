@@ -23,7 +23,8 @@ export function judgeAtOnce(task: JudgeTask, checkerByName: CheckerByName): Judg
       (result.validity !== 'unknown' || result.reason === 'no-data') &&
       !result.levels?.some(({ validity }) => validity === 'unknown'),
   );
-  return isDecided ? judgement : null;
+  const mayNeedMoreTime = Boolean(task.excused?.length) && judgement?.diagnosis.unexplained !== 0;
+  return isDecided && !mayNeedMoreTime ? judgement : null;
 }
 
 /** Returns null when the task was ended. Only code that is started by `vm` can be ended from outside. */

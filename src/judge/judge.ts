@@ -77,7 +77,7 @@ export function judgeInMemory(history: History, request: JudgeRequest): Judgemen
 
 function taskOf(request: JudgeRequest): { readonly task: JudgeTask; readonly checkerByName: CheckerByName } {
   const { file, model, initial, checkers, consistency = null, bail = false } = request;
-  const { reading = {}, expectation = {}, budget = defaultBudget } = request;
+  const { reading = {}, expectation = {}, budget = defaultBudget, excused = [] } = request;
   const own = [...(model === undefined ? [] : [model]), ...(checkers ?? [])].filter(isOwn);
   const task: JudgeTask = {
     file,
@@ -86,7 +86,8 @@ function taskOf(request: JudgeRequest): { readonly task: JudgeTask; readonly che
     initial,
     consistency,
     checkers: checkers?.map(nameOf) ?? null,
-    bail,
+    bail: bail && excused.length === 0,
+    excused,
     expectation,
     imports: own.map(object => importOf(isModel(object) ? 'model' : 'checker', object)),
     budget,

@@ -23,6 +23,7 @@ import { type History, phaseStart } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { fileName, type ReadOptions, readHistory } from '../history/read/read.ts';
+import { diagnoseRemainder } from './remainder.ts';
 import { wellFormed } from './well-formed.ts';
 
 /** What is to be judged, and how. Can be sent to a worker. */
@@ -41,6 +42,8 @@ export interface JudgeTask {
   /** Whether the first key that is not linearizable decides. */
   readonly bail: boolean;
   readonly expectation: Expectation;
+  /** Signatures with an active quarantine entry. */
+  readonly excused?: readonly string[];
   /** Models and checkers that are not in a catalogue. */
   readonly imports: readonly Import[];
   /** For each checker. */
@@ -108,10 +111,26 @@ export function* judgingHistory(
   }
   try {
     const diagnosis = diagnose(history, results);
-    yield { kind: 'diagnosis', diagnosis, operations: operationsOf(history, citedInDiagnosis(diagnosis)) };
+    const { excused = [], budget } = task;
+    const mustRecheck = excused.length > 0 && diagnosis.findings.length > 0;
+    // If the recheck throws or its worker is lost, this step is the last, and must not pass.
+    yield diagnosisStep(history, mustRecheck ? { ...diagnosis, unexplained: diagnosis.unexplained || 1 } : diagnosis);
+    if (!mustRecheck) return;
+    const checks = checkers.map((checker, at) => ({
+      result: present(results[at]),
+      repeat: (rest: History, timeMs: number) => resultOf(checker, rest, { ...task, budget: { ...budget, timeMs } }),
+    }));
+    yield diagnosisStep(history, {
+      ...diagnosis,
+      ...diagnoseRemainder(history, checks, { excused, timeMs: budget.timeMs }),
+    });
   } catch (error) {
     yield { kind: 'result', result: withoutVerdict('diagnosis', failureOf(error)), operations: [] };
   }
+}
+
+function diagnosisStep(history: History, diagnosis: Diagnosis): JudgingStep {
+  return { kind: 'diagnosis', diagnosis, operations: operationsOf(history, citedInDiagnosis(diagnosis)) };
 }
 
 function measuresOf({ application, header }: History): readonly string[] {

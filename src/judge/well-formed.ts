@@ -18,6 +18,7 @@ const anomaly = z.object(
     explanation: text,
     operations: z.array(z.int('the id of an operation').min(0), 'a list of ids'),
     title: text.optional(),
+    subject: text.optional(),
     violation: z.enum(known, 'one that ordeal knows, or be left out').optional(),
   },
   'an object',

@@ -9,6 +9,7 @@ import type { CheckResult } from '../checker/checker.ts';
 import { showError } from '../checker/measure/frequent-error.ts';
 import { dependsOnTime, nodeDied } from '../checker/violations.ts';
 import type { Finding } from '../diagnosis/finding.ts';
+import { signaturesOf } from '../diagnosis/signature.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { RunFacts } from '../run/run.ts';
 import { abortedBy, harnessProblem, type Problem, type RunRecord, type ViolationProblem } from './record.ts';
@@ -87,7 +88,7 @@ function violationOf({ violation: id, signature, title, checker }: Finding, { re
     kind: 'violation',
     id,
     signature,
-    aliases: [...new Set(aliases)],
+    aliases: [...new Set([...aliases, ...signaturesOf({ signature }).filter(other => other !== signature)])],
     isTimeDependent: dependsOnTime(id),
     title,
     messages: own.map(summaryOf),

@@ -13,6 +13,7 @@ import { shownPath } from '../base/shown-path.ts';
 import { wallTime } from '../base/time.ts';
 import { loadPlan, portable } from '../config/plan/load-plan.ts';
 import { planRun } from '../config/plan/plan-run.ts';
+import { signaturesOf } from '../diagnosis/signature.ts';
 import { makeFolder } from '../run/make-folder.ts';
 import { describeSystem, type KnownFailure, type Plan, type PlannedRun } from '../run/plan.ts';
 import { writeJson } from '../run/run-directory.ts';
@@ -110,7 +111,7 @@ export function keepAndTell(folder: string, outcome: CaseOutcome): string {
 /** Keeps the plan of a run for its gravest finding, unless that has one which is not fixed. Returns the new file, or null. */
 export function keepFailure(folder: string, outcome: CaseOutcome): string | null {
   const [found] = outcome.blocking;
-  if (!found || outcome.asExpected || outcome.plan.failure?.signature === found.signature) return null;
+  if (!found || outcome.asExpected || signaturesOf(found).includes(outcome.plan.failure?.signature ?? '')) return null;
   const { signature, title } = found;
   const failure = { signature, title, failed: 1, runs: 1, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) };
   const plan = { ...outcome.plan, failure };

@@ -44,10 +44,10 @@ describe.each([
   ['list-append', append(1), list('null'), list('[1]')],
   ['rw-register', write, list('null'), list('1')],
 ])('a write that a read of a %s lacks', (model, written, lacking, having) => {
-  test('is only late if a later read has it, and otherwise may be lost; the signature is the same', () => {
+  test('is only late if a later read has it, and otherwise may be lost, under another signature', () => {
     const [late, unclear] = [having, lacking].map(last => worst(model, [written, lacking, `n2 ${last}`]));
     expect([late?.title, unclear?.title]).toEqual(['Stale reads', 'Stale reads or lost writes']);
-    expect(unclear?.signature).toBe(late?.signature);
+    expect([late?.signature, unclear?.signature]).toEqual(['stale-read:test', 'stale-or-lost:test']);
   });
 
   test('is not known to be lost while a replica has not answered', () => {

@@ -234,7 +234,7 @@ test('a finding has a signature without keys, values or nodes, and the worst cas
     [ran('p1@n1', `write ${key} 1`), ran('p1@n1', `write ${key} 2`), ran('p3@n3', `read ${key}`, '1')].join('\n');
   const [finding] = diagnosisOf(['a', 'b', 'c'].map(stale).join('\n')).findings;
   expect(finding).toMatchObject({
-    signature: 'stale-read:lin-kv',
+    signature: 'stale-or-lost:lin-kv',
     title: 'Stale reads or lost writes',
     checker: 'linearizable',
   });

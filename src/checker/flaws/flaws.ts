@@ -14,12 +14,16 @@ export interface Kind {
   /** What people call it: `lost element`. */
   readonly noun: string;
   readonly violation: Violation;
+  /** Whether each flaw is a finding of its own, so that none may be left out. @default false */
+  readonly isDistinct?: boolean;
 }
 
 /** An anomaly without the parts that follow from its kind. */
 export interface Flaw {
   readonly key?: Key | null;
   readonly title?: string;
+  /** Identifies a flaw with a `title` in stored signatures, and must never change. @default its kind */
+  readonly subject?: string;
   readonly explanation: string;
   readonly operations: readonly number[];
   /** Added to the signature, for a kind that has several causes. */
@@ -49,10 +53,12 @@ export function createFlaws<K extends string>(checker: string, kinds: Readonly<R
     add(kind, explain, violation = kinds[kind].violation) {
       const share = (shares.get(kind)?.get(violation) ?? 0) + 1;
       shares.get(kind)?.set(violation, share);
-      if (share > explainedPerKind) return;
+      if (share > explainedPerKind && !kinds[kind].isDistinct) return;
       const { variant, ...flaw } = explain();
       const signature = [checker, kind, ...(variant === undefined ? [] : [variant])].join(':');
-      anomalies.get(kind)?.push({ kind, key: null, signature, violation, ...flaw });
+      anomalies
+        .get(kind)
+        ?.push({ kind, key: null, signature, violation, ...(flaw.title !== undefined && { subject: kind }), ...flaw });
     },
     result({ stats, summary, missing = null }) {
       const [first, ...others] = names.flatMap(kind => anomalies.get(kind) ?? []);
@@ -66,6 +72,7 @@ export function createFlaws<K extends string>(checker: string, kinds: Readonly<R
           checker,
           validity: 'invalid',
           anomalies: [first, ...others],
+          remainder: missing === null ? 'valid' : 'unknown',
           summary: enumerate(
             found.map(([kind, count]) => countOf(count, kinds[kind].noun)),
             names.length,

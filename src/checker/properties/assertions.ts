@@ -20,7 +20,7 @@ export function assertionProperties(history: History): readonly FoundProperty[] 
     const operations = failedIn.get(id);
     const property = { id: `assertion ${id}`, name: `"${message}"` };
     if (operations) {
-      const flaw = { title: message, explanation: explained(report), operations };
+      const flaw = { title: message, subject: message, explanation: explained(report), operations };
       return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-assertion', flaw } };
     }
     const lacks = missing(report);

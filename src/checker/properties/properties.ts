@@ -20,8 +20,8 @@ export interface OtherRuns {
 }
 
 const kinds = {
-  'failed-assertion': { noun: 'failed assertion', violation: 'failed-assertion' },
-  'failed-command': { noun: 'failed test command', violation: 'failed-command' },
+  'failed-assertion': { noun: 'failed assertion', violation: 'failed-assertion', isDistinct: true },
+  'failed-command': { noun: 'failed test command', violation: 'failed-command', isDistinct: true },
 } as const;
 
 const nothingReported = 'no test has reported anything; test commands belong in /opt/antithesis/test/v1/TEMPLATE/';

@@ -11,6 +11,7 @@ import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { imported, planRun } from '../../config/plan/plan-run.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { policyOf } from '../../config/policy.ts';
+import { signaturesOf } from '../../diagnosis/signature.ts';
 import { waivedSignatures } from '../../outcome/quarantine.ts';
 import { runAgain } from '../../report/commands.ts';
 import { showHours } from '../../report/many-runs/show.ts';
@@ -97,7 +98,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
 
   const { runs = 10 } = flags;
   using trials = temporaryFolder('minimise');
-  const suspects = diagnosis.findings.find(each => each.signature === signature)?.cases[0].faults ?? [];
+  const suspects = diagnosis.findings.find(each => signaturesOf(each).includes(signature))?.cases[0].faults ?? [];
   const minimal = await shownSteps(planned, { ...flags, ...limits, runs, out: trials.path, signature, suspects });
   const { before, after, example, elapsedMs } = minimal;
   if (example === null && limits.signal.aborted) return;
@@ -123,7 +124,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   using time = signalAfter(systemClock(), historyBudgetMs);
   const reproduce = runAgain(shownPath(file));
   // That a node has died is in no history.
-  const isInHistory = diagnosis.findings.some(each => each.signature === signature);
+  const isInHistory = diagnosis.findings.some(each => signaturesOf(each).includes(signature));
   const history = isInHistory ? await smallestHistory(request, { out, signature, reproduce, budget: time.signal }) : '';
   const lines = [
     planLine(plan),

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf, showCount } from '../../base/text.ts';
+import { signaturesOf } from '../../diagnosis/signature.ts';
 import { recordOf } from '../../outcome/problems.ts';
 import { decideRun } from '../../outcome/run.ts';
 import { fileName, readHistory } from '../../history/read/read.ts';
@@ -36,7 +37,7 @@ const partBudget = { timeMs: 2_000, states: 500_000 };
 export async function smallestHistory(request: JudgeRequest, options: SmallestOptions): Promise<string> {
   const { out, signature, signal, budget } = options;
   const { findings } = (await judge(request, signal ? { signal } : {})).diagnosis;
-  const wanted = findings.find(found => found.signature === (signature ?? found.signature));
+  const wanted = findings.find(found => signaturesOf(found).includes(signature ?? found.signature));
   if (!wanted) throw nothingFound(request.file);
   const whole = readHistory(request.file, { ...request.reading, header: 'optional' });
   const history = await minimiseHistory(whole, {

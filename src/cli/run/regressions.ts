@@ -7,6 +7,7 @@ import { Random } from '../../base/random.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
 import { loadQuarantine } from '../../config/quarantine.ts';
+import { signaturesOf } from '../../diagnosis/signature.ts';
 import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { describeSystem, type KnownFailure } from '../../run/plan.ts';
@@ -87,7 +88,9 @@ export function stateInWords(
   const lack = isJudged ? '' : `; ${verdict}: ${reasons[0]}`;
   if (!isJudged && now.failed === before.failed) return `? not tested: ${what}${lack} (${shownPath(file)})`;
   const rate = `${now.failed} of ${countOf(now.runs, 'run')}`;
-  const isKnown = runs.some(run => run.findings.some(one => one.signature === now.signature && one.quarantinedUntil));
+  const isKnown = runs.some(run =>
+    run.findings.some(one => signaturesOf(one).includes(now.signature) && one.quarantinedUntil),
+  );
   const found = isFixed(before) ? 'back again' : 'still there';
   const state =
     now.failed > before.failed

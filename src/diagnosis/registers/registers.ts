@@ -13,8 +13,11 @@ import { valueKey } from '../../model/value.ts';
 import { causesOf } from '../causes.ts';
 import type { FoundCase } from '../finding.ts';
 import { sidesIn } from '../sides.ts';
+import { endsStale } from '../stale-or-lost.ts';
+import { stepsOn } from '../steps.ts';
 import { notFoundLater, rivalLeaders } from '../words.ts';
 import { type Clue, type ClueContext, cluesIn, isNewerFoundLater } from './clues.ts';
+import { responsesBehind } from './responses.ts';
 import { promisedIn, storyOf } from './story.ts';
 import { type Versions, versionsOf } from './versions.ts';
 
@@ -102,8 +105,22 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
   return {
     violation: clue.violation,
     weight,
-    shownAs: mayBeLost ? staleOrLost : isCas ? foundByCas : undefined,
+    shownAs: mayBeLost ? staleOrLost.title : isCas ? foundByCas : undefined,
     key: clue.operation.key,
+    isLate: clue.violation === 'stale-read' && !mayBeLost,
+    doubt: mayBeLost
+      ? endsStale(history, stepsOn(history, { ...clue, key: clue.operation.key }))
+        ? 'unresolved'
+        : 'overwritten'
+      : undefined,
+    removals: violation =>
+      (mayBeLost ? clues.filter(each => !isNewerFoundLater(each, versions)) : clues).flatMap(each =>
+        responsesBehind(
+          history,
+          { ...each, violation: violation === 'lost-write' ? violation : each.violation },
+          versions,
+        ),
+      ),
     faults: causes.faults.map(({ fault }) => fault.id),
     sentences: [...sentences, ...closing],
     expected,

@@ -7,7 +7,7 @@
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { nodeDied, violations } from '../../checker/violations.ts';
+import { findingIds, nodeDied } from '../../checker/violations.ts';
 import { isFixed } from '../../outcome/fixed.ts';
 import type { FindingStatus, IndexFinding, RunSum } from './data.ts';
 import { statusWords } from './finding-words.ts';
@@ -101,7 +101,7 @@ function statusOf(nights: IndexFinding['nights']): FindingStatus {
 
 const newsFirst = Object.keys(statusWords);
 
-const names = [...violations, nodeDied].map(({ name }): string => name);
+const names = [...findingIds, nodeDied.name];
 
 function gravity({ signature }: IndexFinding): number {
   return names.indexOf(signature.split(':')[0] ?? '');

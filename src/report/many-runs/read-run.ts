@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { formatDurationMs } from '../../base/duration.ts';
 import { countOf, cut } from '../../base/text.ts';
 import { nodeDied } from '../../checker/violations.ts';
+import { signaturesOf } from '../../diagnosis/signature.ts';
 import type { Reach } from '../../run/run.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { runAgain, runSystem } from '../commands.ts';
@@ -71,7 +72,7 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
   const result = resultOf(stored, plan);
   const findings = result.findings.map(found => {
     const minimal = readJsonFile(directory.minimalPlan, planSchema).value;
-    const isMinimal = minimal?.failure?.signature === found.signature;
+    const isMinimal = minimal?.failure !== undefined && signaturesOf(found).includes(minimal.failure.signature);
     const small = isMinimal ? smallPlan(minimal, directory.minimalPlan, found) : smallPlan(plan, directory.plan, found);
     return { ...found, plan: small };
   });
@@ -111,7 +112,7 @@ function smallPlan(plan: ReadPlan, path: string, { signature }: ReadFinding): Sm
   return {
     size: `${countOf(schedule.length, 'fault')}, ${setupOf(plan)}`,
     timeLimitMs,
-    rate: failure?.signature === signature ? { failed: failure.failed, runs: failure.runs } : null,
+    rate: failure && signaturesOf(failure).includes(signature) ? { failed: failure.failed, runs: failure.runs } : null,
     command: runAgain(path),
   };
 }

@@ -28,13 +28,12 @@ const mostCited = 10;
 
 export async function minimiseHistory(history: History, options: HistoryOptions): Promise<History> {
   const { findings, budget } = options;
-  const [{ signature, title, cases }] = findings;
+  const [{ signature, cases }] = findings;
   const events = eventsByOperation(history);
   const foundIn = (part: readonly HistoryEvent[]): readonly Finding[] =>
     orElse(() => options.findingsIn(historyFromEvents(history.header, part)), []);
-  // The title counts too: it takes a later read to prove that a stale one lost nothing.
   const isSame = (found: readonly Finding[]): boolean =>
-    found.some(each => each.signature === signature && each.title === title) &&
+    found.some(each => each.signature === signature) &&
     found.every(each => findings.some(known => known.signature === each.signature));
   const cited = cases[0].operations.map(({ id }) => id);
   const proof = cited.length <= mostCited ? cited : [];

@@ -7,6 +7,7 @@
  * a few plans are tried that are a little larger.
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { signaturesOf } from '../../diagnosis/signature.ts';
 import { shows } from '../../outcome/run.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome } from '../cases.ts';
@@ -137,5 +138,6 @@ async function countFailures(planned: PlannedRun, words: string, options: Minimi
 }
 
 function suspectsIn(outcome: CaseOutcome | null, signature: string): readonly number[] | undefined {
-  return outcome?.run?.judgement.diagnosis.findings.find(found => found.signature === signature)?.cases[0].faults;
+  return outcome?.run?.judgement.diagnosis.findings.find(found => signaturesOf(found).includes(signature))?.cases[0]
+    .faults;
 }

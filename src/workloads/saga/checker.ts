@@ -147,6 +147,7 @@ function repeated(step: number, start: Operation, { read, times }: Service): Fla
   const what = step > 0 ? 'carried out' : 'undid';
   return {
     title: 'A step was carried out more than once',
+    subject: 'A step was carried out more than once',
     explanation: `In the end, ${atNode(read)} says that it ${what} its step ${times.get(step)} times for saga ${Math.abs(step)}.`,
     operations: [start.id, read.id],
   };

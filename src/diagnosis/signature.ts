@@ -1,0 +1,23 @@
+/**
+ * Signatures: `ID:SUBJECT`, such as `lost-write:lin-kv`. Users store them in quarantine and regression files, so they are built from
+ * stable ids and from names that the user chose, never from our wording.
+ */
+import { staleOrLost } from '../checker/violations.ts';
+import type { History } from '../history/history.ts';
+import type { Finding, FoundCase } from './finding.ts';
+
+export function signatureOf({ header }: History, found: Pick<FoundCase, 'violation' | 'subject' | 'doubt'>): string {
+  const id = found.violation === 'stale-read' && found.doubt ? staleOrLost.name : found.violation;
+  return `${id}:${found.subject ?? header.workload}`;
+}
+
+const alike: readonly string[] = ['stale-read', staleOrLost.name];
+
+/**
+ * The signatures under which the same defect may show in another run: whether a stale read can be told from a loss depends on timing.
+ * For reproducing a failure. A quarantine must match `signature` itself.
+ */
+export function signaturesOf({ signature }: Pick<Finding, 'signature'>): readonly string[] {
+  const [id = ''] = signature.split(':');
+  return alike.includes(id) ? alike.map(other => other + signature.slice(id.length)) : [signature];
+}

@@ -1,0 +1,40 @@
+/** A copy of a history's operations in which some are changed. Ids and event indexes stay the same. */
+import { canonicalJson } from '../../base/canonical-json.ts';
+import type { Operations } from '../history.ts';
+import type { Operation } from '../operation.ts';
+import { absent, ColumnOperations, columnsOf, outcomeCodes } from './columns.ts';
+
+export type OperationChange = Partial<Pick<Operation, 'f' | 'input' | 'outcome' | 'output'>>;
+
+export function withChanges(operations: Operations, changes: ReadonlyMap<number, OperationChange>): Operations {
+  const columns = columnsOf(operations);
+  const copy = {
+    ...columns,
+    f: columns.f.slice(),
+    input: columns.input.slice(),
+    output: columns.output.slice(),
+    outcome: columns.outcome.slice(),
+    functions: [...columns.functions],
+    values: [...columns.values],
+  };
+  const [functionId, valueId] = [internIn(copy.functions), internIn(copy.values)];
+  for (const [id, change] of changes) {
+    if (change.f !== undefined) copy.f[id] = functionId(change.f);
+    if (change.outcome !== undefined) copy.outcome[id] = outcomeCodes[change.outcome];
+    if ('input' in change) copy.input[id] = valueId(change.input ?? null);
+    if ('output' in change) copy.output[id] = change.output === undefined ? absent : valueId(change.output);
+  }
+  return new ColumnOperations(copy);
+}
+
+/** Checkers rely on equal values having equal positions in the table. */
+function internIn<T>(table: T[]): (value: T) => number {
+  let positions: Map<string, number> | undefined;
+  return value => {
+    positions ??= new Map(table.map((each, at) => [canonicalJson(each), at]));
+    const text = canonicalJson(value);
+    const position = positions.get(text) ?? table.push(value) - 1;
+    positions.set(text, position);
+    return position;
+  };
+}
