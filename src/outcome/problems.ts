@@ -66,7 +66,7 @@ export const outOfTime: RunRecord = {
       kind: 'untested',
       code: 'out-of-time',
       title: 'Skipped: the --for budget ran out',
-      messages: ['increase --for, or shrink the regression plans with ordeal minimise'],
+      messages: ['the --for budget ran out first; increase it, or shrink the regression plans with ordeal minimise'],
     },
   ],
 };

@@ -109,7 +109,7 @@ describe('ordeal check with several histories', () => {
     expect(run('broken', 'good', 'odd')).toEqual([64, ['PASS good'], ['broken:1:1 (key type)', 'odd:2']]);
     expect(run('broken', 'stale', 'good')).toEqual([
       1,
-      ['FAIL Stale reads or lost writes', 'PASS good'],
+      ['FAIL Stale reads or lost writes', 'PASS good', expect.stringMatching(/^FAIL 1 of 3 /)],
       ['broken:1:1 (key type)'],
     ]);
   });

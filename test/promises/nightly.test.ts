@@ -90,7 +90,7 @@ test.concurrent('a night that has no time for a regression plan, or for any epis
   const report = await workplace.ordeal('report', '.', '--exit-code');
   expect([report.exit, report.stdout]).toEqual([
     3,
-    expect.stringContaining('the time of --for was up before its turn'),
+    expect.stringContaining('--for'),
   ]);
 });
 

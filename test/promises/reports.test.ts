@@ -126,7 +126,7 @@ cases:
     expect(await exits(...neverReady)).toEqual([64, 64, 64]);
     expect(await exits('cases.yaml')).toEqual([1, 1, 1]);
     const { stderr } = await workplace.ordeal('report', 'latest', '--exit-code');
-    expect(stderr).toMatch(/^✗ case again: fail, expected pass \(\S+\)$/);
+    expect(stderr).toMatch(/^✗ case again: fail, expected pass \(\S+\)\n\nFAIL .*$/);
   });
 
   test('explains what is wrong with its arguments', async () => {

@@ -15,7 +15,6 @@ import { minimiseHistory } from '../../src/session/minimise/minimise-history.ts'
 import { minimisePlan } from '../../src/session/minimise/minimise-plan.ts';
 import { largerAgain, reductions, surerPlans } from '../../src/session/minimise/smaller-plans.ts';
 import { Pool } from '../../src/session/pool/pool.ts';
-import { failuresIn } from '../../src/session/pool/repeat.ts';
 import { Story } from '../checker/story.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
@@ -110,7 +109,7 @@ describe('a plan', () => {
     };
     const each = await store.planned({ nodes: 5, rate: 100, timeLimit: '200ms' });
     await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
-    const { signature } = present(failuresIn(present(await pool.run(each, signal)))[0]);
+    const [{ signature }] = (await pool.run(each, signal)).blocking;
     const ignore = (): void => undefined;
     const options = { pool, signature, suspects: [], runs: 1, budget: signal, signal, onTry: ignore, onStep: ignore };
     const { plan, before } = await minimisePlan(each.planned, options);
