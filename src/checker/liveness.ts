@@ -41,7 +41,7 @@ function check(history: History): CheckResult {
   if (status === 'probed') return checkProbe(probe);
   if (status !== 'waived') return noData(status);
   const summary = 'waived: the run does not show that the store still works after healing';
-  return { checker, validity: 'valid', isMeasure: true, summary, stats: { status } };
+  return { checker, validity: 'valid', summary, stats: { status } };
 }
 
 function noData(status: keyof typeof notProbed): CheckResult {

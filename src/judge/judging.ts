@@ -72,7 +72,7 @@ export type CheckerByName = (name: string, options: CheckerOptions) => Checker;
 
 /** Can be cloned. As JSON, an `Infinity` becomes null. */
 export interface Judgement extends HistoryFacts {
-  /** One for each checker, in the order of the request; `availability` and `coverage` first, except for a recorded application. */
+  /** One for each checker, in the order of the request; `availability`, `coverage` and `liveness` come first where they apply. */
   readonly results: readonly CheckResult[];
   readonly diagnosis: Diagnosis;
   /** The operations that anomalies and the diagnosis cite, by id. */
@@ -95,8 +95,8 @@ export function* judgingHistory(
   const checkers = names.map(name => checkerByName(name, task));
   // Not looked up by name: a custom checker may be called `liveness` too, and then both run.
   if (phaseStart(history, 'liveness') !== null && !checkers.includes(liveness)) {
-    names.push(liveness.name);
-    checkers.push(liveness);
+    names.splice(measures.length, 0, liveness.name);
+    checkers.splice(measures.length, 0, liveness);
   }
   const hasModel = names.some(isConsistency);
   if (task.initial !== undefined && !hasModel) throw initialForNobody(task);

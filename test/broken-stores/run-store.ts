@@ -78,7 +78,7 @@ export async function runStore(store: Store, options: Options) {
   const facts = await clock.run(run({ ...planned, plan, system, directory, clock, signal, onEvent }));
   const policy = { ...defaultPolicy, thresholds: plan.thresholds ?? [] };
   const { judgement, verdict } = (await judgeRun({ ...planned, plan, directory, facts, policy }))();
-  const liveness = judgement.results.findLast(({ checker }) => checker === 'liveness');
+  const liveness = judgement.results.find(({ checker }) => checker === 'liveness');
   const violations = judgement.diagnosis.findings.map(({ violation }) => violation);
   return { ...verdict, violations, liveness, judgement, directory };
 }

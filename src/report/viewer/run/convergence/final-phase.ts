@@ -22,7 +22,8 @@ export function finalPhaseOf(
   { phases, duration, hasTimes }: Pick<ReportData, 'phases' | 'duration' | 'hasTimes'>,
   { points }: Divergence,
 ): FinalPhase {
-  const to = Math.max(duration, points.at(-1)?.time ?? 0);
+  const end = phases.find(({ name }) => name === 'liveness')?.time ?? duration;
+  const to = Math.max(end, points.at(-1)?.time ?? 0);
   for (const [name, since] of beginnings) {
     const phase = phases.find(other => other.name === name);
     if (phase !== undefined) return { from: phase.time, to, since, hasTimes };
