@@ -1,12 +1,12 @@
 /**
- * The record of all endurance tests. Each go adds a line to `tally.jsonl`, whether it went well or not, so that a long test can be
- * done in parts. `node bench/endurance/totals.mjs` adds the lines up.
+ * The record of all endurance tests. Each run appends a line to `.ordeal/endurance.jsonl`, which Git ignores, so that a long
+ * test can be resumed. `node bench/endurance/totals.mjs` adds the lines up.
  */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const file = new URL('tally.jsonl', import.meta.url);
+const file = new URL('../../.ordeal/endurance.jsonl', import.meta.url);
 const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], {
   cwd: fileURLToPath(new URL('.', import.meta.url)),
   encoding: 'utf8',
@@ -15,6 +15,7 @@ const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], {
 /** `count` cases of `subject` were tried in `test`, and `problems` of them went wrong. Other fields are kept as details. */
 export function addToTally({ test, subject, count, problems, ...details }) {
   const date = new Date().toISOString().slice(0, 10);
+  mkdirSync(new URL('.', file), { recursive: true });
   appendFileSync(file, `${JSON.stringify({ test, subject, count, problems, date, commit, ...details })}\n`);
   console.log(`${test}, ${subject}: ${count} tried, ${problems} problems`);
   if (problems > 0 || count === 0) process.exitCode = 1;

@@ -1,5 +1,5 @@
 /**
- * Adds up the tally, and prints the table of `docs/endurance.md`: `node bench/endurance/totals.mjs`.
+ * Prints the totals of the endurance tests that ran in this clone: `node bench/endurance/totals.mjs`.
  */
 import { groupBy } from '../../build/base/group-by.js';
 import { readTally } from './tally.mjs';
