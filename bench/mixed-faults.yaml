@@ -1,4 +1,4 @@
-# Each store with its default settings, under a mix of the faults that its README says it survives. No run may fail.
+# Each store with its default settings, under a mix of the faults that its page in docs/stores says it survives. No run may fail.
 #
 #     npx ordeal run bench/mixed-faults.yaml --runs 10
 time-limit: 15s

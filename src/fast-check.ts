@@ -3,7 +3,7 @@
  *
  *     import { episodes, simulate } from 'ordeal/fast-check';
  *
- * `docs/in-your-test-suite.md` shows how they work together.
+ * `docs/guides/simulation.md` shows how they work together.
  */
 import {
   type Arbitrary,

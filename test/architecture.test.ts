@@ -1,6 +1,6 @@
 /**
  * The architecture that a reader may rely on without reading everything: which folder may import which, who may touch the
- * machine, and that no modules import each other in a circle. The layers are explained in `docs/architecture.md`.
+ * machine, and that no modules import each other in a circle. The layers are explained in `docs/contributing/architecture.md`.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';

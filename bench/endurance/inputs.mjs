@@ -37,7 +37,7 @@ const ours = runHistories(allWorkloads);
 const configurations = filesIn(['test/toggles', 'examples/compose-store'], /(^t\d.*|ordeal)\.yaml$/);
 const composeFiles = filesIn(['test/docker', 'examples/compose-store'], /docker-compose\.ya?ml$/);
 const nemeses = filesIn(['nemesis'], /\.yaml$/);
-const plans = filesIn(['docs/findings'], /plan\.json$/);
+const plans = filesIn(['docs/evidence/bugs'], /plan\.json$/);
 
 /** `make` returns the content of a file, and what is done with that. */
 const kinds = {

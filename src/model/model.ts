@@ -1,5 +1,5 @@
 /**
- * A model: what the data would do if there were one copy of it and one client at a time. `docs/extending.md` shows a small one.
+ * A model: what the data would do if there were one copy of it and one client at a time. `docs/guides/extending.md` shows a small one.
  *
  * A model is pure and its states are immutable: a checker calls `step` millions of times, in any order, and remembers the
  * answers by `stateKey`.

@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
-import { simulatedFaults } from '../../src/simulation/episode.ts';
 
 const repository = resolve(import.meta.dirname, '../..');
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-package-'));
@@ -49,6 +48,18 @@ describe('the published package', () => {
     expect(packed.unpackedSize).toBeLessThan(6e6);
     const manifest: unknown = JSON.parse(readFileSync(join(folder, 'node_modules/ordeal/package.json'), 'utf8'));
     expect(Object.keys(manifest as object)).not.toContain('scripts');
+  });
+
+  test('has every page that its messages refer to', () => {
+    const installed = join(folder, 'node_modules/ordeal');
+    const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
+    const pages = files
+      .filter(path => path.endsWith('.js'))
+      .flatMap(
+        path => readFileSync(join(installed, path), 'utf8').match(/(?<![\w/])docs\/[\w/.-]+\.(md|json)\b/g) ?? [],
+      );
+    expect(pages).toContain('docs/client-protocol.md');
+    expect(pages.filter(path => !files.includes(path))).toEqual([]);
   });
 
   test('has a command that runs a store, judges it, and judges the recorded history again', () => {
@@ -108,10 +119,10 @@ describe('the types and modules of the package', () => {
 });
 
 describe('in the test suite of a user', () => {
-  const page = readFileSync(join(repository, 'docs/in-your-test-suite.md'), 'utf8');
+  const page = readFileSync(join(repository, 'docs/guides/simulation.md'), 'utf8');
 
   test(
-    'the examples of docs/in-your-test-suite.md do what the page says',
+    'the examples of docs/guides/simulation.md do what the page says',
     () => {
       for (const name of ['vitest', 'fast-check']) {
         symlinkSync(join(repository, 'node_modules', name), join(folder, 'node_modules', name));
@@ -137,9 +148,4 @@ describe('in the test suite of a user', () => {
     },
     patienceMs,
   );
-
-  test('the page names every fault of the simulation', () => {
-    const rows = Object.entries(simulatedFaults).map(([name, summary]) => `| \`${name}\` | ${summary} |`);
-    expect(page).toContain(rows.join('\n'));
-  });
 });

@@ -1,6 +1,6 @@
 /** What every store in the catalogue must have, and that none is missing there. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
@@ -14,34 +14,18 @@ const folder = fileURLToPath(new URL('../../src/system', import.meta.url));
 const names = listSystems().map(({ name }) => name);
 const stores = names.flatMap(name => descriptionOf({ name, bugs: [] }) ?? []);
 
-test('every folder with an image or a README is in the catalogue, and every store has a README', () => {
-  const has = (name: string, part: string): boolean => existsSync(join(folder, name, part));
-  const folders = readdirSync(folder).filter(name => has(name, 'image') || has(name, 'README.md'));
+test('every folder with an image or a page is in the catalogue, and every store has a page', () => {
+  const hasPage = (name: string): boolean => existsSync(join(folder, `../../docs/stores/${name}.md`));
+  const folders = readdirSync(folder).filter(name => existsSync(join(folder, name, 'image')) || hasPage(name));
   expect(folders.length).toBeGreaterThan(2);
   expect(folders.filter(name => !names.includes(name))).toEqual([]);
-  const readMes = stores.map(({ name }) => `${folderOf(name)}README.md`);
-  expect(readMes.filter(path => !existsSync(join(folder, '../..', path)))).toEqual([]);
+  expect(stores.map(({ name }) => basename(folderOf(name))).filter(name => !hasPage(name))).toEqual([]);
 });
 
 test('only GlusterFS asks for more rights, and the list tells those of all its containers', () => {
   expect(listSystems().flatMap(({ name, rights }) => (rights.length > 0 ? [[name, ...rights]] : []))).toEqual([
     ['glusterfs', 'SYS_ADMIN', '/dev/fuse', 'apparmor=unconfined'],
   ]);
-});
-
-test('the table in docs/stores.md is that of the catalogue (-u writes it)', async () => {
-  const path = join(folder, '../../docs/stores.md');
-  const text = readFileSync(path, 'utf8');
-  const head = '| system | what it is | keeps | fails with |\n| --- | --- | --- | --- |\n';
-  const begin = text.indexOf(head) + head.length;
-  const rows = listSystems().flatMap(({ name, summary, expected }) => {
-    if (!expected) return [];
-    const readMe = `../${folderOf(name)}README.md`;
-    return `| [\`${name}\`](${readMe}) | ${summary} | ${expected.keeps} | ${expected.breaks.replace(/.*(?= \()/, '`npx $&`')} |\n`;
-  });
-  await expect(
-    text.slice(0, begin) + rows.join('') + text.slice(text.indexOf('\n\n', begin - 1) + 1),
-  ).toMatchFileSnapshot(path);
 });
 
 describe.each(stores)('$name', store => {

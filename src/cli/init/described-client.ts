@@ -28,6 +28,6 @@ export function describedClient(image: string | null, ports: readonly number[]):
       cas: {request: {method: POST, path: '/kv/{key}', body: {from: '{from}', to: '{to}'}}, ok: [200, 204], refused: 409}
 `,
     found: '',
-    todo: 'adapt port and requests in it to your store (all ways to talk to it: docs/your-own-store.md)',
+    todo: 'adapt port and requests in it to your store (all ways to talk to it: docs/guides/http-clients.md)',
   };
 }

@@ -142,9 +142,12 @@ export const subcommand = new Command('run')
     'what must hold even if no answer is wrong, such as "recovery < 10s" (ordeal list thresholds); repeatable',
     collect,
   )
-  .option('--quarantine <file>', 'a YAML file with known findings, which do not fail the run (docs/gate.md)')
+  .option(
+    '--quarantine <file>',
+    'a YAML file with known findings, which do not fail the run (docs/guides/quarantine.md)',
+  )
   .option('--bail', 'end the run at the first answer that no order explains (lin-kv only, without a quarantine)')
-  .optionsGroup('Many short runs, side by side (docs/nightly.md):')
+  .optionsGroup('Many short runs, side by side (docs/guides/nightly.md):')
   .addOption(
     forEpisodes('--episodes <count>', 'so many runs of a few seconds, each with one to three faults').argParser(
       wholeNumber(1, 1e6),

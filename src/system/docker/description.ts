@@ -2,7 +2,7 @@
  * What a store that runs in Docker says of itself: how its nodes are made, and the protocol by which clients talk to them.
  * Everything else (containers, network, faults, logs, cleaning up) is the same for all stores and not their concern.
  *
- * A built-in store is a folder in `src/system/`: a description like this, its Dockerfile, and a README that says which
+ * A built-in store is a folder in `src/system/`: a description like this, its Dockerfile, and a page in `docs/stores` that says which
  * workloads are expected to pass and to fail.
  */
 import type { z } from 'zod';
@@ -15,7 +15,7 @@ import type { SystemDefaults } from '../system.ts';
 
 /** The settings are those of the protocol and of the cluster. */
 export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends Protocol<S> {
-  /** What the store keeps by default under the faults that its README names, and a run that shows where this ends. */
+  /** What the store keeps by default under the faults that its page names, and a run that shows where this ends. */
   readonly expected?: Expected;
   /** `workload` is the one that the user chose, if any. */
   defaults(settings: z.output<S>, workload?: string): SystemDefaults;

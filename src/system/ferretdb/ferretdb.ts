@@ -1,5 +1,5 @@
 /**
- * FerretDB 1: a server that speaks MongoDB's protocol and keeps its documents in SQLite. README.md says what passes and what fails.
+ * FerretDB 1: a server that speaks MongoDB's protocol and keeps its documents in SQLite. docs/stores/ferretdb.md says what passes and what fails.
  */
 import { mongodbProtocol } from '../../client/mongodb/mongodb.ts';
 import type { DockerDescription } from '../docker/description.ts';

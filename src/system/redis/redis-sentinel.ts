@@ -43,7 +43,7 @@ export const redisSentinel = {
   },
   settings,
   // After healing, sentinels take about ten seconds to demote the old primary, so convergence takes longer. See the
-  // README.
+  // page docs/stores/redis.md.
   defaults: () => ({
     workload: 'g-set',
     nemesis: ['partition-primary'],

@@ -1,5 +1,5 @@
 /**
- * Recordings for tests, written by hand: each statement is a line, and the lines are in the order in which they ran.
+ * Synthetic recordings for tests: each statement is a line, and the lines are in the order in which they ran.
  */
 import type { History } from '../../../src/history/history.ts';
 import { readApplication } from '../../../src/history/read/application.ts';

@@ -1,5 +1,5 @@
 /**
- * The levels that a cycle refutes, and its names, on graphs that are drawn by hand.
+ * The levels that a cycle refutes, and its names, on synthetic graphs.
  */
 import { describe, expect, test } from 'vitest';
 import { ok, open, type Transactions, write } from '../../../src/checker/transactions/columns.ts';

@@ -1,0 +1,128 @@
+/**
+ * Makes an example of a report for each verdict, and for failures of real stores (etcd with serializable reads, Redis with
+ * Sentinel). With --pictures it also takes the pictures in `docs/images`.
+ *
+ *     node scripts/docs/gallery.mjs [--out DIR below this repository] [--only NAME] [--pictures]
+ *
+ * Needs `npm run build`, a Docker Engine for real stores, and Chromium for the pictures (`/usr/bin/chromium`, or the
+ * program that CHROMIUM names). Whether a run fails depends on timing, so each is tried up to three times.
+ */
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
+import { writeHistory } from '../../bench/checker/histories.mjs';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const images = join(root, 'docs/images');
+const ordeal = join(root, 'dist/ordeal.js');
+const refuses = 'node test/promises/nodes/refuses.mjs';
+
+/** The arguments of `ordeal run` or `ordeal check`, and the expected exit code. */
+const gallery = {
+  'toy-split-brain': { exit: 1, run: ['toy', '--bug', 'split-brain'] },
+  'toy-stale-read': { exit: 1, run: ['toy', '--bug', 'stale-read'] },
+  'etcd-serializable': { exit: 1, run: ['etcd', '--set', 'reads=serializable', '--nemesis', 'partition-primary'] },
+  'redis-sentinel': {
+    exit: 1,
+    run: [
+      'redis-sentinel',
+      '--workload',
+      'g-set',
+      '--nemesis',
+      'isolate-primary-long',
+      '--time-limit',
+      '30s',
+      '--converge-within',
+      '25s',
+    ],
+  },
+  'nats-lost-update': { exit: 1, run: ['nats', '--workload', 'lin-kv', '--nemesis', 'none', '--set', 'reads=leader'] },
+  diverged: { exit: 1, run: ['toy', '--bug', 'no-repair', '--workload', 'g-set'] },
+  passing: { exit: 0, run: ['toy'] },
+  unknown: {
+    exit: 2,
+    check: ['--model', 'register', '--budget', '2s'],
+    history: {
+      kind: 'register',
+      operations: 20_000,
+      clients: 100,
+      info: 0.01,
+      validity: 'middle',
+      values: 200,
+      seed: 1,
+    },
+  },
+  vacuous: { exit: 3, run: ['--bin', refuses, '--workload', 'unique-ids', '--nemesis', 'none', '--time-limit', '3s'] },
+};
+
+const { values: flags } = parseArgs({
+  options: {
+    out: { type: 'string', default: '.ordeal/gallery' },
+    only: { type: 'string' },
+    pictures: { type: 'boolean' },
+  },
+});
+const out = join(root, flags.out);
+mkdirSync(out, { recursive: true });
+const names = Object.keys(gallery).filter(name => flags.only === undefined || name === flags.only);
+if (names.length === 0) throw new Error(`--only ${flags.only}: one of ${Object.keys(gallery).join(', ')}`);
+for (const name of names) {
+  make(name, gallery[name]);
+  console.log(join(flags.out, `${name}.html`));
+}
+start(['report', flags.out]);
+if (flags.pictures) await takePictures(names);
+
+function make(name, { exit, run, check, history }) {
+  const page = join(flags.out, `${name}.html`);
+  for (let attempt = 1; attempt <= 3; attempt++) {
+    const status = run ? runAndKeep(name, run, page) : checkHistory(name, { check, history, page });
+    if (status === exit) return;
+    console.error(`${name}: exit code ${status}, expected ${exit}`);
+  }
+  throw new Error(`${name}: three runs without the expected exit code`);
+}
+
+function runAndKeep(name, run, page) {
+  const directory = join(flags.out, name);
+  rmSync(join(root, directory), { recursive: true, force: true });
+  const status = start(['run', ...run, '--out', directory]);
+  const [made] = readdirSync(join(root, directory, 'runs'));
+  copyFileSync(join(root, directory, 'runs', made, 'report.html'), join(root, page));
+  return status;
+}
+
+function checkHistory(name, { check, history, page }) {
+  const path = join(flags.out, `${name}.jsonl`);
+  writeHistory(history, join(root, path));
+  return start(['check', path, ...check, '--report', page]);
+}
+
+/** Runs in the root of the repository, so that the reports show short paths. */
+function start(args) {
+  return spawnSync(ordeal, args, { cwd: root, stdio: 'inherit' }).status;
+}
+
+/** Takes the first screen of each page, and of the stale read only the finding, for the README. */
+async function takePictures(shown) {
+  const { chromium } = await import('playwright-core');
+  const browser = await chromium.launch({
+    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+    args: ['--no-sandbox'],
+  });
+  for (const name of [...shown, 'index']) {
+    const page = await browser.newPage({ viewport: { width: 1280, height: 1000 }, colorScheme: 'light' });
+    await page.goto(pathToFileURL(join(out, `${name}.html`)).href);
+    await page.waitForSelector('html[data-ready=yes]', { state: 'attached' });
+    await page.waitForTimeout(500);
+    if (name === 'toy-stale-read') {
+      const { y, height } = await page.locator('svg').first().boundingBox();
+      const clip = { x: 0, y: 0, width: 1280, height: y + height + 8 };
+      await page.screenshot({ path: join(images, 'first-screen.png'), clip });
+    } else await page.screenshot({ path: join(images, `${name}.png`) });
+    await page.close();
+  }
+  await browser.close();
+}
