@@ -52,7 +52,9 @@ if (isForNpx && existsSync('dist/package.json')) process.exit(0);
 const peers = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).peerDependencies);
 const named = filesNamedInSource();
 const settings = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'scripts/build.mjs'];
-const inputs = digest(['src', 'README.md', 'LICENSE', 'node_modules/.package-lock.json', ...settings, ...named.data]);
+/** Messages refer to these pages. Screenshots are omitted for their size. */
+const documents = ['README.md', 'LICENSE', 'CHANGELOG.md', 'docs'];
+const inputs = digest(['src', ...documents, 'node_modules/.package-lock.json', ...settings, ...named.data]);
 const stamp = () => `${inputs} ${digest(['build', 'dist'])}`;
 if (!existsSync(stampFile) || readFileSync(stampFile, 'utf8') !== stamp()) {
   await buildAll();
@@ -195,7 +197,8 @@ function writeManifest() {
   const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
   for (const field of ['files', 'scripts', 'dependencies', 'devDependencies']) delete manifest[field];
   writeFileSync('dist/package.json', `${JSON.stringify(manifest, null, 2).replaceAll('./dist/', './')}\n`);
-  for (const file of ['README.md', 'LICENSE']) cpSync(file, join('dist', file));
+  const filter = path => path !== join('docs', 'images');
+  for (const path of documents) cpSync(path, join('dist', path), { recursive: true, filter });
 }
 
 /** Makes `npx ordeal` work in a clone. */
