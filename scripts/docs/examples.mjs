@@ -1,0 +1,82 @@
+/**
+ * Checks code blocks with the product's own parsers. YAML must yield a plan or a quarantine, JavaScript must run, and shell
+ * commands must use existing flags. The package tests compile and run the TypeScript examples.
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { nemesisByName } from '../../build/config/nemesis/nemesis.js';
+import { makePlan } from '../../build/config/plan/plan.js';
+import { loadQuarantine } from '../../build/config/quarantine.js';
+import { loadRunFile } from '../../build/config/run-file.js';
+import { read } from './files.mjs';
+import { commands } from './reference/cli.mjs';
+
+const checks = { yaml: checkYaml, js: checkScript, json: checkJsonLines, sh: checkCommands };
+const environment = { PASSWORD: 'example-password' };
+
+export function exampleProblems(pages) {
+  const directory = mkdtempSync(join(tmpdir(), 'ordeal-docs-'));
+  mkdirSync(join(directory, 'node_modules'));
+  symlinkSync(resolve('dist'), join(directory, 'node_modules/ordeal'));
+  const problems = [];
+  for (const page of pages) {
+    const text = read(page);
+    for (const { 1: language, 2: code, index } of text.matchAll(/^```(\w*)\n(.*?)^```/gms)) {
+      try {
+        checks[language]?.(code, directory);
+      } catch (error) {
+        problems.push(`${page}:${text.slice(0, index).split('\n').length}: ${error.message}`);
+      }
+    }
+  }
+  rmSync(directory, { recursive: true });
+  return problems;
+}
+
+function checkYaml(code, directory) {
+  const file = join(directory, 'example.yaml');
+  const value = parse(code);
+  writeFileSync(file, value.read ? stringify(withHttpFunctions(value)) : code);
+  if (Array.isArray(value)) loadQuarantine(file);
+  else if (value.hypothesis) nemesisByName(file);
+  else {
+    if (value.system?.compose) writeComposeFile(value.system, directory);
+    for (const profile of [undefined, ...Object.keys(value.profiles ?? {})]) {
+      const configuration = loadRunFile(file, { environment, profile });
+      for (const { request } of configuration.cases ?? [configuration]) makePlan({ ...request, seed: '1' });
+    }
+  }
+}
+
+/** Completes an example that shows only the functions of an HTTP client. */
+function withHttpFunctions(functions) {
+  return { system: { image: 'example', client: { port: 8080, functions } } };
+}
+
+function writeComposeFile({ compose, nodes }, directory) {
+  const services = Object.fromEntries(nodes.map(name => [name, { image: 'example' }]));
+  writeFileSync(join(directory, compose), stringify({ services }));
+}
+
+function checkScript(code, directory) {
+  execFileSync(process.execPath, ['--input-type=module'], { input: code, cwd: directory, stdio: 'pipe' });
+}
+
+function checkJsonLines(code) {
+  for (const line of code.trim().split('\n')) JSON.parse(line);
+}
+
+function checkCommands(code) {
+  for (const [, name, rest] of code.matchAll(/npx ordeal (\w+)(.*)/g)) {
+    // `ordeal test` takes Maelstrom's flags.
+    if (name === 'test') continue;
+    const command = commands.find(each => each.name() === name);
+    if (!command) throw new Error(`unknown command ${name}`);
+    const flags = rest.split(' -- ')[0].match(/(?<= )--[\w-]+/g) ?? [];
+    const unknown = flags.find(flag => !command.options.some(({ long }) => long === flag));
+    if (unknown) throw new Error(`ordeal ${name} has no flag ${unknown}`);
+  }
+}

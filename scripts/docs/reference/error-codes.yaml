@@ -1,0 +1,140 @@
+# The meaning of each OrdealError code. `npm run docs` fails unless these match the codes in src/.
+BAD_COMMAND: A command line is empty or has an unclosed quote.
+BAD_CONCURRENCY: Concurrency must be a number (`10`) or a multiple of the node count (`2n`).
+BAD_DOCKER_CERTIFICATE: Docker's TLS files are missing or invalid. Check `ca.pem`, `cert.pem` and `key.pem` in `DOCKER_CERT_PATH` or the context.
+BAD_DOCKER_CONTEXT: The selected Docker context is missing or invalid. See `docker context ls`.
+BAD_DOCKER_HOST: "`DOCKER_HOST` is not a valid engine address, such as `unix:///var/run/docker.sock`."
+BAD_DURATION: A duration is invalid. Write a number and a unit, such as `500ms` or `2m`.
+BAD_ENDPOINT: "`--endpoint` must have the form `6379=127.0.0.1:6379`."
+BAD_INITIAL_VALUE: "`--initial` is not a valid history value. Strings need JSON quotes."
+BAD_LATENCY: Latency must be `exponential:2ms`, `uniform:5ms` or `constant:0ms`, with at most 10 s.
+BAD_SETTING: A [setting](systems.md) is not `key=value`, has an invalid value or conflicts with another.
+BAD_THRESHOLD: A [threshold](thresholds.md) has an unknown metric or an invalid bound.
+BIN_NOT_STARTED: The `--bin` program could not be executed. Check its path and permissions.
+BUG_OF_ANOTHER_STORE: The planted bug does not apply to this workload. Omit `--workload`.
+CANNOT_COPY: A writable bind mount could not be copied for the run. Mount it with `:ro`.
+CANNOT_IMPORT: A custom module failed to load or lacks the required export. TypeScript needs Node 22.18.
+CANNOT_READ_COMPOSE: The Compose file is missing or unreadable. Its path is relative to the configuration.
+CANNOT_READ_CONFIGURATION: A configuration file, or a directory of configurations or regression plans, is missing or unreadable.
+CANNOT_READ_HISTORY: The history file is missing or unreadable.
+CANNOT_READ_QUARANTINE: The quarantine file is missing or unreadable.
+CANNOT_START: The command given to `record` or `replay` could not be executed. Put it after `--`.
+CANNOT_WRITE: "`ordeal init` could not write the configuration. Check the directory's permissions."
+CANNOT_WRITE_HISTORY: Recording or converting a history failed. Check free space and the output path.
+CANNOT_WRITE_REPORT: The HTML report could not be saved. Check free space and the output path.
+CLIENT_DOES_NOT_WORK: The client failed its [self-test](../guides/docker.md#choose-a-client). Compare the printed exchange with your rules or program.
+CLIENT_NOT_STARTED: The client program could not be executed. It runs in the configuration's directory.
+CLUSTER_CLOSED: A node was used after teardown began, usually following an interrupt.
+CLUSTER_NOT_FORMED: The nodes started but did not form a cluster in time. See `nodes/` in the run directory.
+CONFLICTING_FLAGS: The given flags or configuration keys cannot be combined, or one requires another.
+DANGEROUS_VOLUME: A mount would give a container control of the host. Mount only the directories that it needs.
+DISK_UNAVAILABLE: A file-backed disk could not be created. It needs root, e2fsprogs and util-linux.
+DOCKER_LOST: Docker stopped responding during the run. When it is back, run `ordeal doctor --clean`.
+DOCKER_REFUSED: Docker rejected a request to start the nodes. The message gives its reason.
+DOCKER_TOO_OLD: Docker 20.10 or later is required.
+DOCKER_UNAVAILABLE: No Docker Engine is reachable. Check that `docker version` works for this user.
+DRIVER_MISSING: The store's optional npm driver is missing. Install the package named in the hint.
+ENDPOINT_SILENT: Nothing is listening at `--endpoint`. Start your store first.
+FAULT_IMPOSSIBLE: A fault does not fit this cluster, such as a bridge partition with fewer than three nodes.
+FAULT_UNAVAILABLE: The system or host lacks a capability that the nemesis needs. Run `ordeal doctor`, or choose another nemesis.
+FILE_EXISTS: "`ordeal init` would overwrite a file. Pass `--force` to allow it."
+FIXED_ADDRESSES: Fixed container addresses bypass the overlay. Remove `ipv4_address` or `--network overlay`.
+GO_MISSING: This store version is compiled from source. Install Go, or use an image.
+HISTORY_TOO_LARGE: The history exceeds available memory or the decompression limit. Decompress it first, or record a shorter run.
+HOST_LIMIT: The host ran out of disk space, quota, file descriptors or memory, or hit its file size limit.
+IMAGE_BUILD_FAILED: The build context is unreadable or the Docker build failed. See [image builds](../guides/docker.md#image-builds).
+IMAGE_UNAVAILABLE: The image is not local and could not be pulled. Check its name, or use `docker load`.
+INPUT_TOO_LARGE: A file, line or value exceeds a size or nesting [limit](../limitations.md).
+INTERNAL: Recorded in `verdict.json` for an unexpected exception in ordeal or a custom module. See the printed stack.
+INTERRUPTED: The run was interrupted before it recorded anything to check.
+INVALID_COMPOSE: The Compose file is invalid or uses an [unsupported feature](../guides/docker.md#compose-support).
+INVALID_CONFIGURATION: A [configuration key](configuration.md) is unknown, missing or has an invalid value.
+INVALID_FAULT: A scheduled fault has invalid [parameters](faults.md).
+INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step.
+INVALID_QUARANTINE: A [quarantine entry](../guides/quarantine.md) has a missing or invalid field.
+INVALID_TEST_TEMPLATE: The commands of an [Antithesis template](../guides/antithesis.md) cannot be run as they are laid out.
+INVALID_YAML: A YAML file could not be parsed. The error gives the position.
+MALFORMED_HISTORY: A history is corrupt or its events are inconsistent. See the [input rules](../guides/checking-histories.md#input-rules).
+MALFORMED_PLAN: The file is not a valid plan, or a regression plan lacks its `failure`. Use a plan that ordeal wrote.
+MISSING_OPERATIONS: Operations recorded by test commands could not be read from a container.
+MISSING_VARIABLE: A required environment variable is unset. Plans store [secrets](../guides/secrets.md) by name only.
+NEEDS_EMPTY_STORE: The workload needs an empty store. With `--attach`, use `lin-kv` or `rw-kv`.
+NEWER_FORMAT: The file was written by a newer release. Upgrade ordeal.
+NODE_ENDED: A service exited before its test template could start. See its log.
+NODE_EXITED: A Maelstrom node exited before responding to `init`. See its log.
+NODE_IGNORES_SIGNAL: A node process did not react to a signal in time.
+NODE_IN_BACKGROUND: A wrapper script exited and left its node in the background. Use `exec`.
+NODE_NOT_READY: A node exited or missed its readiness deadline. Check its log and `ready`; Maelstrom nodes must send `init_ok`.
+NODE_NOT_RUNNING: An attached container is stopped or has left its network.
+NODE_NOT_STARTED: Docker could not start a node's container. Check its command and image.
+NODE_PROTOCOL: A Maelstrom node wrote an invalid message to standard output. Send logs to standard error.
+NODE_SURVIVES: A node process survived a kill, probably because it is blocked in the kernel.
+NOTHING_ANSWERED: No simulated read succeeded after healing. Check that nodes wait only on their `Machine`.
+NOTHING_RECORDED: "`ordeal record` saw no transactions. Only queries through the `pg` package are recorded."
+NOTHING_TO_JUDGE: No checker applies. Pass `--model` or `--checker`, or add `checkers` to the workload.
+NOTHING_TO_MINIMISE: The run or history has no failing finding to shrink.
+NOT_AN_ANSWER: A simulated node's response needs a `type` of `ok`, `fail` or `info`, and any `error` must be a string.
+NOT_A_RUN: The path is not a run directory, or one of its files is corrupt. Runs are in `.ordeal/runs`.
+NOT_COMPILED: Go could not compile the requested store version. The message includes the compiler's output.
+NOT_JSON: A simulated node sent, stored or returned a non-JSON value, such as `undefined`.
+NO_CASES: "`--case` needs a configuration with `cases`."
+NO_CLIENT: "`--attach` needs a built-in store name or a configuration with `system.client`."
+NO_COMMON_NETWORK: The attached containers share no Docker network. Host networking is unsupported.
+NO_CONFIGURATION: The directory contains no configuration. Run `ordeal init`.
+NO_FAULTS_ALLOWED: No attached container is labelled `ordeal.faults=true`. Add the label, or use `--nemesis none`.
+NO_HISTORY: The case named by `same-history-as` did not run.
+NO_MESSAGES: "`ordeal replay` needs recorded messages, which only Maelstrom nodes have."
+NO_MODEL: A consistency check or `--initial` needs `--model`.
+NO_NODES: No service exposes the client's port, or all are excluded from faults. List `nodes` or remove an exclusion.
+NO_ORDER: A clock fault hit a container that timestamps its own operations. Exclude that container from faults.
+NO_PROFILES: "`--profile` needs a configuration with `profiles`."
+NO_READY_SIGNAL: No container of the test template called `setup_complete` in time.
+NO_RUNS: The directories given to `ordeal report` contain no runs.
+NO_SUBNET: Docker could not allocate the run's network. Another run may be using the same fixed subnet.
+NO_SUCH_BEGINNING: The model or checker does not accept this initial value. Change or omit `--initial`.
+NO_SUCH_DIRECTORY: A path given to `ordeal report` is missing or is not a directory.
+NO_SUCH_NODE: A simulated episode refers to a node outside its cluster.
+NO_SUCH_PEER: A simulated node sent a message to a name that is not one of its peers.
+ONE_REPORT: "`ordeal check --report` accepts only one history."
+OTHER_DATA: The consistency level does not apply to this model or these operations.
+OUTPUT_IS_INPUT: The output would overwrite the input history. Choose another path.
+OUTPUT_LOST: Writing to standard output failed, so the output is incomplete.
+OUTPUT_NOT_WRITABLE: The run directory could not be created. Choose another with `--out`.
+OVERLAY_SILENT: The overlay cannot reach some nodes. A host firewall may be dropping UDP from containers.
+OVERLAY_UNAVAILABLE: The overlay needs Linux and a local Docker Engine. Use `--network direct`.
+PORT_NOT_PUBLISHED: The host cannot reach container addresses, so the client's port must be published.
+POST_START_FAILED: A Compose `post_start` command failed. It runs immediately after its container starts.
+PROJECT_IN_USE: Another run is attached to this Compose project. Wait for it to finish.
+PROJECT_NOT_RUNNING: All containers of the attached project are stopped. Start them first.
+RECORDING_INCOMPLETE: Some transactions could not be saved, so races may be missed. Check free space.
+RUN_GOES_ON: The run is still active or was killed moments ago. Wait and retry.
+SECRET_TOO_LONG: Secrets exceed 32,000 bytes in total. Mount large ones as files.
+SETUP_FAILED: A `setup` command failed or its node died. See the printed output and the node's log.
+SPLIT_SECRET: A command would split a secret into words, defeating redaction. Write the command as a list.
+STORE_NOT_SET_UP: The self-test found existing data, or nodes that do not see each other's writes.
+SUPPORT_NOT_READY: A service that other containers depend on failed or did not become ready. See its log.
+UNKNOWN_BUG: No such planted bug. See `ordeal list bugs`.
+UNKNOWN_CASE: The configuration has no case with this name.
+UNKNOWN_CHECKER: No such [checker](models.md#checkers).
+UNKNOWN_CLIENT: No such [built-in client](clients.md).
+UNKNOWN_COMMAND: No such [command](cli.md).
+UNKNOWN_CONSISTENCY: No such [consistency level](models.md#consistency-levels).
+UNKNOWN_FAULT: No such [fault](faults.md). Load custom faults with the `fault` key.
+UNKNOWN_FORMAT: The history format could not be detected, or `--format` names an unsupported one.
+UNKNOWN_MODEL: No such [model](models.md#models).
+UNKNOWN_NEMESIS: No such [nemesis](nemeses.md), or its file is unreadable. Paths must end in `.yaml` or `.yml`.
+UNKNOWN_NODE: The run, system or Compose project has no node with this name.
+UNKNOWN_PROFILE: The configuration has no profile with this name.
+UNKNOWN_PROJECT: Docker has no containers for this project. See `docker compose ls`.
+UNKNOWN_REPORTER: No such [reporter](cli.md#reporters).
+UNKNOWN_SETTING: The system has no such [setting](systems.md).
+UNKNOWN_SYSTEM: No such [built-in system](systems.md). For your own, pass a configuration or `--bin`.
+UNKNOWN_TARGET: A fault's target is neither a [keyword](../guides/faults.md#targets-and-overlap) nor a node name.
+UNKNOWN_WORKLOAD: No such [workload](workloads.md).
+UNREADABLE_PLAN: The plan file is missing, unreadable or not JSON.
+UNRECORDABLE_VALUE: An operation has a value that JSON cannot represent.
+UNSUPPORTED_NODES: The store does not support this node count.
+UNSUPPORTED_OPERATION: The model or checker cannot interpret an operation or response. Check that it matches the history.
+UNUSABLE_PATH: A path is missing, inaccessible or of the wrong type.
+UPGRADE_WITHOUT_VOLUME: An upgrade would lose the node's data. Set `system.data`.
+WORKLOAD_NOT_SUPPORTED: The client lacks operations that the workload needs. The hint lists supported workloads.

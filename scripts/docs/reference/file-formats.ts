@@ -1,0 +1,22 @@
+/**
+ * The types of the files in a run directory. The policy, the verdict and each case also have a format `version`. The
+ * output of `ordeal run --json` is described by `docs/result.schema.json`.
+ *
+ * | File | Type |
+ * | --- | --- |
+ * | `history.jsonl` | {@link HistoryHeader}, one {@link HistoryEvent} per line, then {@link HistoryTrailer} |
+ * | `plan.json`, regression plans | {@link Plan} |
+ * | `policy.json` | {@link Policy} |
+ * | `verdict.json` | {@link StoredVerdict}, with a {@link RunRecord} in `record` |
+ * | `cases.json` | A list of {@link CaseResult} |
+ * | `ledger.jsonl` | One {@link LedgerLine} per line |
+ *
+ * @module
+ */
+export type { HistoryEvent, HistoryHeader, HistoryTrailer } from '../../../src/history/event.ts';
+export type { Plan } from '../../../src/run/plan.ts';
+export type { Policy } from '../../../src/outcome/policy.ts';
+export type { RunRecord } from '../../../src/outcome/record.ts';
+export type { CaseResult } from '../../../src/outcome/stored-run.ts';
+export type { StoredVerdict } from '../../../src/report/run-report/run-report.ts';
+export type { LedgerLine } from '../../../src/run/nemesis/ledger.ts';

@@ -1,0 +1,27 @@
+# Descriptions of the keys under `system`. `npm run docs` fails unless they match the keys that the parser accepts.
+compose: Path of a [Compose file](../guides/docker.md#compose-support).
+name: Name of the system in reports and quarantine files.
+nodes: With `compose` or `--attach`, the services under test. Otherwise the number of nodes (default 3).
+client: "Required. A [protocol](clients.md), an [HTTP client](../guides/http-clients.md), or `{command: [...]}` for a [client program](../client-protocol.md)."
+data: "Data directory inside each node, for disk faults. With `compose`, it can differ by node: `{a: /data}`."
+upgrade-to: Image for [rolling upgrades](../guides/maintenance.md#rolling-upgrades).
+backup: The `take` and `restore` [commands](../guides/maintenance.md#backup-and-restore).
+ready: "Readiness probe: an HTTP path, a TCP port, or a map with `http`, `port` and `status` (default 200) or `tcp`. `within` sets the deadline (default 1m)."
+primary: A [request that identifies the leader](../guides/docker.md#readiness-setup-and-leaders), or `client` to ask the client program.
+setup: Commands to run once on the first node, after all nodes are ready.
+workloads: Workloads that the client implements.
+image: Image for every node.
+build: Build context, as in Compose.
+command: Container command. Accepts [placeholders](../guides/docker.md#one-image-for-all-nodes).
+entrypoint: Container entrypoint. Accepts placeholders.
+environment: Environment variables. Accepts placeholders.
+env_file: Files of environment variables, whose values are [secrets](../guides/secrets.md).
+ports: Container ports that clients connect to.
+volumes: Bind mounts. For a volume per node, use `data`.
+tmpfs: In-memory mounts, as in Compose.
+ulimits: Resource limits, as in Compose.
+user: User that runs the command.
+init: Whether to run an init process.
+cap_add: Additional Linux capabilities. `ALL` is rejected.
+working_dir: Working directory of the command.
+files: Contents of files to create, by absolute path. Accepts placeholders.
