@@ -36,8 +36,7 @@ export { modelByName, models } from './model/catalogue.ts';
  *     results.at(-1)?.validity; // 'invalid'
  */
 
-export { readHistory } from './history/read/read.ts';
-export { judgeFile as judge } from './session/judge-file.ts';
+export { judge, readHistory } from './legacy/api/histories.ts';
 export type { JudgeRequest } from './judge/judge.ts';
 export type { Judgement } from './judge/judging.ts';
 export type { JudgeOptions } from './judge/workers.ts';
@@ -213,3 +212,42 @@ export type { OpenOptions, OpenSystem, System } from './system/system.ts';
  */
 
 export type { Fault, FaultContext, FaultKind } from './fault/fault.ts';
+
+// The names that the types above are made of.
+export { type ExitCode, exitCode } from './base/errors.ts';
+export type { Key, Nanos, NodeName, ProcessId } from './base/names.ts';
+export { type Clock, systemClock } from './base/time.ts';
+export { defaultBudget, type Witness } from './checker/checker.ts';
+export type { ScheduledFault } from './fault/fault.ts';
+export type { FaultRecord, HistoryEvent, HistoryHeader, Outcome, PhaseName } from './history/event.ts';
+export type { FormatName } from './history/read/format.ts';
+export type { Capability, LinkRule, Network, Node, ProcessControl } from './runtime/cluster.ts';
+export type { SystemChoice } from './system/system.ts';
+
+// The single steps of a run, with the arguments and results of 0.1.0. New programs use `planRun` and `runAndJudge`.
+export { checkerByName, checkers } from './checker/catalogue.ts';
+export { Recorder } from './history/record/recorder.ts';
+export { ednLines } from './history/write/edn.ts';
+export { formats, historyFromEvents } from './legacy/api/histories.ts';
+export {
+  conclude,
+  historyReport,
+  type Report,
+  readRun,
+  runReport,
+  textReport,
+  writePage,
+} from './legacy/api/reports.ts';
+export {
+  interpret,
+  makePlan,
+  type RunFacts,
+  type RunOptions,
+  run,
+  workloadByName,
+  workloads,
+} from './legacy/api/runs.ts';
+export { maelstromSystem, systemFor } from './legacy/api/systems.ts';
+export type { LegacyWorkload } from './legacy/config-workload.ts';
+export type { LegacyFault, LegacyFaultKind } from './legacy/fault.ts';
+export { createRunDirectory } from './run/run-directory.ts';

@@ -6,6 +6,7 @@
  */
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { oldFaultName } from '../legacy/base-objects.ts';
 import { OrdealError } from './errors.ts';
 import { isJsonObject } from './json-object.ts';
 import { shownPath } from './shown-path.ts';
@@ -40,7 +41,7 @@ export async function importObject({ type, name, module }: Import): Promise<Impo
     const hint = `add module: import.meta.url to the ${type}, and make the plan again`;
     throw failure(`nothing says which module exports the ${type} "${name}"`, hint);
   }
-  const found = (await exportsOf(type, module)).find(object => object.name === name);
+  const found = (await exportsOf(type, module)).find(object => (object.name ?? oldFaultName(object)) === name);
   if (found) return found;
   throw failure(`${module} exports no ${type} "${name}"`, 'export it from there, or correct "imports" in the plan');
 }
@@ -71,7 +72,11 @@ export function isOwnObject(value: unknown): value is Importable {
 }
 
 export function isImportable(type: Import['type'], value: unknown): value is Importable {
-  return isJsonObject(value) && typeof value[methods[type]] === 'function' && 'name' in value;
+  return (
+    isJsonObject(value) &&
+    typeof value[methods[type]] === 'function' &&
+    ('name' in value || oldFaultName(value) !== undefined)
+  );
 }
 
 async function exportsOf(type: Import['type'], module: string): Promise<readonly Importable[]> {

@@ -8,7 +8,7 @@ import { Command, Option } from 'commander';
 import { OrdealError } from '../base/errors.ts';
 import { exitOf, reasonOf } from '../base/host-error.ts';
 import { readHistory } from '../history/read/read.ts';
-import { ednLines } from '../history/write/edn.ts';
+import { type EdnOptions, ednLines } from '../history/write/edn.ts';
 import { jsonLines } from '../history/write/jsonl.ts';
 import { endedOutput } from './output.ts';
 import { formatOption, independentOption, type ReadingFlags, readingOf, refuseOverwriting } from './reading.ts';
@@ -20,10 +20,10 @@ Examples:
   $ ordeal convert jepsen.log --to edn
 
 In EDN, each line is an operation as Jepsen writes it; faults are operations of the process :nemesis. If operations have
-keys, their values are written as Jepsen's independent pairs [key value].
+keys, their values are written as Jepsen's independent pairs [key value]; with --keys members, there is a :key instead.
 `;
 
-export interface ConvertFlags extends ReadingFlags {
+export interface ConvertFlags extends ReadingFlags, EdnOptions {
   readonly to: 'edn' | 'jsonl';
   readonly out?: string;
 }
@@ -33,6 +33,11 @@ export const subcommand = new Command('convert')
   .argument('<history>', 'a history file, plain or gzipped; - reads standard input')
   .addOption(new Option('-t, --to <format>', 'the format to write').choices(['edn', 'jsonl']).makeOptionMandatory())
   .option('-o, --out <file>', 'the file to write (default: standard output)')
+  .addOption(
+    new Option('--keys <way>', 'how EDN shows the key of an operation')
+      .choices(['tuples', 'members'])
+      .default('tuples'),
+  )
   .addOption(formatOption())
   .addOption(independentOption())
   .addHelpText('after', examples)
@@ -44,7 +49,7 @@ export async function convert(file: string, flags: ConvertFlags): Promise<void> 
   const history = readHistory(file, { ...readingOf(flags), header: 'optional' });
   if (history.truncated !== null) process.stderr.write(`the history is incomplete: ${history.truncated}\n`);
   for (const note of history.notes) process.stderr.write(`${note}\n`);
-  const lines = flags.to === 'edn' ? ednLines(history) : jsonLines(history);
+  const lines = flags.to === 'edn' ? ednLines(history, flags) : jsonLines(history);
   const source = Readable.from(inChunks(lines), { objectMode: false });
   try {
     if (flags.out === undefined) await pipeline(source, process.stdout, { end: false });

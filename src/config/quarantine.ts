@@ -8,9 +8,13 @@
  *       issue: https://github.com/example/store/issues/12
  *       owner: '@storage'
  *       expires: 2027-03-31
+ *
+ * A bare list is format 1. A file that states its format is a map: `version: 2`, with the list under `entries`.
  */
 import { suggestion } from '../base/by-name.ts';
 import { findingIds } from '../checker/violations.ts';
+import { formatVersion, rejectNewerFormat } from '../base/format-version.ts';
+import { isJsonObject } from '../base/json-object.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import { descriptionOf, systemFor } from '../system/catalogue.ts';
 import { nemesisByName } from './nemesis/nemesis.ts';
@@ -36,7 +40,17 @@ export function loadQuarantine(file: string): readonly KnownFinding[] {
     hint: 'correct the path, or leave out quarantine while nothing is known',
   });
   const top = fieldOf(parseYaml(text, file), 'INVALID_QUARANTINE');
-  return top.value === null ? [] : elementsOf(top).map(entryOf);
+  const entries = entriesIn(top, file);
+  return entries.value === null ? [] : elementsOf(entries).map(entryOf);
+}
+
+function entriesIn(top: Field, file: string): Field {
+  if (!isJsonObject(top.value) || !('version' in top.value)) return top;
+  const { version } = top.value;
+  rejectNewerFormat(version, { what: 'the quarantine', file });
+  const members = membersOf(top, ['version', 'entries']);
+  if (version === 1 || version === formatVersion) return required(members, top, 'entries');
+  throw invalidValue(required(members, top, 'version'), 'this is not a format version', `version: ${formatVersion}`);
 }
 
 const keys = ['signature', 'system', 'nemesis', 'reason', 'issue', 'owner', 'expires'] as const;

@@ -89,6 +89,8 @@ export interface FaultRecord {
   readonly forgets?: Forgettable;
   /** Whether the fault was seen to take effect. Missing in the `begin` event. */
   readonly tookEffect?: boolean;
+  /** @deprecated Use `tookEffect`. */
+  readonly bit?: boolean;
   /** What shows that it took effect: `312 messages dropped`, `pid 71 became 94`. */
   readonly evidence?: string;
   /**

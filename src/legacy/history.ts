@@ -1,11 +1,19 @@
 /** Adds to a history of format 1 what later formats store. */
 import { columnsOf } from '../history/columns/columns.ts';
+import { isForeign } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import { deriveErrorCodes } from './history-errors.ts';
+import { forgottenBy } from './history-faults.ts';
 
 /** For a history that was just read: its columns are changed in place. */
 export function upgradeHistory(history: History): History {
   if (history.header.ordeal !== 1) return history;
   deriveErrorCodes(columnsOf(history.operations));
-  return history;
+  // Only 0.1.0 recorded runs without `answers`.
+  if (isForeign(history.header) || history.header.answers) return history;
+  const faults = history.faults.map(({ fault, ...window }) => ({
+    ...window,
+    fault: { forgets: forgottenBy(fault.kind), ...fault },
+  }));
+  return { ...history, faults };
 }

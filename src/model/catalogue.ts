@@ -2,6 +2,7 @@
  * The models that come with ordeal, by name.
  */
 import { byName } from '../base/by-name.ts';
+import { withOldFields } from '../legacy/model.ts';
 import { bag } from './bag.ts';
 import { casRegister } from './cas-register.ts';
 import { counter } from './counter.ts';
@@ -35,7 +36,7 @@ export const models: readonly Model[] = [
   kv,
   listAppend,
   rwRegister,
-];
+].map(withOldFields);
 
 /** Throws `UNKNOWN_MODEL`. */
 export function modelByName(name: string): Model {

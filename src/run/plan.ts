@@ -2,6 +2,7 @@
  * A plan: everything that is decided about a run before it begins. The configuration, the seed and the host make a plan,
  * and the same plan makes the same choices. It is plain JSON, and the unit of reproduction (`ordeal run --plan plan.json`).
  */
+import type { FormatVersion } from '../base/format-version.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
 import type { Import } from '../base/imports.ts';
@@ -18,7 +19,7 @@ import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System, SystemChoice } from '../system/system.ts';
 
 export interface Plan {
-  readonly version: 1;
+  readonly version: FormatVersion;
   readonly seed: string;
   readonly system: SystemChoice | DescribedChoice;
   readonly nodes: readonly NodeName[];

@@ -17,6 +17,7 @@ import {
 import { arch, cpus, platform, release, totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { exitCode, OrdealError } from '../base/errors.ts';
+import { formatVersion } from '../base/format-version.ts';
 import { exitOf, explained, hostLimit, reasonOf } from '../base/host-error.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
@@ -40,7 +41,7 @@ export function createRunDirectory(root: string, plan: Plan, { isLatest = true }
   makeOutput(root, () => {
     mkdirSync(directory.logs, { recursive: true });
     writeJson(directory.plan, plan);
-    writeJson(directory.host, hostFacts());
+    writeJson(directory.host, { version: formatVersion, ...hostFacts() });
     if (isLatest) pointLatest(root, join('runs', name));
   });
   return directory;

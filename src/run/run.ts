@@ -15,6 +15,7 @@ import { type Clock, wallTime, withDeadline } from '../base/time.ts';
 import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
 import type { SelfTest } from '../generator/trial.ts';
+import { withRole } from '../legacy/system.ts';
 import { workloads } from '../workloads/catalogue.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import type { ReportedText } from '../history/own-tests/recorded-operations.ts';
@@ -144,8 +145,8 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
     },
   });
   recorder.phase('start');
-  await using open = await openSystem(options, random);
-  if (open.environment) writeJson(directory.environment, hideIn(open.environment));
+  await using open = withRole(await openSystem(options, random));
+  if (open.environment) writeJson(directory.environment, { version: formatVersion, ...hideIn(open.environment) });
   const facts = await bothActs({ ...options, recorder, open, random, activity });
   recorder.phase('stop');
   const { signal, enough } = options;

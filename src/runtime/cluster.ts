@@ -168,7 +168,9 @@ export interface DiskControl {
   fill(node: NodeName, freeBytes: number): Promise<void>;
   /** Removes what `fill` wrote. */
   release(node: NodeName): Promise<void>;
-  space(node: NodeName): Promise<{ readonly freeBytes: number; readonly entries: number }>;
+  space(
+    node: NodeName,
+  ): Promise<{ readonly freeBytes: number; readonly totalBytes?: number; readonly entries: number }>;
   /** Deletes everything on the volume. The node must be dead. */
   wipe(node: NodeName): Promise<void>;
 }

@@ -97,6 +97,8 @@ export interface OpenSystem extends AsyncDisposable {
   connectInVain?(process: ProcessId): Promise<Client>;
   /** Whether this node believes that it leads. Null, or a rejection, when it cannot tell. Asked once a second. */
   role?(node: NodeName, signal: AbortSignal): Promise<Role | null>;
+  /** @deprecated Use `role`. */
+  primaries?(nodes: Cluster['nodes']): Promise<readonly NodeName[]>;
   /** Whether this node leads, and says that no follower is in sync with it. Asked while a fault waits for that. */
   leadsAlone?(node: NodeName, signal: AbortSignal): Promise<boolean>;
   /**

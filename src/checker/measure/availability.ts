@@ -29,6 +29,7 @@ export interface Availability {
   readonly total: Counts;
   /** With the final reads. */
   readonly byFunction: Readonly<Record<string, Counts>>;
+  readonly byNode: Readonly<Record<string, Counts>>;
   /** The share of operations that were `ok` or refused; 0 when there are none. */
   readonly answered: number;
   /** Operations that ended `ok` in the main phase, per second. */
@@ -118,16 +119,16 @@ function measure(history: History): Availability {
   const healed = phaseStart(history, 'heal')?.time ?? Number.POSITIVE_INFINITY;
   const total = newTally();
   const functions = new Map<string, Tally>();
+  const nodes = new Map<string, Tally>();
   const okTimes: Nanos[] = [];
   const latencies: Nanos[] = [];
   let hasCalls = false;
   const finalReads = phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
   const columns = columnsOf(history.operations);
-  for (const { id, f, outcome, call, callTime, returnTime } of history.operations) {
+  for (const { id, f, node, outcome, call, callTime, returnTime } of history.operations) {
     const column = isRefused(columns, id) ? 'refused' : outcome;
-    let tally = functions.get(f);
-    if (!tally) functions.set(f, (tally = newTally()));
-    tally[column]++;
+    tallyOf(functions, f)[column]++;
+    if (node !== null) tallyOf(nodes, node)[column]++;
     if (call > finalReads) continue;
     total[column]++;
     hasCalls ||= callTime >= begin && callTime < healed;
@@ -140,6 +141,7 @@ function measure(history: History): Availability {
   return {
     total,
     byFunction: Object.fromEntries(functions),
+    byNode: Object.fromEntries(nodes),
     answered: (total.ok + total.refused) / Math.max(1, sumOf(total)),
     okPerSecond: end > begin ? answers.length / ((end - begin) / nanosPerSecond) : 0,
     latency: quantiles(Float64Array.from(latencies).toSorted()),
@@ -153,6 +155,12 @@ export function sumOf({ ok, refused, fail, info }: Counts): number {
 }
 
 type Tally = { -readonly [N in keyof Counts]: Counts[N] };
+
+function tallyOf(tallies: Map<string, Tally>, name: string): Tally {
+  let tally = tallies.get(name);
+  if (!tally) tallies.set(name, (tally = newTally()));
+  return tally;
+}
 
 function newTally(): Tally {
   return { ok: 0, refused: 0, fail: 0, info: 0 };

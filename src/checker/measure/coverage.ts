@@ -19,6 +19,7 @@ import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { commandKind } from '../../history/own-tests/test-command.ts';
 import type { FaultWindow, History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
+import { type OldFaultCounts, oldEffectStat, withOldCounts } from '../../legacy/checker-coverage.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import type { OtherRuns } from '../properties/properties.ts';
 import { finalOperations } from '../convergence/final-reads.ts';
@@ -31,6 +32,8 @@ export interface Expectation {
   /** Operation names of the workload. */
   readonly functions?: readonly string[];
   readonly plannedFaults?: number;
+  /** Whether a history without final reads is vacuous. @default false */
+  readonly finalReads?: boolean;
   /** Planned faults that never began, and why. */
   readonly skippedFaults?: readonly string[];
   /** For tests that the system brings along, which are judged over all runs of a call. */
@@ -42,7 +45,7 @@ export interface Coverage {
   readonly vacuousReasons: readonly string[];
   /** Sentences about shortcomings that do not make the run vacuous. */
   readonly notes: readonly string[];
-  readonly faults: {
+  readonly faults: OldFaultCounts & {
     readonly begun: number;
     readonly withEffect: number;
     /** Faults that ended and had no effect: `#3 partition n1 | n2 n3: nothing was sent`. */
@@ -78,6 +81,7 @@ function check(history: History, expected: Expectation): CheckResult {
     functions: Object.keys(functions).length,
     faults: faults.begun,
     'faults that took effect': faults.withEffect,
+    [oldEffectStat]: faults.withEffect,
     'final reads': finalReads.answered,
   };
   const unrecorded = vacuousReasons.length > 0 ? null : unreadAnswers(history);
@@ -119,7 +123,7 @@ function unreadAnswers(history: History): string | null {
 
 export function coverageOf(history: History, expected: Expectation = {}): Coverage {
   const functions = functionsOf(history, expected.functions ?? []);
-  const faults = faultsOf(history.faults);
+  const faults = withOldCounts(faultsOf(history.faults), expected.plannedFaults);
   const { plannedFaults = 0, skippedFaults = [] } = expected;
   const finals = finalOperations(history);
   const finalReads = { asked: finals.length, answered: finals.filter(({ outcome }) => outcome === 'ok').length };
@@ -146,6 +150,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
       ...(history.operations.length === 0 ? ['no operation was asked for'] : []),
       ...(isExcused ? [] : lacks),
       ...(plannedFaults > 0 && faults.begun === 0 ? [noneBegan(plannedFaults, skippedFaults)] : []),
+      ...(expected.finalReads && finalReads.asked === 0 ? ['there were no final reads'] : []),
       ...(noFinal ? [`none of ${countOf(finalReads.asked, 'final read')} was answered`] : []),
       // Final reads fail for the same reason as all others.
       ...(noFinal && fallen.length === 0 ? frequentError(finals) : []),
@@ -179,7 +184,7 @@ function* callsOf({ operations }: History, f: string): Generator<Operation> {
   for (const operation of operations) if (operation.f === f) yield operation;
 }
 
-function faultsOf(windows: readonly FaultWindow[]): Coverage['faults'] {
+function faultsOf(windows: readonly FaultWindow[]): Omit<Coverage['faults'], keyof OldFaultCounts> {
   const ended = windows.filter(({ end }) => end !== Number.POSITIVE_INFINITY);
   return {
     begun: windows.length,

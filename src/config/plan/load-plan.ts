@@ -4,6 +4,9 @@
 import { sep } from 'node:path';
 import { conflict, OrdealError } from '../../base/errors.ts';
 import { readJsonText } from '../../base/read-limited.ts';
+import { rejectNewerFormat } from '../../base/format-version.ts';
+import { isJsonObject } from '../../base/json-object.ts';
+import { upgradePlan } from '../../legacy/config-plan.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunRequest } from '../request.ts';
 import { planSchema } from './schema.ts';
@@ -21,7 +24,9 @@ export function loadPlan(request: RunRequest): Plan {
       'change a copy of the plan instead',
     );
   }
-  const parsed = planSchema.safeParse(readJson(file));
+  const json = readJson(file);
+  if (isJsonObject(json)) rejectNewerFormat(json['version'], { what: 'the plan', file });
+  const parsed = planSchema.safeParse(upgradePlan(json));
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0];
   throw new OrdealError(`this is not a plan: ${issue?.message ?? 'unknown form'}`, {

@@ -7,6 +7,7 @@ import { type Import, type Importable, importObject, importOnly } from '../../ba
 import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
+import { type CompatibleRequest, upgradeObject } from '../../legacy/config-objects.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
 import { checkersAmong } from '../../judge/own.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
@@ -23,7 +24,9 @@ import { makePlan } from './plan.ts';
  * Rejects with an `OrdealError` for a choice that is not possible. `toRun` is false when a recorded run is only judged: then nobody
  * needs the values of its secrets.
  */
-export async function planRun({ quarantine, ...request }: RunRequest, { toRun = true } = {}): Promise<PlannedRun> {
+export async function planRun(choices: CompatibleRequest, { toRun = true } = {}): Promise<PlannedRun> {
+  // `imported` upgrades the objects of older releases.
+  const { quarantine, ...request } = choices as RunRequest;
   const { system, workload, checkers = [], faults = [] } = request;
   const asked = await attachedRequest({
     ...request,
@@ -40,7 +43,7 @@ export async function planRun({ quarantine, ...request }: RunRequest, { toRun = 
   const own: readonly Importable[] =
     request.plan === undefined
       ? given.filter(object => typeof object === 'object')
-      : await Promise.all((plan.imports ?? []).map(importObject));
+      : await Promise.all((plan.imports ?? []).map(async each => upgradeObject(each.type, await importObject(each))));
   const find = <T extends Importable>(method: keyof T, name: string): T | undefined =>
     own.find((object): object is T => method in object && object.name === name);
   const ownCheckers = checkersAmong(own, { mayReplace: false });
@@ -82,6 +85,6 @@ function secretsNotice({ system }: Plan): readonly string[] {
 
 /** The object that a module exports, when the choice is the path of a module. */
 export async function imported<T extends Importable>(type: Import['type'], choice: string | T): Promise<string | T> {
-  if (typeof choice === 'object' || !/\.[cm]?[jt]s$/i.test(choice)) return choice;
-  return (await importOnly(type, choice)) as T;
+  if (typeof choice === 'string' && !/\.[cm]?[jt]s$/i.test(choice)) return choice;
+  return upgradeObject(type, typeof choice === 'string' ? await importOnly(type, choice) : choice) as T;
 }

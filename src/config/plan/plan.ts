@@ -6,6 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { conflict, OrdealError } from '../../base/errors.ts';
+import { formatVersion } from '../../base/format-version.ts';
 import { type Importable, importOf } from '../../base/imports.ts';
 import type { NodeName } from '../../base/names.ts';
 import { Random } from '../../base/random.ts';
@@ -46,7 +47,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
   const timeLimitMs = duration(request, 'timeLimit', 15_000 * slower);
   const seed = request.seed ?? freshSeed();
   return {
-    version: 1,
+    version: formatVersion,
     seed,
     system,
     nodes,

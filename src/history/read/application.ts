@@ -4,6 +4,7 @@
  * Each becomes one operation `txn` on registers: a register for each row, whose values are the versions. So the checkers for isolation
  * levels can judge it. What they do not need, such as places in the code, is in `History.application`.
  */
+import { upgradeHint } from '../../base/format-version.ts';
 import { Malformed, malformedHistory } from '../malformed.ts';
 import type { History } from '../history.ts';
 import { historyFromEvents } from '../assemble.ts';
@@ -30,7 +31,9 @@ export function readApplication(file: string, blocks: Iterable<Block>): History 
         const object = lines.object();
         if (object === null) truncated = 'the last line was cut in the middle and left out';
         else if (object['transaction'] !== 1)
-          throw new Malformed('this is not a transaction that this version can read');
+          throw new Malformed('this is not a transaction that this version can read', {
+            hint: Number(object['transaction']) > 1 ? upgradeHint : undefined,
+          });
         else transactions.push(object as unknown as RecordedTransaction);
       }
     }

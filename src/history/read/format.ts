@@ -11,8 +11,9 @@ import { isJepsenLogLine } from './foreign/jepsen-log.ts';
 /** The summaries are shown in the help. */
 export const formats = [
   { name: 'jsonl', summary: "a JSON object a line: ours, or another tool's" },
-  { name: 'edn', summary: "Jepsen's history.edn: operations as maps, in lines or in one list; Porcupine's test data" },
+  { name: 'edn', summary: "Jepsen's history.edn: operations as maps, in lines or in one list" },
   { name: 'jepsen-log', summary: 'operations as Jepsen logs them: jepsen.log, history.txt, its etcd logs' },
+  { name: 'porcupine', summary: "Porcupine's key-value test data: EDN with a :key" },
 ] as const;
 
 export type FormatName = (typeof formats)[number]['name'];

@@ -60,7 +60,7 @@ function readAsStored(path: string, options: ReadOptions): History {
         // In JSON Lines a key has a member of its own.
         return readForeign(file, blocks, independent === 'yes' ? 'yes' : 'no', JsonLines);
       default:
-        return readForeign(file, blocks, independent, format === 'edn' ? EdnOperations : JepsenLog);
+        return readForeign(file, blocks, independent, format === 'jepsen-log' ? JepsenLog : EdnOperations);
     }
   } finally {
     rest.return(undefined);

@@ -9,6 +9,7 @@
  */
 import { describeNewerFormat, formatVersion, isNewerFormat, upgradeHint } from '../../base/format-version.ts';
 import { type JsonObject } from '../../base/json-object.ts';
+import { upgradeFaultRecord } from '../../legacy/history-faults.ts';
 import { errorCodes, knownErrorCode, type OperationErrorCode } from '../error-code.ts';
 import {
   answerKinds,
@@ -219,7 +220,7 @@ export function decodeOperation(members: Members): InvokeEvent | CompletionEvent
 }
 
 function decodeFault(line: Members): FaultRecord {
-  const raw = line.record('fault');
+  const raw = upgradeFaultRecord(line.record('fault'));
   const members = new Members(raw, 'fault.');
   members.only(faultMembers);
   return {

@@ -19,6 +19,7 @@ import { isJsonObject } from '../../base/json-object.ts';
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
 import { hide, hideIn } from '../../base/secrets/secrets.ts';
 import type { Clock } from '../../base/time.ts';
+import { upgradeFaultRecord } from '../../legacy/history-faults.ts';
 import { knownErrorCode } from '../error-code.ts';
 import type {
   Completion,
@@ -165,7 +166,13 @@ export class Recorder implements AsyncDisposable {
     assert(Number.isSafeInteger(fault.id) && fault.id >= 0, `${fault.id} is no number for a fault`);
     assert(last === (phase === 'begin' ? null : 'begin'), `fault ${fault.id}: ${phase} comes after ${last}`);
     this.faults.set(fault.id, phase);
-    return this.record({ index: this.events, time: this.time(), type: 'fault', phase, fault: hideInFault(fault) });
+    return this.record({
+      index: this.events,
+      time: this.time(),
+      type: 'fault',
+      phase,
+      fault: hideInFault(upgradeFaultRecord(fault)),
+    });
   }
 
   replica(node: NodeName, state: Readonly<Record<string, unknown>>): ReplicaEvent {

@@ -15,11 +15,16 @@ import type { CompletionEvent, HistoryEvent, InvokeEvent } from '../event.ts';
 import type { History } from '../history.ts';
 import { eventsOf } from './events.ts';
 
+export interface EdnOptions {
+  /** `tuples`: values are pairs `[key value]`. `members`: each operation has a `:key`. @default 'tuples' */
+  readonly keys?: 'tuples' | 'members';
+}
+
 /** Returns the lines with their newlines. */
-export function* ednLines(history: History): Generator<string> {
+export function* ednLines(history: History, { keys }: EdnOptions = {}): Generator<string> {
   const { operations } = history;
   const isKeyed = [...operations.byKey().keys()].some(key => key !== null);
-  const independent = isKeyed && !operations.functions.includes('txn');
+  const independent = isKeyed && keys !== 'members' && !operations.functions.includes('txn');
   const open = new Map<number, InvokeEvent>();
   const header = `, :ordeal/header ${ednText({ ...history.header, ordeal: formatVersion, independent })}`;
   for (const [index, event] of eventsOf(history).entries()) {

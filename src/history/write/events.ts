@@ -1,6 +1,7 @@
 /**
  * Turns a history back into events, so that it can be written.
  */
+import { upgradeFaultRecord } from '../../legacy/history-faults.ts';
 import { columnsOf } from '../columns/columns.ts';
 import type { HistoryEvent } from '../event.ts';
 import type { History } from '../history.ts';
@@ -10,7 +11,8 @@ import { completionEvent } from '../record/codec.ts';
 export function eventsOf(history: History): readonly HistoryEvent[] {
   const events: HistoryEvent[] = [...history.phases, ...history.replicas, ...history.roles];
   if (history.liveness) events.push(history.liveness);
-  for (const { fault, begin, beginTime, end, endTime } of history.faults) {
+  for (const { fault: given, begin, beginTime, end, endTime } of history.faults) {
+    const fault = upgradeFaultRecord(given);
     const isOpen = end === Infinity;
     const { tookEffect: _, evidence: _1, releasedAt: _2, cutFrom: _3, cutUntil: _4, ...begun } = fault;
     // The `end` event has what was measured. Without one, the `begin` event keeps it.

@@ -7,6 +7,7 @@ import type { z } from 'zod';
 import { describeNewerFormat, isNewerFormat, upgradeHint } from '../../base/format-version.ts';
 import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
 import { readJsonText } from '../../base/read-limited.ts';
+import { upgradeVerdictFile } from '../../legacy/report-verdict.ts';
 import { headerSchema } from '../run-report/stored.ts';
 
 export type Read<T> =
@@ -20,7 +21,7 @@ export function readJsonFile<T>(path: string, schema: z.ZodType<T>): Read<T> {
     const version = versionOf(json);
     if (isNewerFormat(version))
       return { value: null, problem: `${describeNewerFormat(name, version)}; ${upgradeHint}` };
-    const parsed = schema.safeParse(json);
+    const parsed = schema.safeParse(upgradeVerdictFile(json, path));
     if (parsed.success) return { value: parsed.data, problem: null };
     const [why] = parsed.error.issues.map(({ path: field, message }) =>
       field.length === 0 ? message : `${field.join('.')}: ${message}`,

@@ -9,6 +9,7 @@ import { rejectNewerFormat } from '../../base/format-version.ts';
 import { readJsonText } from '../../base/read-limited.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
+import { upgradeVerdictFile } from '../../legacy/report-verdict.ts';
 import { policySchema } from '../../outcome/schemas.ts';
 import { labelOf, type Verdict } from '../../outcome/verdict.ts';
 import { allWorkloads } from '../../workloads/catalogue.ts';
@@ -103,9 +104,9 @@ export function runReport(run: RecordedRun, planPath: string): Report {
     run: {
       plan,
       facts,
-      host: readJson(directory.host) as Readonly<Record<string, string | number>>,
+      host: readFacts(directory.host) as Readonly<Record<string, string | number>>,
       // Not every system describes its environment.
-      environment: existsSync(directory.environment) ? (readJson(directory.environment) as RuntimeEnvironment) : null,
+      environment: existsSync(directory.environment) ? (readFacts(directory.environment) as RuntimeEnvironment) : null,
     },
     logs: readNodeLogs(directory.logs, wallClockOfZero(history)),
     messages,
@@ -139,11 +140,18 @@ function wallClockOfZero(history: History): number {
 
 /** Checks the fields that a report needs, and returns all fields. Errors: `NOT_A_RUN`. */
 function readStored(path: string, schema: z.ZodType): unknown {
-  const value = readJson(path);
+  const value = upgradeVerdictFile(readJson(path), path);
   rejectNewerFormat(versionOf(value), { what: 'this run', file: path });
   const issue = schema.safeParse(value).error?.issues[0];
   if (issue) throw notARun(path, issue.message, issue.path.join('.'));
   return value;
+}
+
+/** The fields of a file that a report shows as they are. */
+function readFacts(path: string): unknown {
+  const { version, ...facts } = { ...(readJson(path) as { version?: unknown }) };
+  rejectNewerFormat(version, { what: 'this run', file: path });
+  return facts;
 }
 
 function readJson(path: string): unknown {

@@ -14,6 +14,7 @@ import { type CompleteFaultKind, faultKind } from '../../fault/kinds/catalogue.t
 import type { LinkTable } from '../../fault/link-table.ts';
 import { inspectAll } from '../../fault/node-state.ts';
 import { asksPrimaries, onlyRunning, resolveTarget } from '../../fault/target.ts';
+import { upgradeFault } from '../../legacy/fault.ts';
 import type { Cluster, ProcessState } from '../../runtime/cluster.ts';
 import { deadlines } from './heal.ts';
 import { type ActiveFault, changesNodes, inTheWay, nameOf, takesDown } from './overlap.ts';
@@ -138,7 +139,9 @@ export class Admission {
     });
     const { targets, note } = onlyRunning(chosen, states);
     if (targets.length === 0) return note ?? kind.whyNothing;
-    const fault = kind.prepare({ cluster, clock, links, target, targets, random: random.fork('fault') }, parameters);
+    const fault = upgradeFault(
+      kind.prepare({ cluster, clock, links, target, targets, random: random.fork('fault') }, parameters),
+    );
     if (!fault) return kind.whyNothing;
     this.active.set(id, { planned, holds: kind.holds, nodes: changesNodes(kind.holds) ? targets : [] });
     return { planned, kind, fault, note };

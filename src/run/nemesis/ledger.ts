@@ -8,6 +8,7 @@
  */
 import { closeSync, existsSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { assert } from '../../base/assert.ts';
+import { formatVersion, rejectNewerFormat } from '../../base/format-version.ts';
 import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 
@@ -32,7 +33,10 @@ export class Ledger implements Disposable {
   write({ id, phase, kind, description, targets }: LedgerLine): void {
     // The number of a closed file may belong to another one by now.
     assert(!this.closed, 'the ledger is closed');
-    writeSync(this.file, `${JSON.stringify({ id, phase, kind, description: hide(description), targets })}\n`);
+    writeSync(
+      this.file,
+      `${JSON.stringify({ version: formatVersion, id, phase, kind, description: hide(description), targets })}\n`,
+    );
   }
 
   [Symbol.dispose](): void {
@@ -46,7 +50,10 @@ export class Ledger implements Disposable {
 export function openFaults(path: string): LedgerLine[] {
   const open = new Map<number, LedgerLine>();
   const texts = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
-  for (const line of texts.filter(text => text !== '').map(text => JSON.parse(text) as LedgerLine)) {
+  for (const { version, ...line } of texts
+    .filter(text => text !== '')
+    .map(text => JSON.parse(text) as LedgerLine & { version?: number })) {
+    rejectNewerFormat(version, { what: 'the ledger', file: path });
     if (line.phase === 'begin') open.set(line.id, line);
     else open.delete(line.id);
   }

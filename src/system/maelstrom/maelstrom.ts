@@ -44,6 +44,8 @@ export interface MaelstromSystemOptions {
   readonly probes?: boolean;
   /** Whether the nodes may use Maelstrom's services, which a partition then has on one side. @default true */
   readonly services?: boolean;
+  /** How long a node may take to respond to `init`. @default 10000 */
+  readonly readyDeadlineMs?: number;
 }
 
 export function maelstromSystem(options: MaelstromSystemOptions): System {
@@ -73,6 +75,7 @@ async function openCluster(options: MaelstromSystemOptions, open: OpenOptions): 
     latency,
     signal,
     services: options.services ?? true,
+    ...(options.readyDeadlineMs !== undefined && { readyDeadlineMs: options.readyDeadlineMs }),
     ...(workload === 'broadcast' && { afterInit: (_, rpc) => sendTopology(neighbours(topology, nodes), rpc) }),
   });
   let endpoint: Endpoint | null = null;

@@ -121,7 +121,7 @@ describe('covered', () => {
       summary:
         'read and write succeeded; 1 of 3 faults took effect; 1 of 2 final reads answered; cas was never asked for; ' +
         'without effect: #2 loss n2: none of 3 messages was dropped; no end was recorded of #3 pause n3',
-      stats: { functions: 3, faults: 3, 'faults that took effect': 1, 'final reads': 1 },
+      stats: { functions: 3, faults: 3, 'faults that took effect': 1, 'faults that bit': 1, 'final reads': 1 },
     });
     expect(coverageOf(story.history(), { functions: ['cas'] })).toMatchObject({
       vacuousReasons: [],

@@ -82,10 +82,10 @@ export function diskControl(find: Find): DiskControl {
     async space(node) {
       const text = await run(
         node,
-        `df --output=avail -B1 ${holderData} | tail -1; find ${holderData} -mindepth 1 ! -path ${filler} | wc -l`,
+        `df --output=avail,size -B1 ${holderData} | tail -1; find ${holderData} -mindepth 1 ! -path ${filler} | wc -l`,
       );
-      const [freeBytes = 0, entries = 0] = text.trim().split(/\s+/).map(Number);
-      return { freeBytes, entries };
+      const [freeBytes = 0, totalBytes = 0, entries = 0] = text.trim().split(/\s+/).map(Number);
+      return { freeBytes, totalBytes, entries };
     },
     async wipe(node) {
       const { status } = await find(node).inspect();
