@@ -1,0 +1,23 @@
+# Where the exported types differ from those of 1.0.0. Any other difference fails signatures.e2e.test.ts.
+
+# The format version was raised.
+- HistoryHeader.ordeal may be 2
+- Plan.version may be 2
+
+# New fields of objects that ordeal returns. Only a program that builds such an object itself is affected.
+- Availability.byNode is required
+- Coverage.faults.bitten is required
+- Coverage.faults.ended is required
+- Coverage.faults.planned is required
+- Coverage.faults.unbitten is required
+- Coverage.writes is required
+- FinishedRun.directory.policy is required
+
+# New members of unions, for new features. Only an exhaustive switch or a narrower annotation is affected.
+- Anomaly.violation may be "write-not-visible"
+- Anomaly.violation may be "writes-unavailable"
+- Finding.violation may be "write-not-visible"
+- Finding.violation may be "writes-unavailable"
+- PhaseEvent.name may be "liveness"
+- Reading.format may be "porcupine"
+- SessionOptions.onEvent(0) may be another object

@@ -1,0 +1,9 @@
+# Only planned, never started.
+system:
+  image: my-store:1.2
+  nodes: 3
+  ports: [8080]
+  client: {command: [node, client.mjs]}
+workload: lin-kv
+nemesis: partition-halves
+time-limit: 8s

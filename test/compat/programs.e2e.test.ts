@@ -1,0 +1,106 @@
+/** Programs and scripts for each release work with the built package. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { namesOf } from './names.mjs';
+import { readJson, recorded, releases, repository, workspace } from './releases.ts';
+
+function node(cwd: string, exit: number, ...words: string[]) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+  expect(status, stderr + stdout).toBe(exit);
+  return stdout;
+}
+
+const ordeal = (cwd: string, exit: number, line: string) =>
+  node(cwd, exit, join(repository, 'dist/ordeal.js'), ...line.split(' '));
+
+/** `.runs[].verdict: string` for every value that is not null. Results are told apart by their checkers. */
+function fieldsOf(value: unknown, path = ''): string[] {
+  if (Array.isArray(value))
+    return [`${path}: array`, ...value.flatMap(each => fieldsOf(each, `${path}[${each?.checker ?? ''}]`))];
+  if (typeof value !== 'object') return [`${path}: ${typeof value}`];
+  return Object.entries(value ?? {}).flatMap(([key, each]) => fieldsOf(each, `${path}.${key}`));
+}
+
+const missing = (before: string[], now: string[] = []) => [...new Set(before)].filter(name => !now.includes(name));
+
+test('no command, flag, catalogue entry or schema key is gone', () => {
+  const now: Record<string, string[]> = namesOf(repository);
+  // The choices of --consistency have moved from the help to a list.
+  now['ordeal run']?.push(...(now['list consistencies'] ?? []));
+  const frozen = releases.flatMap(release => Object.entries<string[]>(readJson(recorded(release, 'names.json'))));
+  expect(frozen.flatMap(([group, names]) => missing(names, now[group]).map(name => `${group}: ${name}`))).toEqual([]);
+});
+
+describe.each(releases)('%s', release => {
+  test('its program compiles and passes', () => {
+    const cwd = workspace(release);
+    mkdirSync(join(cwd, 'node_modules'));
+    symlinkSync(repository, join(cwd, 'node_modules/ordeal'));
+    symlinkSync(join(repository, 'node_modules/@types'), join(cwd, 'node_modules/@types'));
+    cpSync(recorded(release, '../program.ts'), join(cwd, 'program.mts'));
+    const flags = '--strict --skipLibCheck --module nodenext --target es2023 --lib esnext --types node';
+    node(cwd, 0, join(repository, 'node_modules/typescript/bin/tsc'), ...flags.split(' '), 'program.mts');
+    node(cwd, 0, 'program.mjs');
+  });
+
+  test('its plan fails again, and the new files have all the old fields', () => {
+    const cwd = workspace(release);
+    ordeal(cwd, 1, 'run --plan runs/lost-element/plan.json');
+    for (const file of ['verdict.json', 'plan.json', 'host.json', 'environment.json']) {
+      const now = readJson(cwd, '.ordeal/latest', file);
+      // 0.1.0 reported a recovery time even without a fault to recover from.
+      const before = fieldsOf(readJson(cwd, 'runs/lost-element', file)).filter(field => !field.includes('.recoveryMs'));
+      expect(missing(before, fieldsOf(now))).toEqual([]);
+      expect(now.version).toBeTypeOf('number');
+    }
+    ordeal(cwd, 1, 'report runs .ordeal --exit-code');
+    ordeal(cwd, 0, 'report runs/passing --exit-code');
+  });
+});
+
+test('the configurations and conversion flags of 0.1.0 work', () => {
+  const cwd = workspace('0.1.0');
+  for (const file of ['http.yaml', 'command.yaml']) ordeal(cwd, 0, `run ${file} --dry-run`);
+  ordeal(cwd, 0, 'convert runs/lost-register/history.jsonl --to edn --keys members --out members.edn');
+  expect(readFileSync(join(cwd, 'members.edn'), 'utf8')).toContain(':f :write, :key ');
+  ordeal(cwd, 1, 'check members.edn --format porcupine');
+});
+
+test('a fault and a workload in the form of 0.1.0 run, also from the saved plan', () => {
+  const cwd = workspace('0.1.0');
+  cpSync(recorded('0.1.0', '../objects.mjs'), join(cwd, 'objects.mjs'));
+  writeFileSync(
+    join(cwd, 'nudge.yaml'),
+    'hypothesis: Harmless.\nsteps: [wait: 300ms, {fault: nudge, target: one, for: 600ms}, wait: 9s]',
+  );
+  const configuration = {
+    bin: 'node store.mjs',
+    nodes: 1,
+    workload: 'objects.mjs',
+    fault: 'objects.mjs',
+    nemesis: 'nudge.yaml',
+  };
+  writeFileSync(join(cwd, 'own.yaml'), JSON.stringify(configuration));
+  for (const line of ['run own.yaml --time-limit 1s', 'run --plan .ordeal/latest/plan.json']) {
+    ordeal(cwd, 0, line);
+    expect(readFileSync(join(cwd, '.ordeal/latest/history.jsonl'), 'utf8')).toContain(
+      '"tookEffect":true,"evidence":"nudged"',
+    );
+  }
+});
+
+test('the regression plan, the quarantine and the JSON results of 1.0.0 work', () => {
+  const cwd = workspace('1.0.0');
+  const commands = {
+    'check-result.json': 'check runs/lost-register/history.jsonl --json',
+    'run-result.json': 'run --plan runs/lost-element/plan.json --regressions regressions --json',
+  };
+  for (const [file, line] of Object.entries(commands)) {
+    const now = JSON.parse(ordeal(cwd, 1, line));
+    expect(missing(fieldsOf(readJson(cwd, file)), fieldsOf(now))).toEqual([]);
+    if (file === 'run-result.json') expect(now.runs).toMatchObject([{ verdict: 'fail' }, { verdict: 'fail' }]);
+  }
+  ordeal(cwd, 0, 'run --plan runs/lost-element/plan.json --quarantine known.yaml');
+});

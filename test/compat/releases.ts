@@ -1,0 +1,19 @@
+/** The releases that `record.mjs` has frozen. */
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+
+const here = import.meta.dirname;
+export const repository = join(here, '../..');
+export const releases = readdirSync(here).filter(name => /^\d/.test(name));
+export const recorded = (release: string, ...path: string[]) => join(here, release, 'recorded', ...path);
+export const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
+
+/** A temporary copy of the inputs and of what the release made of them. */
+export function workspace(release: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'ordeal-compat-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const source of [join(here, 'inputs'), recorded(release)]) cpSync(source, folder, { recursive: true });
+  return folder;
+}

@@ -1,0 +1,40 @@
+/** The exported types accept what each release accepted, and provide what it provided. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { breaksBetween } from './breaks.mjs';
+import { readJson, recorded, releases, repository, workspace } from './releases.ts';
+import { signaturesOf } from './signatures.mjs';
+
+test('the signatures differ from those of each release only where differences.yaml gives a reason', () => {
+  const now = signaturesOf(repository);
+  for (const release of releases) {
+    const accepted: string[] = parse(readFileSync(recorded(release, '../differences.yaml'), 'utf8')) ?? [];
+    const found = breaksBetween(readJson(recorded(release, 'signatures.json')), now);
+    expect.soft(found, release).toEqual(accepted.toSorted());
+  }
+});
+
+test('the comparison reports breaking changes, and no others', () => {
+  const changes = [
+    ['(x: string): void', '(x: number): void', '(0) rejects string'],
+    ['(): void', '(x: number): void', '(0) rejects undefined'],
+    ['(x: { a?: 1 }): void', '(x: { b?: 1 }): void', '(0).a is gone'],
+    ['(x: { a: 1 }): void', '(x: { a: 1; b: 1 }): void', '(0).b is required'],
+    ['(): Promise<{ a: 1 }[]>', '(): Promise<{ a?: 1 }[]>', '().a may be undefined'],
+    ['(): number', '(): Promise<number>', '() may be Promise'],
+    ['(x: (y: 1) => void): void', '(x: (y: 1 | 2) => void): void', '(0)(0) may be 2'],
+    ['(x: 1): { a: string }', '(x: number, y?: 1): { a: "a"; b: 1 }', null],
+  ] as const;
+  const root = workspace('1.0.0');
+  writeFileSync(join(root, 'package.json'), JSON.stringify({ exports: { '.': { types: 'index.d.ts' } } }));
+  const [before, now] = [0, 1].map(side => {
+    writeFileSync(
+      join(root, 'index.d.ts'),
+      changes.map((change, at) => `export function f${at}${change[side]};`).join('\n'),
+    );
+    return signaturesOf(root);
+  });
+  expect(breaksBetween(before, now)).toEqual(changes.flatMap(([, , text], at) => (text ? `f${at}${text}` : [])));
+});
