@@ -53,7 +53,7 @@ test('a failure says what happened, as ordeal check does', () => {
 
 test('a history in which nothing succeeded never passes', () => {
   expect(messageOf(() => expect([]).toBeLinearizable('register'))).toMatchInlineSnapshot(`
-    "Not everything was tested that should have been
+    "Too little was tested
 
     → availability: the history has no operations
     → coverage: no operation was asked for"
@@ -61,8 +61,8 @@ test('a history in which nothing succeeded never passes', () => {
 });
 
 test('only a history that is wrong fulfils the opposite, not one that shows nothing', () => {
-  expect(messageOf(() => expect([]).not.toBeLinearizable('register'))).toContain('Not everything was tested');
-  expect(messageOf(() => expect([]).not.toPassCheckers('set'))).toContain('Not everything was tested');
+  expect(messageOf(() => expect([]).not.toBeLinearizable('register'))).toContain('Too little was tested');
+  expect(messageOf(() => expect([]).not.toPassCheckers('set'))).toContain('Too little was tested');
 });
 
 test('an operation that the model does not know is an error that says what it knows', () => {
@@ -95,7 +95,7 @@ test('other checkers are asked for by their names', () => {
     'f' in event && event.f === 'write' ? { ...event, f: 'add' } : event,
   );
   expect(messageOf(() => expect(events).toPassCheckers('set', 'convergence'))).toMatchInlineSnapshot(`
-    "Not everything was tested that should have been
+    "Too little was tested
 
     → set: no final read was answered, so lost elements cannot be found; end the history with a read
       that begins after the last change

@@ -63,6 +63,8 @@ function record(recorder: Recorder, draft: EventDraft): HistoryEvent {
       return recorder.replica(draft.node, draft.state);
     case 'role':
       return recorder.role(draft.node, draft);
+    case 'liveness':
+      return recorder.liveness(draft.probe);
     case 'phase':
       return recorder.phase(draft.name);
     default:
