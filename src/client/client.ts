@@ -40,8 +40,8 @@ export class DefiniteError extends Error {
 export class CodedFailure extends DefiniteError {
   readonly errorCode: OperationErrorCode;
 
-  constructor({ error, errorCode }: CodedError) {
-    super(error);
+  constructor({ error, errorCode }: CodedError, options?: ErrorOptions) {
+    super(error, options);
     this.errorCode = errorCode;
   }
 }
@@ -72,7 +72,10 @@ export async function withoutEffect<T>(answer: Promise<T>): Promise<T> {
 
 /** Throws the error of opening a connection as a `DefiniteError`, because nothing was sent. */
 export function couldNotConnect(error: unknown): never {
-  throw new DefiniteError(`could not connect: ${messageOf(error)}`, { cause: error });
+  throw new CodedFailure(
+    { error: `could not connect: ${messageOf(error)}`, errorCode: 'unreachable' },
+    { cause: error },
+  );
 }
 
 /** Returns the completion for an error that a client threw. Throws a failed assertion again: it is a bug of ours. */

@@ -22,7 +22,7 @@ import type { Body } from '../runtime/stdio/message.ts';
 import { type Endpoint, NotDeliveredError } from '../runtime/stdio/network/endpoint.ts';
 import { exchanges } from '../workloads/catalogue.ts';
 import { type Exchange, MalformedReply } from '../workloads/shared/maelstrom.ts';
-import { type Client, DefiniteError } from './client.ts';
+import { type Client, CodedFailure, DefiniteError } from './client.ts';
 
 export interface MaelstromClientOptions {
   /** The client closes it when it is closed. */
@@ -51,7 +51,8 @@ async function ask(endpoint: Endpoint, node: NodeName, body: Body): Promise<Body
   try {
     return await endpoint.rpc(node, body);
   } catch (error) {
-    if (error instanceof NotDeliveredError) throw new DefiniteError(error.message, { cause: error });
+    if (error instanceof NotDeliveredError)
+      throw new CodedFailure({ error: error.message, errorCode: 'unreachable' }, { cause: error });
     throw error;
   }
 }

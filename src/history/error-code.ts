@@ -12,6 +12,8 @@ type Fate = 'unchecked' | 'discarded' | 'none';
 const fates = {
   /** The deadline of the operation passed after the request was sent. */
   timeout: 'none',
+  /** The node could not be reached, so the request was never sent. */
+  unreachable: 'none',
   /** A client program exited or was closed. */
   'client-ended': 'none',
   /** The response violated the protocol or its encoding. */

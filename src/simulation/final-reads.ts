@@ -11,8 +11,7 @@ import type { NodeName } from '../base/names.ts';
 import { finalStatements } from '../checker/convergence/final-reads.ts';
 import { createStandings, haveAgreed } from '../checker/convergence/standings.ts';
 import type { Workload } from '../generator/workload.ts';
-import { answersOf, workloadWith } from '../workloads/catalogue.ts';
-import { pnCounter } from '../workloads/pn-counter/workload.ts';
+import { answersOf, workloadByName, workloadWith } from '../workloads/catalogue.ts';
 import type { Invocation } from '../history/event.ts';
 import { type History, phaseStart } from '../history/history.ts';
 import type { Clients } from './clients.ts';
@@ -79,7 +78,9 @@ function haveAnsweredAlike(history: History, reads: readonly ClientRequest[], wo
   return [...standings.subjects.values()].every(({ key, said }) => {
     const answer = [...said.values()][0]?.value;
     // A counter has the same operations as a set.
-    const accounts = (workload?.answers === 'set' && !Array.isArray(answer) ? pnCounter : workload)?.accounts?.();
+    const accounts = (
+      workload?.answers === 'set' && !Array.isArray(answer) ? workloadByName('pn-counter') : workload
+    )?.accounts?.();
     for (const one of history.operations) {
       if (one.key === key) accounts?.take({ f: one.f, key, value: one.input }, one.outcome, one.output);
     }

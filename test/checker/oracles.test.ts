@@ -200,18 +200,25 @@ function sagaRules(history: History) {
   const ids = [1, 2, 3, 4, 5].map(id => {
     const starts = possible(history, 'start').filter(({ input }) => input === id);
     const listing = finals.filter(read => lists(read, id) + lists(read, -id) > 0);
-    const wasAsked = [...history.operations].some(({ f, input }) => f === 'start' && input === id);
+    const listers = okay(history, 'read').filter(read => lists(read, id) + lists(read, -id) > 0);
+    const hadBegun = (read: Operation) =>
+      [...history.operations].some(({ f, input, call }) => f === 'start' && input === id && call < read.return);
     const done = finals.filter(read => lists(read, id) > 0 && lists(read, -id) === 0);
-    const isPhantom = (wasAsked ? done : listing).some(read => starts.every(({ call }) => call > read.return));
+    const isPhantom = !listers.every(hadBegun) || done.some(read => starts.every(({ call }) => call > read.return));
     const isLost =
       everyone &&
       listing.length === 0 &&
       starts.some(start => start.outcome === 'ok' && finals.every(read => start.return < read.call));
     return {
       isPhantom,
-      isHalf: !isPhantom && done.length > 0 && done.length < finals.length,
+      isHalf:
+        done.every(read => starts.some(({ call }) => call < read.return)) &&
+        done.length > 0 &&
+        done.length < finals.length,
       isLost,
-      repeated: isPhantom ? 0 : finals.filter(read => lists(read, id) > 1 || lists(read, -id) > 1).length,
+      repeated: distinct(
+        listers.filter(read => hadBegun(read) && (lists(read, id) > 1 || lists(read, -id) > 1)).map(({ node }) => node),
+      ),
     };
   });
   return {
@@ -352,11 +359,10 @@ function commitRules(history: History) {
   });
   const phantom = lists.filter(list => {
     const listed = (list.output as { a?: number }).a ?? -1;
-    const greatest = Math.max(
-      -1,
-      ...commits.filter(({ operation }) => operation.call < list.return).map(({ offset }) => offset),
+    const begun = commits.filter(({ operation }) => operation.call < list.return);
+    return (
+      listed > 0 && !lost.includes(list) && !begun.some(({ offset }) => listed === offset || listed === offset + 1)
     );
-    return listed > greatest + 1;
   });
   return { 'lost-commit': lost.length, 'phantom-commit': phantom.length };
 }
@@ -381,12 +387,12 @@ function deliveryRules(history: History) {
   const promised = okay(history, 'enqueue').filter(
     ({ return: end }) => isDrained && finals.every(final => end < (final?.call ?? 0)),
   );
-  // Each delivery makes up for one acknowledgement.
-  const absent = promised.filter(
-    ({ id, input }) =>
-      promised.filter(other => other.input === input && other.id <= id).length >
-      dequeued(history).filter(({ output }) => output === input).length,
-  );
+  // Each delivery makes up for one acknowledged enqueue that had begun.
+  const unused = new Set(dequeued(history));
+  const absent = promised.toReversed().filter(({ input, call }) => {
+    const delivery = [...unused].find(taken => taken.output === input && taken.return > call);
+    return !(delivery && unused.delete(delivery));
+  });
   const unanswered = possible(history, 'dequeue').filter(({ outcome }) => outcome === 'info').length;
   const phantoms = dequeued(history).filter(
     taken => !enqueues.some(({ input, call }) => input === taken.output && call < taken.return),

@@ -3,6 +3,7 @@
  */
 import { present } from '../../src/base/assert.ts';
 import type { Key, NodeName } from '../../src/base/names.ts';
+import { finalOperations } from '../../src/checker/convergence/final-reads.ts';
 import { faultKinds } from '../../src/fault/kinds/catalogue.ts';
 import { historyFromEvents } from '../../src/history/assemble.ts';
 import type { OperationErrorCode } from '../../src/history/error-code.ts';
@@ -109,6 +110,12 @@ export class Story {
 
   history(header: Partial<HistoryHeader> = {}): History {
     return historyFromEvents({ ...this.header, ...header }, this.events);
+  }
+
+  /** As a history of a cluster that consists of the nodes that were asked for final reads. */
+  ofNodesAsked(header: Partial<HistoryHeader> = {}): History {
+    const nodes = finalOperations(this.history()).flatMap(({ node }) => node ?? []);
+    return this.history({ nodes: [...new Set(nodes)], ...header });
   }
 
   /** The same events as another tool records them: without a header. */

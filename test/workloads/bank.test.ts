@@ -27,7 +27,7 @@ test('every read must see the same total, also one that sees no transfer at all'
     p1 ok ${balances}
   `;
   expect(judged(transfer + read('[0,0,0]') + read('[-5,5,0]'))).toEqual([
-    `2 reads of all accounts after 1 transfer, and the total is always 0${onlyTotals}`,
+    '2 reads of all accounts after 1 transfer, and the total is always 0',
   ]);
   expect(judged(transfer + read('[-5,0,0]') + read('[-5,"5",0]'))).toEqual([
     '1 wrong total and 1 malformed answer',
@@ -109,7 +109,7 @@ test.each([
   ['ok [0,1,5]; n1 [-5,5]; n1 [0,0]; final; n1 [0,0]; n1 [-5,5]; n2 [-5,5]', 'valid'],
   ['ok [0,1,5]; info [0,1,2]; info [1,0,1]; final; n1 [-4,4]; n2 [-4,4]', 'valid'],
   ['ok [0,1,5]; ok [1,0,5]; final; n1 [0,0]; n2 [0,0]', 'valid'],
-  ['ok [0,1,5]; final; n1 [-5,5]; n2 [0,0]', 'valid'],
+  ['ok [0,1,5]; final; n1 [-5,5]; n2 [0,0]', 'unknown'],
   ['ok [0,1,5]; final; n2 [0,0]', 'unknown'],
   ['ok [0,1,5]; info [1,0,5]; final; n1 [0,0]; n2 [0,0]', 'unknown'],
   ['ok [0,1,5]; n1 [-5,0]; final; n1 [-5,5]; n2 [-5,5]', 'Read skew'],
@@ -137,14 +137,15 @@ test.each([
   expect(titles(bankOf(steps).history({ workload: 'small-bank', operationsOf: 'bank' }))).toBe(title);
 });
 
-test('a pass says so unless the balances were compared with the transfers', () => {
-  const isOfTotals = (seen: ReturnType<Story['history']>) => verdictOf(bank, seen).summary.endsWith(onlyTotals);
-  expect([
-    isOfTotals(bankOf('n1 [50,50]; ok [0,1,5]; ok [0,1,2]; n1 [45,55]').foreign()),
-    isOfTotals(bankOf('ok [0,1,5]; final; n1 [-5,5]').history()),
-    isOfTotals(bankOf('ok [0,1,5]; final; n1 [-5,5]; n2 [0,0]').history()),
-    isOfTotals(bankOf('ok [0,1,5]; final; n1 [-5,5]; n2 [-5,5]').history()),
-  ]).toEqual([true, true, true, false]);
+test.each([
+  ['n1 [50,50]; ok [0,1,5]; ok [0,1,2]; n1 [45,55]', 'unknown'],
+  ['n1 [50,50]; ok [0,1,5]; ok [0,1,2]; n1 [45,55]; n1 [43,57]', 'valid'],
+  ['n1 [50,50]; ok [0,1,5]; n1 [40,60]; n1 [45,55]', 'Wrong count'],
+  ['n1 {"0":50,"1":50}; ok [0,1,5]; n1 {"0":55,"1":45}', 'Wrong count'],
+  ['ok [0,1,5]; n1 [45,55]; ok [0,1,2]; n1 [50,50]; n1 [43,57]', 'valid'],
+  ['ok [0,1,5]; n1 [45,55]; ok [0,1,2]; ok [0,1,1]; n1 [43,57]', 'unknown'],
+])('the balances of another tool are compared with its transfers: %s', (steps, title) => {
+  expect(titles(bankOf(steps).foreign())).toBe(title);
 });
 
 test.each([

@@ -12,7 +12,8 @@ function added(acknowledged: readonly number[], unknown: readonly number[] = [])
   return story;
 }
 
-const ending = (story: Story, output: unknown) => story.phase('final-reads').run('n1', 'read', { output }).history();
+const ending = (story: Story, output: unknown) =>
+  story.phase('final-reads').run('n1', 'read', { output }).ofNodesAsked();
 
 describe('final reads', () => {
   test('the sum of all acknowledged additions is valid', () => {
@@ -44,6 +45,7 @@ describe('final reads', () => {
     expect(explanations(counter, ending(added([1], [3, 4]), 6))).toEqual([
       'The final read of n1 (#3) is 6. That cannot be: what was acknowledged (1 addition) comes to 1, ' +
         'and what is of unknown outcome (2 additions) can only add any selection of 3 and 4.',
+      'n1 (#3) answered a read with 6, but no selection of the 3 additions that had begun by then adds up to that.',
     ]);
     expect(explanations(counter, ending(added([1], [3]), 0))).toEqual([
       'The final read of n1 (#2) is 0. That cannot be: what was acknowledged (1 addition) comes to 1, ' +
@@ -57,7 +59,7 @@ describe('final reads', () => {
   test('replicas that have converged to the same wrong total are one finding', () => {
     const story = added([1]).phase('final-reads');
     story.run('n1', 'read', { output: 9 }).run('n2', 'read', { output: 9 }).run('n3', 'read', { output: 8 });
-    const totals = explanations(counter, story.history()).slice(0, 2);
+    const totals = explanations(counter, story.ofNodesAsked()).slice(0, 2);
     expect(totals.map(text => text.split('.')[0])).toEqual([
       'The final reads of n1 (#1) and n2 (#2) are 9',
       'The final read of n3 (#3) is 8',
@@ -76,14 +78,14 @@ describe('final reads', () => {
       const story = added([1]);
       const late = story.begin('n1', 'add', { input: 2 });
       const read = story.phase('final-reads').begin('n2', 'read');
-      expect(shortVerdict(counter, story.end(late).end(read, { output }).history())).toBe('valid');
+      expect(shortVerdict(counter, story.end(late).end(read, { output }).ofNodesAsked())).toBe('valid');
     }
   });
 
   test('each node is judged by its last final read', () => {
     const story = added([1]).phase('final-reads').run('n1', 'read', { output: 0 }).run('n2', 'read', { output: 0 });
-    expect(shortVerdict(counter, story.run('n1', 'read', { output: 1 }).history())).toBe('impossible-total');
-    expect(shortVerdict(counter, story.run('n2', 'read', { output: 1 }).history())).toBe('valid');
+    expect(shortVerdict(counter, story.run('n1', 'read', { output: 1 }).ofNodesAsked())).toBe('impossible-total');
+    expect(shortVerdict(counter, story.run('n2', 'read', { output: 1 }).ofNodesAsked())).toBe('valid');
   });
 
   test('only the read is cited when there are many additions', () => {
@@ -92,7 +94,7 @@ describe('final reads', () => {
   });
 
   test('without a final read the result is unknown', () => {
-    expect(explanations(counter, added([1]).history())).toEqual([
+    expect(explanations(counter, added([1]).ofNodesAsked())).toEqual([
       'no final read was answered, so lost additions cannot be found',
     ]);
   });
@@ -133,7 +135,7 @@ describe('earlier reads', () => {
 
   test('a history of another workload is refused', () => {
     const story = new Story('g-set').run('n1', 'add', { input: 'x' });
-    expect(() => shortVerdict(counter, story.history())).toThrow(
+    expect(() => shortVerdict(counter, story.ofNodesAsked())).toThrow(
       'the counter was asked to add "x" (#0), which is not a number',
     );
   });
@@ -187,5 +189,5 @@ test('in the history of another tool, the last read after all additions is the f
 
 test('a final read without a node is named by its number alone', () => {
   const story = added([1]).phase('final-reads').run(null, 'read', { output: 0 });
-  expect(explanations(counter, story.history())[0]).toMatch(/^The final read #1 is 0\./);
+  expect(explanations(counter, story.ofNodesAsked())[0]).toMatch(/^The final read #1 is 0\./);
 });

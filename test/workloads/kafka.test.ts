@@ -19,6 +19,12 @@ class Logs extends Story {
     return this.run(node, 'poll', { input: { a: start }, output: { a: entries } });
   }
 
+  /** Ends with a complete final poll. */
+  holding(output: Record<string, Entries> = { a: three }) {
+    const input = Object.fromEntries(Object.keys(output).map(key => [key, 0]));
+    return this.phase('final-reads').run('n1', 'poll', { input, output }).ofNodesAsked();
+  }
+
   commit(offset: number, told: Told & { readonly node?: string } = {}): this {
     return this.run(told.node ?? 'n1', 'commit_offsets', { input: { a: offset }, ...told });
   }
@@ -43,7 +49,7 @@ describe('a correct log', () => {
       .poll('n1', 0, three)
       .phase('final-reads')
       .run('n2', 'poll', { input: { a: 0 }, output: { a: three } });
-    expect(verdictOf(kafka, logs.history())).toEqual({
+    expect(verdictOf(kafka, logs.ofNodesAsked())).toEqual({
       checker: 'kafka',
       validity: 'valid',
       summary: '3 acknowledged messages in 1 log, none lost or moved in 2 polls',
@@ -58,12 +64,14 @@ describe('a correct log', () => {
       .poll('n3', 1, three.slice(1))
       .poll('n3', 9, []);
     logs.run('n1', 'poll', { input: { a: 0, b: 0 }, output: {} });
-    expect(shortVerdict(kafka, logs.history())).toBe('valid');
+    expect(shortVerdict(kafka, logs.holding())).toBe('valid');
   });
 
   test('may hold or not hold a message of unknown outcome', () => {
     for (const entries of [[], [[3, 'x']]] as const) {
-      expect(shortVerdict(kafka, new Logs().send('x', null).poll('n1', 0, entries).history())).toBe('unknown no-data');
+      expect(shortVerdict(kafka, new Logs().send('x', null).poll('n1', 0, entries).ofNodesAsked())).toBe(
+        'unknown no-data',
+      );
     }
   });
 
@@ -119,31 +127,40 @@ describe('messages that are missing', () => {
       .poll('n1', 5, [[5, 'z']])
       .poll('n2', 0, [[0, 'x']])
       .poll('n3', 4, three.slice(1));
-    expect(shortVerdict(kafka, logs.history())).toBe('valid');
+    expect(shortVerdict(kafka, logs.holding())).toBe('valid');
   });
 
   test('unseen-message: every final poll ends before it', () => {
     const logs = threeSent().poll('n1', 4, three.slice(1)).phase('final-reads');
-    logs.poll('n1', 0, three.slice(0, 2)).poll('n1', 5, []).poll('n2', 0, []);
+    logs.poll('n1', 0, three.slice(0, 2)).poll('n1', 5, []).poll('n2', 5, []);
     expect(explanations(kafka, logs.history())).toEqual([
       'send a "z" (#2) was acknowledged by n1 at 0.500 s with offset 5, but in the end it is missing from the log a: ' +
-        'n1 (#5) has nothing from offset 5 on and n2 (#6) has nothing from offset 0 on. n1 (#3) had returned "z".',
+        'n1 (#5) has nothing from offset 5 on and n2 (#6) has nothing from offset 5 on. n1 (#3) had returned "z".',
     ]);
   });
 
-  test('only the last final poll of each node counts, and one of them is enough', () => {
-    const logs = threeSent().phase('final-reads').poll('n1', 0, three.slice(0, 2)).poll('n1', 5, []).poll('n2', 0, []);
-    expect(shortVerdict(kafka, logs.history())).toBe('unseen-message');
-    expect(shortVerdict(kafka, logs.poll('n2', 0, three).history())).toBe('valid');
+  test('only the last final poll of each node counts, and each must have every message', () => {
+    const logs = threeSent().phase('final-reads').poll('n1', 0, three.slice(0, 2)).poll('n1', 5, []).poll('n2', 5, []);
+    expect(shortVerdict(kafka, logs.ofNodesAsked())).toBe('unseen-message');
+    expect(shortVerdict(kafka, logs.poll('n2', 0, three).ofNodesAsked())).toBe('unreplicated-message');
+    expect(shortVerdict(kafka, logs.poll('n1', 0, three).ofNodesAsked())).toBe('valid');
   });
 
   test('a final poll that began before the acknowledgement, or after the offset, proves nothing', () => {
     const late = new Logs().phase('final-reads');
     const send = late.begin('n1', 'send', { key: 'a', input: 'x' });
     const poll = late.begin('n2', 'poll', { input: { a: 0 } });
-    expect(shortVerdict(kafka, late.end(send, { output: 0 }).end(poll, { output: {} }).history())).toBe('valid');
+    expect(
+      shortVerdict(
+        kafka,
+        late
+          .end(send, { output: 0 })
+          .end(poll, { output: {} })
+          .history({ nodes: ['n2'] }),
+      ),
+    ).toBe('valid');
     const behind = threeSent().phase('final-reads').poll('n1', 6, []);
-    expect(shortVerdict(kafka, behind.history())).toBe('valid');
+    expect(shortVerdict(kafka, behind.ofNodesAsked())).toBe('unknown no-data');
   });
 
   test('a store may limit the size of its answers, so only an empty one shows the end', () => {
@@ -151,22 +168,22 @@ describe('messages that are missing', () => {
     expect(explanations(kafka, cut().history())).toEqual([
       'the final polls end before 1 acknowledged message, but were not continued until nothing came, so a loss is not certain',
     ]);
-    expect(shortVerdict(kafka, cut().poll('n1', 5, three.slice(2)).poll('n1', 6, []).history())).toBe('valid');
-    expect(shortVerdict(kafka, cut().poll('n1', 5, []).history())).toBe('unseen-message');
+    expect(shortVerdict(kafka, cut().poll('n1', 5, three.slice(2)).poll('n1', 6, []).ofNodesAsked())).toBe('valid');
+    expect(shortVerdict(kafka, cut().poll('n1', 5, []).ofNodesAsked())).toBe('unseen-message');
   });
 
   test('a limited answer casts no doubt on a message that a final poll has returned, but an empty one does', () => {
     const read = () => threeSent().phase('final-reads').poll('n1', 0, three).poll('n1', 0, three.slice(0, 2));
-    expect(shortVerdict(kafka, read().poll('n1', 6, []).history())).toBe('valid');
-    expect(shortVerdict(kafka, read().poll('n1', 5, []).history())).toBe('unseen-message');
+    expect(shortVerdict(kafka, read().poll('n1', 6, []).ofNodesAsked())).toBe('valid');
+    expect(shortVerdict(kafka, read().poll('n1', 5, []).ofNodesAsked())).toBe('unseen-message');
     const missedSince = read().poll('n1', 5, []).poll('n1', 0, three.slice(0, 2));
-    expect(shortVerdict(kafka, missedSince.history())).toBe('unknown no-data');
+    expect(shortVerdict(kafka, missedSince.ofNodesAsked())).toBe('unknown no-data');
   });
 
   test('the limit may be for all logs together', () => {
     const logs = threeSent().run('n1', 'send', { key: 'b', input: 'w', output: 0 }).phase('final-reads');
     logs.run('n1', 'poll', { input: { a: 0, b: 0 }, output: { a: three, b: [] } });
-    expect(shortVerdict(kafka, logs.history())).toBe('unknown no-data');
+    expect(shortVerdict(kafka, logs.ofNodesAsked())).toBe('unknown no-data');
   });
 });
 
@@ -192,7 +209,7 @@ describe('offsets', () => {
 
   test('an acknowledged message is lost if the last polls have another in its place, and it has not moved', () => {
     const violation = (logs: Logs) => {
-      const result = verdictOf(kafka, logs.history());
+      const result = verdictOf(kafka, logs.ofNodesAsked());
       return result.validity === 'invalid' && result.anomalies[0].violation;
     };
     const both = () =>
@@ -217,14 +234,12 @@ describe('offsets', () => {
       .send('x', 0)
       .run('n1', 'send', { key: 'b', input: 'y', output: 0 })
       .poll('n1', 0, [[0, 'x']]);
-    expect(shortVerdict(kafka, logs.history())).toBe('valid');
+    expect(shortVerdict(kafka, logs.holding({ a: [[0, 'x']], b: [[0, 'y']] }))).toBe('valid');
   });
 
   test('a key that is a number is the member of that name', () => {
     const logs = new Logs().run('n1', 'send', { key: 7, input: 'x', output: 0 });
-    expect(shortVerdict(kafka, logs.run('n1', 'poll', { input: { 7: 0 }, output: { 7: [[0, 'x']] } }).history())).toBe(
-      'valid',
-    );
+    expect(shortVerdict(kafka, logs.holding({ 7: [[0, 'x']] }))).toBe('valid');
   });
 
   test('a message has at most as many offsets as sends', () => {
@@ -235,7 +250,7 @@ describe('offsets', () => {
     expect(explanations(kafka, new Logs().send('x', 0).poll('n2', 0, twice).history())).toEqual([
       'In the log a, "x" is at 2 offsets: 0 by n1 (#0) and 1 by n2 (#1). It was sent once.',
     ]);
-    expect(shortVerdict(kafka, new Logs().send('x', 0).send('x', null).poll('n2', 0, twice).history())).toBe('valid');
+    expect(shortVerdict(kafka, new Logs().send('x', 0).send('x', null).holding({ a: twice }))).toBe('valid');
   });
 
   test('within an answer they increase, and begin where it was asked', () => {
@@ -277,7 +292,7 @@ describe('messages that appear', () => {
 
   test('a phantom at a high offset does not make other messages skipped', () => {
     const logs = new Logs().send('x', 3).poll('n1', 0, [[9, 'phantom']]);
-    expect(shortVerdict(kafka, logs.history())).toBe('phantom-message');
+    expect(shortVerdict(kafka, logs.ofNodesAsked())).toBe('phantom-message');
   });
 
   test('malformed answers are reported', () => {
@@ -304,7 +319,7 @@ describe('committed offsets', () => {
   const logs = () => threeSent().poll('n1', 0, three);
 
   test('a commit that was acknowledged is listed afterwards', () => {
-    expect(shortVerdict(kafka, logs().commit(4).list('n2', 4).commit(5).list('n3', 5).history())).toBe('valid');
+    expect(shortVerdict(kafka, logs().commit(4).list('n2', 4).commit(5).list('n3', 5).holding())).toBe('valid');
     expect(explanations(kafka, logs().commit(4).list('n2', 0).history())).toEqual([
       'commit_offsets {"a":4} (#4) was acknowledged by n1 at 0.900 s, so offset 4 of the log a is committed. ' +
         'n2 (#5), asked later, lists 0, and nobody has asked for less since.',
@@ -316,20 +331,20 @@ describe('committed offsets', () => {
   });
 
   test('a store may keep the greatest or the latest commit, but no other', () => {
-    expect(shortVerdict(kafka, logs().commit(5).commit(4).list('n2', 5).history())).toBe('valid');
-    expect(shortVerdict(kafka, logs().commit(5).commit(4).list('n2', 4).history())).toBe('valid');
-    expect(shortVerdict(kafka, logs().commit(5).commit(4).list('n2', 3).history())).toBe('lost-commit');
-    expect(shortVerdict(kafka, logs().commit(4).commit(5).list('n2', 4).history())).toBe('lost-commit');
+    expect(shortVerdict(kafka, logs().commit(5).commit(4).list('n2', 5).holding())).toBe('valid');
+    expect(shortVerdict(kafka, logs().commit(5).commit(4).list('n2', 4).holding())).toBe('valid');
+    expect(shortVerdict(kafka, logs().commit(5).commit(4).list('n2', 3).ofNodesAsked())).toBe('lost-commit');
+    expect(shortVerdict(kafka, logs().commit(4).commit(5).list('n2', 4).ofNodesAsked())).toBe('lost-commit');
   });
 
   test('a smaller commit that overlaps, or may still happen, excuses', () => {
     const overlapping = logs();
     const small = overlapping.begin('n2', 'commit_offsets', { input: { a: 2 } });
     overlapping.commit(5).end(small).list('n3', 2);
-    expect(shortVerdict(kafka, overlapping.history())).toBe('valid');
+    expect(shortVerdict(kafka, overlapping.holding())).toBe('valid');
     const unknown = logs().commit(2, { outcome: 'info' }).commit(5).list('n3', 2);
-    expect(shortVerdict(kafka, unknown.history())).toBe('valid');
-    expect(shortVerdict(kafka, logs().commit(2, { outcome: 'fail' }).commit(5).list('n3', 2).history())).toBe(
+    expect(shortVerdict(kafka, unknown.holding())).toBe('valid');
+    expect(shortVerdict(kafka, logs().commit(2, { outcome: 'fail' }).commit(5).list('n3', 2).ofNodesAsked())).toBe(
       'lost-commit',
     );
   });
@@ -337,11 +352,11 @@ describe('committed offsets', () => {
   test('a commit that was acknowledged while the list ran need not be in it', () => {
     const story = logs();
     const list = story.begin('n1', 'list_committed_offsets', { input: ['a'] });
-    expect(shortVerdict(kafka, story.commit(4).end(list, { output: {} }).history())).toBe('valid');
+    expect(shortVerdict(kafka, story.commit(4).end(list, { output: {} }).holding())).toBe('valid');
   });
 
   test('no greater offset is listed than was asked for, except the next one', () => {
-    expect(shortVerdict(kafka, logs().list('n1', 0).commit(4).list('n1', 5).history())).toBe('valid');
+    expect(shortVerdict(kafka, logs().list('n1', 0).commit(4).list('n1', 5).holding())).toBe('valid');
     expect(explanations(kafka, logs().list('n1', 1).commit(4).list('n1', 6).history())).toEqual([
       'n1 (#4) lists 1 as the committed offset of the log a, but nobody had asked to commit anything.',
       'n1 (#6) lists 6 as the committed offset of the log a, but the greatest offset asked for by then is 4.',
@@ -391,6 +406,6 @@ test('a poll that begins behind a message does not hide its loss, whichever node
         'n1 (#2) has nothing from offset 0 on. n1 (#1) had returned "x".',
     ]);
     const found = lost().poll(node, 0, [[0, 'x']]);
-    expect(shortVerdict(kafka, found.poll(node, 1, []).foreign())).toBe('valid');
+    expect(shortVerdict(kafka, found.poll(node, 1, []).foreign())).toBe(node === 'n1' ? 'valid' : 'unknown no-data');
   }
 });

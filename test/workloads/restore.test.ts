@@ -17,7 +17,7 @@ function ending(output: readonly number[], restored = { tookEffect: true, eviden
   add(3).endFault(backup);
   const back = add(4).beginFault('restore', ['n1']);
   add(5).endFault(back, restored);
-  return add(6).phase('final-reads').run('n1', 'read', { output }).history();
+  return add(6).phase('final-reads').run('n1', 'read', { output }).ofNodesAsked();
 }
 
 test('of all 64 final sets, those are valid that some moment of the backup and of the restore explains', () => {
@@ -53,7 +53,7 @@ test('what a restore has discarded makes no read stale', () => {
 
 test('a run without a restore has not tested one', () => {
   const story = new Story('restored-set').phase('final-reads').run('n1', 'read', { output: [] });
-  expect(verdictOf(restore, story.history())).toMatchObject({ validity: 'unknown', reason: 'no-data' });
+  expect(verdictOf(restore, story.ofNodesAsked())).toMatchObject({ validity: 'unknown', reason: 'no-data' });
 });
 
 test('a correct store is never blamed, however additions overlap with several backups and restores', () => {
@@ -94,5 +94,5 @@ function correctRun(random: Random): History {
     const next = random.pick([...running]);
     if (next.next().done) running.delete(next);
   }
-  return story.phase('final-reads').run('n1', 'read', { output: data }).history();
+  return story.phase('final-reads').run('n1', 'read', { output: data }).ofNodesAsked();
 }

@@ -43,16 +43,14 @@ describe('saga', () => {
 
   test('a step must not be carried out or undone twice', () => {
     expect(explanations(saga, ending([1], [1, 1]))).toEqual([
-      'In the end, n2 (#2) says that it carried out its step 2 times for saga 1.',
+      'n2 (#2) says that it carried out its step 2 times for saga 1.',
     ]);
     expect(explanations(saga, ending([-1, -1], [-1]))).toEqual([
-      'In the end, n1 (#1) says that it undid its step 2 times for saga 1.',
+      'n1 (#1) says that it undid its step 2 times for saga 1.',
     ]);
     const refused = new Story('saga', ['n1']).run('n1', 'start', { input: 1, outcome: 'fail' });
     refused.phase('final-reads').run('n1', 'read', { output: [-1, -1] });
-    expect(explanations(saga, refused.history())).toEqual([
-      'In the end, n1 (#1) says that it undid its step 2 times for saga 1.',
-    ]);
+    expect(explanations(saga, refused.history())).toEqual(['n1 (#1) says that it undid its step 2 times for saga 1.']);
   });
 
   test('an acknowledged saga is lost when no service knows it; one without an answer may be', () => {
@@ -85,8 +83,8 @@ describe('saga', () => {
           .history(),
       ),
     ).toEqual([
-      'n1 (#1) lists a step of saga 1, but start 1 (#0) failed (status 503): it certainly did not take effect.',
       'n1 (#1) lists a step of saga 2, which nobody had started.',
+      'n1 (#1) lists a step of saga 1, but start 1 (#0) failed (status 503): it certainly did not take effect.',
     ]);
   });
 

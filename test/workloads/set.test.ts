@@ -36,7 +36,7 @@ describe('acknowledged elements', () => {
         .phase('final-reads')
         .run('n1', 'read', { output: elements.slice(0, ok) });
       for (const header of [{}, { workload: 'short-list', operationsOf: 'append' }]) {
-        expect((verdictOf(set, story.history(header)) as { detail?: string }).detail?.split(';')[0]).toBe(detail);
+        expect((verdictOf(set, story.ofNodesAsked(header)) as { detail?: string }).detail?.split(';')[0]).toBe(detail);
       }
     },
   );
@@ -44,7 +44,7 @@ describe('acknowledged elements', () => {
   test('a run without any shows nothing', () => {
     const story = new Story('g-set').run('n1', 'add', { input: 1, outcome: 'fail' });
     story.phase('final-reads').run('n1', 'read', { output: [] });
-    expect(verdictOf(set, story.history())).toMatchObject({
+    expect(verdictOf(set, story.ofNodesAsked())).toMatchObject({
       validity: 'unknown',
       detail: 'nothing was written with success, so nothing could be lost',
     });
@@ -52,7 +52,7 @@ describe('acknowledged elements', () => {
   });
 
   test('a set that keeps every element is valid', () => {
-    const result = verdictOf(set, ending([1, 2], [2, 1], [1, 2]).history());
+    const result = verdictOf(set, ending([1, 2], [2, 1], [1, 2]).ofNodesAsked());
     expect(result).toEqual({
       checker: 'set',
       validity: 'valid',
@@ -62,7 +62,7 @@ describe('acknowledged elements', () => {
   });
 
   test('one that no final read has is lost', () => {
-    const result = verdictOf(set, ending([1], [1], [1]).history());
+    const result = verdictOf(set, ending([1], [1], [1]).ofNodesAsked());
     expect(result).toEqual({
       checker: 'set',
       validity: 'invalid',
@@ -83,7 +83,7 @@ describe('acknowledged elements', () => {
   });
 
   test('one that only some final reads have is reported too', () => {
-    expect(explanations(set, ending([1, 2], [1], [1, 2]).history())).toEqual([
+    expect(explanations(set, ending([1, 2], [1], [1, 2]).ofNodesAsked())).toEqual([
       'add 2 (#1) was acknowledged by n2 at 0.400 s, but the final read of n2 (#3) lacks 2. Only n1 (#2) and n3 (#4) have it.',
     ]);
   });
@@ -91,7 +91,7 @@ describe('acknowledged elements', () => {
   test('only the last final read of a node counts', () => {
     const story = ending([1], [1], [1]);
     for (const node of ['n1', 'n2', 'n3']) story.run(node, 'read', { output: [1, 2] });
-    expect(shortVerdict(set, story.history())).toBe('valid');
+    expect(shortVerdict(set, story.ofNodesAsked())).toBe('valid');
   });
 
   test('a kill is no excuse for losing what was acknowledged', () => {
@@ -100,7 +100,7 @@ describe('acknowledged elements', () => {
       .endFault(story.beginFault('kill', ['n1', 'n2', 'n3']))
       .phase('final-reads')
       .run('n1', 'read', { output: [] });
-    expect(shortVerdict(set, story.history())).toBe('lost-element');
+    expect(shortVerdict(set, story.ofNodesAsked())).toBe('lost-element');
   });
 
   test('an addition of unknown outcome may be there or not, and one that failed must not', () => {
@@ -111,7 +111,7 @@ describe('acknowledged elements', () => {
         .run('n1', 'add', { input: 3, outcome: 'fail', error: 'no leader' })
         .phase('final-reads')
         .run('n1', 'read', { output: final })
-        .history();
+        .ofNodesAsked();
     expect(shortVerdict(set, story([]))).toBe('unknown no-data');
     expect(shortVerdict(set, story([1, 2]))).toBe('unknown no-data');
     expect(explanations(set, story([3]))).toEqual([
@@ -125,14 +125,14 @@ describe('acknowledged elements', () => {
     story.phase('final-reads');
     const read = story.begin('n2', 'read');
     story.end(late).end(read, { output: [] });
-    expect(shortVerdict(set, story.history())).toBe('valid');
+    expect(shortVerdict(set, story.ofNodesAsked())).toBe('valid');
   });
 
   test('a read that began before the final reads is not one of them, however late its answer', () => {
     const story = new Story('g-set').run('n1', 'add', { input: 1 });
     const early = story.begin('n2', 'read');
     story.phase('final-reads').end(early, { output: [] });
-    expect(verdictOf(set, story.history())).toMatchObject({
+    expect(verdictOf(set, story.ofNodesAsked())).toMatchObject({
       validity: 'unknown',
       reason: 'no-data',
       detail: 'no final read was answered, so lost elements cannot be found',
@@ -141,21 +141,21 @@ describe('acknowledged elements', () => {
 
   test('the additions of a workload of your own may have any name', () => {
     const story = new Story('mine').run('n1', 'insert', { input: 1 }).phase('final-reads');
-    expect(shortVerdict(set, story.run('n1', 'read', { output: [] }).history())).toBe('lost-element');
+    expect(shortVerdict(set, story.run('n1', 'read', { output: [] }).ofNodesAsked())).toBe('lost-element');
   });
 });
 
 describe('elements that appear', () => {
   test('one that was never added is a phantom, also in earlier reads', () => {
     const story = new Story('g-set').run('n1', 'read', { output: [9] });
-    expect(explanations(set, story.history())).toEqual([
+    expect(explanations(set, story.ofNodesAsked())).toEqual([
       'n1 (#0) answered a read with 9 among the elements, which was never added.',
     ]);
   });
 
   test('one that was only added later is a phantom', () => {
     const story = new Story('g-set').run('n1', 'read', { output: [9] }).run('n2', 'add', { input: 9 });
-    expect(explanations(set, story.history())).toEqual([
+    expect(explanations(set, story.ofNodesAsked())).toEqual([
       'n1 (#0) answered a read with 9 among the elements, but it was not added before add 9 (#1), which began later.',
     ]);
   });
@@ -164,7 +164,7 @@ describe('elements that appear', () => {
     const story = ending([1, 2]);
     const add = story.begin('n1', 'add', { input: 3 });
     story.run('n1', 'read', { output: [1, 2, 3] }).end(add);
-    expect(shortVerdict(set, story.history())).toBe('valid');
+    expect(shortVerdict(set, story.ofNodesAsked())).toBe('valid');
   });
 
   test('elements are told apart by their JSON, whatever the order of members', () => {
@@ -172,15 +172,15 @@ describe('elements that appear', () => {
       .run('n1', 'add', { input: { a: 1, b: 2 } })
       .run('n1', 'add', { input: '1' })
       .phase('final-reads');
-    expect(shortVerdict(set, story.run('n1', 'read', { output: [{ b: 2, a: 1 }, '1'] }).history())).toBe('valid');
-    expect(shortVerdict(set, story.run('n1', 'read', { output: [{ b: 2, a: 1 }, 1] }).history())).toBe(
+    expect(shortVerdict(set, story.run('n1', 'read', { output: [{ b: 2, a: 1 }, '1'] }).ofNodesAsked())).toBe('valid');
+    expect(shortVerdict(set, story.run('n1', 'read', { output: [{ b: 2, a: 1 }, 1] }).ofNodesAsked())).toBe(
       'lost-element phantom-element',
     );
   });
 
   test('each phantom is explained once, at most five of a kind, and all are counted', () => {
     const story = ending([1, 2, 3, 4, 5, 6, 7, 8, 9], [1, 2, 3, 4, 5, 6, 7, 8, 9]);
-    const result = verdictOf(set, story.history());
+    const result = verdictOf(set, story.ofNodesAsked());
     expect(result.summary).toBe('7 phantom elements');
     expect(result.stats).toMatchObject({ 'phantom-element': 7 });
     expect(result.validity === 'invalid' && result.anomalies.length).toBe(5);
@@ -189,7 +189,7 @@ describe('elements that appear', () => {
 
 describe('duplicates', () => {
   test('an element twice in one answer is reported', () => {
-    expect(explanations(set, ending([1, 2, 1], [1, 2], [1, 2]).history())).toEqual([
+    expect(explanations(set, ending([1, 2, 1], [1, 2], [1, 2]).ofNodesAsked())).toEqual([
       'n1 (#2) answered a read with a list that holds 1 2 times.',
     ]);
   });
@@ -201,14 +201,16 @@ describe('duplicates', () => {
         .run('n2', 'broadcast', { input: 'a', outcome: 'info' })
         .phase('final-reads')
         .run('n1', 'read', { output: Array.from({ length: times }, () => 'a') })
-        .history();
+        .ofNodesAsked();
     expect(shortVerdict(set, story(2))).toBe('valid');
     expect(verdictOf(set, story(3))).toMatchObject({ summary: '1 duplicated element' });
   });
 
   test('an answer that is not a list is reported, and otherwise ignored', () => {
     const story = ending([1, 2]).run('n2', 'read', { output: 'busy' });
-    expect(explanations(set, story.history())).toEqual(['n2 (#3) answered a read with "busy", which is not a list.']);
+    expect(explanations(set, story.ofNodesAsked())).toEqual([
+      'n2 (#3) answered a read with "busy", which is not a list.',
+    ]);
   });
 });
 
@@ -220,7 +222,7 @@ describe('elements that vanish', () => {
       .run('n2', 'read', { output: [1] })
       .phase('final-reads');
     story.run('n1', 'read', { output: [] }).run('n2', 'read', { output: [] });
-    expect(explanations(set, story.history())).toEqual([
+    expect(explanations(set, story.ofNodesAsked())).toEqual([
       'n2 (#1) answered a read with 1 among the elements, so it had been added. ' +
         'Nothing is ever removed, and no node can have forgotten it since, but no final read has it: not that of n1 (#2) and n2 (#3).',
     ]);
@@ -237,18 +239,18 @@ describe('elements that vanish', () => {
       .endFault(story.beginFault(kind, ['n3']))
       .phase('final-reads')
       .run('n1', 'read', { output: [] });
-    expect(shortVerdict(set, story.history())).toBe(verdict);
+    expect(shortVerdict(set, story.ofNodesAsked())).toBe(verdict);
   });
 
   test('a read after the last kill counts, one during the kill does not', () => {
     const told = unacknowledged();
     const kill = told.beginFault('kill', ['n3']);
     told.run('n2', 'read', { output: [1] }).endFault(kill);
-    const during = told.phase('final-reads').run('n1', 'read', { output: [] }).history();
+    const during = told.phase('final-reads').run('n1', 'read', { output: [] }).ofNodesAsked();
     expect(shortVerdict(set, during)).toBe('unknown no-data');
     const after = new Story('g-set').run('n1', 'add', { input: 1, outcome: 'info' });
     after.endFault(after.beginFault('kill', ['n3'])).run('n2', 'read', { output: [1] });
-    expect(shortVerdict(set, after.phase('final-reads').run('n1', 'read', { output: [] }).history())).toBe(
+    expect(shortVerdict(set, after.phase('final-reads').run('n1', 'read', { output: [] }).ofNodesAsked())).toBe(
       'vanished-element',
     );
   });
@@ -258,7 +260,7 @@ describe('elements that vanish', () => {
       .run('n2', 'read', { output: [1] })
       .phase('final-reads');
     story.run('n1', 'read', { output: [] }).run('n2', 'read', { output: [1] });
-    expect(shortVerdict(set, story.history())).toBe('unknown no-data');
+    expect(shortVerdict(set, story.ofNodesAsked())).toBe('unknown no-data');
   });
 
   const broadcast = () =>
@@ -267,7 +269,7 @@ describe('elements that vanish', () => {
     story
       .phase('final-reads')
       .run('n2', 'read', { output: [1] })
-      .history();
+      .ofNodesAsked();
 
   test('a node must return a message in every read after the first one that has it', () => {
     expect(explanations(set, andEnd(broadcast().run('n2', 'read', { output: [] })))).toEqual([
@@ -301,10 +303,11 @@ describe('elements that vanish', () => {
 describe('in the history of another tool', () => {
   const added = () => new Story('').run('n1', 'add', { input: 1 }).run('n1', 'add', { input: 2 });
 
-  test('the last read is the final one', () => {
+  test('the last read is the final one, and a node that was last seen behind prevents a pass', () => {
     const story = added().run('n1', 'read', { output: [1] });
     expect(shortVerdict(set, story.foreign())).toBe('lost-element');
-    expect(shortVerdict(set, story.run('n2', 'read', { output: [1, 2] }).foreign())).toBe('valid');
+    expect(shortVerdict(set, story.run('n2', 'read', { output: [1, 2] }).foreign())).toBe('unknown no-data');
+    expect(shortVerdict(set, story.run('n1', 'read', { output: [1, 2] }).foreign())).toBe('valid');
   });
 
   test('but not while elements are still added', () => {

@@ -28,7 +28,7 @@ describe.each([
     if (fault !== null) story.endFault(fault);
     if (recovers) story.run('n1', f, { output: 21, ...(f === 'add' ? { input: 20 } : {}) });
     if (end !== null && !recovers) story.phase('final-reads').run('n1', 'read', { output: end });
-    const { validity, summary } = verdictOf(checkerByName(checker), story.history());
+    const { validity, summary } = verdictOf(checkerByName(checker), story.ofNodesAsked());
     return `${validity}: ${summary}`;
   }
 
@@ -52,7 +52,7 @@ describe.each([
 test.each(['ok', 'info'] as const)('a lock may be refused for ever after an acquire that ended %s', outcome => {
   const story = begun('lock', 'acquire').run('n1', 'acquire', { key: 'held', outcome, output: 21 });
   for (const _ of upTo(50)) story.run('n2', 'acquire', { ...refused, key: 'held' });
-  expect(verdictOf(checkerByName('lock'), story.history())).toMatchObject({
+  expect(verdictOf(checkerByName('lock'), story.ofNodesAsked())).toMatchObject({
     validity: 'valid',
     summary: expect.not.stringContaining('but'),
   });
@@ -61,7 +61,7 @@ test.each(['ok', 'info'] as const)('a lock may be refused for ever after an acqu
 test('a lock that was released must not be refused for ever, and the sentence counts all acquires', () => {
   const story = begun('lock', 'acquire').run('n1', 'acquire', { key: 'held', output: 21 });
   for (const _ of upTo(30)) story.run('n2', 'acquire', refused).run('n2', 'acquire', { ...refused, key: 'held' });
-  const { validity, summary } = verdictOf(checkerByName('lock'), story.history());
+  const { validity, summary } = verdictOf(checkerByName('lock'), story.ofNodesAsked());
   expect(`${validity}: ${summary}`).toContain('unknown: after 21 acquires, none of the next 60 was acknowledged');
 });
 
@@ -69,12 +69,12 @@ test('a hold that ran out does not excuse refusals after a later one was release
   const story = new Story('lock').run('n1', 'acquire', { process: 1, output: 1 });
   story.run('n1', 'acquire', { process: 2, output: 2 }).run('n1', 'release', { process: 2 });
   for (const _ of upTo(30)) story.run('n2', 'acquire', refused);
-  expect(verdictOf(checkerByName('lock'), story.history()).validity).toBe('unknown');
+  expect(verdictOf(checkerByName('lock'), story.ofNodesAsked()).validity).toBe('unknown');
 });
 
 test('a short run in which a fault makes most increments fail passes', () => {
   const story = new Story('cas-counter').run('n1', 'increment', { output: 1 });
   story.beginFault('partition', ['n1']);
   for (const _ of upTo(50)) story.run('n1', 'increment', { outcome: 'fail' });
-  expect(verdictOf(checkerByName('cas-counter'), story.history()).validity).toBe('valid');
+  expect(verdictOf(checkerByName('cas-counter'), story.ofNodesAsked()).validity).toBe('valid');
 });

@@ -27,6 +27,7 @@ import { createFlaws, type Flaw } from '../flaws/flaws.ts';
 import { atNode, moment, showKey } from '../flaws/words.ts';
 import { lackingElements } from './compare-answers.ts';
 import { finalOperations, finalStatements } from './final-reads.ts';
+import { confirmedFollowers } from './followers.ts';
 import { findSilence, type Silence, type Unreadable } from './silence.ts';
 import {
   createStandings,
@@ -61,13 +62,14 @@ export const convergence: Checker = {
 
 function check(history: History): CheckResult {
   const flaws = createFlaws('convergence', kinds);
-  const { nodes } = history.header;
+  const followers = confirmedFollowers(history);
+  const nodes = history.header.nodes.filter(node => !followers.includes(node));
   const kind = answersOf(history);
   const standings = createStandings(kind);
   const statements = finalStatements(history);
   for (const statement of statements) standings.take(statement);
   const differing = [...standings.subjects.values()].filter(({ isSplit }) => isSplit);
-  const asked = finalOperations(history).filter(({ node }) => node !== null);
+  const asked = finalOperations(history).filter(({ node }) => node !== null && !followers.includes(node));
   const { silent, unreadable, untested } = findSilence(history, asked, standings);
   const isCutShort = history.truncated !== null && differing.length + silent.length + unreadable.length > 0;
   if (!isCutShort) {
@@ -87,9 +89,11 @@ function check(history: History): CheckResult {
       ...afterMs,
     },
     summary: [
-      nodes.length === 1
-        ? 'the only replica answered'
-        : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
+      followers.length > 0
+        ? `only ${enumerate(nodes)} serves reads, so no reads of ${enumerate(followers)} were compared`
+        : nodes.length === 1
+          ? 'the only replica answered'
+          : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
       ...notes,
     ].join('; '),
     missing: isCutShort

@@ -118,7 +118,7 @@ export async function closeClient(client: Client, clock: Clock, deadlineMs = clo
 
 /** The outcome of an operation that was never sent. */
 export function notConnected(reason: string): Completion {
-  return { type: 'fail', error: `could not connect: ${reason}` };
+  return { type: 'fail', error: `could not connect: ${reason}`, errorCode: 'unreachable' };
 }
 
 /** What came of the operation. Rejects only with a failed assertion. */

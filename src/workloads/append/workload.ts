@@ -11,6 +11,7 @@ import type { Invocation } from '../../history/event.ts';
 import { damagedValue, isWholeList } from '../../history/malformed-answer.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { addsToSet } from '../shared/growing.ts';
+import { listOrder } from './checker.ts';
 
 export const append: BuiltInWorkload = {
   ...addsToSet,
@@ -20,7 +21,8 @@ export const append: BuiltInWorkload = {
     'lin-kv': byWriting((held, list) => ({ f: 'cas', key, value: [held, list] })),
     'rw-kv': byWriting((_, list) => ({ f: 'write', key, value: list })),
   },
-  checkers: ['set', 'convergence'],
+  checkers: ['set', 'convergence', 'list-order'],
+  ownCheckers: [listOrder],
   accounts: () => elementAccounts('add'),
 };
 

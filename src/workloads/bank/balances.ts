@@ -1,105 +1,127 @@
 /**
- * What transfers do to each account of a bank. In the end, an account holds what all acknowledged transfers and some of those of
- * unknown outcome have left there.
+ * Compares balances with the transfers. Any read shows the opening balances plus some of the transfers that had begun. A read that is
+ * up to date includes all that were acknowledged before it.
  *
- * How it can mislead: each account is judged by itself, and a transfer of unknown outcome hides the loss of one of the same amount.
+ * Each account is checked by itself, and then all together as far as the search in `selection.ts` gets.
  */
-import { groupBy } from '../../base/group-by.ts';
-import { isJsonObject } from '../../base/json-object.ts';
-import { addsExactly, sum } from '../../base/sum.ts';
+import { present } from '../../base/assert.ts';
+import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode, leftOut } from '../../checker/flaws/words.ts';
-import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import type { Flaw } from '../../checker/flaws/flaws.ts';
+import { atNode, leftOut, showKey } from '../../checker/flaws/words.ts';
 import type { Operation } from '../../history/operation.ts';
-import { valueKey } from '../../model/value.ts';
+import { RunningSums } from '../shared/running-sums.ts';
 import { subsetSums } from '../shared/subset-sums.ts';
+import { type Balances, effectOn, type Transfer } from './operations.ts';
+import { hasSelection } from './selection.ts';
 
-/** One half of a transfer. */
-interface Booking {
-  readonly transfer: Operation;
-  readonly account: unknown;
-  readonly amount: number;
+export interface Snapshot {
+  readonly read: Operation;
+  readonly balances: Balances;
 }
 
-/** By the `valueKey` of the account. */
-export type Bookings = ReadonlyMap<string | number, readonly Booking[]>;
+export interface Ledger {
+  /** Those that did not fail, in order of invocation. */
+  readonly transfers: readonly Transfer[];
+  /** The read that stands in for the opening balances; null if the accounts began empty. */
+  readonly opening: Snapshot | null;
+}
 
-/** Nobody adds up more numbers by hand; then only the reads are cited. */
 const citedTransfers = 20;
-const stepsPerAccount = 1_000_000;
+/** With more optional transfers than this, nearly all balances that are possible one by one are possible together. */
+const jointTransfers = 24;
+const steps = { anyRead: 50_000, finalRead: 1_000_000 };
 
-/** Null unless each transfer is `[from, to, amount]`, or has members of these names. */
-export function bookingsOf(transfers: readonly Operation[]): Bookings | null {
-  const bookings: Booking[] = [];
-  for (const transfer of transfers) {
-    const { input } = transfer;
-    const parts: unknown = isJsonObject(input) ? [input['from'], input['to'], input['amount']] : input;
-    const [from, to, amount]: readonly unknown[] = Array.isArray(parts) ? parts : [];
-    if (typeof amount !== 'number' || from === undefined || to === undefined) return null;
-    bookings.push({ transfer, account: from, amount: -amount }, { transfer, account: to, amount });
-  }
-  const byAccount = groupBy(bookings, ({ account }) => valueKey(account));
-  const huge = [...byAccount.values()].find(own => !addsExactly(own.map(({ amount }) => amount)))?.at(-1);
-  if (!huge) return byAccount;
-  throw new UnsupportedOperation(
-    `the transfers of account ${showValue(huge.account)} together pass 2^53, so their sums are not exact`,
-    {
-      event: huge.transfer.call,
-      hint: 'transfer smaller amounts',
-    },
-  );
+/** The reads that no selection of the transfers begun by then explains. */
+export function underivable(ledger: Ledger, snapshots: readonly Snapshot[]): readonly Snapshot[] {
+  const sums = new Map<string, RunningSums>();
+  const optional: Transfer[] = [];
+  const searched = new Map<string, boolean | null>();
+  const allow = (transfer: Transfer): void => {
+    optional.push(transfer);
+    searched.clear();
+    for (const account of [transfer.from, transfer.to]) {
+      if (!sums.has(account)) sums.set(account, new RunningSums());
+      sums.get(account)?.add(effectOn(account, transfer));
+    }
+  };
+  for (const transfer of reversals(ledger)) allow(transfer);
+  let begun = 0;
+  return snapshots
+    .toSorted((left, right) => left.read.return - right.read.return)
+    .filter(snapshot => {
+      while ((ledger.transfers[begun]?.operation.call ?? Infinity) < snapshot.read.return)
+        allow(present(ledger.transfers[begun++]));
+      const changes = changesIn(ledger, snapshot);
+      if ([...changes].some(([account, change]) => change !== 0 && !sums.get(account)?.has(change))) return true;
+      if (optional.length > jointTransfers) return false;
+      const question = JSON.stringify([...changes]);
+      if (!searched.has(question)) searched.set(question, hasSelection(optional, changes, steps.anyRead));
+      return searched.get(question) === false;
+    });
 }
 
-/** Whether the acknowledged transfers together leave every account as it was. */
-export function cancelOut(bookings: Bookings): boolean {
-  return [...bookings.values()].every(own => netOf(own.filter(({ transfer }) => transfer.outcome === 'ok')) === 0);
+export function inventedBalances(ledger: Ledger, { read }: Snapshot): Flaw {
+  const begun = ledger.transfers.filter(({ operation }) => operation.call < read.return);
+  const from = ledger.opening ? `the balances of ${atNode(ledger.opening.read)}` : 'empty accounts';
+  const explanation =
+    `${atNode(read)} returned the balances ${showValue(read.output)}, ` +
+    `but no selection of the ${countOf(begun.length, 'transfer')} that had begun leads there from ${from}.`;
+  return citing(ledger, begun, { explanation, operations: [read.id] });
 }
 
-/** Whether the read names its accounts, and money moves from or to another one. */
-export function omitsAccount({ input }: Operation, bookings: Bookings): boolean {
-  const named = Array.isArray(input) && new Set(input.map(valueKey));
-  return named && [...bookings.keys()].some(account => !named.has(account));
-}
-
-/** What the final reads agree on. */
-export interface End {
-  readonly finals: readonly Operation[];
-  readonly accounts: readonly unknown[];
-  readonly balances: readonly unknown[];
-}
-
-/** Of accounts that began with nothing. */
-export function judgeBalances(
-  bookings: Bookings,
-  { finals, accounts, balances }: End,
-  flaws: Flaws<'impossible-balance'>,
-): void {
-  const asking = Math.min(...finals.map(({ call }) => call));
-  for (const [place, account] of accounts.entries()) {
-    const own = bookings.get(valueKey(account)) ?? [];
-    const certain = own.filter(({ transfer }) => transfer.return < asking);
-    const open = own.filter(({ transfer }) => transfer.return > asking).map(({ amount }) => amount);
-    const balance = Number(balances[place]);
-    if (subsetSums(open, stepsPerAccount).has(balance - netOf(certain))) continue;
-    const cited = own.length > citedTransfers ? [] : own.map(({ transfer }) => transfer.id);
+/** Explains why reads that agree cannot be up to date; null if they can. */
+export function unaccounted(ledger: Ledger, snapshots: readonly Snapshot[]): Flaw | null {
+  const snapshot = present(snapshots[0]);
+  const reads = snapshots.map(({ read }) => read);
+  const [call, end] = [Math.max(...reads.map(read => read.call)), Math.max(...reads.map(read => read.return))];
+  const begun = ledger.transfers.filter(({ operation }) => operation.call < end);
+  const certain = begun.filter(({ operation }) => operation.return < call);
+  const open = [...begun.filter(({ operation }) => operation.return > call), ...reversals(ledger)];
+  const say = `In the end, ${enumerate(reads.map(atNode))} ${reads.length === 1 ? 'says' : 'say'} that`;
+  const operations = reads.map(({ id }) => id);
+  const differences = new Map<string, number>();
+  for (const [account, change] of changesIn(ledger, snapshot)) {
+    const own = (transfers: readonly Transfer[]) =>
+      transfers.filter(({ from, to }) => from === account || to === account);
+    const effects = (transfers: readonly Transfer[]) => own(transfers).map(transfer => effectOn(account, transfer));
+    const difference = change - sum(effects(certain));
+    differences.set(account, difference);
+    if (subsetSums(effects(open), steps.finalRead).has(difference)) continue;
+    const balance = present(snapshot.balances.get(account));
     const rest =
-      open.length === 0
+      own(open).length === 0
         ? 'no other can have happened'
-        : `what is of unknown outcome (${countOf(open.length, 'transfer')}) cannot make up the difference`;
-    const flaw = {
-      explanation:
-        `In the end, ${enumerate(finals.map(atNode))} ${finals.length === 1 ? 'says' : 'say'} that account ${showValue(account)} holds ${balance}. That cannot be: ` +
-        `what was acknowledged (${countOf(certain.length, 'transfer')}) leaves it at ${netOf(certain)}, and ${rest}.${leftOut(own.length - cited.length)}`,
-      operations: [...new Set(cited), ...finals.map(({ id }) => id)],
-    };
-    // Any other balances may as well come from a transfer that was carried out twice.
-    if (balances.some(one => one !== 0)) flaws.add('impossible-balance', () => flaw);
-    else flaws.add('impossible-balance', () => ({ ...flaw, variant: 'forgotten' }), 'lost-write');
-    return;
+        : `what is of unknown outcome (${countOf(own(open).length, 'transfer')}) cannot make up the difference`;
+    const explanation =
+      `${say} account ${showKey(account)} holds ${balance}. That cannot be: ` +
+      `what was acknowledged (${countOf(own(certain).length, 'transfer')}) leaves it at ${balance - difference}, and ${rest}.`;
+    return citing(ledger, own(begun), { explanation, operations });
   }
+  if (hasSelection(open, differences, steps.finalRead) !== false) return null;
+  const explanation =
+    `${say} the balances are ${showValue(snapshot.read.output)}. No selection of the ${countOf(open.length, 'transfer')} ` +
+    `of unknown outcome leads there, together with the ${countOf(certain.length, 'acknowledged transfer')}.`;
+  return citing(ledger, begun, { explanation, operations });
 }
 
-function netOf(bookings: readonly Booking[]): number {
-  return sum(bookings.map(({ amount }) => amount));
+/** The opening read may already include transfers that had begun, so each of them may have to be taken out again. */
+function reversals({ transfers, opening }: Ledger): readonly Transfer[] {
+  return transfers
+    .filter(({ operation }) => opening && operation.call < opening.read.return)
+    .map(transfer => ({ ...transfer, amount: -transfer.amount }));
+}
+
+/** Leaves out accounts whose opening balance is unknown. */
+function changesIn({ opening }: Ledger, { balances }: Snapshot): Balances {
+  const known = [...balances].filter(([account]) => !opening || opening.balances.has(account));
+  return new Map(known.map(([account, balance]) => [account, balance - (opening?.balances.get(account) ?? 0)]));
+}
+
+function citing({ opening }: Ledger, transfers: readonly Transfer[], { explanation, operations }: Flaw): Flaw {
+  const cited = transfers.length > citedTransfers ? [] : transfers.map(({ operation }) => operation.id);
+  return {
+    explanation: `${explanation}${leftOut(transfers.length - cited.length)}`,
+    operations: [...new Set([...(opening ? [opening.read.id] : []), ...cited, ...operations])],
+  };
 }

@@ -9,51 +9,52 @@
  */
 import { countWhile } from '../../base/bisect.ts';
 import { countOf, showValue } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
+import type { Checker } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { silentNodes } from '../shared/ending.ts';
-import { type Given, greatestGiven, isGiven, notGreater, numberOf } from '../shared/given-numbers.ts';
-import { requireShape } from '../shared/shape.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
+import { type Given, greatestGiven, notGreater, numberOf } from '../shared/given-numbers.ts';
 import { standstillOf } from '../shared/standstill.ts';
+import { givesCount, operationTypes } from './operations.ts';
+import { findSkipped } from './skipped.ts';
 
 const kinds = {
   'lost-increment': { noun: 'lost increment', violation: 'lost-update' },
   'excess-number': { noun: 'excess number', violation: 'wrong-count' },
+  'skipped-number': { noun: 'skipped number', violation: 'wrong-count' },
   'old-number': { noun: 'old number', violation: 'stale-read' },
-  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
 } as const;
 
-export const casCounter: Checker = {
+export const casCounter: Checker = workloadChecker({
   name: 'cas-counter',
   summary:
     'every increment of a counter returns a greater number than all before, and none that it cannot have reached',
-  anomalies: Object.keys(kinds),
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
-const functions = ['increment', 'read'];
-
-function check(history: History): CheckResult {
-  requireShape(history, { checker: 'cas-counter', functions, looks: functions });
-  const flaws = createFlaws('cas-counter', kinds);
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const operations = [...history.operations];
-  const answered = operations.filter(({ f, outcome }) => outcome === 'ok' && functions.includes(f));
-  for (const one of answered) if (!givesCount(one)) flaws.add('malformed-answer', () => malformed(one));
+  const answered = operations.filter(({ f, outcome }) => outcome === 'ok' && f in operationTypes);
   const counts = answered.filter(givesCount);
   const increments = counts.filter(({ f }) => f === 'increment');
   const reads = counts.filter(({ f }) => f === 'read');
   const asked = operations.filter(({ f }) => f === 'increment');
   const attempts = attemptsAmong(asked);
+  const inRange: Given[] = [];
   for (const operation of counts) {
     const most = countWhile(attempts.length, index => (attempts[index]?.call ?? 0) < operation.return);
     if (numberOf(operation) > most) flaws.add('excess-number', () => excess(operation, most));
+    else inRange.push(operation);
   }
+  findSkipped(inRange, attempts, flaws);
   const ends = lastAnswers(history, ({ f }) => f === 'read');
   const gone = new Set(areOfAll(ends, history) ? goneInTheEnd(increments, ends) : []);
   for (const increment of gone) flaws.add('lost-increment', () => lost(increment, ends), 'lost-write');
@@ -76,21 +77,11 @@ function check(history: History): CheckResult {
     flaws.add('old-number', () => older(before, read));
   }
   const { stuck, note } = standstillOf(history, asked, { noun: 'increment' });
-  return flaws.result({
+  return {
     stats: { increments: increments.length, reads: reads.length },
     summary: `${countOf(increments.length, 'increment')}, each with a greater number than all before${note}`,
     missing: increments.length === 0 ? 'no increment succeeded' : stuck,
-  });
-}
-
-/** Whether the answer is a number that a counter can give at all. */
-function givesCount(operation: Operation): operation is Given {
-  const number = Number(numberOf(operation));
-  return Number.isInteger(number) && number >= leastOf(operation);
-}
-
-function leastOf({ f }: Operation): number {
-  return f === 'increment' ? 1 : 0;
+  };
 }
 
 /** The increments that may have taken effect, in order of invocation. */
@@ -130,14 +121,6 @@ function lost(increment: Given, ends: readonly Operation[]): Flaw {
 function excess(operation: Given, most: number): Flaw {
   const why = `the counter begins at 0, and only ${countOf(most, 'increment')} can have taken effect by then`;
   return wrongAnswer(operation, `answered ${operation.f} with ${operation.output}, although ${why}`);
-}
-
-function malformed(operation: Operation): Flaw {
-  const { f, output } = operation;
-  const wanted = isGiven(operation)
-    ? `a whole number from ${leastOf(operation)} on: the counter begins at 0, and an increment returns the new number`
-    : 'a number';
-  return wrongAnswer(operation, `answered ${f} with ${showValue(output)}, which is not ${wanted}`);
 }
 
 function twice(first: Given, second: Given): Flaw {

@@ -3,24 +3,24 @@
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { countOf, showValue } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
+import type { Checker } from '../../checker/checker.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import { createFlaws } from '../../checker/flaws/flaws.ts';
+import type { Flaws } from '../../checker/flaws/flaws.ts';
 import type { History } from '../../history/history.ts';
-import { requireShape } from '../shared/shape.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
+import { operationTypes } from './operations.ts';
 
 const kinds = { 'wrong-echo': { noun: 'wrong answer', violation: 'wrong-answer' } } as const;
 
-export const echo: Checker = {
+export const echo: Checker = workloadChecker({
   name: 'echo',
   summary: 'every answer is the value that was sent',
-  anomalies: Object.keys(kinds),
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
-function check(history: History): CheckResult {
-  requireShape(history, { checker: 'echo', functions: ['echo'] });
-  const flaws = createFlaws('echo', kinds);
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   let answers = 0;
   for (const operation of history.operations) {
     if (operation.f !== 'echo' || operation.outcome !== 'ok') continue;
@@ -31,9 +31,9 @@ function check(history: History): CheckResult {
       wrongAnswer(operation, `was asked to echo ${showValue(input)} and answered ${showValue(output)}`),
     );
   }
-  return flaws.result({
+  return {
     stats: { answers },
     summary: `${countOf(answers, 'answer')}, each the value that was sent`,
     missing: answers === 0 ? 'no echo was answered' : null,
-  });
+  };
 }

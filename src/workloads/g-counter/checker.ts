@@ -4,18 +4,16 @@
  * The anomalies:
  * - `impossible-total`: a final read is not the sum of all additions that were acknowledged before it began and some of those
  *   of unknown outcome. (Maelstrom's rule for the pn-counter.)
- * - `impossible-read`: any read that is out of the range of the additions that had begun before it ended, or not a multiple of
- *   their common divisor.
+ * - `impossible-read`: any read that is not the sum of some of the additions that had begun before it ended.
  *
  * How it can mislead: earlier reads may lag behind, even at the node that acknowledged an addition, so only final reads can
  * show a loss. The loss of one addition is hidden by another one of unknown outcome and the same size.
  */
-import { countWhile } from '../../base/bisect.ts';
+import { present } from '../../base/assert.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { Budget, Checker, CheckResult } from '../../checker/checker.ts';
-import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import type { Budget, Checker } from '../../checker/checker.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, finalReads, leftOut } from '../../checker/flaws/words.ts';
 import { requireExactSums } from '../../checker/parts/as-meant.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
@@ -23,22 +21,25 @@ import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { counter as model } from '../../model/counter.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../shared/ending.ts';
-import { requireShape } from '../shared/shape.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
+import { behind, unmarkedFinalRound } from '../shared/replicas.ts';
+import { RunningSums } from '../shared/running-sums.ts';
 import { type SubsetSums, subsetSums } from '../shared/subset-sums.ts';
+import { operationTypes } from './operations.ts';
 
 const kinds = {
   'impossible-total': { noun: 'impossible total', violation: 'wrong-count' },
   'impossible-read': { noun: 'impossible read', violation: 'wrong-count' },
-  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
 } as const;
 
-export const counter: Checker = {
+export const counter: Checker = workloadChecker({
   name: 'counter',
   summary: 'final reads are the sum of all acknowledged additions and some of those of unknown outcome',
   judgesEnd: true,
-  anomalies: Object.keys(kinds),
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
 /** A state of a search costs about as much as this many machine words of a sum. */
 const stepsPerState = 10;
@@ -49,33 +50,28 @@ const citedAdditions = 20;
 /** An addition that may have happened: `ok` or `info`. */
 type Addition = Operation<number>;
 
-function check(history: History, budget: Budget): CheckResult {
-  requireShape(history, { checker: 'counter', functions: ['add', 'read'], looks: ['read'] });
+function check(history: History, flaws: Flaws<keyof typeof kinds>, budget: Budget): Conclusion {
   requireExactSums(model, history);
-  const flaws = createFlaws('counter', kinds);
   const additions: Addition[] = [];
   const reads: Operation<unknown, number>[] = [];
   for (const operation of history.operations) {
     if (operation.f === 'add' && operation.outcome !== 'fail') additions.push(additionOf(operation));
     if (operation.f !== 'read' || operation.outcome !== 'ok') continue;
     if (isNumberRead(operation)) reads.push(operation);
-    else flaws.add('malformed-answer', () => malformed(operation));
   }
-  const bounds = runningBounds(additions);
-  for (const read of reads) {
-    const limits = bounds(read.return);
-    if (!limits.has(read.output ?? 0)) flaws.add('impossible-read', () => beyond(read, limits));
-  }
+  findImpossibleReads(additions, reads, flaws);
   const finals = finalAnswers(history, ['read'], isNumberRead).filter(isNumberRead);
-  for (const group of impossibleTotals(finals, finalJudge(additions, budget))) {
+  const totalsFor = finalJudge(additions, budget);
+  const lagging = unmarkedFinalRound(history, 'read').filter(read => !totalsFor(read).has(Number(read.output)));
+  for (const group of impossibleTotals(finals, totalsFor)) {
     flaws.add('impossible-total', () => impossible(group));
   }
   const acknowledged = additions.filter(({ outcome }) => outcome === 'ok').length;
   const unproven =
     finals.length > 0
-      ? nothingWritten(acknowledged)
+      ? (nothingWritten(acknowledged) ?? behind(lagging))
       : withAdvice(history, 'no final read was answered, so lost additions cannot be found');
-  return flaws.result({
+  return {
     stats: {
       additions: acknowledged,
       unknown: additions.length - acknowledged,
@@ -84,7 +80,7 @@ function check(history: History, budget: Budget): CheckResult {
     },
     summary: `${countOf(acknowledged, 'acknowledged addition')}, accounted for in ${countOf(finals.length, 'final read')}`,
     missing: additions.length + reads.length === 0 ? 'the history has no add and no read' : unproven,
-  });
+  };
 }
 
 function additionOf(operation: Operation): Addition {
@@ -106,37 +102,22 @@ function isNumberRead(operation: Operation): operation is Operation<unknown, num
   return typeof operation.output === 'number';
 }
 
-function malformed(operation: Operation): Flaw {
-  return wrongAnswer(operation, `answered a read with ${showValue(operation.output)}, which is not a number`);
-}
-
-interface Bounds extends SubsetSums {
-  /** The additions that had begun. */
-  asked(): readonly Addition[];
-}
-
-/** The range of the totals that the additions before an index can have. The additions are in order of invocation. */
-function runningBounds(additions: readonly Addition[]): (before: number) => Bounds {
-  // Without a budget for steps, this only finds the common divisor.
-  const everything = subsetSums(deltasOf(additions), 0);
-  const least = [0];
-  const greatest = [0];
-  for (const [index, { input: delta }] of additions.entries()) {
-    least.push((least[index] as number) + Math.min(0, delta));
-    greatest.push((greatest[index] as number) + Math.max(0, delta));
+/** The additions are in order of invocation. */
+function findImpossibleReads(
+  additions: readonly Addition[],
+  reads: readonly Operation<unknown, number>[],
+  flaws: Flaws<'impossible-read'>,
+): void {
+  const sums = new RunningSums();
+  let begun = 0;
+  for (const read of reads.toSorted((left, right) => left.return - right.return)) {
+    while ((additions[begun]?.call ?? Infinity) < read.return) sums.add(present(additions[begun++]).input);
+    if (!sums.has(read.output ?? 0)) flaws.add('impossible-read', () => beyond(read, additions.slice(0, begun), sums));
   }
-  return before => {
-    const count = countWhile(additions.length, index => (additions[index]?.call ?? 0) < before);
-    const [low, high] = [least[count] as number, greatest[count] as number];
-    const slack = 1e-9 * (high - low);
-    const has = (total: number): boolean => total >= low - slack && total <= high + slack && everything.has(total);
-    return { least: low, greatest: high, asked: () => additions.slice(0, count), has };
-  };
 }
 
-function beyond(read: Operation<unknown, number>, limits: Bounds): Flaw {
+function beyond(read: Operation<unknown, number>, asked: readonly Addition[], limits: SubsetSums): Flaw {
   const value = read.output ?? 0;
-  const asked = limits.asked();
   const words = `the ${countOf(asked.length, 'addition')} that had begun by then`;
   const possible =
     asked.length === 0

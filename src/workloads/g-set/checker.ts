@@ -10,21 +10,23 @@
  * - `phantom-element`: a read returned an element that had not been added by then, or whose addition had failed.
  * - `duplicated-element`: one answer has an element more than once.
  *
- * How it can mislead: an addition that ended `info` may be there or not. And a node that did not answer the final reads is
- * not judged here, but by `convergence`.
+ * How it can mislead: an addition that ended `info` may be there or not.
  */
 import { present } from '../../base/assert.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
-import { addPhantom, wrongAnswer } from '../../checker/flaws/answers.ts';
-import { createFlaws, type Flaw, type Flaws } from '../../checker/flaws/flaws.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { addPhantom } from '../../checker/flaws/answers.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../shared/ending.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { forgettingSpans } from '../shared/forgetting.ts';
+import { behind, unmarkedFinalRound } from '../shared/replicas.ts';
 import { standstillOf } from '../shared/standstill.ts';
-import { observeSet, requireSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
+import { observeSet, type SetElement, type SetObservations, type SetRead } from './observations.ts';
+import { operationTypes } from './operations.ts';
 import { findVanished } from './vanishing.ts';
 
 export const setKinds = {
@@ -33,22 +35,20 @@ export const setKinds = {
   'vanished-element': { noun: 'vanished element', violation: 'dirty-read' },
   'phantom-element': { noun: 'phantom element', violation: 'phantom' },
   'duplicated-element': { noun: 'duplicated element', violation: 'duplicate' },
-  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
 } as const;
 
-export const set: Checker = {
+export const set: Checker = workloadChecker({
   name: 'set',
   summary: 'every acknowledged element is in every final read, and no element appears that was never added',
   judgesEnd: true,
-  anomalies: Object.keys(setKinds),
+  kinds: setKinds,
+  operations: operationTypes,
   check,
-};
+});
 
 type SetFlaws = Flaws<keyof typeof setKinds>;
 
-function check(history: History): CheckResult {
-  requireSet(history, 'set');
-  const flaws: SetFlaws = createFlaws('set', setKinds);
+function check(history: History, flaws: Flaws<keyof typeof setKinds>): Conclusion {
   const seen = observeSet(history);
   findWrongAnswers(seen, flaws);
   if (seen.areMessages) findVanished(history, seen, flaws);
@@ -60,10 +60,20 @@ function check(history: History): CheckResult {
   const isAppend = (history.header.operationsOf ?? history.header.workload) === 'append';
   const additions = isAppend ? [...history.operations].filter(({ f }) => f === 'add') : [];
   const { stuck, note } = standstillOf(history, additions, { noun: 'addition', scant: 2 });
-  return flaws.result({
+  return {
     stats: { elements: promised, reads: seen.reads.length, 'final reads': finals.length },
     summary: `${countOf(promised, 'acknowledged element')}, all of them in ${countOf(finals.length, 'final read')}${note}`,
-    missing: finals.length > 0 ? (nothingWritten(promised) ?? stuck) : withAdvice(history, noFinalRead),
+    missing:
+      finals.length > 0
+        ? (nothingWritten(promised) ?? behind(laggingReads(history, seen)) ?? stuck)
+        : withAdvice(history, noFinalRead),
+  };
+}
+
+function laggingReads(history: History, { reads, elements }: SetObservations): readonly Operation[] {
+  return unmarkedFinalRound(history, 'read').filter(({ id }) => {
+    const held = new Set(reads.findLast(({ operation }) => operation.id === id)?.elements);
+    return elements.some((element, at) => element.acknowledged !== null && !held.has(at));
   });
 }
 
@@ -71,11 +81,6 @@ export const noFinalRead = 'no final read was answered, so lost elements cannot 
 
 /** Finds what is wrong with an answer whatever the store has lost. */
 export function findWrongAnswers(seen: SetObservations, flaws: SetFlaws): void {
-  for (const operation of seen.malformed) {
-    flaws.add('malformed-answer', () =>
-      wrongAnswer(operation, `answered a read with ${showValue(operation.output)}, which is not a list`),
-    );
-  }
   findPhantoms(seen, flaws);
   findDuplicates(seen, flaws);
 }

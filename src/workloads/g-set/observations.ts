@@ -7,8 +7,6 @@
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
-import { isOfTests } from '../../history/own-tests/test-command.ts';
-import { requireShape } from '../shared/shape.ts';
 
 export interface SetElement {
   readonly value: unknown;
@@ -32,17 +30,8 @@ export interface SetObservations {
   readonly elements: readonly SetElement[];
   /** Answered reads in order of invocation. */
   readonly reads: readonly SetRead[];
-  /** Reads whose answer is not a list. */
-  readonly malformed: readonly Operation[];
   /** Whether the elements are messages, each node returning those that it has received itself. */
   readonly areMessages: boolean;
-}
-
-/** A workload may have its own name for adding, but only one. Errors: `UNSUPPORTED_OPERATION`. */
-export function requireSet(history: History, checker: string): void {
-  const changes = history.operations.functions.filter(f => !['read', 'remove', 'delete'].includes(f) && !isOfTests(f));
-  const adds = changes.includes('add') ? 'add' : (changes[0] ?? 'add');
-  requireShape(history, { checker, functions: [adds, 'read'], looks: ['read'] });
 }
 
 export function observeSet(history: History): SetObservations {
@@ -57,21 +46,17 @@ export function observeSet(history: History): SetObservations {
   };
   const lists = new Map<unknown, Int32Array>();
   const reads: SetRead[] = [];
-  const malformed: Operation[] = [];
   for (const operation of history.operations) {
     if (operation.f !== 'read') noteAddition(elements[elementOf(operation.input)], operation);
     else if (operation.outcome === 'ok') {
       const list = operation.output;
-      if (!Array.isArray(list)) {
-        malformed.push(operation);
-        continue;
-      }
+      if (!Array.isArray(list)) continue;
       let ids = lists.get(list);
       if (ids === undefined) lists.set(list, (ids = Int32Array.from(list, elementOf)));
       reads.push({ operation, elements: ids });
     }
   }
-  return { elements, reads, malformed, areMessages: isBroadcast(history) };
+  return { elements, reads, areMessages: isBroadcast(history) };
 }
 
 function isBroadcast({ header, operations }: History): boolean {

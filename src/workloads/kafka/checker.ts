@@ -9,6 +9,7 @@
  * - `skipped-message`: the same, but another poll did return it. Also when it was sent later than the poll: a consumer
  *   that has read past an offset never goes back, so nothing may be put there any more.
  * - `unseen-message`: acknowledged, but in the end every node that is asked for it says that the log ends before (see `unseen.ts`).
+ *   If only some nodes say so, it is an `unreplicated-message`; if it was polled but never acknowledged, a `vanished-message`.
  * - `inconsistent-offset`: two messages at one offset; a lost write if one has replaced the other (see `offsets.ts`).
  * - `duplicate-message`: one message at more offsets than it was sent times.
  * - `nonmonotonic-poll`: offsets do not increase within one answer. `nonmonotonic-send`: one process sends twice, one
@@ -18,14 +19,16 @@
  * - `lost-commit` and `phantom-commit`: see `commits.ts`.
  */
 import { countOf } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
-import { createFlaws, type Kind } from '../../checker/flaws/flaws.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { Flaws, Kind } from '../../checker/flaws/flaws.ts';
 import type { History } from '../../history/history.ts';
 import { nothingWritten } from '../shared/ending.ts';
-import { requireMember, requireShape } from '../shared/shape.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
+import { requireMember } from '../shared/shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';
 import { observeLogs } from './observations.ts';
 import { judgeOffsets, type OffsetKind } from './offsets.ts';
+import { operationTypes } from './operations.ts';
 import { judgeOrder, judgePhantoms, type PollKind } from './polls.ts';
 import { judgeSkips, type SkipKind } from './skips.ts';
 import { judgeUnseen, type UnseenKind } from './unseen.ts';
@@ -34,6 +37,8 @@ import { judgeUnseen, type UnseenKind } from './unseen.ts';
 const kinds = {
   'lost-write': { noun: 'lost write', violation: 'lost-write' },
   'unseen-message': { noun: 'unseen message', violation: 'lost-write' },
+  'unreplicated-message': { noun: 'unreplicated message', violation: 'not-converged' },
+  'vanished-message': { noun: 'vanished message', violation: 'dirty-read' },
   'inconsistent-offset': { noun: 'inconsistent offset', violation: 'wrong-order' },
   'skipped-message': { noun: 'skipped message', violation: 'wrong-order' },
   'duplicate-message': { noun: 'duplicate message', violation: 'duplicate' },
@@ -43,23 +48,21 @@ const kinds = {
   'nonmonotonic-poll': { noun: 'nonmonotonic poll', violation: 'wrong-order' },
   'nonmonotonic-send': { noun: 'nonmonotonic send', violation: 'wrong-order' },
   'below-start': { noun: 'offset below the start', violation: 'wrong-order' },
-  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
-} satisfies Record<SkipKind | UnseenKind | PollKind | OffsetKind | CommitKind | 'malformed-answer', Kind>;
+} satisfies Record<SkipKind | UnseenKind | PollKind | OffsetKind | CommitKind, Kind>;
 
-export const kafka: Checker = {
+export const kafka: Checker = workloadChecker({
   name: 'kafka',
   // A log may only need more time to show its end: see `unseen.ts`.
   judgesEnd: true,
   summary: 'logs keep every acknowledged message at its offset, polls skip no message, committed offsets are kept',
-  anomalies: Object.keys(kinds),
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
-function check(history: History): CheckResult {
-  requireShape(history, { checker: 'kafka', functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'] });
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   requireMember(history, { checker: 'kafka', functions: ['send'], member: 'key', meaning: 'the log' });
-  const flaws = createFlaws('kafka', kinds);
-  const { logs, polls } = observeLogs(history, flaws);
+  const { logs, polls } = observeLogs(history);
   for (const log of logs) {
     judgeOffsets(log, flaws);
     judgeOrder(log, flaws);
@@ -69,12 +72,12 @@ function check(history: History): CheckResult {
   const open = judgeUnseen(history, logs, flaws);
   const commits = judgeCommits(history, flaws);
   const sends = logs.reduce((total, log) => total + log.acknowledged.length, 0);
-  return flaws.result({
+  return {
     stats: { logs: logs.length, sends, polls, commits },
     summary:
       `${countOf(sends, 'acknowledged message')} in ${countOf(logs.length, 'log')}, ` +
       `none lost or moved in ${countOf(polls, 'poll')}`,
     missing:
       polls === 0 ? 'no poll was answered, so the contents of the logs are unknown' : (open ?? nothingWritten(sends)),
-  });
+  };
 }

@@ -3,22 +3,20 @@
  *
  * - `lost-commit`: a commit of offset o was acknowledged before a list began, and the list has a smaller offset or none,
  *   although no commit of so small an offset was concurrent with it or came later.
- * - `phantom-commit`: a list has a greater offset than any client had asked to commit by then. One more is allowed, because
- *   some stores return the next offset to read.
+ * - `phantom-commit`: a list has an offset that no client had asked to commit by then. One more is allowed, because
+ *   some stores return the next offset to read, and 0 or less stands for no commit.
  *
  * How it can mislead: the protocol does not say whether a smaller commit moves the offset back. Kafka does so, other stores
  * only advance. So an offset that is as small as that of some later commit is never an anomaly.
  */
 import { countBelow, countWhile } from '../../base/bisect.ts';
-import { isJsonObject } from '../../base/json-object.ts';
 import type { Key } from '../../base/names.ts';
-import { showValue } from '../../base/text.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { offsetsAsked } from './observations.ts';
+import { isCommitted, offsetsAsked } from './operations.ts';
 
 export type CommitKind = 'lost-commit' | 'phantom-commit';
 
@@ -35,12 +33,14 @@ interface LogCommits {
   /** For each commit, the greatest offset up to it. */
   readonly greatest: number[];
   readonly calls: number[];
+  /** By offset: the invocation of its first commit. */
+  readonly firstCall: Map<number, number>;
   /** For each acknowledged commit, the latest return up to it. */
   readonly latestReturn: number[];
 }
 
 /** Returns the number of acknowledged commits. */
-export function judgeCommits(history: History, flaws: Flaws<CommitKind | 'malformed-answer'>): number {
+export function judgeCommits(history: History, flaws: Flaws<CommitKind>): number {
   const logs = new Map<string, LogCommits>();
   let count = 0;
   for (const operation of history.operations) {
@@ -51,21 +51,21 @@ export function judgeCommits(history: History, flaws: Flaws<CommitKind | 'malfor
   for (const list of history.operations) {
     if (list.f !== 'list_committed_offsets' || list.outcome !== 'ok') continue;
     const answer = list.output;
-    if (!isJsonObject(answer)) {
-      flaws.add('malformed-answer', () => malformed(list));
-      continue;
-    }
-    for (const [key, listed] of listedOffsets(list, answer)) {
-      if (typeof listed === 'number' || listed === null) judge({ list, key, listed, commits: logs.get(key) }, flaws);
-      else flaws.add('malformed-answer', () => malformed(list));
-    }
+    if (!isCommitted(answer)) continue;
+    for (const [key, listed] of listedOffsets(list, answer))
+      judge({ list, key, listed, commits: logs.get(key) }, flaws);
   }
   return count;
 }
 
 function note(logs: Map<string, LogCommits>, key: string, commit: Commit): void {
   let log = logs.get(key);
-  if (!log) logs.set(key, (log = { acknowledged: [], unknown: [], greatest: [], calls: [], latestReturn: [] }));
+  if (!log)
+    logs.set(
+      key,
+      (log = { acknowledged: [], unknown: [], greatest: [], calls: [], firstCall: new Map(), latestReturn: [] }),
+    );
+  if (!log.firstCall.has(commit.offset)) log.firstCall.set(commit.offset, commit.operation.call);
   log.calls.push(commit.operation.call);
   log.greatest.push(Math.max(log.greatest.at(-1) ?? Number.NEGATIVE_INFINITY, commit.offset));
   if (commit.operation.outcome === 'ok') {
@@ -74,15 +74,13 @@ function note(logs: Map<string, LogCommits>, key: string, commit: Commit): void 
   } else log.unknown.push(commit);
 }
 
-/** The answer for each log that was asked for; null where it was left out. */
-function listedOffsets(list: Operation, answer: object): readonly (readonly [string, unknown])[] {
-  const listed = new Map<string, unknown>(Object.entries(answer));
-  const asked = Array.isArray(list.input) ? list.input.map(String) : [...listed.keys()];
-  return asked.map(key => [key, listed.get(key) ?? null]);
-}
-
-function malformed(list: Operation): Flaw {
-  return wrongAnswer(list, `listed committed offsets as ${showValue(list.output)}, which are no offsets by log`);
+/** Every log that was asked for or listed; null where it was left out. */
+function listedOffsets(
+  list: Operation,
+  answer: Readonly<Record<string, number | null>>,
+): ReadonlyMap<string, number | null> {
+  const asked = Array.isArray(list.input) ? list.input.map(key => [String(key), null] as const) : [];
+  return new Map([...asked, ...Object.entries(answer).filter(([, offset]) => offset !== null || asked.length === 0)]);
 }
 
 interface Listed {
@@ -96,9 +94,11 @@ interface Listed {
 function judge(asked: Listed, flaws: Flaws<CommitKind>): void {
   const { list, listed, commits } = asked;
   const greatest = commits?.greatest[countBelow(commits.calls, list.return) - 1] ?? -1;
-  if (listed !== null && listed > greatest + 1) flaws.add('phantom-commit', () => phantom(asked, greatest));
+  const hadBegun = (offset: number): boolean => (commits?.firstCall.get(offset) ?? Infinity) < list.return;
   const lost = commits === undefined ? null : lostCommit(commits, { list, listed: listed ?? Number.NEGATIVE_INFINITY });
   if (lost !== null) flaws.add('lost-commit', () => lostFlaw(asked, lost));
+  else if (listed !== null && listed > 0 && !hadBegun(listed) && !hadBegun(listed - 1))
+    flaws.add('phantom-commit', () => phantom(asked, greatest));
 }
 
 /**
@@ -125,7 +125,8 @@ function lostCommit(commits: LogCommits, asked: { readonly list: Operation; read
 function phantom({ list, key, listed }: Listed, greatest: number): Flaw {
   const asked =
     greatest < 0 ? 'nobody had asked to commit anything' : `the greatest offset asked for by then is ${greatest}`;
-  return wrongAnswer(list, `lists ${listed} as the committed offset of the log ${showKey(key)}, but ${asked}`, key);
+  const why = (listed ?? 0) < greatest ? 'nobody had asked to commit that offset' : asked;
+  return wrongAnswer(list, `lists ${listed} as the committed offset of the log ${showKey(key)}, but ${why}`, key);
 }
 
 function lostFlaw({ list, key, listed }: Listed, lost: Commit): Flaw {

@@ -6,14 +6,10 @@
  */
 import { addTo } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
-import { showValue } from '../../base/text.ts';
-import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { showRequest } from '../../checker/flaws/words.ts';
-import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
+import { isBatch, isOffset, offsetsAsked } from './operations.ts';
 
 /** One log. Messages are indexes into `messages`, which all logs share. */
 export interface Log {
@@ -57,7 +53,7 @@ export interface LogObservations {
   readonly polls: number;
 }
 
-export function observeLogs(history: History, flaws: Flaws<'malformed-answer'>): LogObservations {
+export function observeLogs(history: History): LogObservations {
   const table = new Interner<unknown>();
   const logs = new Map<string, Log>();
   let polls = 0;
@@ -67,30 +63,15 @@ export function observeLogs(history: History, flaws: Flaws<'malformed-answer'>):
     return log;
   };
   for (const operation of history.operations) {
-    let problem: string | null = null;
     if (operation.f === 'send') {
-      problem = noteSend(logOf(String(operation.key)), operation, table.id(operation.input, true));
+      noteSend(logOf(String(operation.key)), operation, table.id(operation.input, true));
     } else if (operation.f === 'poll' && operation.outcome === 'ok') {
       polls++;
-      problem = notePoll(operation, logOf, table);
+      notePoll(operation, logOf, table);
     }
-    if (problem !== null) flaws.add('malformed-answer', () => wrongAnswer(operation, problem));
   }
   for (const log of logs.values()) collectKnown(log);
   return { logs: [...logs.values()], polls };
-}
-
-/** The argument of a poll or a commit, `{"a": 3}`, as pairs. Throws `UnsupportedOperation` for anything else. */
-export function offsetsAsked(operation: Operation): readonly (readonly [string, number])[] {
-  const { input } = operation;
-  const entries = isJsonObject(input) ? Object.entries(input) : null;
-  if (entries !== null && entries.every((entry): entry is [string, number] => typeof entry[1] === 'number')) {
-    return entries;
-  }
-  throw new UnsupportedOperation(`${showRequest(operation)} (#${operation.id}) names no offsets, such as {"a": 3}`, {
-    event: operation.call,
-    hint: 'the checker "kafka" judges send, poll, commit_offsets and list_committed_offsets',
-  });
 }
 
 function emptyLog(key: string, messages: readonly unknown[]): Log {
@@ -98,49 +79,23 @@ function emptyLog(key: string, messages: readonly unknown[]): Log {
   return { key, messages, sends, failed, acknowledged: [], polls: [], known, offsets: [] };
 }
 
-function noteSend(log: Log, operation: Operation, message: number): string | null {
-  if (operation.outcome === 'fail') {
-    if (!log.failed.has(message)) log.failed.set(message, operation);
-    return null;
-  }
-  addTo(log.sends, message, operation);
-  if (operation.outcome !== 'ok') return null;
-  const { output } = operation;
-  if (!isOffset(output)) return `acknowledged a send with ${showValue(output)}, which is not an offset`;
-  log.acknowledged.push({ operation, message, offset: output });
-  return null;
+function noteSend(log: Log, operation: Operation, message: number): void {
+  const { outcome, output } = operation;
+  if (outcome !== 'fail') addTo(log.sends, message, operation);
+  else if (!log.failed.has(message)) log.failed.set(message, operation);
+  if (outcome === 'ok' && isOffset(output)) log.acknowledged.push({ operation, message, offset: output });
 }
 
 /** A log that is missing in the answer has no new messages. */
-function notePoll(operation: Operation, logOf: (key: string) => Log, table: Interner<unknown>): string | null {
-  const asked = offsetsAsked(operation);
-  const answer = operation.output;
-  if (!isJsonObject(answer)) return `answered a poll with ${showValue(answer)}, which names no logs`;
-  const batches = new Map(Object.entries(answer));
-  let problem: string | null = null;
-  for (const [key, start] of asked) {
-    const entries = entriesOf(batches.get(key) ?? [], table);
-    batches.delete(key);
-    if (entries === null) problem ??= `answered a poll of ${key} with something else than pairs of offset and message`;
-    else logOf(key).polls.push({ operation, start, entries });
+function notePoll(operation: Operation, logOf: (key: string) => Log, table: Interner<unknown>): void {
+  if (!isJsonObject(operation.output)) return;
+  const batches = new Map(Object.entries(operation.output));
+  for (const [key, start] of offsetsAsked(operation)) {
+    const batch = batches.get(key) ?? [];
+    if (!isBatch(batch)) continue;
+    const entries = batch.map(([offset, message]) => ({ offset, message: table.id(message, true) }));
+    logOf(key).polls.push({ operation, start, entries });
   }
-  const unasked = [...batches.keys()];
-  if (unasked.length > 0) problem ??= `answered a poll with the log ${unasked[0]}, which was not asked for`;
-  return problem;
-}
-
-function entriesOf(batch: unknown, table: Interner<unknown>): readonly LogEntry[] | null {
-  if (!Array.isArray(batch)) return null;
-  const entries: LogEntry[] = [];
-  for (const pair of batch as readonly unknown[]) {
-    if (!Array.isArray(pair) || pair.length !== 2 || !isOffset(pair[0])) return null;
-    entries.push({ offset: pair[0], message: table.id(pair[1], true) });
-  }
-  return entries;
-}
-
-function isOffset(value: unknown): value is number {
-  return Number.isSafeInteger(value);
 }
 
 /** Leaves out messages that were never sent: phantoms say nothing about the contents of a log. */

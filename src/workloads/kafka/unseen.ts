@@ -1,5 +1,5 @@
 /**
- * Acknowledged messages that have disappeared from the end of a log: no node returns them in the last final poll that asks for them.
+ * Messages that have disappeared from the end of a log: a node does not return them in the last final poll that asks for them.
  *
  *     known in the log      0 1 2 3 4
  *     final polls of n1     0 1 | 2 | nothing      3 and 4 are unseen
@@ -8,41 +8,96 @@
  * A store may limit the size of an answer, for each log or for all together. So only an answer without any message shows where the logs
  * end.
  */
+import { present } from '../../base/assert.ts';
 import { countWhile } from '../../base/bisect.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
-import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
-import { finalsBegin, withAdvice } from '../shared/ending.ts';
+import type { Operation } from '../../history/operation.ts';
+import { finalsBegin, isUnmarked, withAdvice } from '../shared/ending.ts';
+import { behind } from '../shared/replicas.ts';
 import type { AcknowledgedSend, Log, LogPoll } from './observations.ts';
 
-export type UnseenKind = 'unseen-message';
+export type UnseenKind = 'unseen-message' | 'unreplicated-message' | 'vanished-message';
+
+/** A message at an offset, with the send or poll that first proved it to be there. */
+type Stored = AcknowledgedSend;
+
+/** The final polls of one log at one node. */
+interface Replica {
+  /** With ascending starts. */
+  readonly polls: readonly LogPoll[];
+  readonly held: ReadonlySet<number>;
+}
 
 /** Returns what could not be judged, in words; null when everything could. */
 export function judgeUnseen(history: History, logs: readonly Log[], flaws: Flaws<UnseenKind>): string | null {
   const begin = finalsBegin(history, f => f === 'send');
   const finalPolls = (log: Log) => log.polls.filter(({ operation }) => operation.call > begin);
-  const filled = logs.flatMap(finalPolls).filter(({ entries }) => entries.length > 0);
-  const mayBeCut = new Set(filled.map(({ operation }) => operation.id));
+  const all = logs.flatMap(finalPolls);
+  const mayBeCut = new Set(all.filter(({ entries }) => entries.length > 0).map(({ operation }) => operation.id));
+  const nodes = [...new Set(all.map(({ operation }) => operation.node))];
+  const isMarked = !isUnmarked(history);
+  const isFullRound = logs.every(log => log.polls.every(({ operation }) => nodes.includes(operation.node)));
+  const lagging = new Set<Operation>();
   let open = 0;
   for (const log of logs) {
-    const found = stillThere(finalPolls(log), mayBeCut);
-    for (const { send, last } of notReached(log, finalPolls(log))) {
-      const isCertain = !last.some(({ operation }) => mayBeCut.has(operation.id));
-      if (isCertain) flaws.add('unseen-message', () => unseenMessage(log, send, last));
-      else if (!found.has(send.message)) open++;
+    const byNode = groupBy(finalPolls(log), ({ operation }) => operation.node);
+    const replicas = nodes.map((node): Replica => {
+      const polls = byNode.get(node) ?? [];
+      return { polls: notRepeated(polls), held: stillThere(polls, mayBeCut) };
+    });
+    for (const stored of storedIn(log, finalPolls(log))) {
+      const last = replicas.flatMap(replica => lastPollOf(replica, stored.offset) ?? []);
+      const empty = last.filter(
+        ({ operation }) => stored.operation.return < operation.call && !mayBeCut.has(operation.id),
+      );
+      const isAcknowledged = stored.operation.f === 'send';
+      const holders = replicas.filter(({ held }) => held.has(stored.message)).length;
+      if (empty.length === 0) {
+        const isShown = isMarked ? holders === replicas.length : holders > 0 || last.length === 0;
+        if (isAcknowledged && !isShown && stored.operation.return <= begin) open++;
+      } else if (isAcknowledged && empty.length === last.length) {
+        flaws.add('unseen-message', () => missingMessage(log, stored, empty));
+      } else if (isMarked) {
+        const others = last.filter(poll => !empty.includes(poll));
+        flaws.add(others.length === 0 ? 'vanished-message' : 'unreplicated-message', () =>
+          missingMessage(log, stored, empty, others),
+        );
+      } else if (isAcknowledged && isFullRound) for (const { operation } of empty) lagging.add(operation);
     }
   }
   const unread = logs.find(log => log.acknowledged.length > 0 && finalPolls(log).length === 0);
-  // Of our own runs, `coverage` says so.
-  if (unread && isForeign(history.header)) {
+  if (unread) {
     const missing = `no final poll of the log ${showKey(unread.key)} was answered, so lost messages cannot be found`;
     return withAdvice(history, missing, 'a poll');
   }
-  if (open === 0) return isForeign(history.header) ? neverPolled(history, logs) : null;
+  if (open === 0) return isMarked ? null : (neverPolled(history, logs) ?? behind([...lagging]));
   return `the final polls end before ${countOf(open, 'acknowledged message')}, but were not continued until nothing came, so a loss is not certain`;
+}
+
+/** The messages that were acknowledged or polled. One that the final polls show at another offset is reported as moved instead. */
+function storedIn(log: Log, finals: readonly LogPoll[]): readonly Stored[] {
+  const sent = new Set(log.acknowledged.map(({ message }) => message));
+  const polled = new Map<number, Stored>();
+  for (const { operation, entries } of log.polls) {
+    for (const { message, offset } of entries) {
+      if (sent.has(message) || !log.sends.has(message)) continue;
+      if (operation.return < (polled.get(message)?.operation.return ?? Infinity))
+        polled.set(message, { operation, message, offset });
+    }
+  }
+  const shownAt = new Map(finals.flatMap(({ entries }) => entries.map(({ message, offset }) => [message, offset])));
+  const hasMoved = ({ message, offset }: Stored): boolean =>
+    log.sends.get(message)?.length === 1 && (shownAt.get(message) ?? offset) !== offset;
+  return [...log.acknowledged, ...polled.values()].filter(stored => !hasMoved(stored));
+}
+
+/** The last poll that asked for this offset. */
+function lastPollOf({ polls }: Replica, offset: number): LogPoll | undefined {
+  return polls[countWhile(polls.length, at => present(polls[at]).start <= offset) - 1];
 }
 
 /** The messages that a poll has returned, and that no empty answer has missed since. */
@@ -68,19 +123,6 @@ function neverPolled(history: History, logs: readonly Log[]): string | null {
   return null;
 }
 
-/** The sends that are not reached by the last poll of any node that asked for them. A message that has moved is not among them. */
-function* notReached(log: Log, polls: readonly LogPoll[]): Generator<{ send: AcknowledgedSend; last: LogPoll[] }> {
-  const shownAt = new Map(polls.flatMap(({ entries }) => entries.map(({ message, offset }) => [message, offset])));
-  const ends = new Map(polls.map(poll => [poll, endOf(poll)]));
-  const byNode = Array.from(groupBy(polls, ({ operation }) => operation.node).values(), notRepeated);
-  for (const send of log.acknowledged) {
-    const { operation, message, offset } = send;
-    const last = byNode.flatMap(own => own[countWhile(own.length, at => (own[at]?.start ?? 0) <= offset) - 1] ?? []);
-    const misses = (poll: LogPoll) => operation.return < poll.operation.call && (ends.get(poll) ?? 0) < offset;
-    if (last.length > 0 && last.every(misses) && (shownAt.get(message) ?? offset) === offset) yield { send, last };
-  }
-}
-
 /** Leaves out a poll if a later one asked for all the same offsets. So the starts of the others ascend. */
 function notRepeated(polls: readonly LogPoll[]): readonly LogPoll[] {
   const kept: LogPoll[] = [];
@@ -91,20 +133,22 @@ function notRepeated(polls: readonly LogPoll[]): readonly LogPoll[] {
   return kept;
 }
 
-/** The highest offset in the answer. */
-function endOf({ entries }: LogPoll): number {
-  return entries.reduce((end, { offset }) => Math.max(end, offset), Number.NEGATIVE_INFINITY);
-}
-
-function unseenMessage(log: Log, send: AcknowledgedSend, last: readonly LogPoll[]): Flaw {
-  const earlier = log.polls.find(({ entries }) => entries.some(({ message }) => message === send.message));
-  const ends = last.map(({ operation, start }) => `${atNode(operation)} has nothing from offset ${start} on`);
-  const before = earlier ? ` ${atNode(earlier.operation)} had returned ${showValue(log.messages[send.message])}.` : '';
+function missingMessage(
+  log: Log,
+  { operation: proof, message, offset }: Stored,
+  empty: readonly LogPoll[],
+  others: readonly LogPoll[] = [],
+): Flaw {
+  const returned = (poll: Operation): string => `${atNode(poll)} had returned ${showValue(log.messages[message])}`;
+  const earlier =
+    proof.f === 'send' && log.polls.find(({ entries }) => entries.some(entry => entry.message === message));
+  const ends = empty.map(({ operation, start }) => `${atNode(operation)} has nothing from offset ${start} on`);
+  const cited = [...(log.sends.get(message) ?? []), proof].map(({ id }) => id);
   return {
     key: log.key,
     explanation:
-      `${acknowledged(send.operation)} with offset ${send.offset}, but in the end it is missing from the log ${showKey(log.key)}: ` +
-      `${enumerate(ends)}.${before}`,
-    operations: [send.operation.id, ...last.map(({ operation }) => operation.id)],
+      `${proof.f === 'send' ? acknowledged(proof) : returned(proof)} with offset ${offset}, but in the end it is missing from the log ${showKey(log.key)}: ` +
+      `${enumerate(ends)}.${earlier ? ` ${returned(earlier.operation)}.` : ''}`,
+    operations: [...new Set([...cited, ...[...empty, ...others].map(({ operation }) => operation.id)])],
   };
 }

@@ -10,46 +10,42 @@
  * - `two-holders`: a client acquired the lock while another one certainly held it.
  * - `early-token`: only the tokens show that: a greater one was given before the holder of a smaller one released the lock.
  * - `old-token`: a token is not greater than all that were given out before, so a resource cannot tell the holder from an earlier one.
+ * - `not-held`: a release or renewal succeeded for a lock that was never granted, or a renewal after the release.
  */
 import { groupBy } from '../../base/group-by.ts';
-import type { ProcessId } from '../../base/names.ts';
 import { countOf, showValue, times } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
-import { createFlaws, type Flaws } from '../../checker/flaws/flaws.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, moment } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { greatestBefore, isGiven, notGreater, numberOf } from '../shared/given-numbers.ts';
-import { requireShape } from '../shared/shape.ts';
 import { standstillOf } from '../shared/standstill.ts';
+import { type Hold, holdsIn } from './holds.ts';
+import { operationTypes } from './operations.ts';
 
 const kinds = {
   'two-holders': { noun: 'second holder', violation: 'two-holders' },
   'early-token': { noun: 'early token', violation: 'two-holders' },
   'old-token': { noun: 'old token', violation: 'wrong-order' },
-  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
+  'not-held': { noun: 'unheld lock', violation: 'wrong-answer' },
 } as const;
 
-export const lock: Checker = {
+export const lock: Checker = workloadChecker({
   name: 'lock',
   summary: 'no client gets a lock that another one holds, and fencing tokens grow',
-  anomalies: Object.keys(kinds),
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
-/** The client held the lock from the return of `acquire` to the call of `end`. */
-interface Hold {
-  readonly acquire: Operation;
-  /** The `release` that succeeded, or else the last `renew` that did. */
-  readonly end: Operation | null;
-}
-
-function check(history: History): CheckResult {
-  requireShape(history, { checker: 'lock', functions: ['acquire', 'renew', 'release'] });
-  const flaws = createFlaws('lock', kinds);
-  const holds = [...groupBy([...history.operations], ({ key }) => key).values()].map(holdsIn);
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+  const holds = [...groupBy([...history.operations], ({ key }) => key).values()].map(operations =>
+    holdsIn(operations, history.header, flaws),
+  );
   if (isForeign(history.header)) requireTokens(holds.flat());
   for (const ofLock of holds) {
     const overlapping = judgeHolders(ofLock, flaws);
@@ -57,40 +53,26 @@ function check(history: History): CheckResult {
     judgeTokens(ofLock, flaws);
   }
   const acquired = holds.flat().length;
-  const released = holds.flat().filter(({ end }) => end?.f === 'release').length;
+  const released = holds.flat().filter(({ release }) => release !== null).length;
   const acquires = [...history.operations].filter(({ f }) => f === 'acquire');
   const free = freeFrom(acquires, holds.flat());
   const { stuck, note } = standstillOf(history, acquires, {
     noun: 'acquire',
     isExcused: ({ key, call, output }) => output === 'refused' && call < (free.get(key) ?? 0),
   });
-  return flaws.result({
+  return {
     stats: { locks: holds.length, acquired, released },
     summary: `${countOf(holds.length, 'lock')}, held ${times(acquired)} by one client at a time, with tokens that grow${note}`,
     missing: released === 0 ? 'no client acquired a lock and released it' : stuck,
-  });
+  };
 }
 
 /** By lock: the index from which nobody can hold it any more. One that was not certainly released may be held for ever. */
 function freeFrom(acquires: readonly Operation[], holds: readonly Hold[]): ReadonlyMap<Operation['key'], number> {
   const inOrder = holds.toSorted((left, right) => left.acquire.return - right.acquire.return);
-  const free = new Map(inOrder.map(({ acquire, end }) => [acquire.key, end?.f === 'release' ? end.return : Infinity]));
+  const free = new Map(inOrder.map(({ acquire, release }) => [acquire.key, release?.return ?? Infinity]));
   for (const { key, outcome } of acquires) if (outcome !== 'ok' && outcome !== 'fail') free.set(key, Infinity);
   return free;
-}
-
-function holdsIn(operations: readonly Operation[]): readonly Hold[] {
-  const holds: Hold[] = [];
-  /** By process: the index of the hold that it has not released. */
-  const open = new Map<ProcessId, number>();
-  for (const operation of operations.filter(({ outcome }) => outcome === 'ok')) {
-    const { f, process } = operation;
-    const at = open.get(process);
-    if (f === 'acquire') open.set(process, holds.push({ acquire: operation, end: null }) - 1);
-    else if (at !== undefined && (f === 'release' || f === 'renew')) holds[at] = { ...holds[at]!, end: operation };
-    if (f === 'release') open.delete(process);
-  }
-  return holds;
 }
 
 /** Another tool may have tested a lock that has none, which is no mistake of its store. Errors: `UNSUPPORTED_OPERATION`. */
@@ -160,10 +142,6 @@ function ended({ id, f, call, callTime }: Operation): string {
 
 function judgeTokens(holds: readonly Hold[], flaws: Found): void {
   const acquires = holds.map(({ acquire }) => acquire);
-  for (const acquire of acquires.filter(one => !isGiven(one))) {
-    const explanation = `${giver(acquire)} gave the lock with the token ${showValue(acquire.output)}, which is not a number.`;
-    flaws.add('malformed-answer', () => ({ key: acquire.key, explanation, operations: [acquire.id] }));
-  }
   const granted = acquires.filter(isGiven);
   for (const [before, acquire] of notGreater(granted)) {
     const explanation =

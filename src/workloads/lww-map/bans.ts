@@ -114,7 +114,7 @@ function earliestReturns(list: readonly { readonly operation: Operation }[]): re
 }
 
 /** The begin of the first span that ends after the node was asked. */
-function forgottenFrom(known: Operation, spans: readonly Span[]): number {
+export function forgottenFrom(known: Operation, spans: readonly Span[]): number {
   const next = countWhile(spans.length, index => present(spans[index]).end < known.call);
   return spans[next]?.begin ?? Number.POSITIVE_INFINITY;
 }

@@ -14,56 +14,63 @@
  * - `resurrected` (after a remove, at whatever node) and `dropped-newer-write` (after a put, and nobody had removed the key): a
  *   later get at the same node returned the old value. Final reads are such gets too, so the final state of every replica is
  *   covered.
+ * - `lost-value`: no order of the writes explains the remaining gets, as when a key that nobody removed is empty (`write-order.ts`).
  * - `phantom-value`: a get returned a value that had not been put by then, or whose put had failed.
  *
  * A kill is no excuse for forgetting what the node acknowledged: nodes persist before they acknowledge. A value that it
  * knew only from a get may be forgotten by a kill before it is overwritten, and any value by the loss of the disk.
  *
  * How it can mislead: it assumes that a node answers a get from its own copy. A store that asks another replica may return an
- * older value for a while. And a different node that still has the old value in the end is no anomaly here; that the replicas
+ * older value for a while. And a different node that still has the old value in the end only prevents a pass; that the replicas
  * differ is reported by `convergence`.
  */
 
-import { present } from '../../base/assert.ts';
-import { countWhile } from '../../base/bisect.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { NodeName } from '../../base/names.ts';
 import { countOf, showValue } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { addPhantom } from '../../checker/flaws/answers.ts';
-import { createFlaws, type Flaw, type Flaws } from '../../checker/flaws/flaws.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showKey, showRequest } from '../../checker/flaws/words.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
+import { valueKey } from '../../model/value.ts';
 import { nothingWritten } from '../shared/ending.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { forgettingSpans, type Span } from '../shared/forgetting.ts';
-import { requireMember, requireShape } from '../shared/shape.ts';
+import { behind } from '../shared/replicas.ts';
+import { requireMember } from '../shared/shape.ts';
 import { type Ban, bansOf, type ForgettingOf, lastOverwrite, observeRegister, putOnce, type Register } from './bans.ts';
+import { operationTypes } from './operations.ts';
+import { findConflict, type Obstacle } from './write-order.ts';
 
 const kinds = {
   resurrected: { noun: 'resurrected value', violation: 'old-value' },
   'dropped-newer-write': { noun: 'dropped newer write', violation: 'lost-write' },
+  'lost-value': { noun: 'lost value', violation: 'lost-write' },
   'phantom-value': { noun: 'phantom value', violation: 'phantom' },
 } as const;
 
-export const overwritten: Checker = {
+export const overwritten: Checker = workloadChecker({
   name: 'overwritten',
-  summary: 'a value never comes back at a node that has overwritten it',
-  anomalies: Object.keys(kinds),
+  summary: 'a value stays until a newer write replaces it, and never comes back at a node that has overwritten it',
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
 type OverwrittenFlaws = Flaws<keyof typeof kinds>;
 
-function check(history: History): CheckResult {
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const shape = { checker: 'overwritten', functions: ['put', 'remove', 'get'] };
-  requireShape(history, shape);
   requireMember(history, { ...shape, member: 'key', meaning: 'the entry of the map' });
   requireMember(history, { ...shape, member: 'node', meaning: 'the replica that was asked' });
-  const flaws: OverwrittenFlaws = createFlaws('overwritten', kinds);
   const table = new Interner<unknown>();
   const forgotten = forgettingOf(history);
+  const finalIds = new Set(lastAnswers(history, ({ f }) => f === 'get').map(({ id }) => id));
+  const lagging: Operation[] = [];
   let overwrites = 0;
   let answers = 0;
   let changes = 0;
@@ -76,13 +83,21 @@ function check(history: History): CheckResult {
     findPhantoms(register, flaws);
     const bans = bansOf(register, forgotten);
     overwrites += bans.length;
-    findReturns(register, bans, flaws);
+    const reported = findReturns(register, bans, flaws);
+    const rest = operations.filter(operation => !reported.has(operation));
+    const conflict = findConflict(rest, forgotten);
+    if (conflict.length > 0) flaws.add('lost-value', () => ({ key, ...lostValue(conflict, rest) }));
+    else {
+      const finals = rest.filter(({ id }) => finalIds.has(id));
+      const blockers = finals.length === 0 ? [] : findConflict(rest, forgotten, finals).map(({ blocker }) => blocker);
+      lagging.push(...blockers.filter(({ f }) => f === 'get'));
+    }
   }
-  return flaws.result({
+  return {
     stats: { gets: answers, overwrites, keys: history.operations.byKey().size },
     summary: `${countOf(overwrites, 'overwritten value')}, none of which came back`,
-    missing: answers === 0 ? 'no get was answered' : nothingWritten(changes),
-  });
+    missing: answers === 0 ? 'no get was answered' : (nothingWritten(changes) ?? behind(lagging)),
+  };
 }
 
 /** What `bansOf` asks again and again is looked up once a node. */
@@ -108,13 +123,15 @@ function findPhantoms({ key, puts, failed, gets }: Register, flaws: OverwrittenF
   }
 }
 
-/** Reports each ban at most once, with the first get that breaks it. */
-function findReturns(register: Register, bans: readonly Ban[], flaws: OverwrittenFlaws): void {
+/** Reports each ban at most once, with the first get that breaks it. Returns all gets that break one. */
+function findReturns(register: Register, bans: readonly Ban[], flaws: OverwrittenFlaws): ReadonlySet<Operation> {
+  const offending = new Set<Operation>();
   const gets = groupBy(register.gets, ({ operation, value }) => `${value} ${operation.node}`);
   for (const ban of bans) {
     const same = gets.get(`${ban.value} ${ban.node}`) ?? [];
-    const again =
-      same[countWhile(same.length, index => present(same[index]).operation.call <= ban.newer.return)]?.operation;
+    const later = same.map(({ operation }) => operation).filter(({ call }) => call > ban.newer.return);
+    for (const get of later) offending.add(get);
+    const [again] = later;
     if (!again) continue;
     const newer = lastOverwrite(register, ban, again);
     // A remove may have won over the newer value, at another node even one that began earlier. Then the old one came back after that.
@@ -126,6 +143,29 @@ function findReturns(register: Register, bans: readonly Ban[], flaws: Overwritte
       returned(register, { ...ban, newer }, { again, removal: removal ?? null }),
     );
   }
+  return offending;
+}
+
+const explainedSteps = 6;
+
+function lostValue(conflict: readonly Obstacle[], operations: readonly Operation[]): Flaw {
+  const cited = conflict.flatMap(({ write, known, blocker }) => [write, known, blocker]);
+  const values = new Set(cited.filter(({ f }) => f === 'put').map(({ input }) => valueKey(input)));
+  const puts = operations.filter(({ f, input }) => f === 'put' && values.has(valueKey(input)));
+  const name = (write: Operation): string => `${showRequest(write)} (#${write.id})`;
+  const steps = conflict.map(({ write, known, blocker }) =>
+    blocker.f === 'get'
+      ? `${acknowledged(write)}, and then ${atNode(blocker)} answered ${showRequest(blocker)} with ${showValue(blocker.output ?? null)}.`
+      : `${name(blocker)} is newer than ${name(write)}, which ${atNode(known)} knew by then.`,
+  );
+  const shown =
+    steps.length > explainedSteps
+      ? steps.filter((_, at) => conflict[at]?.blocker.f === 'get').slice(0, explainedSteps)
+      : steps;
+  return {
+    explanation: `${shown.join(' ')} No order of the writes that had begun explains that.`,
+    operations: [...new Set([...cited, ...puts].map(({ id }) => id))],
+  };
 }
 
 interface Return {

@@ -18,9 +18,11 @@ import { maelstrom } from './maelstrom.ts';
 import { probe } from './probe.ts';
 
 const keys = ['k1', 'k2', 'k3', 'k4', 'k5'];
+/** Never removed, so that a remove of unknown outcome cannot explain the loss of its value. */
+const permanentKey = 'k5';
 /** How many operations a thread does on one key before it takes another. Even, so that half of all operations are gets. */
 const stay = 6;
-const removeShare = 1 / 3;
+const removeShare = 0.4;
 
 export const lwwMap: BuiltInWorkload = {
   name: 'lww-map',
@@ -55,7 +57,8 @@ function changes({ random: ofRun, concurrency }: WorkloadOptions, thread: number
   return generate(index => {
     const key = random.fork('key', Math.floor(index / stay)).pick(keys);
     if (index % 2 === 0) return { f: 'get', key, value: null };
-    if (random.fork('change', index).chance(removeShare)) return { f: 'remove', key, value: null };
+    if (key !== permanentKey && random.fork('change', index).chance(removeShare))
+      return { f: 'remove', key, value: null };
     return { f: 'put', key, value: index * concurrency + thread };
   });
 }

@@ -14,30 +14,33 @@
  *   empty.
  */
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
-import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { confirmedFollowers } from '../../checker/convergence/followers.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode } from '../../checker/flaws/words.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { finalAnswers, isUnmarked, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { findPhantom, type Message, observeQueue, phantomKind, takes } from './observations.ts';
+import { operationTypes } from './operations.ts';
 
 const kinds = {
   'lost-message': { noun: 'lost message', violation: 'lost-write' },
   ...phantomKind,
 } as const;
 
-export const atLeastOnce: Checker = {
+export const atLeastOnce: Checker = workloadChecker({
   name: 'at-least-once',
   summary: 'every acknowledged message comes out of the queue, and none that was never enqueued',
   judgesEnd: true,
-  anomalies: Object.keys(kinds),
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
-function check(history: History): CheckResult {
-  const flaws = createFlaws('at-least-once', kinds);
-  const { messages, unanswered } = observeQueue(history, 'at-least-once');
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+  const { messages, unanswered } = observeQueue(history);
   for (const message of messages) findPhantom(message, flaws);
 
   const { last, missing } = draining(history);
@@ -48,18 +51,19 @@ function check(history: History): CheckResult {
 
   const again = messages.filter(({ attempts, deliveries }) => deliveries.length > Math.max(1, attempts.length)).length;
   const open = `${countOf(absent.length, 'acknowledged message')} never came out, but ${countOf(unanswered.length, 'dequeue')} without an answer may have taken messages`;
-  return flaws.result({
+  return {
     stats: { messages: promised.length, 'delivered again': again, 'unanswered dequeues': unanswered.length },
     summary: `${countOf(promised.length, 'acknowledged message')}, all of them delivered${again === 0 ? '' : `, ${again} more than once`}`,
     missing: nothingWritten(promised.length) ?? missing ?? (absent.length > 0 ? open : null),
-  });
+  };
 }
 
 /** The last answer of each node, and why the queue may still hold messages; null when it was drained. */
 function draining(history: History): { readonly last: readonly Operation[]; readonly missing: string | null } {
   const answers = finalAnswers(history, takes);
   const last = answers.filter(one => answers.every(({ node, call }) => node !== one.node || call <= one.call));
-  const silent = isUnmarked(history) ? [] : silentNodes(history, last);
+  const followers = confirmedFollowers(history);
+  const silent = isUnmarked(history) ? [] : silentNodes(history, last).filter(node => !followers.includes(node));
   const full = last.filter(({ f, output }) => f === 'dequeue' && (output ?? null) !== null);
   const end = 'so it is not known which messages were lost';
   if (last.length === 0) return { last, missing: withAdvice(history, `the queue was not drained, ${end}`, 'a drain') };
@@ -81,7 +85,14 @@ interface Loss {
 /** The acknowledgements from before the queue was found empty for which no delivery is left. */
 function absentSince(message: Message, last: readonly Operation[]): readonly Loss[] {
   const before = acknowledgements(message).filter(enqueue => last.every(({ call }) => enqueue.return < call));
-  return before.slice(message.deliveries.length).map(enqueue => ({ message, enqueue }));
+  const ends = message.deliveries.map(delivery => delivery.return).toSorted((left, right) => right - left);
+  return before
+    .toSorted((left, right) => left.call - right.call)
+    .flatMap(enqueue => {
+      // A delivery that had ended before this enqueue began was a repetition of an earlier one.
+      while ((ends.at(-1) ?? Infinity) < enqueue.call) ends.pop();
+      return ends.pop() === undefined ? [{ message, enqueue }] : [];
+    });
 }
 
 function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Flaw {
@@ -90,7 +101,9 @@ function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Fl
   const loss =
     deliveries.length === 0
       ? `${acknowledged(enqueue)}, but no dequeue ever returned it`
-      : `enqueue ${showValue(value)} was acknowledged ${times(enqueues.length)}, but it came out only ${times(deliveries.length)}`;
+      : deliveries.length >= enqueues.length
+        ? `${acknowledged(enqueue)}, but every delivery of it belongs to an earlier enqueue`
+        : `enqueue ${showValue(value)} was acknowledged ${times(enqueues.length)}, but it came out only ${times(deliveries.length)}`;
   return {
     explanation: `${loss}, and in the end the queue was empty: nothing was left after the ${last.length === 1 ? 'answer' : 'answers'} of ${enumerate(last.map(atNode))}.`,
     operations: [...new Set([...enqueues, ...deliveries, ...last].map(({ id }) => id))],

@@ -6,34 +6,36 @@
  * was lost. So no workload asks for this checker by itself.
  */
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
-import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode } from '../../checker/flaws/words.ts';
 import type { History } from '../../history/history.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { findPhantom, type Message, observeQueue, phantomKind } from './observations.ts';
+import { operationTypes } from './operations.ts';
 
 const kinds = { 'duplicate-message': { noun: 'duplicate message', violation: 'duplicate' }, ...phantomKind } as const;
 
-export const atMostOnce: Checker = {
+export const atMostOnce: Checker = workloadChecker({
   name: 'at-most-once',
   summary: 'no message comes out of the queue more often than it was enqueued',
-  anomalies: Object.keys(kinds),
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
-function check(history: History): CheckResult {
-  const flaws = createFlaws('at-most-once', kinds);
-  const delivered = observeQueue(history, 'at-most-once').messages.filter(({ deliveries }) => deliveries.length > 0);
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+  const delivered = observeQueue(history).messages.filter(({ deliveries }) => deliveries.length > 0);
   for (const message of delivered) {
     findPhantom(message, flaws);
     const duplicate = duplicateOf(message);
     if (duplicate !== null) flaws.add('duplicate-message', () => duplicate);
   }
-  return flaws.result({
+  return {
     stats: { delivered: delivered.length },
     summary: `${countOf(delivered.length, 'message')}, none delivered more often than it was enqueued`,
     missing: delivered.length === 0 ? 'no message was delivered' : null,
-  });
+  };
 }
 
 /** The n-th delivery needs n attempts that began before it ended. A first one without any is a phantom. */

@@ -10,7 +10,6 @@ import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
-import { requireShape } from '../shared/shape.ts';
 
 /** The functions that take messages out. */
 export const takes = ['dequeue', 'drain'];
@@ -32,8 +31,7 @@ export interface QueueObservations {
 }
 
 /** Errors: `UNSUPPORTED_OPERATION`. */
-export function observeQueue(history: History, checker: string): QueueObservations {
-  requireShape(history, { checker, functions: ['enqueue', ...takes], looks: takes });
+export function observeQueue(history: History): QueueObservations {
   const table = new Interner<unknown>();
   const messages: Message[] = [];
   const unanswered: Operation[] = [];

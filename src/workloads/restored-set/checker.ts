@@ -11,8 +11,8 @@
  * failed nothing is judged, because some nodes may have been restored and others not.
  */
 import { countOf, enumerate, showCount, showValue } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
-import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showRequest } from '../../checker/flaws/words.ts';
 import { backupsAndRestores, restoreKind, type Rollback, rollbacksIn } from '../../history/backups.ts';
 import { nameFault } from '../../history/event.ts';
@@ -27,20 +27,23 @@ import {
   noFinalRead,
   setKinds,
 } from '../g-set/checker.ts';
-import { observeSet, requireSet, type SetObservations, type SetRead } from '../g-set/observations.ts';
+import { observeSet, type SetObservations, type SetRead } from '../g-set/observations.ts';
+import { operationTypes } from '../g-set/operations.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 
 const kinds = {
   ...setKinds,
   'surviving-element': { noun: 'surviving element', violation: 'not-restored' },
 } as const;
 
-export const restore: Checker = {
+export const restore: Checker = workloadChecker({
   name: 'restore',
   summary: 'a restored set has every element from before its backup, and none from between backup and restore',
   judgesEnd: true,
-  anomalies: Object.keys(kinds),
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
 /** An element that was added once and acknowledged, with the final reads that lack it and those that have it. */
 interface Added extends Loss {
@@ -52,9 +55,7 @@ interface Judged extends Rollback {
   readonly newest: Operation | undefined;
 }
 
-function check(history: History): CheckResult {
-  requireSet(history, 'restore');
-  const flaws = createFlaws('restore', kinds);
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const seen = observeSet(history);
   findWrongAnswers(seen, flaws);
   const finals = finalSetReads(history, seen);
@@ -81,7 +82,7 @@ function check(history: History): CheckResult {
   const summary =
     `after ${countOf(stats.restores, 'restore')}, the set has the ${countOf(stats.kept, 'element')} that it must have, ` +
     `and none of the ${showCount(stats.discarded)} that were added between backup and restore`;
-  return flaws.result({ stats, summary, missing });
+  return { stats, summary, missing };
 }
 
 function addedOnce({ elements }: SetObservations, finals: readonly SetRead[]): readonly Added[] {

@@ -6,54 +6,48 @@
  */
 import { countEach, groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { Checker, CheckResult } from '../../checker/checker.ts';
+import type { Checker } from '../../checker/checker.ts';
 import { dirtyRead, wrongAnswer } from '../../checker/flaws/answers.ts';
-import { createFlaws, type Flaw, type Flaws } from '../../checker/flaws/flaws.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { finalsBegin, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
-import { requireMember, requireShape } from '../shared/shape.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
+import { requireMember } from '../shared/shape.ts';
+import { isSteps, operationTypes } from './operations.ts';
 
 const kinds = {
   'lost-saga': { noun: 'lost saga', violation: 'lost-write' },
   'half-done-saga': { noun: 'half done saga', violation: 'half-done' },
   'repeated-step': { noun: 'repeated step', violation: 'duplicate' },
   'phantom-saga': { noun: 'phantom saga', violation: 'phantom' },
-  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
 } as const;
 
-export const saga: Checker = {
+export const saga: Checker = workloadChecker({
   name: 'saga',
   summary: 'each step of a saga is carried out once, or all are undone',
   judgesEnd: true,
-  anomalies: Object.keys(kinds),
+  kinds,
+  operations: operationTypes,
   check,
-};
+});
 
 type SagaFlaws = Flaws<keyof typeof kinds>;
 
-/** The last answer of a service: how often it has carried out each step. */
+/** A response of a service: how often it has carried out each step. */
 interface Service {
   readonly read: Operation;
   readonly times: ReadonlyMap<number, number>;
 }
 
-function check(history: History): CheckResult {
-  requireShape(history, { checker: 'saga', functions: ['start', 'read'], looks: ['read'] });
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   if (isForeign(history.header)) {
     requireMember(history, { checker: 'saga', functions: ['read'], member: 'node', meaning: 'the service' });
   }
-  const flaws: SagaFlaws = createFlaws('saga', kinds);
-  const services = lastReads(history).flatMap((read): readonly Service[] => {
-    const times = timesOf(read.output);
-    if (times !== null) return [{ read, times }];
-    const did = `answered a read with ${showValue(read.output)}, which is not a list of numbers`;
-    flaws.add('malformed-answer', () => wrongAnswer(read, did));
-    return [];
-  });
+  const services = lastReads(history).flatMap(serviceOf);
   const asked = [...history.operations].filter(({ f }) => f === 'start');
   const starts = groupBy(asked, numberOf);
   const listed = services.flatMap(({ times }) => Array.from(times.keys(), Math.abs));
@@ -62,8 +56,10 @@ function check(history: History): CheckResult {
   const silent = silentNodes(history, answers);
   const isComplete = services.length > 0 && silent.length === 0;
   const unanswered = silent.length === 0 ? 'no service answered' : `${enumerate(silent)} never answered`;
-  for (const id of sagas) judge({ id, starts: starts.get(id) ?? [], services, isComplete }, flaws);
-  return flaws.result({
+  const phantoms = checkSteps(history, starts, flaws);
+  for (const id of sagas)
+    judge({ id, starts: starts.get(id) ?? [], services, isComplete, isPhantom: phantoms.has(id) }, flaws);
+  return {
     stats: { sagas: sagas.size },
     summary: `${countOf(sagas.size, 'saga')}, each of them done by all services or by none`,
     missing: isComplete
@@ -73,7 +69,7 @@ function check(history: History): CheckResult {
           `${unanswered} a final read, so it is not known how the sagas ended`,
           'a read of each service',
         ),
-  });
+  };
 }
 
 /** The last final read that each service answered. */
@@ -97,9 +93,37 @@ function numberOf({ id, input, call }: Operation): number {
   );
 }
 
-/** Null when the answer is not a list of numbers. */
-function timesOf(steps: unknown): Service['times'] | null {
-  return Array.isArray(steps) && steps.every(step => typeof step === 'number') ? countEach(steps) : null;
+/** Empty if the response is malformed. */
+function serviceOf(read: Operation): readonly Service[] {
+  return isSteps(read.output) ? [{ read, times: countEach(read.output) }] : [];
+}
+
+/** Checks every read: a step needs a start that had begun, and is listed once. Returns the sagas that were listed too early. */
+function checkSteps(
+  history: History,
+  starts: ReadonlyMap<number, readonly Operation[]>,
+  flaws: SagaFlaws,
+): ReadonlySet<number> {
+  const phantoms = new Set<number>();
+  const repeats = new Set<string>();
+  const reads = [...history.operations].filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
+  // Latest first, so that a lasting defect is shown by a final read.
+  for (const read of reads.toReversed()) {
+    const [service] = serviceOf(read);
+    if (!service) continue;
+    for (const [step, count] of service.times) {
+      const id = Math.abs(step);
+      const start = starts.get(id)?.[0];
+      if (!start || start.call > read.return) {
+        if (!phantoms.has(id)) addPhantom(id, [], service, flaws);
+        phantoms.add(id);
+      } else if (count > 1 && !repeats.has(`${id} ${read.node}`)) {
+        repeats.add(`${id} ${read.node}`);
+        flaws.add('repeated-step', () => repeated(step, start, service));
+      }
+    }
+  }
+  return phantoms;
 }
 
 interface Saga {
@@ -108,23 +132,20 @@ interface Saga {
   readonly services: readonly Service[];
   /** Whether every service has answered. */
   readonly isComplete: boolean;
+  /** Whether it has already been reported as one. */
+  readonly isPhantom: boolean;
 }
 
-function judge({ id, starts, services, isComplete }: Saga, flaws: SagaFlaws): void {
+function judge({ id, starts, services, isComplete, isPhantom }: Saga, flaws: SagaFlaws): void {
   // A service may go on listing a step that it has undone.
   const done = services.filter(({ times }) => times.has(id) && !times.has(-id));
   const undone = services.filter(({ times }) => times.has(-id));
   const [cause] = starts.filter(({ outcome }) => outcome !== 'fail');
-  // What was refused may be listed as undone.
-  const mustHaveBegun = starts.length > 0 ? done : [...done, ...undone];
-  const first = mustHaveBegun.find(({ read }) => cause === undefined || cause.call > read.return);
-  if (first) addPhantom(id, starts, first, flaws);
+  // A start that failed may be listed as undone, and as done until the compensation arrives.
+  const first = done.find(({ read }) => cause === undefined || cause.call > read.return);
+  if (first && !isPhantom) addPhantom(id, starts, first, flaws);
   const asked = cause ?? starts[0];
   if (first || asked === undefined) return;
-  for (const service of services) {
-    const step = [id, -id].find(each => (service.times.get(each) ?? 0) > 1);
-    if (step !== undefined) flaws.add('repeated-step', () => repeated(step, asked, service));
-  }
   if (done.length > 0 && done.length < services.length) {
     const others = services.filter(service => !done.includes(service));
     flaws.add('half-done-saga', () => halfDone(asked, done, others));
@@ -148,7 +169,7 @@ function repeated(step: number, start: Operation, { read, times }: Service): Fla
   return {
     title: 'A step was carried out more than once',
     subject: 'A step was carried out more than once',
-    explanation: `In the end, ${atNode(read)} says that it ${what} its step ${times.get(step)} times for saga ${Math.abs(step)}.`,
+    explanation: `${atNode(read)} says that it ${what} its step ${times.get(step)} times for saga ${Math.abs(step)}.`,
     operations: [start.id, read.id],
   };
 }

@@ -56,7 +56,7 @@ function binaryParts(count: number): number[] {
   return parts;
 }
 
-function greatestCommonDivisor(left: number, right: number): number {
+export function greatestCommonDivisor(left: number, right: number): number {
   let [large, small] = [Math.abs(left), Math.abs(right)];
   while (small > 0) [large, small] = [small, large % small];
   return large;

@@ -1,0 +1,55 @@
+/** `send m -> offset`, `poll {log: from} -> {log: [[offset, m], ...]}`, `commit_offsets {log: offset}`, `list_committed_offsets [log] -> {log: offset}`. */
+import { isJsonObject } from '../../base/json-object.ts';
+import { showValue } from '../../base/text.ts';
+import { showRequest } from '../../checker/flaws/words.ts';
+import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { OperationTypes } from '../shared/operation-types.ts';
+
+export const operationTypes: OperationTypes = {
+  send: {
+    malformed: ({ output }) =>
+      isOffset(output) ? null : `acknowledged a send with ${showValue(output)}, which is not an offset`,
+  },
+  poll: { shows: 'all', malformed: malformedPoll },
+  commit_offsets: {},
+  list_committed_offsets: {
+    malformed: ({ output }) =>
+      isCommitted(output) ? null : `listed committed offsets as ${showValue(output)}, which are no offsets by log`,
+  },
+};
+
+export function isOffset(value: unknown): value is number {
+  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
+}
+
+export function isBatch(value: unknown): value is readonly (readonly [offset: number, message: unknown])[] {
+  return Array.isArray(value) && value.every(pair => Array.isArray(pair) && pair.length === 2 && isOffset(pair[0]));
+}
+
+export function isCommitted(value: unknown): value is Readonly<Record<string, number | null>> {
+  return isJsonObject(value) && Object.values(value).every(offset => offset === null || Number.isSafeInteger(offset));
+}
+
+function malformedPoll(poll: Operation): string | null {
+  const asked = new Map(offsetsAsked(poll));
+  if (!isJsonObject(poll.output)) return `answered a poll with ${showValue(poll.output)}, which names no logs`;
+  for (const [key, batch] of Object.entries(poll.output)) {
+    if (!asked.has(key)) return `answered a poll with the log ${key}, which was not asked for`;
+    if (!isBatch(batch ?? [])) return `answered a poll of ${key} with something else than pairs of offset and message`;
+  }
+  return null;
+}
+
+/** The argument of a poll or a commit, `{"a": 3}`, as pairs. Throws `UnsupportedOperation` for anything else. */
+export function offsetsAsked(operation: Operation): readonly (readonly [string, number])[] {
+  const { input } = operation;
+  const entries = isJsonObject(input) ? Object.entries(input) : null;
+  if (entries !== null && entries.every((entry): entry is [string, number] => typeof entry[1] === 'number')) {
+    return entries;
+  }
+  throw new UnsupportedOperation(`${showRequest(operation)} (#${operation.id}) names no offsets, such as {"a": 3}`, {
+    event: operation.call,
+    hint: 'the checker "kafka" judges send, poll, commit_offsets and list_committed_offsets',
+  });
+}

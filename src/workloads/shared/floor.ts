@@ -1,0 +1,63 @@
+/**
+ * The minimum that every workload checker enforces.
+ *
+ * 1. The history has only the workload's operations, and every response is well formed.
+ * 2. Every response can be derived from operations that had begun.
+ * 3. Every replica that serves reads responds to the final reads.
+ * 4. Those responses account for every acknowledged write.
+ *
+ * Rules 1 and 3 follow from the operation types and are applied here. Rules 2 and 4 depend on the data type, so each checker
+ * implements them, and `test/workloads/oracle` compares it with a brute-force definition.
+ */
+import type { Budget, Checker } from '../../checker/checker.ts';
+import { wrongAnswer } from '../../checker/flaws/answers.ts';
+import { createFlaws, type Flaws, type Kind } from '../../checker/flaws/flaws.ts';
+import type { History } from '../../history/history.ts';
+import type { OperationTypes } from './operation-types.ts';
+import { missingReplicas } from './replicas.ts';
+import { requireShape } from './shape.ts';
+
+export const malformedKind = {
+  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
+} as const;
+
+/** What a check reports besides its flaws. */
+export type Conclusion = Parameters<Flaws<string>['result']>[0];
+
+interface Definition<K extends string> extends Pick<Checker, 'name' | 'summary' | 'judgesEnd'> {
+  /** The most serious first. */
+  readonly kinds: Readonly<Record<K, Kind>>;
+  readonly operations: OperationTypes | ((history: History) => OperationTypes);
+  /** Skips malformed responses, which are already reported. */
+  readonly check: (history: History, flaws: Flaws<NoInfer<K>>, budget: Budget) => Conclusion;
+}
+
+/** The checker throws `UNSUPPORTED_OPERATION`. */
+export function workloadChecker<K extends string>({
+  kinds,
+  operations,
+  check,
+  ...description
+}: Definition<K>): Checker {
+  const allKinds = { ...kinds, ...malformedKind };
+  return {
+    ...description,
+    anomalies: Object.keys(allKinds),
+    check(history, budget) {
+      const types = typeof operations === 'function' ? operations(history) : operations;
+      const functions = Object.keys(types);
+      requireShape(history, {
+        checker: description.name,
+        functions,
+        looks: functions.filter(f => types[f]?.isSingleKey),
+      });
+      const flaws = createFlaws<K | 'malformed-answer'>(description.name, allKinds);
+      for (const operation of history.operations) {
+        const problem = operation.outcome === 'ok' && types[operation.f]?.malformed?.(operation);
+        if (problem) flaws.add('malformed-answer', () => wrongAnswer(operation, problem, operation.key));
+      }
+      const conclusion = check(history, flaws, budget);
+      return flaws.result({ ...conclusion, missing: conclusion.missing ?? missingReplicas(history, types) });
+    },
+  };
+}

@@ -1,0 +1,52 @@
+/**
+ * Which replicas owe a response to the final reads. All do, except the followers of a store in which only the leader serves reads.
+ */
+import { groupBy } from '../../base/group-by.ts';
+import { enumerate } from '../../base/text.ts';
+import { finalOperations } from '../../checker/convergence/final-reads.ts';
+import { withoutFollowers } from '../../checker/convergence/followers.ts';
+import { atNode } from '../../checker/flaws/words.ts';
+import { type History, phaseStart } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { finalsBegin, isUnmarked, silentNodes } from './ending.ts';
+import type { OperationTypes } from './operation-types.ts';
+
+/** Says which replicas left a final read unanswered. Null if none did, or if the history has no such phase. */
+export function missingReplicas(history: History, types: OperationTypes): string | null {
+  const [f, type] = Object.entries(types).find(([, { shows }]) => shows) ?? [];
+  if (f === undefined || phaseStart(history, 'final-reads') === null) return null;
+  const responses = finalOperations(history).filter(read => read.f === f && read.outcome === 'ok');
+  if (responses.length === 0) return `no final ${f} was answered, so lost writes cannot be found`;
+  const byKey = groupBy(responses, ({ key }) => key);
+  const groups = type?.shows === 'key' ? writtenKeys(history, f).map(key => byKey.get(key) ?? []) : [responses];
+  const silent = [...new Set(groups.flatMap(group => silentNodes(history, group)))];
+  const missing = withoutFollowers(history, silent);
+  return missing.length === 0
+    ? null
+    : `${enumerate(missing)} never answered a final ${f}, so writes may be missing there`;
+}
+
+function writtenKeys({ operations }: History, read: string): readonly Operation['key'][] {
+  const keys = new Set<Operation['key']>();
+  for (const { f, outcome, key } of operations) if (f !== read && outcome === 'ok' && key !== null) keys.add(key);
+  return [...keys];
+}
+
+/**
+ * Another tool does not mark its final reads. If every node that was ever read was read again after the last write, these are their
+ * last responses; otherwise there are none. A write that one of them lacks may be lost or merely late.
+ */
+export function unmarkedFinalRound(history: History, read: string): readonly Operation[] {
+  if (!isUnmarked(history)) return [];
+  const begin = finalsBegin(history, f => f !== read);
+  const last = new Map<Operation['node'], Operation>();
+  for (const one of history.operations) if (one.f === read && one.outcome === 'ok') last.set(one.node, one);
+  const round = [...last.values()];
+  return round.every(({ call }) => call > begin) ? round : [];
+}
+
+/** Why these last reads, which lack acknowledged writes without proving a loss, prevent a pass. Null if there are none. */
+export function behind(reads: readonly Operation[]): string | null {
+  if (reads.length === 0) return null;
+  return `the last response of ${enumerate(reads.map(atNode))} does not account for every acknowledged write, so it is stale or a write was lost; end the history with reads that are up to date`;
+}
