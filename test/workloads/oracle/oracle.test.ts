@@ -1,0 +1,104 @@
+/**
+ * Every workload checker gives the same verdict as its definition on mutated histories. The full measurement:
+ *
+ *     ORDEAL_FUZZ_RUNS=20000 npx vitest run test/workloads/oracle --reporter=verbose
+ */
+import { expect, test } from 'vitest';
+import { Random } from '../../../src/base/random.ts';
+import { checkerByName } from '../../../src/checker/catalogue.ts';
+import { defaultBudget } from '../../../src/checker/checker.ts';
+import type { History } from '../../../src/history/history.ts';
+import { workloadCheckers } from '../../../src/workloads/catalogue.ts';
+import { Story } from '../../checker/story.ts';
+import { fuzzRuns } from '../../fuzz-runs.ts';
+import { echo, lock, saga, uniqueIds } from './coordination.ts';
+import { type Definition, equal, traceOf } from './definition.ts';
+import { execute, record } from './execution.ts';
+import { kafka } from './kafka.ts';
+import { lwwMap } from './lww-map.ts';
+import { mutate } from './mutation.ts';
+import { bank, casCounter, counter } from './numbers.ts';
+import { atLeastOnce, atMostOnce } from './queues.ts';
+import { append, broadcast, restore, set } from './sets.ts';
+
+const definitions = [
+  echo,
+  uniqueIds,
+  set,
+  broadcast,
+  append,
+  restore,
+  counter,
+  casCounter,
+  bank,
+  lwwMap,
+  lock,
+  saga,
+  atLeastOnce,
+  atMostOnce,
+  kafka,
+];
+const runs = fuzzRuns(1000, 200);
+
+function checked({ checkers }: Definition, history: History) {
+  const found = checkers.map(name => checkerByName(name).check(history, defaultBudget).validity);
+  return found.includes('invalid') ? 'invalid' : found.includes('unknown') ? 'unknown' : 'valid';
+}
+
+function defined(definition: Definition, history: History) {
+  const trace = traceOf(history);
+  if (!definition.allows(trace)) return 'invalid';
+  return definition.proves(trace) ? 'valid' : 'unknown';
+}
+
+function show({ operations }: History): string {
+  return Array.from(
+    operations,
+    op =>
+      `${op.call}-${op.return} p${op.process} ${op.node} ${op.f} ${JSON.stringify(op.input)} ${op.outcome} ${JSON.stringify(op.output ?? null)}`,
+  ).join('\n');
+}
+
+test('every workload checker has a definition', () => {
+  const judging = workloadCheckers.filter(checker => !checker.check(new Story('').history(), defaultBudget).isMeasure);
+  expect(new Set(definitions.flatMap(({ checkers }) => checkers))).toEqual(new Set(judging.map(({ name }) => name)));
+});
+
+test.for(definitions)(
+  '$checkers on $workload agrees with its definition',
+  { timeout: 600_000 },
+  async (definition, { annotate }) => {
+    const counts = { valid: 0, invalid: 0, unknown: 0 };
+    for (let seed = 0; counts.valid + counts.invalid + counts.unknown < runs; seed++) {
+      const random = Random.fromSeed(seed).fork(definition.workload);
+      const execution = execute(definition, random);
+      const original = record(execution, definition.workload);
+      let { calls } = execution;
+      do calls = mutate(calls, random, definition.mutableInputs);
+      while (random.chance(0.4));
+      const story = record({ ...execution, calls }, definition.workload);
+      if (equal(story.events, original.events)) continue;
+      const history = story.history();
+      const [actual, expected] = [checked(definition, history), defined(definition, history)];
+      if (actual !== expected) expect.fail(`seed ${seed}: ${actual}, but ${expected} by definition\n${show(history)}`);
+      counts[expected]++;
+    }
+    await annotate(JSON.stringify(counts));
+    expect(Math.min(counts.valid, counts.invalid)).toBeGreaterThan(runs / 20);
+  },
+);
+
+test.for(definitions)(
+  '$checkers on $workload accepts a correct store, also as another tool records it',
+  { timeout: 600_000 },
+  definition => {
+    for (let seed = 0; seed < runs / 4; seed++) {
+      const random = Random.fromSeed(seed);
+      const execution = execute(definition, random);
+      const own = record(execution, definition.workload).history();
+      const foreign = record(execution, definition.workload, { marksFinalReads: false }).foreign();
+      const verdicts = [defined(definition, own), checked(definition, own), checked(definition, foreign)];
+      expect(verdicts, `seed ${seed}\n${show(own)}`).not.toContain('invalid');
+    }
+  },
+);
