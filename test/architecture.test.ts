@@ -6,6 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { workloads } from '../src/workloads/catalogue.ts';
 
 const source = fileURLToPath(new URL('../src', import.meta.url));
 
@@ -215,6 +216,30 @@ describe('the architecture', () => {
         /^export default/m.test(text) || (path.includes('/') && /^export (\*|\{[^}]*\}) from/m.test(text)),
     );
     expect(offences.map(({ path }) => path)).toEqual([]);
+  });
+});
+
+describe('a workload', () => {
+  const inFolder = /^workloads\/(?!shared\/)([^/]+)\//;
+
+  test('has one folder, named after it', () => {
+    const names = files.flatMap(({ path }) => inFolder.exec(path)?.[1] ?? []);
+    expect(new Set(names)).toEqual(new Set(workloads.map(({ name }) => name)));
+  });
+
+  test('is reached from other layers only through the catalogue', () => {
+    const outside = files.filter(({ path }) => !inFolder.test(path) && path !== 'workloads/catalogue.ts');
+    const offences = outside.filter(({ imports }) => imports.some(({ target }) => inFolder.test(target)));
+    expect(offences.map(({ path }) => path)).toEqual([]);
+  });
+
+  test('takes only types from the runtime', () => {
+    const imports = files.filter(({ folder }) => folder === 'workloads').flatMap(file => file.imports);
+    expect(imports.filter(({ target, isTypeOnly }) => target.startsWith('runtime/') && !isTypeOnly)).toEqual([]);
+  });
+
+  test('builds its checkers on the shared floor', () => {
+    expect(linesWith(/\bcreateFlaws\b/).filter(line => inFolder.test(line))).toEqual([]);
   });
 });
 
