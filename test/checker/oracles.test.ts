@@ -88,7 +88,7 @@ function compare({ checker, workload, draw, expected }: Comparison): void {
       if (result.validity !== 'invalid') return;
       for (const anomaly of result.anomalies) expectEvidence(checker, history, anomaly);
     }),
-    { numRuns: fuzzRuns(400) },
+    { numRuns: fuzzRuns(400, 200) },
   );
   // Every kind occurred, so that every rule was compared.
   for (const [kind, count] of Object.entries(found)) expect(count, kind).toBeGreaterThan(0);

@@ -65,6 +65,7 @@ describe('acknowledged elements', () => {
     const result = verdictOf(set, ending([1], [1], [1]).ofNodesAsked());
     expect(result).toEqual({
       checker: 'set',
+      remainder: 'valid',
       validity: 'invalid',
       summary: '1 lost element',
       stats: { elements: 2, reads: 3, 'final reads': 3, 'lost-element': 1 },
