@@ -265,7 +265,10 @@ describe('lww-map', () => {
     expect(share['put']).toBeCloseTo(0.33, 1);
     const put = operations.filter(({ value }) => value.f === 'put').map(({ value }) => value.value);
     expect(new Set(put).size).toBe(put.length);
-    expect(new Set(operations.map(({ value }) => value.key)).size).toBe(5);
+    const byKey = [...groupBy(operations, ({ value }) => value.key).values()];
+    expect(byKey.filter(uses => uses.length > 1)).toHaveLength(5);
+    expect(byKey.length).toBeGreaterThan(5);
+    expect(byKey.length).toBeLessThan(30);
   });
 
   test('get, change, get of one key at one node comes all the time', () => {

@@ -55,10 +55,20 @@ function changes({ random: ofRun, concurrency }: WorkloadOptions, thread: number
   assert(thread < concurrency, 'there are no more threads than planned, so values are unique');
   const random = ofRun.fork('thread', thread);
   return generate(index => {
+    if (writesOnce(thread, index))
+      return { f: 'put', key: `once-${thread}-${index}`, value: index * concurrency + thread };
     const key = random.fork('key', Math.floor(index / stay)).pick(keys);
     if (index % 2 === 0) return { f: 'get', key, value: null };
     if (key !== permanentKey && random.fork('change', index).chance(removeShare))
       return { f: 'remove', key, value: null };
     return { f: 'put', key, value: index * concurrency + thread };
   });
+}
+
+/**
+ * The shared keys are soon overwritten, which hides a loss. So a few threads also put keys that are never written again, at the
+ * indexes 1, 7, 31 and so on: rarely enough for the final reads to cover them all.
+ */
+function writesOnce(thread: number, index: number): boolean {
+  return thread < 3 && Math.log2(index + 1) % 2 === 1;
 }
