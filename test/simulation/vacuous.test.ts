@@ -42,10 +42,10 @@ test('a failure is not shrunk to an episode that tests nothing', async () => {
   expect((errorInstance as Error).message).toContain('Acknowledged writes were lost');
 });
 
-test('an episode is not left out because a node refuses its final reads', async () => {
+test('an episode is not left out because a node gives no response to its final reads', async () => {
   const start = (machine: Machine): SimulatedNode => {
     const node = store(queue)(machine);
-    return { ...node, request: (...asked) => (machine.id === 'n2' ? { type: 'fail' } : node.request(...asked)) };
+    return { ...node, request: (...asked) => (machine.id === 'n2' ? { type: 'info' } : node.request(...asked)) };
   };
   const { errorInstance } = await check({ start });
   expect((errorInstance as Error).message).toContain('n2 never answered a final dequeue');
