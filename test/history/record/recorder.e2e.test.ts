@@ -130,7 +130,7 @@ describe('a recorder', () => {
           withoutInfo.map(event => dropNulls(JSON.parse(JSON.stringify(event)))),
         );
       }),
-      { numRuns: runs / 4 },
+      { numRuns: Math.ceil(runs / 4) },
     );
   });
 
