@@ -12,6 +12,7 @@ import type { RecordedStatement } from '../../history/recorded-transaction.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { createFlaws, type Flaw } from '../flaws/flaws.ts';
 import { type LostUpdate, lostUpdates } from './lost-updates.ts';
+import { possibleLostUpdates } from './possible-lost-updates.ts';
 import { concurrentWriters, type Unit, unitsOf } from './units.ts';
 import { versionsOf } from './versions.ts';
 import { type WriteSkew, writeSkews } from './write-skews.ts';
@@ -55,8 +56,14 @@ function check(history: History): CheckResult {
     summary: `${countOf(history.operations.length, 'transaction')} without a lost update or write skew (${seen})`,
     missing: statements.length === 0 ? 'no statement on a table was recorded' : isConcurrent ? null : oneAtATime,
   });
-  if (result.validity !== 'valid' || !doubt) return result;
-  const detail = `nobody can say whether this was a write skew: ${inWords(doubt, placeOf)} (${seen})`;
+  const [overwrite] = possibleLostUpdates(units);
+  const question = doubt
+    ? `a write skew: ${inWords(doubt, placeOf)}`
+    : overwrite &&
+      `a lost update: ${placeOf(overwrite.write.statement)} may have overwritten ${placeOf(overwrite.lost.statement)}, which ${placeOf(overwrite.read.statement)} did not see`;
+  if (question === undefined || result.validity === 'unknown') return result;
+  if (result.validity === 'invalid') return { ...result, remainder: 'unknown' };
+  const detail = `nobody can say whether this was ${question} (${seen})`;
   return { ...result, validity: 'unknown', reason: 'unclear', detail, summary: detail };
 }
 

@@ -64,7 +64,11 @@ function* missedRows(reader: Unit, writer: Unit): Generator<Missed> {
       // If the reader was answered before the writer asked to commit, it cannot have seen it.
       if (!change || read.statement.to > write.transaction.end[0]) continue;
       for (const condition of read.statement.conditions) {
-        const fits = fitOf(read.statement, condition, change);
+        const fits = fitOf(
+          { ...read.statement, isSeen: read.statement.isSeen && write.statement.isSeen },
+          condition,
+          change,
+        );
         if (fits !== 'no') yield { read, write, what: inWords(condition), isCertain: fits === 'yes' };
       }
     }

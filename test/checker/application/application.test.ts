@@ -18,6 +18,23 @@ const kindsIn = (...lines: readonly Line[]) => {
 
 const given = { given: ['free'] };
 
+test.each([0, 1, 2])(
+  'a lost update whose statement %i has no row versions is unknown, and an increment is fine',
+  unseen => {
+    const where = { table: 'events', equals: {}, tests: [] };
+    const judgedWith = (change: object) => {
+      const [read, other, write] = [
+        { ...reads('events 1', '700'), conditions: [where] },
+        updates('events 1', '702', { ...given, where }),
+        updates('events 1', '701', { ...change, where }),
+      ].map((statement, at) => (at === unseen ? { ...statement, isSeen: false, reads: [], writes: [] } : statement));
+      return kindsIn(['T1', read!], ['T2', other!], ['T2', 'commit'], ['T1', write!], ['T1', 'commit']);
+    };
+    expect(judgedWith(given)).toBe('unknown');
+    expect(judgedWith({ given: [], sets: ['free'], checks: ['free'] })).toBe('valid');
+  },
+);
+
 describe('an update is lost', () => {
   test('when a row was read, changed by somebody else, and then overwritten; all places are named', () => {
     const result = judged(
