@@ -80,6 +80,8 @@ export interface JudgedLevel {
 export interface Property {
   /** The same in all runs. */
   readonly id: string;
+  /** Tells apart assertions that share an id: `always`, `sometimes`, `unreachable`. */
+  readonly kind?: string;
   /** For people: the message of an assertion, or the name of a test command. */
   readonly name: string;
   /** `missing`: something has to happen in some run, and has not happened yet. */

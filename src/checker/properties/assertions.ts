@@ -1,24 +1,27 @@
-/** The properties that tests assert, one for each id over all containers and processes. */
+/** The properties that tests assert, one for each id and kind over all containers and processes. */
 import { addTo } from '../../base/group-by.ts';
 import { times } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
-import { assertionsFunction, type ReportedAssertion, together } from '../../history/own-tests/assertions.ts';
+import type { Operation } from '../../history/operation.ts';
+import {
+  assertionsFunction,
+  identityOf,
+  kindOf,
+  merged,
+  type ReportedAssertion,
+} from '../../history/own-tests/assertions.ts';
 import type { FoundProperty } from './found-property.ts';
 
 export function assertionProperties(history: History): readonly FoundProperty[] {
-  const reports = new Map<string, ReportedAssertion>();
+  const collected = collectedIn(history);
   const failedIn = new Map<string, number[]>();
-  for (const { id: operation, f, outcome, output } of history.operations) {
-    if (f !== assertionsFunction || outcome !== 'ok' || !Array.isArray(output)) continue;
-    for (const report of output as readonly ReportedAssertion[]) {
-      reports.set(report.id, together(reports.get(report.id), report));
-      if (fails(report)) addTo(failedIn, report.id, operation);
-    }
+  for (const { id, reports } of collected) {
+    for (const report of reports.filter(fails)) addTo(failedIn, identityOf(report), id);
   }
-  return Array.from(reports.values(), report => {
+  return merged(collected.flatMap(({ reports }) => reports)).map(report => {
     const { id, message } = report;
-    const operations = failedIn.get(id);
-    const property = { id: `assertion ${id}`, name: `"${message}"` };
+    const operations = failedIn.get(identityOf(report));
+    const property = { id: `assertion ${id}`, kind: kindOf(report), name: `"${message}"` };
     if (operations) {
       const flaw = { title: message, subject: message, explanation: explained(report), operations };
       return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-assertion', flaw } };
@@ -28,6 +31,34 @@ export function assertionProperties(history: History): readonly FoundProperty[] 
   });
 }
 
+/** Containers that reported an assertion which no catalog declares. They may have others that never ran. */
+export function withoutCatalog(history: History): readonly string[] {
+  const collected = collectedIn(history);
+  const cataloged = new Set(collected.flatMap(({ reports }) => reports.filter(one => one.isCataloged).map(identityOf)));
+  return collected
+    .filter(({ reports }) => reports.some(one => one.type !== 'malformed' && !cataloged.has(identityOf(one))))
+    .map(({ node }) => String(node));
+}
+
+/** Containers whose reports could not be fetched, and may hold a failed assertion. */
+export function uncollected({ operations }: History): readonly string[] {
+  return [...operations]
+    .filter(({ f, outcome }) => f === assertionsFunction && outcome !== 'ok')
+    .map(({ node }) => String(node));
+}
+
+interface Collected extends Pick<Operation, 'id' | 'node'> {
+  readonly reports: readonly ReportedAssertion[];
+}
+
+function collectedIn({ operations }: History): readonly Collected[] {
+  return [...operations].flatMap(({ id, node, f, outcome, output }) =>
+    f === assertionsFunction && outcome === 'ok' && Array.isArray(output)
+      ? [{ id, node, reports: output as ReportedAssertion[] }]
+      : [],
+  );
+}
+
 /** Whether one report suffices to refute the assertion. */
 function fails({ type, mustHit, held, failed }: ReportedAssertion): boolean {
   return type === 'always' ? failed > 0 : type === 'reachability' && !mustHit && held + failed > 0;
@@ -35,7 +66,7 @@ function fails({ type, mustHit, held, failed }: ReportedAssertion): boolean {
 
 /** What has to happen in some run; null when it has happened, or need not. */
 function missing({ type, mustHit, held, failed }: ReportedAssertion): string | null {
-  if (type === 'malformed') return 'cannot be read: an assertion is JSON with an id and an assert_type';
+  if (type === 'malformed') return 'cannot be read: an assertion is JSON with id, assert_type and hit';
   if (!mustHit) return null;
   if (type === 'sometimes') return held > 0 ? null : 'was never true';
   return held + failed > 0 ? null : 'was never reached';

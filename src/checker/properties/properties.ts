@@ -9,7 +9,7 @@ import { enumerate } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import type { Checker, CheckResult, Property } from '../checker.ts';
 import { createFlaws } from '../flaws/flaws.ts';
-import { assertionProperties } from './assertions.ts';
+import { assertionProperties, uncollected, withoutCatalog } from './assertions.ts';
 import { commandProperties } from './commands.ts';
 
 /** What other runs of the same call have shown. */
@@ -51,8 +51,24 @@ function check(history: History, { earlier, moreToCome }: OtherRuns): CheckResul
   const missing = all.filter(({ state }) => state === 'missing').map(({ name, lacks = '' }) => `${name} ${lacks}`);
   const holding = all.filter(({ state }) => state === 'holds').length;
   const hold = `${holding} of ${all.length} properties hold`;
-  const summary = missing.length === 0 ? hold : `${hold}; so far, ${enumerate(missing)}`;
-  const stats = { properties: all.length, missing: missing.length };
+  const uncataloged = withoutCatalog(history);
+  const summary = [
+    hold,
+    ...(missing.length === 0 ? [] : [`so far, ${enumerate(missing)}`]),
+    ...(uncataloged.length === 0
+      ? []
+      : [`unreached assertions are unknown (no complete catalog in ${enumerate(uncataloged)})`]),
+  ].join('; ');
+  const stats = { properties: all.length, missing: missing.length, uncataloged: uncataloged.length };
+  const unread = uncollected(history);
+  if (unread.length > 0) {
+    const result = flaws.result({
+      stats,
+      summary,
+      missing: `the assertions of ${enumerate(unread)} could not be collected`,
+    });
+    return { ...(result.validity === 'unknown' ? { ...result, reason: 'unclear' } : result), properties: all };
+  }
   if (all.length === 0) return flaws.result({ stats, summary, missing: nothingReported });
   const isLast = missing.length > 0 && !moreToCome;
   const result = flaws.result({
@@ -65,10 +81,13 @@ function check(history: History, { earlier, moreToCome }: OtherRuns): CheckResul
 
 /** What has happened in one run need not happen in another. What failed was reported by its own run. */
 function withEarlier(here: readonly Property[], earlier: readonly Property[]): readonly Property[] {
-  const before = new Map(earlier.map(property => [property.id, property]));
-  const known = new Set(here.map(({ id }) => id));
+  const identity = ({ id, kind = '' }: Property): string => `${kind} ${id}`;
+  const before = new Map(earlier.map(property => [identity(property), property]));
+  const known = new Set(here.map(identity));
   return [
-    ...here.map(property => (property.state === 'missing' ? { ...property, ...before.get(property.id) } : property)),
-    ...earlier.filter(({ id }) => !known.has(id)),
+    ...here.map(property =>
+      property.state === 'missing' ? { ...property, ...before.get(identity(property)) } : property,
+    ),
+    ...earlier.filter(property => !known.has(identity(property))),
   ];
 }

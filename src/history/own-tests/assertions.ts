@@ -4,6 +4,7 @@
  * How it can mislead: an SDK writes an assertion when it first holds and when it first fails in a process, so the counts are of reports
  * and not of evaluations.
  */
+import { groupBy } from '../../base/group-by.ts';
 import { isJsonObject, parseJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { cut } from '../../base/text.ts';
@@ -16,6 +17,8 @@ export interface ReportedAssertion {
   readonly type: 'always' | 'sometimes' | 'reachability' | 'malformed';
   /** `reachability`: whether it must be reached, or must not. Others: whether it counts as missing when it never is. */
   readonly mustHit: boolean;
+  /** Whether a catalog declared it, so that it would be known even if it had never run. */
+  readonly isCataloged?: boolean;
   readonly held: number;
   readonly failed: number;
   /** `client.py:12` */
@@ -31,24 +34,43 @@ const longestDetails = 2_000;
 
 /** The reports in these texts. Lines that say something else are left out, and so is a last one that was cut short. */
 export function assertionsIn(texts: Iterable<string>): readonly ReportedAssertion[] {
-  const found = new Map<string, ReportedAssertion>();
+  const found: ReportedAssertion[] = [];
   for (const text of texts) {
     const lines = text.split('\n');
     for (const [at, line] of lines.entries()) {
       if (!line.includes('antithesis_assert')) continue;
-      const report = reportIn(line) ?? (at < lines.length - 1 ? malformed(line) : null);
-      if (report !== null) found.set(report.id, together(found.get(report.id), report));
+      const report =
+        reportIn(line) ?? (at < lines.length - 1 || line.trimEnd().endsWith('}}') ? malformed(line) : null);
+      if (report !== null) found.push(report);
     }
   }
-  return [...found.values()];
+  return merged(found);
 }
 
-/** Reports of the same assertion, of which the first one may be missing. */
-export function together(one: ReportedAssertion | undefined, other: ReportedAssertion): ReportedAssertion {
-  if (!one) return other;
+/** The SDKs use the message as the id, and assertions of different kinds may share a message. */
+export function kindOf({ type, mustHit }: ReportedAssertion): string {
+  if (mustHit) return type;
+  return type === 'reachability' ? 'unreachable' : `${type}-or-unreachable`;
+}
+
+export function identityOf(report: ReportedAssertion): string {
+  return `${kindOf(report)} ${report.id}`;
+}
+
+/** One report for each assertion. */
+export function merged(reports: readonly ReportedAssertion[]): readonly ReportedAssertion[] {
+  return Array.from(groupBy(reports, identityOf).values(), same => same.reduce(together));
+}
+
+function together(one: ReportedAssertion, other: ReportedAssertion): ReportedAssertion {
   const { place, details } = one.failed > 0 ? one : { ...one, ...other };
   const counts = { held: one.held + other.held, failed: one.failed + other.failed };
-  return { ...one, ...counts, ...withoutUndefined({ place, details }) };
+  return {
+    ...one,
+    ...counts,
+    ...(other.isCataloged && { isCataloged: true }),
+    ...withoutUndefined({ place, details }),
+  };
 }
 
 function reportIn(line: string): ReportedAssertion | null {
@@ -56,6 +78,8 @@ function reportIn(line: string): ReportedAssertion | null {
   if (!isJsonObject(report)) return null;
   const { id, message = id, assert_type: type, must_hit: mustHit, hit, condition, location, details } = report;
   if (typeof id !== 'string' || (type !== 'always' && type !== 'sometimes' && type !== 'reachability')) return null;
+  // Without `hit`, a false condition would be dropped.
+  if (typeof hit !== 'boolean') return null;
   const fails = hit === true && condition !== true;
   const { file, begin_line: at } = isJsonObject(location) ? location : {};
   const place = typeof file === 'string' && file !== '' ? `${file}:${Number(at)}` : null;
@@ -64,6 +88,7 @@ function reportIn(line: string): ReportedAssertion | null {
     message: String(message),
     type,
     mustHit: mustHit === true,
+    ...(hit === false && { isCataloged: true }),
     held: hit === true && condition === true ? 1 : 0,
     failed: fails ? 1 : 0,
     ...(place === null ? {} : { place }),
@@ -75,7 +100,11 @@ function reportIn(line: string): ReportedAssertion | null {
 function malformed(line: string): ReportedAssertion | null {
   const parsed = parseJsonObject(line);
   if (parsed && !('antithesis_assert' in parsed)) return null;
-  return { id: '(malformed)', message: cut(hide(line), 400), type: 'malformed', mustHit: true, held: 0, failed: 0 };
+  return unreadableReport(line);
+}
+
+export function unreadableReport(text: string): ReportedAssertion {
+  return { id: '(malformed)', message: cut(hide(text), 400), type: 'malformed', mustHit: true, held: 0, failed: 0 };
 }
 
 /** Whether one of these texts says that the tests may begin. */

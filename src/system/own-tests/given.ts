@@ -8,6 +8,7 @@ import type { ContainerSpec } from '../../runtime/docker/spec.ts';
 /** A folder of its own keeps it away from everything that the image has. */
 const home = '/ordeal';
 export const outputFolder = `${home}/output`;
+export const catalogFolder = `${home}/catalog`;
 /** See `library/voidstar.c`. */
 const randomFolder = `${home}/random`;
 const wishesFolder = `${home}/wishes`;
@@ -56,6 +57,6 @@ export function withGiven<C extends ContainerSpec>(container: C, random: Random)
       ANTITHESIS_STOP_FAULTS: stopFaults,
     },
     files: { ...files, [stopFaults]: stopFaultsScript },
-    folders: [outputFolder, randomFolder, wishesFolder],
+    folders: [outputFolder, catalogFolder, randomFolder, wishesFolder],
   };
 }

@@ -12,12 +12,13 @@ import type { Random } from '../../base/random.ts';
 import { type Clock, repeatUntil, sleep } from '../../base/time.ts';
 import { type Client, DefiniteError } from '../../client/client.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { assertionsFunction, assertionsIn, hasReadySignal } from '../../history/own-tests/assertions.ts';
+import { assertionsFunction, assertionsIn, hasReadySignal, merged } from '../../history/own-tests/assertions.ts';
 import type { ReportedText } from '../../history/own-tests/recorded-operations.ts';
 import { exitedWith } from '../../history/own-tests/test-command.ts';
 import type { Cluster } from '../../runtime/cluster.ts';
 import type { DockerCluster } from '../../runtime/docker/cluster.ts';
 import type { OpenOptions, OwnTests } from '../system.ts';
+import { type Catalog, scanCatalog } from './catalog.ts';
 import { logCommand } from './command-log.ts';
 import { findCommands, type Template, templatesFolder } from './find-commands.ts';
 import { drawingFrom, outputFolder, quietFolder, reportingTo } from './given.ts';
@@ -35,9 +36,14 @@ export async function ownTests(cluster: DockerCluster, options: Options): Promis
   await awaitReadySignal(cluster, options);
   const list = cluster.files.list.bind(cluster.files);
   const template = await findCommands(cluster.containers, { list, random: options.random.fork('template') });
+  const folder = `${templatesFolder}/${template.name ?? ''}`;
+  const scans = cluster.containers.map(
+    async name => [name, await scanCatalog(cluster, name, { template: folder })] as const,
+  );
+  const catalogs = new Map(await Promise.all(scans));
   const states = await Promise.all(cluster.nodes.map(({ name }) => cluster.processes.inspect(name)));
   const running = cluster.nodes.filter((_, index) => states[index]?.status !== 'dead');
-  return new RunningTests(cluster, { ...options, template, running });
+  return new RunningTests(cluster, { ...options, template, folder, catalogs, running });
 }
 
 async function awaitReadySignal(cluster: DockerCluster, { clock, signal, onProgress }: Options): Promise<void> {
@@ -73,6 +79,8 @@ export async function missingHealth(cluster: DockerCluster, container: NodeName)
 
 interface Found extends Options {
   readonly template: Template;
+  readonly folder: string;
+  readonly catalogs: ReadonlyMap<NodeName, Catalog>;
   readonly running: Cluster['nodes'];
 }
 
@@ -85,6 +93,7 @@ export class RunningTests implements OwnTests, AsyncDisposable {
   onQuiet: OwnTests['onQuiet'] = null;
   private readonly cluster: DockerCluster;
   private readonly reports: Reports;
+  private readonly catalogs: Found['catalogs'];
   private readonly folder: string;
   private readonly runDirectory: string;
   private readonly clock: Clock;
@@ -97,7 +106,7 @@ export class RunningTests implements OwnTests, AsyncDisposable {
   private readonly times = new Map<string, number>();
   private readonly watching: Promise<void>;
 
-  constructor(cluster: DockerCluster, { template, running, clock, notes, random, directory }: Found) {
+  constructor(cluster: DockerCluster, { template, folder, catalogs, running, clock, notes, random, directory }: Found) {
     this.cluster = cluster;
     this.reports = new Reports(cluster.files);
     const start = async (node: NodeName): Promise<void> => {
@@ -109,7 +118,8 @@ export class RunningTests implements OwnTests, AsyncDisposable {
     this.clock = clock;
     this.runDirectory = directory;
     this.commands = template.commands;
-    this.folder = `${templatesFolder}/${template.name ?? ''}`;
+    this.folder = folder;
+    this.catalogs = catalogs;
     this.containers = cluster.containers;
     this.notes = notes;
     this.random = random.fork('commands');
@@ -140,7 +150,8 @@ export class RunningTests implements OwnTests, AsyncDisposable {
   }
 
   private async assertions(container: NodeName): Promise<Completion> {
-    return { type: 'ok', value: assertionsIn(await this.reports.read(container)) };
+    const declared = this.catalogs.get(container)?.(this.times.keys()) ?? [];
+    return { type: 'ok', value: merged([...assertionsIn(await this.reports.read(container)), ...declared]) };
   }
 
   private async run(container: NodeName, name: Invocation['f'], deadline: AbortSignal): Promise<Completion> {

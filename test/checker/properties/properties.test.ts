@@ -33,7 +33,9 @@ const line = ({ id = 'it works', type = 'always', mustHit = true, hit = true, co
 
 const told = () => new Story('own-tests', ['store']);
 const reported = (...lines: readonly Line[]): Story =>
-  told().run('client', 'assertions', { output: assertionsIn([lines.map(line).join('\n')]) });
+  told().run('client', 'assertions', {
+    output: assertionsIn([[...lines.map(one => ({ ...one, hit: false })), ...lines].map(line).join('\n')]),
+  });
 
 describe('an assertion', () => {
   test.each<readonly [string, Line, string]>([
@@ -65,14 +67,15 @@ describe('an assertion', () => {
     const broken = '{"antithesis_assert":{"id":"a","condition":false,"details":{"got":}}}';
     const after = (text: string) =>
       told()
-        .run('client', 'assertions', { output: assertionsIn([`${line({})}\n${text}`]) })
+        .run('client', 'assertions', { output: assertionsIn([`${line({ hit: false })}\n${line({})}\n${text}`]) })
         .history();
-    expect([`${broken}\n`, broken].map(text => shortVerdict(properties, after(text)))).toEqual([
+    expect([`${broken}\n`, broken, broken.slice(0, 30)].map(text => shortVerdict(properties, after(text)))).toEqual([
+      'unknown no-data',
       'unknown no-data',
       'valid',
     ]);
     expect(explanations(properties, after(`${broken}\n`))).toEqual([
-      `1 of 2 properties hold; so far, "${broken}" cannot be read: an assertion is JSON with an id and an assert_type`,
+      `1 of 2 properties hold; so far, "${broken}" cannot be read: an assertion is JSON with id, assert_type and hit`,
     ]);
   });
 
@@ -88,6 +91,43 @@ describe('an assertion', () => {
     ]);
     expect([inAll(findings), inAll(findings.slice(1))]).toEqual(['no write is lost, reads work', '']);
   });
+});
+
+test('assertions of different kinds are judged alike whether or not they share a message', () => {
+  const all = ['always', 'sometimes', 'reachability'].flatMap(type =>
+    [true, false].flatMap(mustHit =>
+      [{}, { condition: false }, { hit: false }].map(rest => ({ type, mustHit, ...rest })),
+    ),
+  );
+  for (const one of all) {
+    for (const other of all.filter(({ type, mustHit }) => type !== one.type || mustHit !== one.mustHit)) {
+      const [shared, apart] = [other, { ...other, id: 'other' }].map(second =>
+        properties.check(reported(one, second).history(), defaultBudget).properties?.map(({ state }) => state),
+      );
+      expect(shared).toEqual(apart);
+    }
+  }
+});
+
+test('an always that held in an earlier run does not satisfy a sometimes with its message', () => {
+  const earlier = verdictOf(properties, reported({}).history()).properties ?? [];
+  const history = reported({ type: 'sometimes', condition: false }).history();
+  expect(shortVerdict(propertiesChecker({ earlier, moreToCome: false }), history)).toBe('unknown no-data');
+});
+
+test('every failed assertion is a finding, so that quarantined ones hide no other', () => {
+  const history = reported(...Array.from('abcdefgh', id => ({ id, condition: false }))).history();
+  expect(diagnose(history, [properties.check(history, defaultBudget)]).findings).toHaveLength(8);
+});
+
+test('a container without a catalog is counted', () => {
+  const story = reported({}).run('other', 'assertions', { output: assertionsIn([line({ id: 'b' })]) });
+  expect(verdictOf(properties, story.history())).toMatchObject({ validity: 'valid', stats: { uncataloged: 1 } });
+});
+
+test('a container whose assertions could not be collected prevents a pass', () => {
+  const story = reported({}).run('other', 'assertions', { outcome: 'info' });
+  expect(shortVerdict(properties, story.history())).toBe('unknown unclear');
 });
 
 test('no fault is blamed for a failed assertion, because nobody knows when it failed', () => {

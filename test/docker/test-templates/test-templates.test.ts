@@ -79,3 +79,17 @@ test('the SDKs draw the same numbers with the same seed, and processes that star
     'in other, random numbers of the SDKs do not come from the seed: its image has a /usr/lib/libvoidstar.so of its own';
   expect(workplace.json('verdict.json')).toMatchObject({ facts: { notes: expect.arrayContaining([note]) as unknown } });
 });
+
+test('Python assertions that never run make the run vacuous', async () => {
+  using workplace = new Workplace();
+  const { exit, stdout, stderr } = await workplace.ordeal(
+    'run',
+    prepared(workplace, 'unreached'),
+    '--time-limit',
+    '5s',
+  );
+  expect(exit, stdout + stderr).toBe(3);
+  const { operations } = readHistory(workplace.latest('history.jsonl'));
+  const reports = operations.get(operations.length - 1).output as ReportedAssertion[];
+  expect(reports.filter(({ held }) => held === 0).map(({ id }) => id)).toEqual(['in the catalog', 'in the command']);
+});

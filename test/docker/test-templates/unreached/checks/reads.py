@@ -1,0 +1,5 @@
+from antithesis.assertions import always
+
+
+def check(value):
+    always(value == 1, "in the catalog", {})
