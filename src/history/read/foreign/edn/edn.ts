@@ -77,6 +77,10 @@ export class EdnOperations implements OperationSource {
         const hint = 'is a quote or a bracket in it not closed?';
         throw new Malformed('this operation never ends, but others seem to follow it', { offset: at, hint });
       }
+      // A writer that is killed does not finish its line.
+      if (this.isFinal && /^(?=.*:process\b).*\}\]?\r?\n[\s\]]*$/.test(this.bytes.toString('latin1', at).trimStart())) {
+        throw new Malformed('the last operation has an unclosed quote or bracket', { offset: at });
+      }
       scanner.at = at;
       scanner.newlines = newlines;
       this.begin = begin;

@@ -156,6 +156,11 @@ describe('a damaged file in EDN', () => {
     }
   });
 
+  test.each([':text "x}', ':value {:a 1}'])('with %s in a last line that is complete is refused', open => {
+    const text = `{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read ${open}\n`;
+    expect(refusal(text, optional)).toMatch(/^history:2:1: /);
+  });
+
   test.each([':text "x}', ':value [1 2', ':value #{'])('with %s before other operations is refused', open => {
     const read = (process: number, more = '}'): string => `{:process ${process}, :type :invoke, :f :read ${more}`;
     const message =
