@@ -121,6 +121,8 @@ function unreadAnswers(history: History): string | null {
   return `${countOf(found.length, 'answer')} could not be judged, and may have been wrong; the first, of ${found[0]}. Mend the store, or its client if the store did not say that`;
 }
 
+const blindWrites: ReadonlySet<string> = new Set(['write', 'put']);
+
 export function coverageOf(history: History, expected: Expectation = {}): Coverage {
   const functions = functionsOf(history, expected.functions ?? []);
   const faults = withOldCounts(faultsOf(history.faults), expected.plannedFaults);
@@ -143,7 +145,12 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
     ]),
     ...(faults.begun > 0 && faults.withEffect === 0 ? [noneTookEffect(faults)] : []),
   ];
-  const isExcused = isForeign(history.header) && fallen.length < Object.keys(functions).length;
+  // Writes alone fit any order, so a history whose reads all failed has tested nothing.
+  const isUnobserved = Object.entries(functions).every(([name, { ok }]) => ok === 0 || blindWrites.has(name));
+  const isExcused =
+    isForeign(history.header) &&
+    !(isUnobserved && fallen.some(([name]) => name === 'read' || name === 'get')) &&
+    fallen.length < Object.keys(functions).length;
   const noFinal = finalReads.answered === 0 && finalReads.asked > 0;
   return {
     vacuousReasons: [

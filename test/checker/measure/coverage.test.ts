@@ -92,6 +92,11 @@ describe('covered', () => {
       validity: 'valid',
       summary: 'read succeeded; there were no faults; no cas succeeded, of 1 that was asked for',
     });
+    const unread = foreign([
+      ['write', 'ok'],
+      ['read', 'fail'],
+    ]);
+    expect(verdictOf(coverage, unread)).toMatchObject({ validity: 'unknown', reason: 'no-data' });
     expect(verdictOf(coverage, foreign([['cas', 'fail']]))).toMatchObject({ validity: 'unknown', reason: 'no-data' });
   });
 
