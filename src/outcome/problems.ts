@@ -65,8 +65,8 @@ export const outOfTime: RunRecord = {
     {
       kind: 'untested',
       code: 'out-of-time',
-      title: 'Skipped: the --for budget ran out',
-      messages: ['the --for budget ran out first; increase it, or shrink the regression plans with ordeal minimise'],
+      title: 'Skipped: the budget ran out',
+      messages: ['the budget ran out first; increase --for or --episodes, or shrink the regression plans'],
     },
   ],
 };

@@ -88,10 +88,7 @@ test.concurrent('a night that has no time for a regression plan, or for any epis
     expect.stringMatching(/not run, because the time was up: kept.toy-b.json[^]*no episode had its turn/),
   ]);
   const report = await workplace.ordeal('report', '.', '--exit-code');
-  expect([report.exit, report.stdout]).toEqual([
-    3,
-    expect.stringContaining('--for'),
-  ]);
+  expect([report.exit, report.stdout]).toEqual([3, expect.stringContaining('--for')]);
 });
 
 test.concurrent('the quarantine of a case holds for regression plans, also when another case is chosen', async () => {
@@ -116,12 +113,11 @@ test.concurrent('the quarantine of a case holds for regression plans, also when 
   expect([exit, stdout]).toEqual([0, expect.stringContaining('still there')]);
 });
 
-test.concurrent('a call that has run all its episodes passes, though the time is up and a case had none', async () => {
+test.concurrent('a command with too few episodes for its cases does not pass', async () => {
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'two.yaml'), 'nodes: 1\nnemesis: none\nmatrix: { rate: [50, 100] }\n');
-  const { exit, stdout } = await workplace.ordeal('run', 'two.yaml', '--episodes', '1', '--for', '3s');
-  // On a slow machine, the time may be up before the episode begins.
-  expect(exit, stdout).toBe(stdout.includes('1 passed') ? 0 : 3);
+  const { exit, stdout } = await workplace.ordeal('run', 'two.yaml', '--episodes', '1');
+  expect(exit, stdout).toBe(3);
 });
 
 test.concurrent('when a finding does not show again, minimise says how the runs ended', async () => {

@@ -51,7 +51,7 @@ describe('a run of nodes on this machine leaves', () => {
   });
 
   test('the logs of the nodes, which show who leads, and when', () => {
-    const { header, duration } = readHistory(finished.directory.history);
+    const { header } = readHistory(finished.directory.history);
     const logs = readNodeLogs(finished.directory.logs, Date.parse(header.startedAt));
     expect(logs.map(({ node }) => node)).toEqual(['n1', 'n2', 'n3']);
     const lines = logs.flatMap(log => log.lines);
@@ -59,7 +59,7 @@ describe('a run of nodes on this machine leaves', () => {
     const times = lines.map(({ time }) => time ?? Number.NaN);
     // The wall clock and that of the run may differ by some milliseconds, and nodes end after the last event.
     expect(Math.min(...times)).toBeGreaterThan(-50e6);
-    expect(Math.max(...times)).toBeLessThan(duration + 10e9);
+    expect(Math.max(...times)).toBeLessThan((Date.now() - Date.parse(header.startedAt)) * 1e6);
   });
 
   test('a verdict that says how large the history is', () => {

@@ -47,9 +47,8 @@ export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Wo
     async run(context) {
       const runs = await runShown(drawing, flags, context);
       // What one shard has no time for, another one may have run.
-      const isComplete = context.signal.aborted || !context.timeIsUp.aborted || (shard.count > 1 && runs.length > 0);
-      const missed =
-        isComplete || runs.length === count ? [] : plans.filter(({ name }) => runs.every(run => run.name !== name));
+      const isComplete = context.signal.aborted || (shard.count > 1 && runs.length > 0);
+      const missed = isComplete ? [] : plans.filter(({ name }) => runs.every(run => run.name !== name));
       return [...runs, ...missed.map(({ name, planned }) => withoutTurn(name, planned.plan, context.out))];
     },
   };

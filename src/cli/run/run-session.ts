@@ -102,9 +102,7 @@ export async function runSession(
   let runs: readonly CallRun[] = [];
   for (const work of works) runs = [...runs, ...(await work.run(context))];
   if (!isSingle) stream.write(warningsText(runs));
-  const missed = plans
-    .map(({ name }) => name)
-    .filter(name => time.signal.aborted && runs.every(run => run.name !== name));
+  const missed = plans.map(({ name }) => name).filter(name => runs.every(run => run.name !== name));
   // A run without a directory is in no report, so its shard must not look complete.
   if (!signal.aborted && runs.every(({ directory }) => directory !== null)) endShard?.(missed);
   const ending = { interrupted: signal.aborted };
