@@ -37,7 +37,7 @@ function kafkaBatch(value: number | null, offset: number): Buffer {
 function broker(log: (number | null)[], pageSize: number) {
   const batches = log.map(kafkaBatch);
   return connectionTo(({ fields }: KafkaRequest) => {
-    const request = new Reader(fields.at(-1)!);
+    const request = new Reader(Buffer.concat(fields.slice(5)));
     request.int32();
     request.text();
     const asked = request.list(() => [request.int32(), request.int64(), request.int32()] as const);
@@ -81,7 +81,13 @@ test.each(['7', '9007199254740993'])('MongoDB exhausts cursor %s', id =>
       const batch = { [getMore ? 'nextBatch' : 'firstBatch']: left.splice(0, pageSize) };
       return deserialize(serialize({ ok: 1, cursor: { ...batch, id: Long.fromString(left.length > 0 ? id : '0') } }));
     });
-    const options = { connection, workload: 'g-set', writeConcern: 1, readConcern: 'local' } as const;
+    const options = {
+      connection,
+      workload: 'g-set',
+      writeConcern: 1,
+      readConcern: 'local',
+      isStandalone: false,
+    } as const;
     expect((await mongodb['g-set']!['read']!(options, read)).value).toEqual(values);
   }),
 );

@@ -12,6 +12,7 @@
 import { DefiniteError, type KnownError } from '../client.ts';
 
 export const topicExists = 36;
+export const unsupportedCompression = 76;
 
 const kafkaErrors: readonly KnownError<number>[] = [
   { code: 1, meaning: 'the log has no such offset', definite: false },

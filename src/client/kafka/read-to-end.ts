@@ -5,8 +5,8 @@
  */
 import { present } from '../../base/assert.ts';
 import type { KafkaConnection } from './connection.ts';
+import { fetchFrom } from './fetch.ts';
 import type { StoredMessage } from './records.ts';
-import { fetchFrom } from './requests.ts';
 
 /** The messages of each partition from its offset on. Rejects instead of returning a partial log. */
 export async function readToEnd(

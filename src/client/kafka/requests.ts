@@ -6,7 +6,7 @@
 import { present } from '../../base/assert.ts';
 import type { KafkaConnection } from './connection.ts';
 import { expectNone, topicExists } from './errors.ts';
-import { type Batches, batchOf, decodeBatches } from './records.ts';
+import { batchOf } from './records.ts';
 import { bytes, int16, int32, int64, int8, list, type Reader, text } from '../wire.ts';
 
 /** The workloads keep their messages in this topic, each log in a partition. */
@@ -115,38 +115,6 @@ export async function produce(connection: KafkaConnection, { partition, value, t
   return present(offsets.get(partition), 'the answer names the partition that was asked for');
 }
 
-const mostBytes = 50 * 1024 * 1024;
-
-export interface Fetched extends Batches {
-  /** The end of what consumers may read: all in-sync replicas have the log up to here. */
-  readonly highWatermark: number;
-}
-
-/** One page of each partition, from its offset on. */
-export async function fetchFrom(
-  connection: KafkaConnection,
-  offsets: ReadonlyMap<number, number>,
-): Promise<ReadonlyMap<number, Fetched>> {
-  const places = [...offsets].map(([partition, offset]) => [int32(partition), int64(offset), int32(mostBytes)]);
-  const answer = await connection.ask({
-    api: 1,
-    version: 4,
-    // Of a client and not of a follower, without waiting, including transactions that are not finished.
-    fields: [int32(-1), int32(0), int32(0), int32(mostBytes), int8(0), list([text(topic), list(...places)])],
-  });
-  answer.int32();
-  return ofPartitions(answer, offsets.keys(), partition => {
-    expectNone(answer.int16());
-    const highWatermark = answer.int64();
-    // The last stable offset, and the aborted transactions.
-    answer.int64();
-    answer.list(() => answer.take(8 + 8));
-    const { messages, nextOffset } = decodeBatches(answer.bytes());
-    const from = offsets.get(partition) ?? 0;
-    return { messages: messages.filter(({ offset }) => offset >= from), nextOffset, highWatermark };
-  });
-}
-
 const group = 'ordeal';
 
 /** Returns the address of the broker that keeps the committed offsets. */
@@ -187,7 +155,7 @@ export async function committed(
 }
 
 /** Answers are lists of topics with lists of partitions. Throws when one of those that were asked for is missing. */
-function ofPartitions<T>(
+export function ofPartitions<T>(
   answer: Reader,
   asked: Iterable<number>,
   read: (partition: number) => T,

@@ -16,6 +16,8 @@ interface MongodbClientOptions extends Connected {
   /** How many nodes have a write when it is acknowledged. */
   readonly writeConcern: 'majority' | 1;
   readonly readConcern: string;
+  /** Neither a replica set member nor a router. It has the only copy, and rejects the read concern `linearizable`. */
+  readonly isStandalone: boolean;
 }
 
 const counter: WorkloadOperations<MongodbClientOptions> = {
@@ -76,7 +78,8 @@ async function valueOf(options: MongodbClientOptions, key: Invocation['key']): P
 
 /** Everything that fits this filter, as this server sees it. */
 async function find(options: MongodbClientOptions, filter: Document = {}): Promise<readonly Document[]> {
-  const { workload, readConcern: level } = options;
+  const { workload, readConcern, isStandalone } = options;
+  const level = isStandalone ? 'local' : readConcern;
   // Otherwise the first answer to a question for everything contains 101 documents.
   const reply = await carryOut(options, { find: workload, filter, batchSize: 10_000_000, readConcern: { level } });
   let cursor = reply['cursor'] as Document;

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { connectedClient } from '../connected-client.ts';
 import { type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
 import { operations } from './client.ts';
-import { type Document, type MongodbConnection, openConnection } from './connection.ts';
+import { type Document, type Greeted, openConnection } from './connection.ts';
 
 export const mongodbPort = 27_017;
 
@@ -35,22 +35,24 @@ export const mongodbProtocol = {
   ready: context => helloOf(context).then(() => null),
   async connect(context) {
     const { workload, settings: chosen } = context;
-    const connection = await connectToPrimary(context);
+    const { connection, hello } = await connectToPrimary(context);
+    const isStandalone = hello['setName'] === undefined && hello['msg'] !== 'isdbgrid';
     const writeConcern = chosen['write-concern'] === '1' ? 1 : 'majority';
-    return connectedClient({ connection, workload, writeConcern, readConcern: chosen['read-concern'] }, operations);
+    const readConcern = chosen['read-concern'];
+    return connectedClient({ connection, workload, writeConcern, readConcern, isStandalone }, operations);
   },
   role: async context => ({ leads: (await helloOf(context))['isWritablePrimary'] === true }),
 } satisfies Protocol<typeof settings>;
 
-async function connectToPrimary(context: NodeContext<Settings>): Promise<MongodbConnection> {
+async function connectToPrimary(context: NodeContext<Settings>): Promise<Greeted> {
   const { connection: own, hello } = await openConnection(portOf(context, mongodbPort));
   const { isWritablePrimary, primary } = hello;
-  if (isWritablePrimary === true) return own;
+  if (isWritablePrimary === true) return { connection: own, hello };
   own[Symbol.dispose]();
   if (typeof primary !== 'string') throw new Error(`${context.node} knows no primary`);
   const node = nodeKnownAs(context, primary.replace(/:\d+$/, ''));
   if (node === null) throw new Error(`${context.node} says that the primary is ${primary}, which is no node`);
-  return (await openConnection(portOf({ ...context, node }, mongodbPort))).connection;
+  return await openConnection(portOf({ ...context, node }, mongodbPort));
 }
 
 /** What this node says of itself: whether it is the primary, and who else is. */

@@ -11,7 +11,7 @@ import { type Asked, outcome } from '../outcome.ts';
 type Document = Readonly<Record<string, unknown>>;
 
 const bodyAt = 21;
-const primary: Document = { ok: 1, isWritablePrimary: true };
+const primary: Document = { ok: 1, isWritablePrimary: true, setName: 'ordeal' };
 
 interface ScriptedServer extends BinaryServer {
   /** Every command but `hello`. */
@@ -124,4 +124,15 @@ test('the client of a secondary goes to the primary that its node names', async 
   await using client = await connectFrom('n2');
   expect(await outcome(client, { f: 'read' })).toBe('ok 4');
   await expect(connectFrom('n3')).rejects.toThrow('n3 knows no primary');
+});
+
+test.each([
+  [{ setName: 'ordeal' }, 'linearizable'],
+  [{ msg: 'isdbgrid' }, 'linearizable'],
+  [{}, 'local'],
+])('a server that greets with %j is read at the level %s', async (topology, level) => {
+  await using server = await scriptedServer({ ok: 1, isWritablePrimary: true, ...topology }, found());
+  await using client = await connect(server, 'lin-kv');
+  await outcome(client, read);
+  expect(server.heard).toMatchObject([{ readConcern: { level } }]);
 });

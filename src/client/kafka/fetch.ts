@@ -1,0 +1,67 @@
+/**
+ * The Fetch request. Version 4 works with the most brokers, but a topic compressed with zstd is served only from version 10 on.
+ */
+import { int32, int64, int8, list, type Reader, text } from '../wire.ts';
+import type { KafkaConnection } from './connection.ts';
+import { expectNone, unsupportedCompression } from './errors.ts';
+import { type Batches, decodeBatches } from './records.ts';
+import { ofPartitions, topic } from './requests.ts';
+
+export interface Fetched extends Batches {
+  readonly errorCode: number;
+  /** The end of what consumers may read: all in-sync replicas have the log up to here. */
+  readonly highWatermark: number;
+}
+
+type Offsets = ReadonlyMap<number, number>;
+type Pages = ReadonlyMap<number, Fetched>;
+type Version = 4 | 10;
+
+const maxBytes = 50 * 1024 * 1024;
+
+/** One page of each partition, from its offset on. */
+export async function fetchFrom(connection: KafkaConnection, offsets: Offsets): Promise<Pages> {
+  const fetchWith = async (version: Version): Promise<Pages> =>
+    decode(await connection.ask({ api: 1, version, fields: encode(offsets, version) }), offsets, version);
+  let pages = await fetchWith(4);
+  if ([...pages.values()].some(({ errorCode }) => errorCode === unsupportedCompression)) pages = await fetchWith(10);
+  for (const { errorCode } of pages.values()) expectNone(errorCode);
+  return pages;
+}
+
+function encode(offsets: Offsets, version: Version): readonly Buffer[] {
+  const newer = (...fields: readonly Buffer[]): Buffer => Buffer.concat(version === 10 ? fields : []);
+  const [anyLeaderEpoch, noLogStart] = [newer(int32(-1)), newer(int64(-1))];
+  const [noSession, noForgottenTopics] = [newer(int32(0), int32(-1)), newer(list())];
+  const partitions = [...offsets].map(([partition, offset]) => [
+    int32(partition),
+    anyLeaderEpoch,
+    int64(offset),
+    noLogStart,
+    int32(maxBytes),
+  ]);
+  // As a consumer, without waiting, including unfinished transactions.
+  const options = [int32(-1), int32(0), int32(0), int32(maxBytes), int8(0)];
+  return [...options, noSession, list([text(topic), list(...partitions)]), noForgottenTopics];
+}
+
+function decode(response: Reader, offsets: Offsets, version: Version): Pages {
+  // The throttle time.
+  response.int32();
+  if (version === 10) {
+    expectNone(response.int16());
+    // The session id.
+    response.int32();
+  }
+  return ofPartitions(response, offsets.keys(), partition => {
+    const errorCode = response.int16();
+    const highWatermark = response.int64();
+    // The last stable offset, the start of the log, and the aborted transactions.
+    response.int64();
+    if (version === 10) response.int64();
+    response.list(() => response.take(8 + 8));
+    const { messages, nextOffset } = decodeBatches(response.bytes());
+    const from = offsets.get(partition) ?? 0;
+    return { errorCode, messages: messages.filter(({ offset }) => offset >= from), nextOffset, highWatermark };
+  });
+}
