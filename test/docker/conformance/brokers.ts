@@ -1,0 +1,56 @@
+/** Message brokers. */
+import { kafka } from '../../../src/system/kafka/kafka.ts';
+import { nats } from '../../../src/system/nats/nats.ts';
+import { rabbitmq } from '../../../src/system/rabbitmq/rabbitmq.ts';
+import { type Profile, type Server, withLines } from './server.ts';
+
+const natsWith =
+  ({ server = '', jetStream = '' } = {}): Profile =>
+  () => ({ files: { '/ordeal/nats.conf': `${server}\njetstream {\nstore_dir: /data\n${jetStream}\n}\n` } });
+
+const rabbitWith = (...add: string[]) =>
+  withLines('/etc/rabbitmq/rabbitmq.conf', { remove: /^(cluster_|net_ticktime)/, add });
+
+const kafkaWith = (...add: string[]) =>
+  withLines('/ordeal/kafka.properties', { remove: /^(broker|replica|auto|offsets\.topic\.num)\./, add });
+
+const compressed = (codec: string) =>
+  kafkaWith(
+    `compression.type=${codec}`,
+    'log.roll.ms=500',
+    'log.segment.bytes=4096',
+    'fetch.max.bytes=1024',
+    'offsets.topic.num.partitions=1',
+  );
+
+export const brokers: readonly Server[] = [
+  {
+    client: 'nats',
+    store: nats,
+    defaults: natsWith(),
+    tiny: natsWith({
+      server: 'max_payload: 2048, max_control_line: 256, max_subscriptions: 1',
+      jetStream: 'max_file: 1MB',
+    }),
+    quota: { workload: 'g-set', profile: natsWith({ jetStream: 'max_file: 8KB' }) },
+  },
+  {
+    client: 'amqp',
+    store: rabbitmq,
+    defaults: rabbitWith(),
+    tiny: rabbitWith(
+      'frame_max = 4096',
+      'channel_max = 1',
+      'max_message_size = 64',
+      'raft.segment_max_entries = 16',
+      'raft.wal_max_size_bytes = 16384',
+    ),
+  },
+  {
+    client: 'kafka',
+    store: kafka,
+    defaults: kafkaWith(),
+    tiny: compressed('gzip'),
+    variants: { snappy: compressed('snappy'), lz4: compressed('lz4'), zstd: compressed('zstd') },
+  },
+];

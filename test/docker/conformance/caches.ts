@@ -1,0 +1,54 @@
+/** Redis and memcached. */
+import { memcached } from '../../../src/system/memcached/memcached.ts';
+import { memcachedRing } from '../../../src/system/memcached/memcached-ring.ts';
+import { redis } from '../../../src/system/redis/redis.ts';
+import { redisCluster } from '../../../src/system/redis/redis-cluster.ts';
+import { redisSentinel } from '../../../src/system/redis/redis-sentinel.ts';
+import { asArguments } from '../../../src/system/redis/settings.ts';
+import { type Profile, type Server, withArguments, withLines } from './server.ts';
+
+const redisLimits = [
+  'set-max-intset-entries 2',
+  'appendonly yes',
+  'auto-aof-rewrite-min-size 1kb',
+  'busy-reply-threshold 1',
+  'maxmemory 8mb',
+];
+const clustered = ['cluster-enabled yes', 'cluster-config-file /ordeal/nodes.conf'];
+
+const redisWith =
+  (...directives: string[]): Profile =>
+  () => ({ command: asArguments(['protected-mode no', 'dir /data', ...directives]) });
+
+const replicatedWith = (...add: string[]) => withLines('/ordeal/redis.conf', { remove: /^(save|append|repl-)/, add });
+
+const memcachedProfiles = {
+  defaults: withArguments(''),
+  tiny: withArguments('--disable-evictions --memory-limit=2 --max-item-size=512k --threads=1 --max-reqs-per-event=1'),
+};
+
+export const caches: readonly Server[] = [
+  {
+    client: 'redis',
+    store: redis,
+    defaults: redisWith(),
+    tiny: redisWith(...redisLimits),
+    quota: { workload: 'g-set', profile: redisWith('maxmemory 1300kb', 'set-max-intset-entries 0') },
+  },
+  {
+    client: 'redis-sentinel',
+    store: redisSentinel,
+    nodes: 3,
+    defaults: replicatedWith(),
+    tiny: replicatedWith(...redisLimits, 'repl-backlog-size 16kb'),
+  },
+  {
+    client: 'redis-cluster',
+    store: redisCluster,
+    nodes: 3,
+    defaults: redisWith(...clustered),
+    tiny: redisWith(...clustered, ...redisLimits),
+  },
+  { client: 'memcached', store: memcached, ...memcachedProfiles },
+  { client: 'memcached-ring', store: memcachedRing, nodes: 2, ...memcachedProfiles },
+];

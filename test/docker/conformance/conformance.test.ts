@@ -1,0 +1,62 @@
+/**
+ * A healthy server passes, however it is configured. By default only a few cells of the matrix run.
+ *
+ *     ORDEAL_CONFORMANCE=all npm run test:docker -- conformance
+ *
+ * The variable also takes clients, profiles or cells: `etcd,kafka/tiny,mysql/tiny/g-set`. Runs are kept in `.ordeal/conformance`.
+ */
+import { afterAll, describe, expect, test } from 'vitest';
+import { groupBy } from '../../../src/base/group-by.ts';
+import { systemClock } from '../../../src/base/time.ts';
+import type { HistoryEvent } from '../../../src/history/event.ts';
+import { planRun, type RunRequest, runAndJudge } from '../../../src/index.ts';
+import { WarmCluster } from '../../../src/session/pool/warm-cluster.ts';
+import { workloadByName } from '../../../src/workloads/catalogue.ts';
+import { type Cell, cells } from './matrix.ts';
+
+const quick = 'etcd/quota,nats/defaults/g-set,postgres/defaults/cas-counter,mysql/tiny/g-set';
+const out = '.ordeal/conformance';
+
+const selected = (process.env['ORDEAL_CONFORMANCE'] ?? quick).split(',').flatMap(prefix => {
+  const found = cells.filter(({ name }) => prefix === 'all' || `${name}/`.startsWith(`${prefix}/`));
+  if (found.length === 0) throw new Error(`ORDEAL_CONFORMANCE: no cell matches "${prefix}"`);
+  return found;
+});
+
+describe.each([...groupBy(selected, ({ server, profile }) => `${server.client}/${profile}`)])('%s', (_, row) => {
+  const cluster = new WarmCluster({ out, clock: systemClock() });
+  afterAll(() => cluster[Symbol.asyncDispose]());
+
+  test.each(row)('$workload', { timeout: 600_000 }, async cell => {
+    const planned = { ...(await planRun(requestFor(cell))), system: cell.system };
+    // Workloads that send the same keyed operations share a cluster.
+    const system = cluster.systemFor({
+      ...planned,
+      plan: { ...planned.plan, workload: cell.operations },
+      workload: workloadByName(cell.operations),
+    });
+    let rejected = 0;
+    const onEvent = ({ type }: HistoryEvent): void => {
+      if (type === 'fail' || type === 'info') rejected++;
+    };
+    const { verdict, directory } = await runAndJudge({ ...planned, system }, { out, keep: 'failures', onEvent });
+    expect(verdict.verdict, [...verdict.reasons, directory.plan].join('\n')).toBe('pass');
+    if (cell.profile === 'quota') expect(rejected, 'operations rejected by the quota').toBeGreaterThan(0);
+  });
+});
+
+function requestFor({ server, profile, workload, operations }: Cell): RunRequest {
+  return {
+    system: server.store.name,
+    nodes: server.nodes ?? 1,
+    workload,
+    nemesis: [],
+    seed: 'conformance',
+    // Lock clients may be processes of their own, which take a while to start.
+    timeLimit: operations.startsWith('lock') ? '6s' : '2s',
+    timeout: '10s',
+    concurrency: '4',
+    // A full store rightly accepts no more writes.
+    ...(profile === 'quota' && { liveness: 'waived', rate: 2000, concurrency: '20', timeLimit: '4s' }),
+  };
+}
