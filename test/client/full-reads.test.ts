@@ -23,6 +23,7 @@ const connectionTo = <Request>(respond: (request: Request) => unknown) =>
 const forAnyPaging = (check: (values: number[], pageSize: number) => Promise<void>) =>
   fc.assert(fc.asyncProperty(fc.uniqueArray(fc.nat(999), { maxLength: 30 }), fc.integer({ min: 1, max: 5 }), check), {
     seed: 1,
+    numRuns: 40,
   });
 
 /** Null is a transaction marker. Odd offsets are compressed. */

@@ -57,7 +57,7 @@ export const coordination: readonly Server[] = [
     tiny: zooKeeperWith(
       'snapCount=100',
       'globalOutstandingLimit=2',
-      'throttled_op_wait_time=5',
+      'throttled_op_wait_time=200',
       'snapshot.compression.method=gz',
     ),
   },
