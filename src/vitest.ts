@@ -11,6 +11,7 @@
 import { expect } from 'vitest';
 import { OrdealError, withHintInMessage } from './base/errors.ts';
 import { sum } from './base/sum.ts';
+import { safeForTerminal } from './base/terminal-text.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
 import { recordOf } from './outcome/problems.ts';
 import { decideRun } from './outcome/run.ts';
@@ -70,7 +71,9 @@ function result(recorded: Recorded, asked: Asked, isNot: boolean) {
   const { history, judgement } = judged(recorded, asked);
   const { verdict } = decideRun(recordOf(judgement));
   const explained = explanation(judgement, verdict, width);
-  const message = [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n');
+  const message = safeForTerminal(
+    [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n'),
+  );
   const { functions, finalReads, writes } = judgement.coverage;
   const isIdle = sum(Object.values(functions).map(({ ok }) => ok)) === finalReads.answered;
   // A store that has worked, and then does not answer its final reads, is itself to blame.

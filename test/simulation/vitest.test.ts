@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import '../../src/vitest.ts';
 import type { SimpleEvent } from '../../src/checker/check.ts';
 import { modelByName } from '../../src/model/catalogue.ts';
+import { liveSequences } from '../live-sequences.ts';
 
 const write = [
   { process: 0, type: 'invoke', f: 'write', value: 1 },
@@ -24,6 +25,12 @@ function messageOf(assertion: () => void): string {
   }
   throw new Error('the assertion holds');
 }
+
+test('a failure quotes the history without live CI commands', () => {
+  const message = messageOf(() => expect([...write, ...readOf('##[error]MARK\u009b')]).toBeLinearizable('register'));
+  expect(message).toContain('MARK');
+  expect(liveSequences(message)).toEqual([]);
+});
 
 test('a linearizable history passes, with the name of a model or a model', () => {
   expect([...write, ...readOf(1)]).toBeLinearizable('register');
