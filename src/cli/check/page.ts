@@ -1,9 +1,10 @@
 /**
  * `ordeal check --report`: the page of one history.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
+import { readBlocks } from '../../history/read/blocks.ts';
 import type { Verdict } from '../../outcome/verdict.ts';
 import { fileName, readHistory } from '../../history/read/read.ts';
 import type { Judgement, Reading } from '../../judge/judging.ts';
@@ -33,7 +34,7 @@ export function preparePage(path: string, [name = '', ...others]: readonly strin
   requireWritable(path);
   const kept = name === '-' ? temporaryFolder('check') : null;
   const file = kept === null ? name : join(kept.path, 'history');
-  if (kept !== null) writeFileSync(file, readFileSync(0));
+  if (kept !== null) for (const { bytes } of readBlocks(name)) appendFileSync(file, bytes);
   return {
     file,
     write({ results, diagnosis }, verdict, reading) {
