@@ -92,11 +92,3 @@ export default { system: { image: 'mine', client: { port: 80, headers, functions
     expect(text).not.toContain('secret\\"');
   });
 });
-
-test('a key that does not exist is an error of the compiler', () => {
-  // @ts-expect-error: it is time-limit
-  defineConfig({ 'time-limits': '20s' });
-  // @ts-expect-error: it is direct or overlay
-  defineConfig({ network: 'overlai' });
-  expect(configuration.nodes).toBe(3);
-});

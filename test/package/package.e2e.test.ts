@@ -108,13 +108,25 @@ describe('the types and modules of the package', () => {
     rmSync(link);
   });
 
-  test('of ordeal need those of Node only', () => {
+  test('of ordeal need those of Node only, accept the examples and reject a wrong configuration', () => {
     mkdirSync(join(folder, 'node_modules/@types'));
     for (const name of ['@types/node', 'undici-types']) {
       symlinkSync(join(repository, 'node_modules', name), join(folder, 'node_modules', name));
     }
     const file = write('all.ts', `import { runAndJudge } from 'ordeal';\nconsole.log(runAndJudge.length);`);
-    compile(file, '--types', 'node', '--module', 'node16');
+    const mistakes = write(
+      'mistakes.ts',
+      `import { defineConfig } from 'ordeal';
+      defineConfig({ 'time-limit': '20s', network: 'overlay' });
+      // @ts-expect-error: unknown key
+      defineConfig({ 'time-limits': '20s' });
+      // @ts-expect-error: unknown value
+      defineConfig({ network: 'overlai' });`,
+    );
+    const examples = ['hot-key.ts', 'max-register/max-register.ts'].map((path, at) =>
+      write(`example-${at}.mts`, readFileSync(join(repository, 'examples', path), 'utf8')),
+    );
+    compile(file, '--types', 'node', '--module', 'node16', mistakes, ...examples);
   });
 });
 
