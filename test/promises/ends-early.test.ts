@@ -33,10 +33,11 @@ describe('--bail', () => {
     const culprit = [...history.operations].find(operation => operation.return === index);
     const healed = history.phases.find(({ name }) => name === 'heal');
     expect(culprit?.f).toBe('read');
-    // The thread that checks may still be starting. That the alarm takes less than a second is shown in `live.e2e.test.ts`.
-    const last = Math.max(...[...history.operations].map(({ callTime }) => callTime));
-    expect(last - (culprit?.returnTime ?? 0)).toBeLessThan(10e9);
-    expect(healed?.time).toBeLessThan(100e9);
+    const { schedule } = workplace.json('plan.json') as { schedule: unknown[] };
+    expect(history.faults.length).toBeLessThan(schedule.length);
+    // Clients stop at the alarm, so only a few of the planned faults begin after the wrong answer.
+    const later = history.faults.filter(({ begin }) => begin > index);
+    expect(later.length).toBeLessThan(schedule.length / 4);
     expect(healed?.index).toBeGreaterThan(index);
   });
 
