@@ -16,7 +16,7 @@ import { fuzzRuns } from '../fuzz-runs.ts';
 import { historyKinds, samples } from './linearizable/histories.ts';
 import { eventsOf } from './linearizable/live/events.ts';
 
-const numRuns = fuzzRuns(300);
+const numRuns = fuzzRuns(300, 30);
 const hours = 3_600_000;
 
 describe('a model without its hints leads to the same verdicts', () => {

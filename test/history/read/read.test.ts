@@ -9,6 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { OrdealError } from '../../../src/base/errors.ts';
 import { readHistory } from '../../../src/history/read/read.ts';
 import { encodeEvent, encodeTrailer } from '../../../src/history/record/codec.ts';
+import { byteStep } from '../../fuzz-runs.ts';
 import { anyDrafts } from '../arbitrary.ts';
 import { events } from '../build.ts';
 import { headerLine, linesOf, readText, refusal, runs, scratchDirectory } from '../files.ts';
@@ -130,7 +131,7 @@ describe('a complete file', () => {
 describe('a file that was cut', () => {
   test('at any byte is read up to there, and reported as truncated', () => {
     const whole = Buffer.from(file(small));
-    for (let length = 0; length < whole.length - 1; length++) {
+    for (let length = 0; length < whole.length - 1; length += byteStep) {
       const cut = whole.subarray(0, length);
       if (length === 0) expect(refusal(cut)).toBe('history:1:1: the file is empty');
       else if (length < headerLine.length) {
@@ -194,7 +195,7 @@ describe('a file that was changed', () => {
     const whole = Buffer.from(file(small));
     const path = join(scratchDirectory(), 'history.jsonl');
     const unnoticed: string[] = [];
-    for (let at = 0; at < whole.length - 1; at++) {
+    for (let at = 0; at < whole.length - 1; at += byteStep) {
       const before = whole[at] as number;
       for (const byte of [before ^ 1, [0x20, 0x30, 0x0a, 0xff][at % 4] as number]) {
         if (byte === before) continue;

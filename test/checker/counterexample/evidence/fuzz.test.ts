@@ -18,7 +18,7 @@ import { historyKinds, samples } from '../../linearizable/histories.ts';
 import { explainable, partsOf } from '../../linearizable/oracle.ts';
 import { longestOrders, operationsOf, wrongOrder } from './oracle.ts';
 
-const numRuns = fuzzRuns(1_000);
+const numRuns = fuzzRuns(1_000, 250);
 const mostOperations = 8;
 const hours = 3_600_000;
 const kinds = historyKinds.map(kind => [kind.model, kind] as const);

@@ -12,7 +12,7 @@ import { historyKinds, samples } from '../histories.ts';
 import { judged } from '../operations.ts';
 import { endOf, eventsOf, knownAt } from './events.ts';
 
-const numRuns = fuzzRuns(40);
+const numRuns = fuzzRuns(40, 10);
 const mostOperations = 24;
 const hours = 3_600_000;
 const kinds = historyKinds.map(kind => [kind.model, kind] as const);

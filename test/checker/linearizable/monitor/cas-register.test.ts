@@ -4,7 +4,7 @@ import type { MonitorVerdict } from '../../../../src/checker/linearizable/monito
 import { casRegisterMonitor } from '../../../../src/checker/linearizable/monitor/value/value.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { modelByName } from '../../../../src/model/catalogue.ts';
-import { fuzzRuns } from '../../../fuzz-runs.ts';
+import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import { cas, judged, read, refused, type Written, write, written } from '../operations.ts';
 import {
   distinctHistories,
@@ -164,7 +164,7 @@ describe('the monitor of a register with cas agrees', () => {
 });
 
 describe('the monitor of a register with cas judges long histories', () => {
-  const long = longHistory({ seed: 1, length: 200_000, clients: 10, cas: true, crashes: 500 });
+  const long = longHistory({ seed: 1, length: scaled(200_000), clients: 10, cas: true, crashes: 500 });
 
   test('and finds an order', () => {
     const operations = long.filter(({ outcome }) => outcome !== 'fail');
@@ -173,7 +173,7 @@ describe('the monitor of a register with cas judges long histories', () => {
   });
 
   test('with many refused cas', () => {
-    const rounds = Array.from({ length: 66_666 }, (_, index) => index * 6);
+    const rounds = Array.from({ length: scaled(66_666) }, (_, index) => index * 6);
     const round = (at: number) => [write(at, at, at + 3), refused(at, 0, at + 1, at + 2), read(at, at + 4, at + 5)];
     const operations = written(rounds.flatMap(round));
     const subhistory = subhistoryOf(model, operations);
@@ -181,14 +181,14 @@ describe('the monitor of a register with cas judges long histories', () => {
   });
 
   test('that are one chain of cas', () => {
-    const links = Array.from({ length: 200_000 }, (_, index) =>
+    const links = Array.from({ length: scaled(200_000) }, (_, index) =>
       cas(index || null, index + 1, index * 3, index * 3 + 4),
     );
-    const chain = written([...links, read(200_000, 700_000, 700_001)]);
+    const chain = written([...links, read(links.length, 700_000, 700_001)]);
     const subhistory = subhistoryOf(model, chain);
     expect(faultOf(model, chain, subhistory, casRegisterMonitor.judge(subhistory))).toBe(null);
-    const stale = written([...links, read(100_000, 700_000, 700_001)]);
+    const stale = written([...links, read(links.length / 2, 700_000, 700_001)]);
     const verdict = casRegisterMonitor.judge(subhistoryOf(model, stale));
-    expect(verdict).toMatchObject({ validity: 'invalid', until: 400_001 });
+    expect(verdict).toMatchObject({ validity: 'invalid', until: 2 * links.length + 1 });
   });
 });

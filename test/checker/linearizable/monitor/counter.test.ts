@@ -8,7 +8,7 @@ import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import { counterMonitor } from '../../../../src/checker/linearizable/monitor/counter.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { counter } from '../../../../src/model/counter.ts';
-import { fuzzRuns } from '../../../fuzz-runs.ts';
+import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { read, type Written, written } from '../operations.ts';
 import { agrees, agreesWithSearch, emptyTally, type Judge, type Tally } from './against-oracle.ts';
@@ -75,7 +75,7 @@ test('the monitor agrees with the search on longer histories', { timeout: hours 
 });
 
 test('an order is found for as many operations as there are', () => {
-  const history = randomHistory(kinds[0][1], { seed: 1, operations: 200_000, clients: 20, crashes: 0.01 });
+  const history = randomHistory(kinds[0][1], { seed: 1, operations: scaled(200_000), clients: 20, crashes: 0.01 });
   const subhistory = subhistoryOf(counter, history);
   const verdict = counterMonitor.judge(subhistory);
   expect(verdict.validity === 'valid' ? orderFault(counter, subhistory, verdict.order) : verdict).toBe(null);

@@ -62,7 +62,7 @@ export function testItemMonitor(tested: ItemMonitor): void {
   describe('the monitor agrees with the search', () => {
     test.each(kinds.slice(0, -1))('%s', { timeout }, (_, kind) => {
       const tally = emptyTally();
-      const numRuns = Math.ceil(runs / 20);
+      const numRuns = Math.max(16, Math.ceil(runs / 20));
       const property = fc.property(itemShapes(150, 8, [0, 0.02]), shape =>
         compareWithSearch(tested, randomHistory(kind, shape), tally),
       );

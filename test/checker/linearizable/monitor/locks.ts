@@ -8,7 +8,7 @@ import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import type { Monitor } from '../../../../src/checker/linearizable/monitor/monitor.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import type { Model } from '../../../../src/model/model.ts';
-import { fuzzRuns } from '../../../fuzz-runs.ts';
+import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import { agrees, agreesWithSearch, emptyTally } from './against-oracle.ts';
 import { type Asked, randomHistory, shapes } from './random-histories.ts';
 
@@ -85,7 +85,7 @@ export function lockTests(lock: Lock): void {
   test('the monitor agrees with the search on longer histories', { timeout: hours }, () => {
     const tally = emptyTally();
     let decided = 0;
-    const numRuns = Math.ceil((runs / 5) * share);
+    const numRuns = Math.max(50, Math.ceil((runs / 5) * share));
     const property = fc.property(shapes({ operations: [30, 150], clients: [3, 8] }), shape => {
       const operations = randomHistory(clientsOf(lock, { errors: 1, greed: 20 }), {
         ...shape,
@@ -99,9 +99,9 @@ export function lockTests(lock: Lock): void {
   });
 
   test('an order is found for as many operations as there are', () => {
-    const shape = { seed: 1, operations: 200_000, clients: 4, crashes: 0 };
+    const shape = { seed: 1, operations: scaled(200_000), clients: 4, crashes: 0 };
     const subhistory = subhistoryOf(model, randomHistory(clientsOf(lock, { errors: 0, greed: 0 }), shape));
-    expect(subhistory.length).toBe(200_000);
+    expect(subhistory.length).toBe(scaled(200_000));
     const verdict = monitor.judge(subhistory);
     expect(verdict.validity === 'valid' ? orderFault(model, subhistory, verdict.order) : verdict).toBe(null);
   });

@@ -8,7 +8,7 @@ import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import { logMonitor } from '../../../../src/checker/linearizable/monitor/log/log.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { log } from '../../../../src/model/log.ts';
-import { fuzzRuns } from '../../../fuzz-runs.ts';
+import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import type { Tape } from '../histories.ts';
 import { read, type Written, written } from '../operations.ts';
 import { agrees, agreesWithSearch, emptyTally, type Judge, type Tally } from './against-oracle.ts';
@@ -83,7 +83,7 @@ describe('the monitor agrees with trying every order', () => {
 test('the monitor agrees with the search on longer histories', { timeout: hours }, () => {
   const tally = emptyTally();
   let decided = 0;
-  const numRuns = fuzzRuns(50);
+  const numRuns = fuzzRuns(50, 15);
   const sizes = shapes({ operations: [30, 150], clients: [3, 8] });
   for (const [, kind] of kinds) {
     const property = fc.property(sizes, shape => {
@@ -97,7 +97,7 @@ test('the monitor agrees with the search on longer histories', { timeout: hours 
 
 test('an order is found for as many operations as there are', () => {
   const seldomRead = logKind({ tells: sometimes, reads: 0, repeats: true });
-  const history = randomHistory(seldomRead, { seed: 1, operations: 200_000, clients: 20, crashes: 0.01 });
+  const history = randomHistory(seldomRead, { seed: 1, operations: scaled(200_000), clients: 20, crashes: 0.01 });
   const subhistory = subhistoryOf(log, history);
   const verdict = logMonitor.judge(subhistory);
   if (verdict.validity !== 'valid') throw new Error(JSON.stringify(verdict));

@@ -10,7 +10,7 @@ import { numberOrder } from '../../../../src/checker/linearizable/monitor/items/
 import { priorityQueueMonitor } from '../../../../src/checker/linearizable/monitor/items/priority-queue.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { priorityQueue } from '../../../../src/model/priority-queue.ts';
-import { fuzzRuns } from '../../../fuzz-runs.ts';
+import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { judged, type Written, written } from '../operations.ts';
 import { explainable } from '../oracle.ts';
@@ -109,7 +109,7 @@ describe('a history of 200,000 operations', () => {
     expect(
       replayed(
         { model: priorityQueue, monitor: priorityQueueMonitor },
-        randomHistory(kind, { seed: 1, operations: 200_000, clients: 20, crashes: 0 }),
+        randomHistory(kind, { seed: 1, operations: scaled(200_000), clients: 20, crashes: 0 }),
       ),
     ).toBe(null);
   });

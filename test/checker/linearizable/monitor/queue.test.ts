@@ -7,6 +7,7 @@ import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import { queueMonitor } from '../../../../src/checker/linearizable/monitor/queue/queue.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { queue } from '../../../../src/model/sequence.ts';
+import { scaled } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
 import { randomHistory } from './random-histories.ts';
@@ -37,7 +38,7 @@ testRandomItems({ model: queue, monitor: queueMonitor, kinds, mostOperations: 15
 test('an order is found for as many operations as there are', () => {
   const history = randomHistory(queueKind({ enqueues: 4, repeats: false }), {
     seed: 1,
-    operations: 200_000,
+    operations: scaled(200_000),
     clients: 20,
     crashes: 0.01,
   });

@@ -5,7 +5,7 @@ import { registerMonitor } from '../../../../src/checker/linearizable/monitor/va
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { partsOf as keysApart } from '../../../../src/checker/parts/parts.ts';
 import { modelByName } from '../../../../src/model/catalogue.ts';
-import { fuzzRuns } from '../../../fuzz-runs.ts';
+import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import { judged, read, type Written, write, written } from '../operations.ts';
 import {
   distinctHistories,
@@ -132,7 +132,7 @@ describe('the monitor of a register agrees', () => {
 });
 
 describe('the monitor of a register judges long histories', () => {
-  const long = longHistory({ seed: 1, length: 200_000, clients: 10, cas: false, crashes: 500 });
+  const long = longHistory({ seed: 1, length: scaled(200_000), clients: 10, cas: false, crashes: 500 });
 
   test('and finds an order', () => {
     const subhistory = subhistoryOf(model, long);
@@ -148,7 +148,7 @@ describe('the monitor of a register judges long histories', () => {
   });
 
   test('with many keys', () => {
-    const operations = long.map(one => ({ ...one, key: `k${Math.trunc(one.id / 500) % 40}` }));
+    const operations = long.map(one => ({ ...one, key: `k${Math.trunc(one.id / scaled(500)) % 40}` }));
     const verdicts = keysApart(model, operations).map(part => registerMonitor.judge(part.subhistory()).validity);
     // A read may return a value that was written to another key. The monitor must still give a regular verdict.
     expect(verdicts).toHaveLength(40);

@@ -8,7 +8,7 @@ import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import { setMonitor } from '../../../../src/checker/linearizable/monitor/set/set.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { set } from '../../../../src/model/set.ts';
-import { fuzzRuns } from '../../../fuzz-runs.ts';
+import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import type { Kind, Tape } from '../histories.ts';
 import { read, type Written, written } from '../operations.ts';
 import { agrees, agreesWithSearch, emptyTally, type Judge, type Tally } from './against-oracle.ts';
@@ -92,7 +92,7 @@ describe('the monitor agrees with trying every order', () => {
 test('the monitor agrees with the search on longer histories', { timeout: hours }, () => {
   const tally = emptyTally();
   let decided = 0;
-  const numRuns = fuzzRuns(50);
+  const numRuns = fuzzRuns(50, 15);
   const sizes = shapes({ operations: [30, 150], clients: [3, 8] });
   for (const [, kind] of kinds.slice(0, -3)) {
     const property = fc.property(sizes, shape => {
@@ -111,7 +111,7 @@ describe('an order is found for as many operations as there are', () => {
     ['reads of the whole set, without removals', setKind([...adds(4), 'read'], 20)],
   ] as const;
   test.each(big)('%s', (_, kind) => {
-    const history = randomHistory(kind, { seed: 1, operations: 200_000, clients: 10, crashes: 0.01 });
+    const history = randomHistory(kind, { seed: 1, operations: scaled(200_000), clients: 10, crashes: 0.01 });
     const subhistory = subhistoryOf(set, history);
     const verdict = setMonitor.judge(subhistory);
     expect(verdict.validity === 'valid' ? orderFault(set, subhistory, verdict.order) : verdict).toBe(null);

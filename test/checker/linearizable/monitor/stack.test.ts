@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { stackMonitor } from '../../../../src/checker/linearizable/monitor/items/stack.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { stack } from '../../../../src/model/sequence.ts';
+import { scaled } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
 import { replayed, testItemMonitor } from './item-monitors.ts';
@@ -118,7 +119,7 @@ describe('a history of 200,000 operations', () => {
     expect(
       replayed(
         { model: stack, monitor: stackMonitor },
-        randomHistory(kind, { seed: 1, operations: 200_000, clients, crashes: 0 }),
+        randomHistory(kind, { seed: 1, operations: scaled(200_000), clients, crashes: 0 }),
       ),
     ).toBe(null);
   });

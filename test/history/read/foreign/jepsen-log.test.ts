@@ -1,5 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
+import { byteStep } from '../../../fuzz-runs.ts';
 import { linesOf, readText, refusal } from '../../files.ts';
 
 const optional = { header: 'optional' } as const;
@@ -55,7 +56,7 @@ describe('a log of Jepsen', () => {
   });
 
   test('that ends within a line is read up to there, and reported as truncated', () => {
-    for (let length = etcd.indexOf('\n') + 2; length < etcd.length; length++) {
+    for (let length = etcd.indexOf('\n') + 2; length < etcd.length; length += byteStep) {
       const text = etcd.slice(0, length);
       const history = readText(text, { ...optional, format: 'jepsen-log' });
       const whole = text.split('\n').length - 1;

@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { OrdealError } from '../../../../../src/base/errors.ts';
 import type { History } from '../../../../../src/history/history.ts';
+import { byteStep } from '../../../../fuzz-runs.ts';
 import { linesOf, readText, refusal, runs } from '../../../files.ts';
 
 const optional = { header: 'optional' } as const;
@@ -128,7 +129,7 @@ describe('a damaged file in EDN', () => {
   test('that is cut at any byte is read up to there, and reported as truncated', () => {
     const listed = `[${inLines}]`;
     for (const text of [inLines, listed]) {
-      for (let length = 2; length < text.length; length++) {
+      for (let length = 2; length < text.length; length += byteStep) {
         const { operations, eventCount, truncated } = readText(text.slice(0, length), optional);
         const whole = text.slice(0, length).split('}').length - 1;
         expect(eventCount).toBe(whole);
