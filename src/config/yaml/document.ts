@@ -68,14 +68,16 @@ export function parseYaml(text: string, file: string, { merge = false, isCompose
   };
   checkTokens(text, refuse);
   const lines = new LineCounter();
-  const document = parseDocument(text, {
-    lineCounter: lines,
-    prettyErrors: false,
-    logLevel: 'error',
-    uniqueKeys: false,
-    merge,
-    customTags: usual => [isCompose ? wholeNumberOfGo : exactDigits, ...usual],
-  });
+  const document = withoutStackTraces(() =>
+    parseDocument(text, {
+      lineCounter: lines,
+      prettyErrors: false,
+      logLevel: 'error',
+      uniqueKeys: false,
+      merge,
+      customTags: usual => [isCompose ? wholeNumberOfGo : exactDigits, ...usual],
+    }),
+  );
   const nodeAt = (path: DocumentPath) => findNode(document, path);
   const at = (offset: number, path: DocumentPath): Place => {
     const { line, col } = lines.linePos(offset);
@@ -111,6 +113,17 @@ export function parseYaml(text: string, file: string, { merge = false, isCompose
       return range ? at(range[0], path) : this.placeOfValue(path);
     },
   };
+}
+
+/** The parser creates an `Error` for each bad token. Capturing their stacks takes seconds in a large file that is not YAML. */
+function withoutStackTraces<T>(work: () => T): T {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return work();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
 }
 
 /** `steps[1].for` */
