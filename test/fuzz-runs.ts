@@ -3,7 +3,7 @@ export const isLong = process.env['ORDEAL_LONG_TESTS'] === '1';
 
 /**
  * How many cases a property is given: `full` in a long run, otherwise `quick`, which is a tenth but at least 50.
- * `ORDEAL_FUZZ_RUNS` sets the number for all.
+ * `ORDEAL_FUZZ_RUNS` sets the number for all. Round what you derive from it: fast-check never finishes a fractional count.
  */
 export function fuzzRuns(full: number, quick = Math.max(50, Math.ceil(full / 10))): number {
   return Number(process.env['ORDEAL_FUZZ_RUNS'] ?? (isLong ? full : Math.min(full, quick)));

@@ -60,7 +60,7 @@ test('JSON parses to the same value', () => {
       expect(JSON.parse(printed(...byteByByte(json)))).toEqual(value);
     },
   );
-  fc.assert(property, { numRuns: numRuns / 5 });
+  fc.assert(property, { numRuns: Math.ceil(numRuns / 5) });
 });
 
 test('ordinary text is unchanged', () => {

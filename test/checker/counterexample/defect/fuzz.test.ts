@@ -116,7 +116,7 @@ describe('the operations that a counterexample cites are impossible by themselve
       const cited = operations.filter(({ id }) => ids.includes(id));
       expect(explainable(model, cited) && !/earlier operation|are needed/.test(explanation), explanation).toBe(false);
     });
-    fc.assert(property, { numRuns: numRuns / 4 });
+    fc.assert(property, { numRuns: Math.ceil(numRuns / 4) });
   });
 });
 

@@ -75,7 +75,7 @@ export function testItemMonitor(tested: ItemMonitor): void {
     test('items at random times', { timeout }, () => {
       const tally = emptyTally();
       const property = fc.property(strewn(12), one => compareWithSearch(tested, scatteredItems(words, one), tally));
-      fc.assert(property, { numRuns: runs / 5 });
+      fc.assert(property, { numRuns: Math.ceil(runs / 5) });
       expect(tally.valid).toBeGreaterThan(runs / 200);
       expect(tally.invalid).toBeGreaterThan(runs / 100);
       expect(tally.unfinished).toBeLessThan(runs / 20);

@@ -129,7 +129,7 @@ test('the radix sort gives the same order as comparing the numbers, whatever the
       expect([...numberOrder(numbers)]).toEqual(expected);
     }
   });
-  fc.assert(property, { numRuns: Math.max(50, runs / 40) });
+  fc.assert(property, { numRuns: Math.max(50, Math.ceil(runs / 40)) });
 });
 
 /** Small priorities that collide, so that equal values and equal priorities occur. */
@@ -200,7 +200,7 @@ describe('the model', () => {
         }
       }
     });
-    fc.assert(property, { numRuns: runs / 4 });
+    fc.assert(property, { numRuns: Math.ceil(runs / 4) });
     expect(yielding).toBeGreaterThan(runs);
     expect(possible).toBeGreaterThan(runs);
   });

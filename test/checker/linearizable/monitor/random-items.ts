@@ -33,7 +33,7 @@ export function testRandomItems({ model, monitor, kinds, mostOperations }: Teste
   test('the monitor agrees with the search on longer histories', { timeout: hours }, () => {
     const tally = emptyTally();
     let decided = 0;
-    const numRuns = runs / 20;
+    const numRuns = Math.ceil(runs / 20);
     const sizes = shapes({ operations: [30, mostOperations], clients: [3, 8] });
     for (const [, kind] of kinds) {
       const property = fc.property(sizes, shape => {
