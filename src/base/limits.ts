@@ -14,8 +14,9 @@ export const limits = {
   /** Keys and values in a YAML file, with its aliases expanded. */
   yamlValues: 100_000,
   yamlAliases: 10_000,
-  /** Plans and the other JSON files of a run. */
-  storedFileBytes: 64 * mebibyte,
+  /** Plans and the other JSON files of a run. A day of `swarm` plans about 80,000 faults; this has room for a week. */
+  storedFileBytes: 160 * mebibyte,
+  storedFileStructures: 6_000_000,
   /** A line from a node or a client program, or an HTTP response. */
   messageBytes: 64 * mebibyte,
   /** A line of a history, or an operation in EDN. It has room for the largest message. */
@@ -39,19 +40,25 @@ export function tooMany(limit: number, things: string): string {
   return `has more than the limit of ${showCount(limit)} ${things}`;
 }
 
-export function countExcess(counts: { readonly values: number; readonly structures: number }): string | null {
+export function countExcess(
+  counts: { readonly values: number; readonly structures: number },
+  maxStructures: number = limits.structures,
+): string | null {
   if (counts.values > limits.values) return tooMany(limits.values, 'values');
-  return counts.structures > limits.structures ? tooMany(limits.structures, 'lists, objects and members') : null;
+  return counts.structures > maxStructures ? tooMany(maxStructures, 'lists, objects and members') : null;
 }
 
 const [quote, comma, colon, backslash] = [34, 44, 58, 92];
 const [openList, closeList, openObject, closeObject] = [91, 93, 123, 125];
 
 /** Which limit a JSON text exceeds, or null. The text need not be valid. Short texts are not scanned. */
-export function jsonExcess(text: string, maxDepth = Infinity): string | null {
-  if (text.length <= Math.min(maxDepth, limits.structures)) return null;
+export function jsonExcess(
+  text: string,
+  { maxDepth = Infinity, maxStructures = limits.structures as number } = {},
+): string | null {
+  if (text.length <= Math.min(maxDepth, maxStructures)) return null;
   let [values, structures, depth] = [1, 0, 0];
-  for (let at = 0; at < text.length && values <= limits.values && structures <= limits.structures; at++) {
+  for (let at = 0; at < text.length && values <= limits.values && structures <= maxStructures; at++) {
     const code = text.charCodeAt(at);
     if (code === quote) {
       for (at++; at < text.length && text.charCodeAt(at) !== quote; at++) if (text.charCodeAt(at) === backslash) at++;
@@ -63,5 +70,8 @@ export function jsonExcess(text: string, maxDepth = Infinity): string | null {
       if (++depth > maxDepth) return tooMany(maxDepth, 'levels of nesting');
     }
   }
-  return countExcess({ values, structures });
+  return countExcess({ values, structures }, maxStructures);
 }
+
+/** For Zod's `safeParse`, which would otherwise keep an issue for each of millions of wrong entries. Zod's types omit the option. */
+export const firstIssueOnly: object = { abortEarly: true };

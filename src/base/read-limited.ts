@@ -27,7 +27,7 @@ export function readLimited(file: string, maxBytes: number = limits.configuratio
 export function readJsonText(file: string): string {
   const text = readLimited(file, limits.storedFileBytes);
   // These files embed values of histories and configurations, which may be at the depth limit themselves.
-  const excess = jsonExcess(text, 2 * limits.depth);
+  const excess = jsonExcess(text, { maxDepth: 2 * limits.depth, maxStructures: limits.storedFileStructures });
   if (excess !== null) throw overLimit(file, excess);
   return text;
 }

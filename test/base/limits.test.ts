@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { jsonExcess, limits } from '../../src/base/limits.ts';
+import { z } from 'zod';
+import { firstIssueOnly, jsonExcess, limits } from '../../src/base/limits.ts';
 import { readLimited } from '../../src/base/read-limited.ts';
 import { parseYaml } from '../../src/config/yaml/document.ts';
 import { readForeign } from '../../src/history/read/foreign/foreign.ts';
@@ -19,7 +20,7 @@ const lines = (count: number, line: (at: number) => string) =>
 
 test('the depth of JSON is measured exactly, whatever its strings contain', () => {
   const property = fc.property(fc.jsonValue(), fc.nat(3), (value, maxDepth) => {
-    expect(jsonExcess(JSON.stringify(value), maxDepth) !== null).toBe(depthOf(value) > maxDepth);
+    expect(jsonExcess(JSON.stringify(value), { maxDepth }) !== null).toBe(depthOf(value) > maxDepth);
   });
   fc.assert(property, { numRuns: fuzzRuns(2000) });
 });
@@ -38,6 +39,11 @@ test('a file is read up to the limit, and refused one byte past it', () => {
   expect(() => readLimited(file, 149_999)).toThrow(
     expect.objectContaining({ code: 'INPUT_TOO_LARGE', place: { file } }),
   );
+});
+
+test('validation stops at the first wrong entry', () => {
+  const { error } = z.array(z.object({ id: z.int() })).safeParse([{}, {}, {}], firstIssueOnly);
+  expect(error?.issues).toHaveLength(1);
 });
 
 describe('YAML', () => {

@@ -3,6 +3,7 @@
  */
 import { sep } from 'node:path';
 import { conflict, OrdealError } from '../../base/errors.ts';
+import { firstIssueOnly } from '../../base/limits.ts';
 import { readJsonText } from '../../base/read-limited.ts';
 import { rejectNewerFormat } from '../../base/format-version.ts';
 import { isJsonObject } from '../../base/json-object.ts';
@@ -26,7 +27,7 @@ export function loadPlan(request: RunRequest): Plan {
   }
   const json = readJson(file);
   if (isJsonObject(json)) rejectNewerFormat(json['version'], { what: 'the plan', file });
-  const parsed = planSchema.safeParse(upgradePlan(json));
+  const parsed = planSchema.safeParse(upgradePlan(json), firstIssueOnly);
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0];
   throw new OrdealError(`this is not a plan: ${issue?.message ?? 'unknown form'}`, {

@@ -6,6 +6,7 @@ import { basename } from 'node:path';
 import type { z } from 'zod';
 import { describeNewerFormat, isNewerFormat, upgradeHint } from '../../base/format-version.ts';
 import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
+import { firstIssueOnly } from '../../base/limits.ts';
 import { readJsonText } from '../../base/read-limited.ts';
 import { upgradeVerdictFile } from '../../legacy/report-verdict.ts';
 import { headerSchema } from '../run-report/stored.ts';
@@ -21,7 +22,7 @@ export function readJsonFile<T>(path: string, schema: z.ZodType<T>): Read<T> {
     const version = versionOf(json);
     if (isNewerFormat(version))
       return { value: null, problem: `${describeNewerFormat(name, version)}; ${upgradeHint}` };
-    const parsed = schema.safeParse(upgradeVerdictFile(json, path));
+    const parsed = schema.safeParse(upgradeVerdictFile(json, path), firstIssueOnly);
     if (parsed.success) return { value: parsed.data, problem: null };
     const [why] = parsed.error.issues.map(({ path: field, message }) =>
       field.length === 0 ? message : `${field.join('.')}: ${message}`,

@@ -6,6 +6,7 @@ import type { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { rejectNewerFormat } from '../../base/format-version.ts';
+import { firstIssueOnly } from '../../base/limits.ts';
 import { readJsonText } from '../../base/read-limited.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
@@ -142,7 +143,7 @@ function wallClockOfZero(history: History): number {
 function readStored(path: string, schema: z.ZodType): unknown {
   const value = upgradeVerdictFile(readJson(path), path);
   rejectNewerFormat(versionOf(value), { what: 'this run', file: path });
-  const issue = schema.safeParse(value).error?.issues[0];
+  const issue = schema.safeParse(value, firstIssueOnly).error?.issues[0];
   if (issue) throw notARun(path, issue.message, issue.path.join('.'));
   return value;
 }
