@@ -271,7 +271,7 @@ describe('a malformed file is refused with its place', () => {
       ],
       [
         '{"index":1,"time":5,"process":3,"type":7}',
-        ':40 (key type): "type" must be one of invoke, ok, fail, info, fault, replica, role, phase',
+        ':40 (key type): "type" must be one of invoke, ok, fail, info, fault, replica, role, phase, liveness',
       ],
       [
         '{"index":1,"time":5,"process":4,"type":"invoke","f":"read","key":[1]}',

@@ -174,7 +174,7 @@ describe('the fast reader', () => {
     expect(result).toEqual(slowOutcome(lines));
     lines[6001] = (lines[6001] ?? '').replace('"ok"', '"okay"');
     expect(outcome(lines)).toBe(
-      'history:6003:49 (key type): "type" is "okay", which is unknown (one of invoke, ok, fail, info, fault, replica, role, phase)',
+      'history:6003:49 (key type): "type" is "okay", which is unknown (one of invoke, ok, fail, info, fault, replica, role, phase, liveness)',
     );
   });
 });
