@@ -54,7 +54,7 @@ const [openList, closeList, openObject, closeObject] = [91, 93, 123, 125];
 /** Which limit a JSON text exceeds, or null. The text need not be valid. Short texts are not scanned. */
 export function jsonExcess(
   text: string,
-  { maxDepth = Infinity, maxStructures = limits.structures as number } = {},
+  { maxDepth = Infinity, maxStructures = limits.structures }: { maxDepth?: number; maxStructures?: number } = {},
 ): string | null {
   if (text.length <= Math.min(maxDepth, maxStructures)) return null;
   let [values, structures, depth] = [1, 0, 0];
