@@ -27,9 +27,9 @@ complain() {
 short_night() {
   local bug=''
   case $1 in
-    pass) night_says='(tested|In all): 2 pass' ;;
+    pass) night_says='(tested|Total): 2 pass' ;;
     fail) night_says='Stale reads' bug='bug: stale-read' ;;
-    unfinished) night_says='shard 2 of 2 did not come back' ;;
+    unfinished) night_says='shard 2 of 2 did not report results' ;;
   esac
   printf 'system: toy\nnodes: 3\n%s\n' "$bug" >ordeal.yaml
   night_run='ordeal.yaml --episodes 2 --seed 1'

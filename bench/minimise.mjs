@@ -46,7 +46,7 @@ for (const [name, words] of Object.entries(failures).filter(([key]) => names.len
     `${whole.nodes.length} to ${small.nodes.length}`,
     `${operations('history.jsonl')} to ${operations('minimal-history.jsonl')}`,
     `${small.failure.failed} of ${small.failure.runs}`,
-    /the run failed in (\d+ of \d+)/.exec(stdout)?.[1] ?? 'not counted',
+    /the original plan failed in (\d+ of \d+)/.exec(stdout)?.[1] ?? 'not counted',
     ((performance.now() - begin) / 60_000).toFixed(1),
   ];
   console.log(`| ${cells.join(' | ')} |`);

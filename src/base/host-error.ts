@@ -5,15 +5,15 @@
 import { type ExitCode, exitCode, OrdealError } from './errors.ts';
 
 const limits: Readonly<Record<string, { readonly reason: string; readonly hint: string }>> = {
-  ENOSPC: { reason: 'the disk is full', hint: 'make room, or choose another disk with --out DIR' },
-  EDQUOT: { reason: 'the quota is exceeded', hint: 'make room, or choose another disk with --out DIR' },
+  ENOSPC: { reason: 'the disk is full', hint: 'free some space, or choose another disk with --out DIR' },
+  EDQUOT: { reason: 'the quota is exceeded', hint: 'free some space, or choose another disk with --out DIR' },
   EFBIG: {
     reason: 'the file has reached the maximum size',
-    hint: 'raise the limit (ulimit -f), or make a shorter run',
+    hint: 'raise the limit (ulimit -f), or shorten the run',
   },
   EMFILE: { reason: 'too many files are open', hint: 'raise the limit of this shell: ulimit -n 1024' },
-  ENFILE: { reason: 'too many files are open on this machine', hint: 'end other programs' },
-  ENOMEM: { reason: 'there is not enough memory', hint: 'end other programs' },
+  ENFILE: { reason: 'too many files are open on this machine', hint: 'close other programs' },
+  ENOMEM: { reason: 'there is not enough memory', hint: 'close other programs' },
 };
 
 const others: Readonly<Record<string, string>> = {
@@ -24,7 +24,7 @@ const others: Readonly<Record<string, string>> = {
   EISDIR: 'it is a directory',
   ERR_FS_EISDIR: 'it is a directory',
   ENOTDIR: 'a part of its path is not a folder',
-  ELOOP: 'its links go round in a circle',
+  ELOOP: 'its symbolic links form a loop',
   ENAMETOOLONG: 'its name is too long',
   EROFS: 'the file system is read-only',
 };

@@ -38,8 +38,8 @@ export function importOf(type: Import['type'], { name, module }: Importable): Im
 /** Errors: `CANNOT_IMPORT`. */
 export async function importObject({ type, name, module }: Import): Promise<Importable> {
   if (module === null) {
-    const hint = `add module: import.meta.url to the ${type}, and make the plan again`;
-    throw failure(`nothing says which module exports the ${type} "${name}"`, hint);
+    const hint = `add module: import.meta.url to the ${type}, and regenerate the plan`;
+    throw failure(`cannot determine which module exports the ${type} "${name}"`, hint);
   }
   const found = (await exportsOf(type, module)).find(object => (object.name ?? oldFaultName(object)) === name);
   if (found) return found;
@@ -102,7 +102,7 @@ async function load(module: string, url: string): Promise<object> {
     const hint = message.startsWith('Cannot find package')
       ? 'install the package in the folder of the module'
       : code === 'ERR_MODULE_NOT_FOUND'
-        ? 'paths begin at the current folder; a plan has them under "imports"'
+        ? 'paths are relative to the working directory; a plan lists them under "imports"'
         : `node ${module} shows the line`;
     throw failure(`cannot import ${module}: ${message}`, hint, error);
   } finally {

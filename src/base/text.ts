@@ -14,7 +14,7 @@ export function decodeUtf8(bytes: Uint8Array): string {
   try {
     return strictUtf8.decode(bytes);
   } catch {
-    throw new Error('what it answered is not text in UTF-8');
+    throw new Error('the response is not valid UTF-8');
   }
 }
 

@@ -44,6 +44,6 @@ export function checkerByName(name: string, options: CheckerOptions = {}): Check
     return checker;
   throw new OrdealError(`the checker ${name} takes no initial value`, {
     code: 'NO_SUCH_BEGINNING',
-    hint: 'leave the initial value out, or judge by a model alone: --model NAME --checker linearizable',
+    hint: 'omit the initial value, or check against a model alone: --model NAME --checker linearizable',
   });
 }

@@ -22,11 +22,11 @@ Examples:
   $ ordeal client -- python3 examples/clients/client.py
   $ ordeal client --endpoint 6379=127.0.0.1:6379 -- ./my-redis-client
 
-Without --endpoint, the program is sent to a store of ordeal that speaks HTTP, on port 8080: docs/client-protocol.md has its
-requests. With it, the program talks to your own store through a relay that holds answers back and cuts connections. The
-store must run, and gets new keys above 1,000,000,000. It never refuses then, so that is not tried.
+Without --endpoint, the program connects to a built-in HTTP store on port 8080: docs/client-protocol.md lists its
+requests. With it, the program talks to your own store through a relay that delays responses and drops connections. The
+store must be running; the test writes keys above 1,000,000,000. Error responses are not tested in this mode.
 
-Exit codes: 0 all that was tried is right, 1 the program breaks a rule, 64 wrong usage.
+Exit codes: 0 all checks passed, 1 the program violates the protocol, 64 usage error.
 `;
 
 interface ClientFlags {
@@ -35,16 +35,16 @@ interface ClientFlags {
 }
 
 export const subcommand = new Command('client')
-  .description('Proves that a client program, in any language, keeps the rules for its answers.')
+  .description('Tests that a client program, in any language, follows the client protocol.')
   .argument('<command...>', 'the program and its arguments, after --')
   .addOption(
     new Option(
       '--endpoint <port=host:port>',
-      'your own store, by the port that the program asks for; repeatable',
+      'map a port that the program uses to the address of your store; repeatable',
     ).argParser(addEndpoint),
   )
   .addOption(
-    new Option('-w, --workload <name>', 'what it is asked; rw-kv has no cas')
+    new Option('-w, --workload <name>', 'the workload to send; rw-kv has no cas')
       .choices(['lin-kv', 'rw-kv'])
       .default('lin-kv'),
   )
@@ -57,7 +57,7 @@ function addEndpoint(text: string, earlier: Readonly<Record<string, Address>> = 
   const { name, host, port } = /^(?<name>\d+)=(?<host>[^:]+):(?<port>\d+)$/.exec(text)?.groups ?? {};
   const isPort = (digits: string | undefined): boolean => Number(digits) >= 1 && Number(digits) <= 65_535;
   if (name === undefined || host === undefined || !isPort(name) || !isPort(port)) {
-    throw new OrdealError(`--endpoint ${showValue(text)} is no port with an address`, {
+    throw new OrdealError(`--endpoint ${showValue(text)} is not of the form PORT=HOST:PORT`, {
       code: 'BAD_ENDPOINT',
       hint: 'for example --endpoint 6379=127.0.0.1:6379',
     });
@@ -91,7 +91,7 @@ async function reach(port: string, { host, port: at }: Address, clock: Clock): P
   try {
     await connectTo({ endpoint: { host, port: at, proxied: false }, clock }, socket => void socket.destroy());
   } catch (error) {
-    throw new OrdealError(`nothing listens on ${host}:${at}: ${(error as Error).message}`, {
+    throw new OrdealError(`nothing is listening on ${host}:${at}: ${(error as Error).message}`, {
       code: 'ENDPOINT_SILENT',
       hint: `start your store, or correct --endpoint ${shellWord(`${port}=${host}:${at}`)}`,
       cause: error,
@@ -110,11 +110,11 @@ function report(judgements: readonly Judgement[], isOwnStore: boolean): ExitCode
     for (const line of lines) process.stdout.write(`    ${shown(line)}\n`);
   }
   if (isOwnStore)
-    process.stdout.write('- refusals and unclear errors: not checked: only the store of ordeal gives them\n');
+    process.stdout.write('- definite and ambiguous errors: not checked: they require the built-in store\n');
   const broken = judgements.filter(({ state }) => state === 'broken').length;
-  process.stdout.write(`\n${broken === 0 ? 'no rule is broken' : `${countOf(broken, 'rule')} broken`}\n`);
+  process.stdout.write(`\n${broken === 0 ? 'no protocol violations' : `${countOf(broken, 'rule')} broken`}\n`);
   if (judgements.some(({ state, why }) => state === 'unproven' && why === null))
-    process.stdout.write('the rest is checked when the program works while nothing is wrong\n');
+    process.stdout.write('remaining checks skipped: the program must first work without faults\n');
   return broken === 0 ? exitCode.pass : exitCode.fail;
 }
 

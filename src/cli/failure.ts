@@ -31,7 +31,7 @@ export function describeError(thrown: unknown): string {
 
 function withStack(error: unknown): string {
   const stack = error instanceof Error ? (error.stack ?? error.message) : inspect(error);
-  return `${red('bug')} This is a bug in ordeal, unless it comes from a module of yours. If it is ours, please report it with these lines:\n${stack}`;
+  return `${red('bug')} This is a bug in ordeal, unless it comes from one of your modules. Please report it with this stack trace:\n${stack}`;
 }
 
 const red = (text: string): string => styled('red', text, { stream: process.stderr });

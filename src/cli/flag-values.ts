@@ -18,12 +18,12 @@ export function wholeNumber(low: number, high: number): (text: string) => number
   return text => {
     const value = Number(text);
     if (Number.isInteger(value) && value >= low && value <= high) return value;
-    throw new InvalidArgumentError(`It must be a whole number from ${low} to ${high}.`);
+    throw new InvalidArgumentError(`It must be an integer from ${low} to ${high}.`);
   };
 }
 
 export function jobsOption(): Option {
-  const description = 'runs side by side (default: as many as processors and memory allow)';
+  const description = 'number of parallel runs (default: as many as CPUs and memory allow)';
   return new Option('--jobs <count>', description).argParser(wholeNumber(1, 256));
 }
 

@@ -60,7 +60,7 @@ export function stopListening(): void {
 }
 
 async function endNow(): Promise<never> {
-  process.stderr.write('interrupted again: removing the nodes, and ending without waiting for a verdict\n');
+  process.stderr.write('interrupted again: removing the nodes and exiting without a verdict\n');
   try {
     await withDeadline({ clock: systemClock(), deadlineMs: removalMs, what: 'removing the nodes' }, reapNow);
   } catch {

@@ -29,7 +29,7 @@ const topics: Readonly<Record<string, () => readonly Entry[]>> = {
   systems: () =>
     listSystems().map(({ name, summary, expected, rights, settings }) => {
       const lines = expected ? [`keeps:  ${expected.keeps}`, `breaks: ${expected.breaks}`] : [];
-      const needs = rights.length > 0 ? [`needs:  more rights for its containers: ${rights.join(', ')}`] : [];
+      const needs = rights.length > 0 ? [`needs:  extra container privileges: ${rights.join(', ')}`] : [];
       return { name, summary: [summary, ...lines, ...needs, ...settings].join('\n') };
     }),
   clients: () =>
@@ -45,7 +45,7 @@ const topics: Readonly<Record<string, () => readonly Entry[]>> = {
     ...consistencies,
     ...storePromises().map(({ name, levels }) => ({
       name,
-      summary: `what this store promises at this setting: ${levels.join(' or ')}`,
+      summary: `what this store guarantees with this setting: ${levels.join(' or ')}`,
     })),
   ],
   checkers: () => checkers,
@@ -65,7 +65,7 @@ const topics: Readonly<Record<string, () => readonly Entry[]>> = {
 };
 
 export const subcommand = new Command('list')
-  .description('Shows what there is to choose from.')
+  .description('Lists the built-in systems, workloads, faults and other components.')
   .addArgument(new Argument('[topic]', 'what to list').choices(Object.keys(topics)))
   .action((topic: string | undefined, _options: object, command: Command) => {
     if (topic === undefined) return command.outputHelp();

@@ -19,27 +19,27 @@ interface CommandEntry {
 }
 
 const commands: Readonly<Record<string, CommandEntry>> = {
-  init: { summary: 'write a configuration for what is in this folder', load: () => import('./init/init.ts') },
-  run: { summary: 'drive a system through faults and judge what happened', load: () => import('./run/run.ts') },
-  check: { summary: 'judge recorded histories', load: () => import('./check/check.ts') },
+  init: { summary: 'write a configuration for the project in this folder', load: () => import('./init/init.ts') },
+  run: { summary: 'run a workload under faults and check the history', load: () => import('./run/run.ts') },
+  check: { summary: 'check recorded histories', load: () => import('./check/check.ts') },
   record: {
     summary: "run your application's tests and find races in its transactions",
     load: () => import('./record.ts'),
   },
-  report: { summary: 'show one run, or many, on a page', load: () => import('./report.ts') },
+  report: { summary: 'write an HTML report of one run or many', load: () => import('./report.ts') },
   minimise: {
-    summary: 'make a failure smaller: a plan that fails again, and the smallest history',
+    summary: 'shrink a failure to a small plan and a minimal history',
     load: () => import('./minimise/minimise.ts'),
   },
-  replay: { summary: 'feed one node its recorded messages, under a debugger', load: () => import('./replay.ts') },
+  replay: { summary: 'replay the recorded messages of one node, for debugging', load: () => import('./replay.ts') },
   convert: { summary: 'write a recorded history in another format', load: () => import('./convert.ts') },
-  client: { summary: 'prove that a client program keeps the rules for its answers', load: () => import('./client.ts') },
+  client: { summary: 'test a client program against the client protocol', load: () => import('./client.ts') },
   list: {
     summary: 'show systems, workloads, nemeses, faults, checkers, models, bugs, findings',
     load: () => import('./list.ts'),
   },
   doctor: {
-    summary: 'show what this host can do, and what killed runs left behind',
+    summary: 'show which faults this host supports, and what killed runs left behind',
     load: () => import('./doctor/doctor.ts'),
   },
 };
@@ -47,30 +47,30 @@ const commands: Readonly<Record<string, CommandEntry>> = {
 const summaries = Object.entries(commands).map(([name, { summary }]) => `  ${name.padEnd(8)}  ${summary}`);
 const overview = `Usage: ordeal COMMAND [options]
 
-Puts a distributed store through its ordeal: breaks the network and the nodes, records every operation, and judges what
-happened.
+Jepsen-style testing for distributed stores: injects network and node faults, records every operation, and checks the
+history for consistency violations.
 
 Commands (ordeal COMMAND --help explains every flag):
 ${summaries.join('\n')}
 
 Start here:
-  $ ordeal init                         writes ordeal.yaml for the compose file or the program in this folder
+  $ ordeal init                         write ordeal.yaml for the compose file or the program in this folder
   $ ordeal run                          five nodes of a small Raft store, 15 s of faults, a verdict
   $ ordeal run toy --bug stale-read     the same store with a planted bug: see how it is caught
   $ ordeal run --bin "python3 examples/node.py" --workload lin-kv
                                         your own node, in any language (Maelstrom protocol)
   $ ordeal check history.jsonl --model cas-register
-                                        judge a history that another tool recorded
-  $ ordeal record -- npm test           finds lost updates in your own code, if it uses PostgreSQL with the package pg
-  $ ordeal report .ordeal               all runs on one page: nights, trends, what is new
+                                        check a history that another tool recorded
+  $ ordeal record -- npm test           find lost updates in your own code, if it uses PostgreSQL with the pg package
+  $ ordeal report .ordeal               one report of all runs: nightly results, trends, new findings
   $ ordeal convert history.jsonl --to edn
                                         write a history for Jepsen's checkers
 
 Exit codes:
-  0 pass   1 fail: something happened that cannot happen   2 unknown: a search ran out of budget
-  3 vacuous: nothing was tested   4 limit: no wrong answer, but a threshold was crossed   64 wrong usage
-  69 this host cannot do it   70 a bug in ordeal or in your module, or a fault that could not be undone
-  130 interrupted: what was recorded is saved and judged
+  0 pass   1 fail: a violation or node crash was found   2 unknown: a check was inconclusive
+  3 vacuous: nothing was tested   4 limit: no violation, but a threshold was crossed   64 usage error
+  69 unavailable on this host   70 a bug in ordeal or in your module, or a fault that could not be undone
+  130 interrupted: the partial history is saved and checked
 `;
 
 const removalMs = 15_000;
@@ -108,7 +108,7 @@ outliveOutput();
 process.on('uncaughtException', error => process.exit(printStray(error)));
 try {
   const stuck = once(process, 'beforeExit').then(() => {
-    throw new Error('the command waits for a promise that nothing can settle any more');
+    throw new Error('the command is waiting for a promise that can never settle');
   });
   await Promise.race([main(process.argv.slice(2)), stuck]);
   // A module of the user's may still hold a socket or a timer.

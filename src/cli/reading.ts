@@ -20,7 +20,7 @@ export function formatOption(): Option {
 
 export function independentOption(): Option {
   const description = 'whether the values in a Jepsen history are pairs [key value]';
-  return new Option('--independent <answer>', description).choices(independences).default('guess');
+  return new Option('--independent <choice>', description).choices(independences).default('guess');
 }
 
 /** Errors: `UNKNOWN_FORMAT`. */
@@ -33,9 +33,9 @@ export function refuseOverwriting({ history, out }: { readonly history: string; 
   if (!existsSync(history) || !existsSync(out)) return;
   const [read, written] = [statSync(history, { bigint: true }), statSync(out, { bigint: true })];
   if (!read.isFile() || read.dev !== written.dev || read.ino !== written.ino) return;
-  throw new OrdealError('the output would replace the history that is read', {
+  throw new OrdealError('the output would overwrite the input history', {
     code: 'OUTPUT_IS_INPUT',
     place: { file: out },
-    hint: 'name another file for the output',
+    hint: 'choose another output file',
   });
 }

@@ -23,15 +23,15 @@ const help = `
 Examples:
   $ ordeal record -- npm test
   $ ordeal record -- node --test test/booking.test.js
-  $ ordeal check .ordeal/recording.jsonl        judges it again
+  $ ordeal check .ordeal/recording.jsonl        check the recording again
 
-It sees what the command and its child processes send through the npm package pg, also below an ORM. Nothing has to be changed for it.
+It records what the command and its child processes send through the npm package pg, including through an ORM. No code changes are needed.
 `;
 
 export const subcommand = new Command('record')
   .description('Runs a command, records the transactions that it sends to PostgreSQL, and looks for races in them.')
   .argument('<command...>', 'what to run: the tests of your application, or the application itself')
-  .option('--out <file>', 'where the recording is kept', '.ordeal/recording.jsonl')
+  .option('--out <file>', 'the file to write the recording to', '.ordeal/recording.jsonl')
   .addHelpText('after', help)
   .action(async (command: readonly string[], { out }: { readonly out: string }) => {
     process.exitCode = await record(command, out);
@@ -74,7 +74,7 @@ async function record(command: readonly string[], out: string): Promise<number> 
 }
 
 function notAFile(out: string): OrdealError {
-  return new OrdealError(`the recording cannot be kept in "${out}", which is not a file`, {
+  return new OrdealError(`the recording cannot be saved to "${out}", which is not a file`, {
     code: 'UNUSABLE_PATH',
     hint: '--out names the file itself: --out recordings/today.jsonl',
   });
@@ -83,17 +83,19 @@ function notAFile(out: string): OrdealError {
 function incomplete(out: string): OrdealError {
   return new OrdealError('not every transaction could be recorded, so a race may be missing', {
     code: 'RECORDING_INCOMPLETE',
-    hint: `make room, or choose another disk with --out FILE; ordeal check ${shellWord(out)} judges the part that was written`,
+    hint: `free some space, or choose another disk with --out FILE; ordeal check ${shellWord(out)} checks the part that was written`,
     exit: exitCode.unavailable,
   });
 }
 
 function nothingRecorded({ status, isInterrupted }: ForegroundEnding, out: string): OrdealError {
-  const failed = status === 0 ? '' : `, and the command ended with exit code ${status}`;
+  const failed = status === 0 ? '' : `, and the command exited with code ${status}`;
   const ended = isInterrupted ? ' before the interruption' : failed;
-  const stale = existsSync(out) ? `; ${out} is the recording of an earlier call` : '';
+  const stale = existsSync(out) ? `; ${out} is the recording of an earlier invocation` : '';
   return new OrdealError(`no transaction was recorded${ended}${stale}`, {
     code: 'NOTHING_RECORDED',
-    hint: isInterrupted ? null : 'only what goes through the npm package pg is seen, and not through pg-native',
+    hint: isInterrupted
+      ? null
+      : 'only queries sent through the npm package pg are recorded; pg-native is not supported',
   });
 }

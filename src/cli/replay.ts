@@ -17,16 +17,16 @@ Examples:
   $ ordeal replay .ordeal/latest --node n1 -- python3 node.py
   $ ordeal replay .ordeal/latest --node n1 -- node --inspect-brk node.js
 
-For nodes that speak the Maelstrom protocol (--bin). The program reads what the node has received, at the same pace, and what it
-sends goes to standard output. Nobody reacts to that: the answers of other nodes are the recorded ones. After the last message its
-input ends, and ordeal waits until it exits. Where the node was killed and started again, the program is started again.
+For nodes that speak the Maelstrom protocol (--bin). The program reads what the node received, at the same pace, and what it
+sends goes to standard output. The responses of other nodes come from the recording. After the last message its
+input ends, and ordeal waits until it exits. Where the node was killed and restarted, the program is restarted.
 `;
 
 export const subcommand = new Command('replay')
-  .description('Feeds a program the messages that a node has received in a run, so that it can run under a debugger.')
+  .description('Replays the messages that a node received in a run, so that the program can run under a debugger.')
   .argument('<run>', 'a run directory')
   .argument('<command...>', 'the program and its arguments, after --')
-  .requiredOption('--node <name>', 'whose messages it gets')
+  .requiredOption('--node <name>', 'the node whose messages are replayed')
   .addHelpText('after', examples)
   .action(async (run: string, command: [string, ...string[]], { node }: { readonly node: string }) => {
     process.exitCode = await replay(run, command, node);
@@ -40,7 +40,7 @@ async function replay(run: string, command: readonly [string, ...string[]], node
     throw new OrdealError('this run has no recorded messages', {
       code: 'NO_MESSAGES',
       place: { file: run },
-      hint: 'they are recorded between nodes that are started by --bin, and of episodes only those that did not pass keep them',
+      hint: 'messages are recorded only for nodes started with --bin, and are discarded for episodes that pass',
     });
   }
   const { lives, isCutShort } = receivedBy(node, readFileSync(directory.messages, 'utf8'));
@@ -49,14 +49,14 @@ async function replay(run: string, command: readonly [string, ...string[]], node
   const { signal } = interrupt;
   for (const [at, messages] of lives.entries()) {
     say(
-      `${node} ${at === 0 ? 'starts' : 'is started again'}, and gets ${countOf(messages.length, 'message')} as soon as it has answered init`,
+      `${node} ${at === 0 ? 'starts' : 'restarts'}, and receives ${countOf(messages.length, 'message')} once it responds to init`,
     );
     const { count, failure } = await feed(messages, { command, clock: systemClock(), signal, output: process.stdout });
     if (signal.aborted) return exitCode.interrupted;
     if (count === messages.length && failure === null) continue;
-    say(`the program has ended after ${countOf(count, 'message')}${failure === null ? '' : `, with ${failure}`}`);
+    say(`the program exited after ${countOf(count, 'message')}${failure === null ? '' : `, with ${failure}`}`);
     return exitCode.fail;
   }
-  if (isCutShort) say('later messages were too many or too long to be recorded; ordeal minimise makes a run shorter');
+  if (isCutShort) say('later messages were too many or too long to be recorded; ordeal minimise shrinks a run');
   return exitCode.pass;
 }

@@ -33,13 +33,13 @@ import { describeError } from './failure.ts';
 const examples = `
 Examples:
   $ ordeal report                                  the report of the last run
-  $ ordeal report .ordeal                          every run in a directory, and a page of them all
+  $ ordeal report .ordeal                          every run in a directory, with an index page
   $ ordeal report .ordeal/runs/20261121-*-etcd-*   only some of them
   $ ordeal report night-1 night-2 --out nights.html
   $ ordeal report .ordeal --format markdown >> "$GITHUB_STEP_SUMMARY"
 
-A report is one file that needs no network: mail it, attach it to an issue, keep it. Every run writes its own when it ends
-(report.html, and the same facts in summary.md). This command writes it again, also for a run that was killed.
+A report is a single self-contained HTML file. Every run writes its own when it ends
+(report.html, and the same facts in summary.md). This command regenerates it, even for a run that was killed.
 For a history that another tool recorded: ordeal check history.edn --model register --report page.html
 `;
 
@@ -51,7 +51,7 @@ interface ReportFlags {
 
 export const subcommand = new Command('report')
   .description(
-    'Writes the report of a run (timeline, counterexample, operations, logs), or a page of many runs: nights, trends, what is new.',
+    'Writes the HTML report of a run (timeline, counterexample, operations, logs), or an index of many runs (nightly results, trends, new findings).',
   )
   .argument('[run...]', 'run directories, or directories that contain runs (default: .ordeal/latest)')
   .addOption(
@@ -65,7 +65,7 @@ export const subcommand = new Command('report')
   )
   .option(
     '--exit-code',
-    'end with the exit code of the gravest run; what a case expected counts, and so does a missing shard',
+    'exit with the code of the most severe run, taking expected verdicts and missing shards into account',
   )
   .addHelpText('after', examples)
   .action(async (paths: readonly string[], flags: ReportFlags) => {
@@ -107,7 +107,7 @@ function runText(run: RecordedRun): string {
     title: titleOf(header),
     judgement: { results, diagnosis, truncated, notes, operations: citedOperations(run) },
     verdict,
-    closing: [...remarksOn(facts), `run it again: ${runAgain(shownPath(directory.plan))}`],
+    closing: [...remarksOn(facts), `rerun:  ${runAgain(shownPath(directory.plan))}`],
     colour: usesColour(),
     width: textWidth(),
   });
@@ -156,7 +156,7 @@ async function writeMissingReports(directories: readonly RunDirectory[]): Promis
 
 async function readOrJudge(directory: RunDirectory): Promise<RecordedRun> {
   if (!existsSync(directory.verdict)) {
-    process.stderr.write(`${shownPath(directory.path)}: there is no verdict yet, judging what was recorded\n`);
+    process.stderr.write(`${shownPath(directory.path)}: no verdict yet, checking the recorded history\n`);
     // Loads faults and systems, which no other report needs.
     const { judgeKilledRun } = await import('../session/judge-run.ts');
     await judgeKilledRun(directory);

@@ -38,7 +38,7 @@ export function loadOwnTests(folder: string): RunFile {
     awaited.has(`completed ${name}`) || labels[sparedLabel] !== undefined ? [] : [name],
   );
   if (nodes.length === 0) {
-    throw new OrdealError('every service is spared by faults, so there is nothing to test', {
+    throw new OrdealError('every service is excluded from faults, so there is nothing to test', {
       code: 'NO_NODES',
       place: { file },
       hint: `only services without the label ${sparedLabel} can have faults`,

@@ -37,7 +37,7 @@ import {
 export function loadQuarantine(file: string): readonly KnownFinding[] {
   const text = readText(file, `the quarantine ${file}`, {
     code: 'CANNOT_READ_QUARANTINE',
-    hint: 'correct the path, or leave out quarantine while nothing is known',
+    hint: 'correct the path, or omit quarantine if there are no known findings',
   });
   const top = fieldOf(parseYaml(text, file), 'INVALID_QUARANTINE');
   const entries = entriesIn(top, file);
@@ -76,10 +76,10 @@ function signatureOf(field: Field): string {
   if (workload && findingIds.includes(violation)) return text;
   throw invalidValue(
     field,
-    `${JSON.stringify(text)} is not the signature of a finding`,
+    `${JSON.stringify(text)} is not a finding signature`,
     workload && text.split(':').length === 2
       ? suggestion(violation, findingIds)
-      : 'it looks like stale-read:lin-kv, and stands in verdict.json under diagnosis.findings',
+      : 'signatures look like stale-read:lin-kv and are listed in verdict.json under diagnosis.findings',
   );
 }
 
@@ -106,5 +106,5 @@ function dayOf(field: Field): string {
   const text = someTextOf(field);
   const day = new Date(`${text}T00:00:00Z`);
   if (/^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(day.getTime()) && day.toISOString().startsWith(text)) return text;
-  throw invalidValue(field, `${JSON.stringify(text)} is not a day`, '2027-03-31');
+  throw invalidValue(field, `${JSON.stringify(text)} is not a date`, '2027-03-31');
 }

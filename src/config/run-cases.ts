@@ -34,13 +34,13 @@ export interface CaseChoices extends RunChoices {
 
 const verdictSchema = word(runVerdicts).schema;
 const ownKeys: Readonly<Record<Exclude<keyof CaseChoices, keyof RunChoices>, JsonObject>> = {
-  name: textOrNumber.schema,
+  name: { description: 'the name of the case, used in reports and by --case', ...textOrNumber.schema },
   expect: {
-    description: 'how this case comes out (default: pass)',
+    description: 'the expected verdict of this case (default: pass)',
     anyOf: [verdictSchema, objectSchema({ verdict: verdictSchema, anomaly: some(text).schema }, ['verdict'])],
   },
   'same-history-as': {
-    description: 'an earlier case, whose history is judged again by another consistency',
+    description: 'an earlier case whose history is rechecked at another consistency level',
     ...textOrNumber.schema,
   },
 };
@@ -69,14 +69,14 @@ function caseOf(field: Field, common: RunRequest, context: FileContext, earlier:
   const members = membersOf(field, Object.keys(properties));
   const nameField = required(members, field, 'name');
   const name = someTextOf(nameField);
-  if (earlier.some(other => other.name === name)) throw invalidValue(nameField, `there are two cases "${name}"`);
+  if (earlier.some(other => other.name === name)) throw invalidValue(nameField, `duplicate case "${name}"`);
   const expect = members.get('expect');
   const same = members.get('same-history-as');
   const own = choicesOf(members, context);
   const recorded = same ? recordedCase(same, earlier) : null;
   for (const [key, member] of recorded ? members : []) {
     if (Object.hasOwn(runKeySchemas, key) && key !== 'consistency') {
-      throw invalidKey(member, `${key} cannot be changed when the history of another case is judged again`);
+      throw invalidKey(member, `${key} cannot be changed when the history of another case is rechecked`);
     }
   }
   const request = override(recorded?.request ?? common, own);
@@ -103,7 +103,7 @@ function expectationOf(field: Field, request: RunRequest): CaseExpectation {
   const members = membersOf(field, ['verdict', 'anomaly']);
   const verdict = wordOf(required(members, field, 'verdict'), runVerdicts);
   const anomaly = members.get('anomaly');
-  if (anomaly && verdict !== 'fail') throw invalidKey(anomaly, `only a verdict of fail comes with an anomaly`);
+  if (anomaly && verdict !== 'fail') throw invalidKey(anomaly, `anomaly requires the verdict fail`);
   return { verdict, anomaly: anomaly ? oneOrMore(anomaly).map(each => anomalyOf(each, request)) : [] };
 }
 
@@ -119,5 +119,5 @@ function anomalyOf(field: Field, { checkers: asked = [] }: RunRequest): string {
   const isOwn = asked.some(checker => !checkers.some(({ name }) => name === checker));
   if (isOwn || names.some(id => id.toLowerCase() === wanted || abbreviates(asWritten, id))) return asWritten;
   const hint = nearest(wanted, names) === null ? 'ordeal list findings shows them' : suggestion(wanted, names);
-  throw invalidValue(field, `nothing is found as ${JSON.stringify(asWritten)}`, hint);
+  throw invalidValue(field, `there is no finding ${JSON.stringify(asWritten)}`, hint);
 }

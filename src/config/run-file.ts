@@ -56,18 +56,18 @@ export interface RunConfiguration extends RunChoices {
 
 const ownKeys: Readonly<Record<Exclude<keyof RunConfiguration, keyof RunChoices>, JsonObject>> = {
   cases: {
-    description: 'one run each, with its own choices and verdict',
+    description: 'one run per case, each with its own options and expected verdict',
     type: 'array',
     minItems: 1,
     items: caseSchema,
   },
-  matrix: { description: 'several values for some of the choices; each combination is one more case', ...matrixSchema },
+  matrix: { description: 'lists of option values; each combination adds a case', ...matrixSchema },
   profiles: {
-    description: 'other choices for another occasion, by name: --profile nightly',
+    description: 'named sets of overrides, selected with --profile',
     type: 'object',
     additionalProperties: objectSchema(runKeySchemas),
   },
-  public: { description: 'variables of the environment that anybody may see', ...some(text).schema },
+  public: { description: 'environment variables that are not secret and are not redacted', ...some(text).schema },
 };
 const properties = { ...ownKeys, ...runKeySchemas };
 
@@ -117,7 +117,7 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   if (top.value === null) throw invalidValue(top, 'the configuration is empty', 'system: NAME');
   if (isJsonObject(memberOf(top, 'services').value)) {
     const hint = `npx ordeal init writes one; or begin with system: {compose: ${basename(file)}, nodes: [...], client: ...}`;
-    throw invalidKey(memberOf(top, 'services'), 'this is a compose file, and no configuration of ordeal', hint);
+    throw invalidKey(memberOf(top, 'services'), 'this is a compose file, not an ordeal configuration', hint);
   }
   const members = membersOf(top, Object.keys(properties), { anchors: true });
   const publicNames = optional(members, 'public', oneOrMore)?.map(someTextOf);
@@ -158,7 +158,7 @@ function profileOf(top: Field, wanted: string | undefined, context: FileContext)
   const found = profiles.get(wanted);
   if (found) return found;
   if (profiles.size > 0) throw unknownName({ kind: 'profile', name: wanted }, [...profiles.keys()]);
-  throw new OrdealError(`there is no profile "${wanted}", nor any other`, {
+  throw new OrdealError(`there is no profile "${wanted}": the configuration defines none`, {
     code: 'UNKNOWN_PROFILE',
     place: { file: top.document.file },
     hint: `write one: profiles: {${wanted}: {time-limit: 15s}}`,

@@ -53,7 +53,7 @@ const system: Key<string | System | DescribedInput> = {
       : { system: namedSystem.read(field, context) },
   schema: {
     description:
-      'a built-in system (ordeal list systems), a module that exports one, or your own by image, build or compose',
+      'a built-in system (ordeal list systems), a module that exports one, or a custom system defined by image, build or compose',
     anyOf: [namedSystem.schema, objectSchema(Object.fromEntries(describedKeys.map(key => [key, {}])))],
   },
 };
@@ -74,7 +74,7 @@ function notMap<Input, Output>(form: Form<Input, Output>, example: string): Form
   return {
     schema: form.schema,
     read(field, context) {
-      if (isJsonObject(field.value)) throw invalidValue(field, 'must be text and not a map', example);
+      if (isJsonObject(field.value)) throw invalidValue(field, 'must be a string, not a map', example);
       return form.read(field, context);
     },
   };
@@ -89,14 +89,17 @@ const keys = {
   checker: choice('checkers', some(own<Checker>('checker'))),
   fault: choice('faults', {
     ...faults,
-    schema: { description: 'modules that export a fault of yours, which a nemesis may name', ...faults.schema },
+    schema: { description: 'modules that export custom faults for use in a nemesis', ...faults.schema },
   }),
-  nemesis: choice(
-    'nemesis',
-    some(notMap(nameOrPath, 'partition-primary, or the path of a file with faults of your own')),
-  ),
+  nemesis: choice('nemesis', some(notMap(nameOrPath, 'partition-primary, or the path of a custom nemesis file'))),
   slower: choice('slower', wholeNumber({ low: 1, high: 1_000 })),
-  overlap: choice('overlap', yesOrNo),
+  overlap: choice('overlap', {
+    ...yesOrNo,
+    schema: {
+      description: 'whether faults may be active at the same time (default: as the nemeses specify)',
+      ...yesOrNo.schema,
+    },
+  }),
   nodes: choice('nodes', wholeNumber({ low: 1, high: 99 })),
   'time-limit': choice('timeLimit', text),
   rate: choice('rate', wholeNumber({ low: 0, high: 1_000_000 })),
@@ -115,7 +118,7 @@ const keys = {
     read: text.read,
     schema: {
       description:
-        'levels of which the history must keep to one: sequential, snapshot-isolation (ordeal list consistencies)',
+        'consistency levels, such as sequential or snapshot-isolation; at least one must hold (ordeal list consistencies)',
       type: 'string',
     },
   }),

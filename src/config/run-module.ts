@@ -34,7 +34,7 @@ function inJson(value: unknown, file: string): string {
     throw new OrdealError(`the configuration is not plain data: ${(error as Error).message.split('\n')[0]}`, {
       code: 'INVALID_CONFIGURATION',
       place: { file },
-      hint: 'an object of your own needs a name, and what its type has: a system open(), a workload main(), a checker check()',
+      hint: 'a custom object needs a name and a method: open() for a system, main() for a workload, check() for a checker',
     });
   }
 }

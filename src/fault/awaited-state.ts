@@ -58,7 +58,7 @@ interface WaitingFault {
 export function requireStates(schedule: readonly WaitingFault[], canTell: (state: AwaitedState) => boolean): void {
   for (const { kind, when } of schedule) {
     if (!when || canTell(when.state)) continue;
-    throw new OrdealError(`this system cannot tell the state ${when.state}, which the nemesis waits for (${kind})`, {
+    throw new OrdealError(`this system cannot report the state ${when.state}, which the nemesis waits for (${kind})`, {
       code: 'FAULT_UNAVAILABLE',
       hint: 'choose another nemesis',
       exit: exitCode.unavailable,

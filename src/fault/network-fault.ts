@@ -67,7 +67,7 @@ export function networkFault(options: NetworkFaultOptions): Fault {
       const all = cuts.length === 1 ? 'the link was' : `all ${cuts.length} links were`;
       if (closedAfterMs !== null) words.push(`${all} closed after ${closedAfterMs} ms`);
       const strays = stray.map(linkName).join(' ');
-      if (strays) words.push(`closed before the fault began, but by no fault: ${strays}`);
+      if (strays) words.push(`already closed before the fault, and not by another fault: ${strays}`);
       return { tookEffect, evidence: words.join('; ') };
     },
     async end() {

@@ -20,8 +20,8 @@ export const targetWords = {
   one: 'one node, chosen by the seed',
   minority: 'the largest strict minority, chosen by the seed',
   majority: 'the smallest majority, chosen by the seed',
-  primaries: 'the nodes that say that they lead when the fault begins, or said so last; one node when none ever did',
-  followers: 'one node that does not lead when the fault begins; any node when no leader is known',
+  primaries: 'the leaders when the fault begins, or the last known ones; one node if there has been no leader',
+  followers: 'one follower at the start of the fault; any node when no leader is known',
   all: 'every node',
   random: 'at least one node, but not all of them, chosen by the seed',
 } as const;
@@ -60,7 +60,7 @@ export function resolveTarget(target: string, context: TargetContext): Targets {
   if (free.length === 0) return { targets: [], note: 'another fault is acting on every node' };
   /** How many nodes may be down at once when the fault has begun. */
   const most = target === 'random' ? Math.max(1, nodes.length - 1) : targetSize(target, nodes.length);
-  const already = `${inOrder([...down], nodes).join(' ')} ${down.size === 1 ? 'was' : 'were'} down already`;
+  const already = `${inOrder([...down], nodes).join(' ')} ${down.size === 1 ? 'was' : 'were'} already down`;
   if (down.size > 0 && down.size >= most)
     return { targets: [], note: `${already}, and this fault allows only ${countOf(most, 'node')} to be down at once` };
   if (asksPrimaries(target)) return resolveByRole(target, free, context);
@@ -95,7 +95,7 @@ export function checkTarget(target: string, nodes: readonly NodeName[], place?: 
   const unknown = names.find(name => !nodes.includes(name));
   if (names.length > 0 && unknown === undefined) return;
   const known = [...Object.keys(targetWords), ...nodes];
-  throw new OrdealError(`"${unknown ?? target}" is neither a target word nor a node`, {
+  throw new OrdealError(`"${unknown ?? target}" is neither a target selector nor a node`, {
     code: 'UNKNOWN_TARGET',
     hint: suggestion(unknown ?? target, known),
     place,
@@ -108,7 +108,7 @@ function resolveByRole(target: TargetWord, free: readonly NodeName[], context: T
     return { targets: free.slice(0, 1), note: 'no primary is known, so the seed chose a node' };
   if (target === 'primaries') return withoutBusy(primaries, context);
   const targets = free.filter(node => !primaries.includes(node)).slice(0, 1);
-  return { targets, note: targets.length > 0 ? null : 'another fault is acting on every node that does not lead' };
+  return { targets, note: targets.length > 0 ? null : 'another fault is acting on every follower' };
 }
 
 function withoutBusy(chosen: readonly NodeName[], { nodes, busy }: TargetContext): Targets {

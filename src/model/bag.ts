@@ -23,16 +23,16 @@ const empty: State = { values: [], missing: 0 };
 
 export const bag: Model<State> = {
   name: 'bag',
-  summary: 'any value out, each as often as it went in, empty at first: put, take -> value or null',
+  summary: 'an unordered multiset, initially empty: put, take -> value or null',
   functions: ['put', 'take'],
   answers: ['take'],
   initial: empty,
-  stateOf: value => (Array.isArray(value) ? { state: { values: value, missing: 0 } } : 'the list of what is in it'),
+  stateOf: value => (Array.isArray(value) ? { state: { values: value, missing: 0 } } : 'a list of its items'),
   step,
   stateKey: ({ values, missing }) =>
     JSON.stringify([missing, ...values.map(value => String(valueKey(value))).toSorted()]),
   malformed: ({ f, input }) =>
-    f === 'put' && (input ?? null) === null ? 'the value of put cannot be null: null comes out when it is empty' : null,
+    f === 'put' && (input ?? null) === null ? 'the value of put cannot be null: null means that it is empty' : null,
   describe: {
     operation: describeAsking('take'),
     state({ values, missing }) {

@@ -25,16 +25,16 @@ export function beginningOf(begun: Model): Beginning | undefined {
 /** Errors: `NO_SUCH_BEGINNING`. */
 export function beginningWith(model: Model, value: unknown): Model {
   if (model.stateOf === undefined) {
-    throw new OrdealError(`the model ${model.name} cannot begin with ${showValue(value)}: it always begins the same`, {
+    throw new OrdealError(`the model ${model.name} cannot start with ${showValue(value)}: its initial state is fixed`, {
       code: 'NO_SUCH_BEGINNING',
-      hint: 'leave the initial value out, or choose another model (ordeal list models)',
+      hint: 'omit the initial value, or choose another model (ordeal list models)',
     });
   }
   const beginning = model.stateOf(value);
   if (typeof beginning === 'string') {
-    throw new OrdealError(`the model ${model.name} cannot begin with ${showValue(value)}`, {
+    throw new OrdealError(`the model ${model.name} cannot start with ${showValue(value)}`, {
       code: 'NO_SUCH_BEGINNING',
-      hint: `it begins with ${beginning}`,
+      hint: `the initial value must be ${beginning}`,
     });
   }
   // These two know only the state that the model begins with by itself.

@@ -11,7 +11,7 @@ import { isRefusedCas, isValueRead, register } from './register.ts';
 export const casRegister: Model = {
   ...register,
   name: 'cas-register',
-  summary: 'one value per key, null at first: read, write, cas [from, to]; a refused cas counts as seen',
+  summary: 'one value per key, initially null: read, write, cas [from, to]; a refused cas counts as an observation',
   functions: ['read', 'write', 'cas'],
   observes: isRefusedCas,
   malformed: operation =>

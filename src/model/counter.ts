@@ -10,11 +10,11 @@ import type { Model } from './model.ts';
 
 export const counter: Model<number> = {
   name: 'counter',
-  summary: 'a number, 0 at first: add, increment, decrement, read',
+  summary: 'a number, initially 0: add, increment, decrement, read',
   functions: ['add', 'increment', 'decrement', 'read'],
   answers: ['read'],
   initial: 0,
-  stateOf: value => (typeof value === 'number' && Number.isSafeInteger(value) ? { state: value } : 'a whole number'),
+  stateOf: value => (typeof value === 'number' && Number.isSafeInteger(value) ? { state: value } : 'an integer'),
   step(state, operation) {
     if (operation.f === 'read') return operation.output === state ? [state] : [];
     return [state + changeOf(operation)];
@@ -23,8 +23,8 @@ export const counter: Model<number> = {
   amountOf: operation => (operation.f === 'read' ? 0 : changeOf(operation)),
   malformed({ f, input }) {
     if (f === 'read' || Number.isSafeInteger(input)) return null;
-    if (f === 'add') return 'the value of add is the whole number that is added';
-    return (input ?? null) === null ? null : `the value of ${f} is a whole number, or null for one`;
+    if (f === 'add') return 'the value of add must be an integer';
+    return (input ?? null) === null ? null : `the value of ${f} must be an integer, or null for 1`;
   },
   describe: {
     operation({ f, input, output, outcome }) {

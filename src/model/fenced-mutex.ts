@@ -22,7 +22,7 @@ interface Fenced {
 
 export const fencedMutex: Model<Fenced> = {
   name: 'fenced-mutex',
-  summary: 'a lock whose tokens grow, free at first, held by a process: acquire -> token, release',
+  summary: 'a lock with increasing fencing tokens, initially free, held by a process: acquire -> token, release',
   functions: ['acquire', 'release'],
   answers: ['acquire'],
   initial: { holder: null, token: null },
@@ -41,7 +41,7 @@ export const fencedMutex: Model<Fenced> = {
     state({ holder, token }) {
       const last = token === null ? '' : `, the last token is ${token}`;
       if (holder === null) return `the lock is free${last}`;
-      return `the lock is held by ${holder === -1 ? 'somebody else' : `process ${holder}`}${last}`;
+      return `the lock is held by ${holder === -1 ? 'another client' : `process ${holder}`}${last}`;
     },
   },
   hints: {

@@ -7,7 +7,7 @@ import { describeAsking, type Model } from './model.ts';
 
 export const kv: Model<string, string> = {
   name: 'kv',
-  summary: 'one text per key, "" at first: get, put, append',
+  summary: 'one string per key, initially "": get, put, append',
   functions: ['get', 'put', 'append'],
   answers: ['get'],
   initial: '',
@@ -17,10 +17,10 @@ export const kv: Model<string, string> = {
     return [f === 'put' ? input : state + input];
   },
   stateKey: state => state,
-  malformed: ({ f, input }) => (f === 'get' || typeof input === 'string' ? null : `the value of ${f} is a text`),
+  malformed: ({ f, input }) => (f === 'get' || typeof input === 'string' ? null : `the value of ${f} must be a string`),
   describe: {
     operation: describeAsking('get'),
-    state: state => `the text is ${showValue(state)}`,
+    state: state => `the string is ${showValue(state)}`,
   },
   hints: {
     ignoresProcess: true,

@@ -12,7 +12,7 @@ type Entries = readonly unknown[];
 
 export const log: Model<Entries> = {
   name: 'log',
-  summary: 'a list that only grows, empty at first: append (-> offset), read (all of it)',
+  summary: 'an append-only list, initially empty: append (-> offset), read (the whole list)',
   functions: ['append', 'read'],
   initial: [],
   stateOf: value => (Array.isArray(value) ? { state: value } : 'the list of its entries'),
@@ -25,7 +25,7 @@ export const log: Model<Entries> = {
   mayEcho: tellsOffset,
   malformed: operation =>
     tellsOffset(operation) && typeof operation.output !== 'number'
-      ? `an append is answered with its offset as a number, or with null, and not with ${showValue(operation.output)}`
+      ? `an append must return its offset as a number, or null, not ${showValue(operation.output)}`
       : null,
   describe: {
     operation(operation) {

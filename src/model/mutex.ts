@@ -13,7 +13,7 @@ type Holder = ProcessId | null;
 
 export const mutex: Model<Holder> = {
   name: 'mutex',
-  summary: 'a lock, free at first, held by a process: acquire, release',
+  summary: 'a lock, initially free, held by a process: acquire, release',
   functions: ['acquire', 'release'],
   answers: [],
   initial: null,
@@ -26,7 +26,7 @@ export const mutex: Model<Holder> = {
     operation: ({ f }) => f,
     state(state) {
       if (state === null) return 'the lock is free';
-      return state === -1 ? 'the lock is held by somebody else' : `the lock is held by process ${state}`;
+      return state === -1 ? 'the lock is held by another client' : `the lock is held by process ${state}`;
     },
   },
   hints: {

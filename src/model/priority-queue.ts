@@ -20,14 +20,14 @@ type Values = readonly unknown[];
 export const priorityQueue: Model<Values> = {
   name: 'priority-queue',
   summary:
-    'lowest priority out first, empty at first: insert (a number, or [priority, item]), remove-min -> value or null',
+    'lowest priority out first, initially empty: insert (a number, or [priority, item]), remove-min -> value or null',
   functions: ['insert', 'remove-min'],
   answers: ['remove-min'],
   initial: [],
   stateOf: value =>
     Array.isArray(value) && value.every(item => Number.isFinite(priorityOf(item)))
       ? { state: value.reduce<Values>((state, item) => state.toSpliced(indexIn(state, item), 0, item), []) }
-      : 'the list of what is in it: numbers, or [priority, item]',
+      : 'a list of its items: numbers, or [priority, item]',
   step,
   stateKey: state => JSON.stringify(state.map(valueKey)),
   malformed: ({ f, input }) =>

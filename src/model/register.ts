@@ -11,7 +11,7 @@ import { sameValue, valueKey } from './value.ts';
 
 export const register: Model = {
   name: 'register',
-  summary: 'one value per key, null at first: read, write',
+  summary: 'one value per key, initially null: read, write',
   functions: ['read', 'write'],
   answers: ['read'],
   initial: null,

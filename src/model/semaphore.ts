@@ -17,7 +17,8 @@ type Holders = readonly ProcessId[];
 
 export const semaphore: Model<Holders> = {
   name: 'semaphore',
-  summary: 'permits, all free at first, held by processes: acquire (its value is the number of all permits), release',
+  summary:
+    'permits, initially all free, held by processes: acquire (its value is the total number of permits), release',
   functions: ['acquire', 'release'],
   answers: [],
   initial: [],

@@ -21,7 +21,7 @@ interface Discipline {
 
 export const queue = sequence({
   name: 'queue',
-  summary: 'first in, first out, empty at first: enqueue, dequeue -> value or null',
+  summary: 'first in, first out, initially empty: enqueue, dequeue -> value or null',
   insert: 'enqueue',
   remove: 'dequeue',
   next: 'first',
@@ -29,7 +29,7 @@ export const queue = sequence({
 
 export const stack = sequence({
   name: 'stack',
-  summary: 'last in, first out, empty at first: push, pop -> value or null',
+  summary: 'last in, first out, initially empty: push, pop -> value or null',
   insert: 'push',
   remove: 'pop',
   next: 'last',
@@ -52,12 +52,12 @@ function sequence({ name, summary, insert, remove, next }: Discipline): Model<It
     stateOf: value =>
       Array.isArray(value)
         ? { state: value }
-        : `the list of what is in it, ${next === 'first' ? 'first' : 'last'} what comes out ${next}`,
+        : `a list of its items, ${next === 'first' ? 'first' : 'last'} what comes out ${next}`,
     step,
     stateKey: state => JSON.stringify(state.map(valueKey)),
     malformed: ({ f, input }) =>
       f === insert && (input ?? null) === null
-        ? `the value of ${insert} cannot be null: null comes out when it is empty`
+        ? `the value of ${insert} cannot be null: null means that it is empty`
         : null,
     describe: {
       operation: describeAsking(remove),

@@ -29,7 +29,7 @@ class Numbered {
 
 export const set: Model<State> = {
   name: 'set',
-  summary: 'elements, none at first: add and remove (-> whether that changed anything), contains, read (all of them)',
+  summary: 'a set, initially empty: add and remove (-> whether that changed anything), contains, read (all elements)',
   functions: ['add', 'remove', 'contains', 'read'],
   initial: '',
   stateOf: value =>
@@ -49,7 +49,7 @@ export const set: Model<State> = {
     }
     return typeof output === 'boolean' || sameValue(input, output)
       ? null
-      : `the answer of ${f} is true if it changed the set, and false if not`;
+      : `the result of ${f} is true if it changed the set, and false if not`;
   },
   describe: { operation: describeSetOperation, state: describeElements },
   hints: {

@@ -18,13 +18,13 @@ export const writing: Readonly<Record<Holding, string>> = { lists: 'append', reg
 
 export const listAppend = transactional('lists', {
   name: 'list-append',
-  summary: 'transactions on lists: each reads some (r), and appends to some (append)',
+  summary: 'transactions of reads (r) and appends (append) on lists',
   after: (held, value) => [...((held ?? []) as readonly unknown[]), value],
 });
 
 export const rwRegister = transactional('registers', {
   name: 'rw-register',
-  summary: 'transactions on single values: each reads some (r), and replaces some (w)',
+  summary: 'transactions of reads (r) and writes (w) on registers',
   after: (_, value) => value,
 });
 

@@ -9,7 +9,7 @@ type Held = boolean;
 
 export const unownedMutex: Model<Held> = {
   name: 'unowned-mutex',
-  summary: 'a lock, free at first, that anybody may release, as in Knossos: acquire, release',
+  summary: 'a lock, initially free, that any client may release, as in Knossos: acquire, release',
   functions: ['acquire', 'release'],
   answers: [],
   initial: false,

@@ -76,7 +76,7 @@ function problemsThatCount({ problems, disturbed, end }: RunRecord, waived: read
   const open = problems.filter(problem => !waived.includes(problem));
   const counted = open.map((problem): Problem => {
     if (disturbed === undefined || !dependsOnTime(problem)) return problem;
-    const messages = [`${disturbed}, so what depends on time was not checked`, ...problem.messages];
+    const messages = [`${disturbed}, so timing-dependent checks were skipped`, ...problem.messages];
     return { kind: 'undecided', code: 'disturbed', messages };
   });
   const isUnexplained = end === 'interrupted' || (end !== 'complete' && counted.length === 0);

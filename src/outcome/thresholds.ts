@@ -59,7 +59,7 @@ export function parseThreshold(text: string, own: readonly (string | Checker)[] 
   const metrics = metricsOf(own);
   const found = metrics.get(name);
   if (name === '') throw refuse('is not a name, a comparison and a value', 'latency_p99 < 2s, ok_rate > 0.9');
-  if (!found) throw refuse(`nothing is measured as "${name}"`, suggestion(name, [...metrics.keys()]));
+  if (!found) throw refuse(`there is no metric "${name}"`, suggestion(name, [...metrics.keys()]));
   const { unit } = found.metric;
   const { side, example, parse } = units[unit];
   if (comparison === '' && unit === 'share') return { text, ...found, holds: value => value >= 1 };
@@ -80,7 +80,7 @@ export function crossedThresholds(
     const stats = results.find(result => result.checker === checker)?.stats;
     const value = stats && metric.of(stats);
     if (typeof value !== 'number' || holds(value)) return [];
-    return [{ kind: 'threshold', code: checker, messages: [`${text}: it was ${units[metric.unit].show(value)}`] }];
+    return [{ kind: 'threshold', code: checker, messages: [`${text}: measured ${units[metric.unit].show(value)}`] }];
   });
 }
 

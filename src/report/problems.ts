@@ -15,7 +15,7 @@ export function problems({ truncated, run, verdict, diagnosis }: Omit<ReportData
     ...errors,
     ...notReady,
     ...(endedEarly === undefined ? [] : [`The run ended early: ${endedEarly}`]),
-    ...(interrupted ? ['The run was interrupted. What was recorded until then was judged.'] : []),
+    ...(interrupted ? ['The run was interrupted. The partial history was checked.'] : []),
   ];
   return [...new Set(all)];
 }

@@ -35,7 +35,7 @@ export const verdicts = {
     tone: 'doubt',
     mark: '>',
     emoji: '⏱',
-    meaning: 'No violation was found, but what was measured crossed a threshold.',
+    meaning: 'No violation was found, but a measurement crossed a threshold.',
   },
   pass: { tone: 'good', mark: '✓', emoji: '✅', meaning: 'No violation was found, and something was tested.' },
 } as const satisfies Readonly<Record<AnyVerdict, Look>>;

@@ -29,7 +29,7 @@ const longestOutput = 300;
 /** `failed with exit code 127: sh: 1: rabbitmqctl: not found` */
 export function outcomeOf({ code, output }: CommandResult): string {
   if (code === 0) return 'succeeded';
-  const how = code === null ? 'did not end in time' : `failed with exit code ${code}`;
+  const how = code === null ? 'timed out' : `failed with exit code ${code}`;
   return output === '' ? how : `${how}: ${output.replace(/\s+/g, ' ').slice(-longestOutput)}`;
 }
 

@@ -107,7 +107,7 @@ async function judgeAgain(
 ): Promise<Attempt> {
   const run = recorded.get(present(sameHistoryAs));
   try {
-    const message = `${name}: there is no history to judge again, because ${sameHistoryAs} did not run`;
+    const message = `${name}: there is no history to recheck, because ${sameHistoryAs} did not run`;
     if (!run) throw new OrdealError(message, { code: 'NO_HISTORY', exit: exitCode.unknown });
     const { consistency } = planned.plan;
     const plan = { ...run.plan, ...(consistency === undefined ? {} : { consistency }) };

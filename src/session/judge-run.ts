@@ -86,9 +86,7 @@ function messagesOf({ traffic }: RunFacts, operations: number): readonly CheckRe
   const { messages, remarks } = traffic;
   const perOperation = Number((messages / Math.max(1, operations)).toFixed(2));
   const sentence =
-    messages === 0
-      ? 'none between nodes'
-      : `${perOperation} between nodes for each operation, ${showCount(messages)} in all`;
+    messages === 0 ? 'none between nodes' : `${perOperation} between nodes per operation, ${showCount(messages)} total`;
   const summary = [sentence, ...remarks].join('; ');
   const stats = { messages, 'per operation': perOperation };
   return [{ checker: 'messages', validity: 'valid', isMeasure: true, summary, stats }];
@@ -125,14 +123,14 @@ const quietMs = 10_000;
  */
 export async function judgeKilledRun(directory: RunDirectory): Promise<void> {
   if (wallMs() - statSync(directory.history).mtimeMs < quietMs) {
-    throw new OrdealError(`${shownPath(directory.path)}: the run is still going on, or was killed a moment ago`, {
+    throw new OrdealError(`${shownPath(directory.path)}: the run is still in progress, or was killed a moment ago`, {
       code: 'RUN_GOES_ON',
-      hint: 'wait until it ends; a run that was killed can be judged 10 s later',
+      hint: 'wait until it ends; a run that was killed can be checked 10 s later',
       exit: exitCode.unavailable,
     });
   }
   const planned = await planRun({ plan: directory.plan }, { toRun: false });
-  const errors = ['the run was killed, or ended with an error, before it was judged', ...faultsLeft(directory)];
+  const errors = ['the run was killed, or ended with an error, before it was checked', ...faultsLeft(directory)];
   const facts = { errors, crashed: null, interrupted: true, skipped: [] };
   const policy = savedPolicy(directory.plan) ?? policyOf(planned);
   writePolicy(directory, policy);

@@ -60,10 +60,10 @@ async function load(file: string): Promise<Regression> {
   const planned = await planRun({ plan: file });
   const { failure } = planned.plan;
   if (failure) return { file, name: `regression ${parse(file).name}`, planned, failure };
-  throw new OrdealError('this plan does not say what it has found', {
+  throw new OrdealError('this plan does not record a finding', {
     code: 'MALFORMED_PLAN',
     place: { file, key: 'failure' },
-    hint: 'let ordeal write it: ordeal minimise RUN --regressions FOLDER',
+    hint: 'generate it with: ordeal minimise RUN --regressions FOLDER',
   });
 }
 
@@ -104,7 +104,7 @@ export function keepAndTell(folder: string, outcome: CaseOutcome): string {
     const file = keepFailure(folder, outcome);
     return file === null ? '' : `a new regression plan: ${shownPath(file)}\n`;
   } catch (error) {
-    return `no regression plan could be kept in ${folder}: ${reasonOf(error)}; choose another folder with --regressions\n`;
+    return `no regression plan could be saved in ${folder}: ${reasonOf(error)}; choose another folder with --regressions\n`;
   }
 }
 

@@ -88,7 +88,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     writePolicy(directory, policy);
     options.onDirectory?.(directory);
     recorded = await record({ ...planned, ...options, policy, clock, signal, directory });
-    options.onProgress?.('judging');
+    options.onProgress?.('checking the history');
     const decide = await judgeRun({ ...planned, directory, policy, facts: recorded.facts });
     const late = await options.release?.(decide(recorded.error).decision).catch(asError);
     const error = recorded.error ?? late ?? null;

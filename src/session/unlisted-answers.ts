@@ -20,14 +20,14 @@ export function unlistedAnswers(
     const gap = describeGap(group, isIndirect || functions.includes('cas'));
     if (gap === null) return [];
     const asked = functions.reduce((sum, name) => sum + (coverage.functions[name]?.asked ?? 0), 0);
-    return `${showCount(count)} of ${showCount(asked)} ${enumerate(functions)} operations had an answer that ${gap}`;
+    return `${showCount(count)} of ${showCount(asked)} ${enumerate(functions)} operations got a response that ${gap}`;
   });
 }
 
 function describeGap({ code, text }: ErrorGroup, mayBeCas: boolean): string | null {
   const { response, status } = quotedResponse(text);
   if (code === 'error-in-body' || code === 'error-instead-of-value') {
-    return `is ok by its status but speaks of an error or a timeout, which can hide bugs: ${response}. Declare with json or body which answers are ok`;
+    return `has an ok status but mentions an error or a timeout, which can hide bugs: ${response}. Use json or body to declare which responses are ok`;
   }
   if (code !== 'unlisted-success' && code !== 'unlisted-status') return null;
   const rule = code === 'unlisted-success' ? "{body: 'a part of it'}" : status;

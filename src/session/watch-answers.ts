@@ -25,7 +25,7 @@ export interface WatchOptions extends PlannedRun {
 export function watchAnswers({ clock, enough, onNotice = () => {}, ...planned }: WatchOptions): LiveCheck | null {
   const { name, model } = planned.workload;
   if (model === null || !models.includes(model) || !plannedCheckers(planned).includes('linearizable')) {
-    onNotice(`--bail has no effect: the answers of ${name} can only be judged at the end`);
+    onNotice(`--bail has no effect: ${name} can only be checked at the end`);
     return null;
   }
   if (waivedSignatures(planned.policy).length > 0) {
@@ -38,8 +38,8 @@ export function watchAnswers({ clock, enough, onNotice = () => {}, ...planned }:
     onLimit: onNotice,
     onAlarm({ key, index, operation, description }) {
       const where = key === null ? '' : ` on key ${showKey(key)}`;
-      const sentence = `no order explains ${description}${where} (#${operation.id}, event ${index})`;
-      onNotice(`${sentence}: ending the run`);
+      const sentence = `${description}${where} is not linearizable (#${operation.id}, event ${index})`;
+      onNotice(`${sentence}: stopping the run`);
       enough.abort(new Error(sentence));
     },
   });

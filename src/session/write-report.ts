@@ -17,7 +17,7 @@ export function writeReport(directory: RunDirectory, judged: JudgedRun, isBrief 
   try {
     if (isBrief) removeRecordings(directory);
     writeVerdict(directory.verdict, judged);
-    if (isBrief) return 'the run has passed, and only failures are kept';
+    if (isBrief) return 'the run passed, and only failures are saved';
     writeReportFiles(directory, runReport(readRun(directory), hide(shownPath(directory.plan))));
     return null;
   } catch (error) {

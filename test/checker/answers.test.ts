@@ -56,7 +56,7 @@ describe('an answer', () => {
     expect(verdict('counter', ...changes, ['read', null, 10])).toBe('valid');
     expect(verdict('counter', ...changes, ['decrement', 2, null], ['read', null, 8])).toBe('valid');
     expect(verdict('counter', ['add', 0.1, null])).toBe(
-      'UNSUPPORTED_OPERATION: the operation #0 (add) is malformed: the value of add is the whole number that is added',
+      'UNSUPPORTED_OPERATION: the operation #0 (add) is malformed: the value of add must be an integer',
     );
   });
 
@@ -109,16 +109,16 @@ describe('an answer', () => {
     expect(verdict('log', ['append', 'a', true], ['append', 3, 1], ['read', null, ['a', 3]])).toBe('valid');
     expect(verdict('log', ['append', 'a', 'a'], ['append', 7, 7])).toBe('valid');
     expect(verdict('log', ['append', 5, 0], ['append', 7, 7])).toBe('invalid');
-    expect(verdict('log', ['append', 'a', 'OK'])).toMatch(/^UNSUPPORTED_OPERATION: .* and not with "OK"$/);
+    expect(verdict('log', ['append', 'a', 'OK'])).toMatch(/^UNSUPPORTED_OPERATION: .* not "OK"$/);
     expect(verdict('mutex', ['acquire', null, 17])).toBe(
-      'UNSUPPORTED_OPERATION: acquire (#0) was answered 17, which says nothing to the model mutex',
+      'UNSUPPORTED_OPERATION: acquire (#0) returned 17, which says nothing to the model mutex',
     );
   });
 });
 
 test('a counter whose sums are not exact is refused', () => {
   expect(verdict('counter', ['add', Number.MAX_SAFE_INTEGER, null], ['add', 2, null])).toBe(
-    'UNSUPPORTED_OPERATION: the initial value and the changes of the counter together pass 2^53, so their sums may not be exact',
+    'UNSUPPORTED_OPERATION: the initial value and the changes of the counter add up to more than 2^53, so their sums may not be exact',
   );
   const [history, initial] = [inTurn([['add', 2, null]]), Number.MAX_SAFE_INTEGER];
   expect(() => check(history, modelByName('counter'), { initial })).toThrow('2^53');

@@ -38,7 +38,7 @@ describe('the catalogue of checkers', () => {
     expect(() => checkerByName('linearizable', { model: 'registre' })).toThrow('there is no model "registre"');
     const nameless = new Story('other').run('n1', 'write', { input: 1 });
     expect(() => verdictOf(checkerByName('linearizable'), nameless.history())).toThrow(
-      'the history does not say which model it should be judged against',
+      expect.objectContaining({ code: 'NO_MODEL' }),
     );
   });
 

@@ -62,9 +62,10 @@ describe('the entry point for programs', () => {
 
   test('names only the operation that cannot be explained, if no counterexample is wanted', () => {
     const result = check(stale, register, { explain: false });
-    expect(result.validity === 'invalid' && result.anomalies[0].explanation).toBe(
-      'When read -> 1 (#2) returned, no order explained every answer any more.',
-    );
+    expect(result).toMatchObject({
+      validity: 'invalid',
+      anomalies: [{ signature: 'linearizable:register:unexplained', operations: [2] }],
+    });
   });
 
   test('counts the keys that are wrong, or stops at the first', () => {

@@ -22,9 +22,9 @@ test('the report of the shortest failure is named only if it could be written', 
   } as CallRun;
   const drawing = { cases: [], seed: '1', count: 1, shard: onlyShard };
   const text = () => closingText([failed], { drawing, out: directory, elapsedMs: 1000, repeated: 0 });
-  expect(text()).toMatch(/the shortest: .*ordeal-test-\w+\/ \(its report could not be written\)\n/);
+  expect(text()).toMatch(/shortest: .*ordeal-test-\w+\/ \(its report could not be written\)\n/);
   writeFileSync(join(directory, 'report.html'), '');
-  expect(text()).toMatch(/the shortest: .*ordeal-test-\w+\/report\.html\n/);
+  expect(text()).toMatch(/shortest: .*ordeal-test-\w+\/report\.html\n/);
 });
 
 test('a finding in quarantine is named with its episodes, whether they have passed or failed of something else', () => {

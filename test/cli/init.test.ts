@@ -26,7 +26,7 @@ const folders: readonly (readonly [string, Readonly<Record<string, string>>, Exp
     'a compose file with a known image',
     { 'compose.yaml': `services:\n  proxy: {image: "nginx:1"}\n${members('image: "quay.io/coreos/etcd:v3.5.17"')}` },
     {
-      found: 'compose.yaml with 3 nodes: a, b, c, supported by proxy; the client of etcd talks to it',
+      found: 'compose.yaml with 3 nodes: a, b, c, supported by proxy; using the etcd client',
       system: { described: { client: { type: 'built-in', system: 'etcd', ports: [2379] } } },
       nodes: ['a', 'b', 'c'],
     },
@@ -44,7 +44,7 @@ const folders: readonly (readonly [string, Readonly<Record<string, string>>, Exp
     'a compose file with a single known store among others',
     { 'compose.yml': 'services:\n  web: {build: .}\n  cache: {image: "redis:7", ports: ["16379:6379"]}\n' },
     {
-      found: 'compose.yml with 1 node: cache, supported by web; the client of redis',
+      found: 'compose.yml with 1 node: cache, supported by web; using the redis',
       system: { described: { client: { type: 'built-in', system: 'redis', ports: [6379] } } },
       nodes: ['cache'],
       workload: 'g-set',
@@ -54,7 +54,7 @@ const folders: readonly (readonly [string, Readonly<Record<string, string>>, Exp
     'a compose file with a store of your own that speaks the protocol of a known one',
     { 'compose.yml': 'services:\n  db: {build: ., expose: [6379]}\n' },
     {
-      found: 'compose.yml with 1 node: db; the client of redis talks to it',
+      found: 'compose.yml with 1 node: db; using the redis client',
       system: { described: { client: { type: 'built-in', system: 'redis', ports: [6379] } } },
       workload: 'g-set',
     },
@@ -63,7 +63,7 @@ const folders: readonly (readonly [string, Readonly<Record<string, string>>, Exp
     'a compose file with Valkey',
     { 'compose.yml': 'services:\n  db: {image: "valkey/valkey:8"}\n' },
     {
-      found: 'compose.yml with 1 node: db; the client of redis talks to it',
+      found: 'compose.yml with 1 node: db; using the redis client',
       system: { described: { client: { type: 'built-in', system: 'redis', ports: [6379] } } },
       workload: 'g-set',
     },
@@ -114,7 +114,7 @@ const folders: readonly (readonly [string, Readonly<Record<string, string>>, Exp
     'a compose file with a store whose protocol has another name',
     { 'compose.yml': 'services:\n  broker: {image: "rabbitmq:4"}\n' },
     {
-      found: 'compose.yml with 1 node: broker; the client of amqp',
+      found: 'compose.yml with 1 node: broker; using the amqp',
       system: { described: { client: { type: 'built-in', system: 'amqp', ports: [5672] } } },
       workload: 'queue',
     },

@@ -27,7 +27,7 @@ test('the flags of maelstrom test are understood', () => {
     '--consistency read-uncommitted --converge-within never',
   );
   for (const flag of ['--nemesis-interval', '--key-count'])
-    expect(() => translated(`${flag} 10`)).toThrow(`${flag} of Maelstrom has no counterpart here`);
+    expect(() => translated(`${flag} 10`)).toThrow(`${flag} is not supported`);
 });
 
 test('arguments of the program follow two dashes', () => {
@@ -72,6 +72,6 @@ test('the command "test" takes the path of a file as one word, and anything else
 });
 
 test('the command "test" refuses a rate of 0, which means no requests to Maelstrom and full speed to "run"', () => {
-  expect(() => asTest(['--bin', './node', '--rate=0'])).toThrow('--rate 0 of Maelstrom has no counterpart here');
+  expect(() => asTest(['--bin', './node', '--rate=0'])).toThrow('--rate 0 is not supported');
   expect(translated('--rate 0')).toBe('--rate 0');
 });

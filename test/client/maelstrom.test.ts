@@ -291,12 +291,12 @@ describe('a reply is info, with the reason, when it', () => {
       'info: malformed read_ok of n1: its "value" is not an array',
       'info: malformed read_ok of n1: "value" is not a number',
       'info: malformed read_ok of n1: "value" is too large to be held exactly',
-      'info: malformed send_ok of n1: "offset" is not a whole number',
+      'info: malformed send_ok of n1: "offset" is not an integer',
       'info: malformed poll_ok of n1: its "msgs" is not an object',
       'info: malformed poll_ok of n1: its messages of "k" are not an array',
       'info: malformed poll_ok of n1: among its messages of "k" is one that is not [offset, message]',
-      'info: malformed poll_ok of n1: an offset among the messages of "k" is not a whole number',
-      'info: malformed list_committed_offsets_ok of n1: the offset of "k" is not a whole number',
+      'info: malformed poll_ok of n1: an offset among the messages of "k" is not an integer',
+      'info: malformed list_committed_offsets_ok of n1: the offset of "k" is not an integer',
       'info: malformed get_ok of n1: it has no "value"',
     ]);
   });

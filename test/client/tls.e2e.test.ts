@@ -82,6 +82,6 @@ test('a store is asked, and found ready, when the given authority signed its cer
 
 test('a file that is no certificate is refused with its place', () => {
   expect(complaint(() => specFor('{ca: missing.pem}'))).toContain('INVALID_CONFIGURATION: ca: cannot be read: ENOENT');
-  expect(complaint(() => specFor('{ca: store.key}'))).toContain('ca: is no certificate in PEM at run.yaml:1:');
+  expect(complaint(() => specFor('{ca: store.key}'))).toContain('ca: is not a PEM certificate at run.yaml:1:');
   expect(complaint(() => specFor('{ca: store.pem, cert: x}'))).toContain('unknown key "cert"');
 });

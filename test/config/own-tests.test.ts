@@ -69,7 +69,7 @@ test('ordeal init recognises the folder by the name of what it was prepared for'
   write('Dockerfile', 'FROM busybox');
   expect(foundTests(folder)).toBe(null);
   write('requirements.txt', 'antithesis==0.4.0');
-  expect(foundTests(folder)).toBe('compose.yaml with 2 services and tests for Antithesis');
+  expect(foundTests(folder)).toBe('compose.yaml with 2 services and Antithesis tests');
 });
 
 test('ordeal init recognises the folder by an image that has nothing but its compose file', () => {
@@ -77,5 +77,5 @@ test('ordeal init recognises the folder by an image that has nothing but its com
   write('Dockerfile', 'FROM scratch\nCOPY store /');
   expect(foundTests(folder)).toBe(null);
   write('Dockerfile.config', 'from scratch\n\nCOPY docker-compose.yml /docker-compose.yml');
-  expect(foundTests(folder)).toBe('docker-compose.yml with 2 services and tests for Antithesis');
+  expect(foundTests(folder)).toBe('docker-compose.yml with 2 services and Antithesis tests');
 });

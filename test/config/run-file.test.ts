@@ -87,7 +87,7 @@ consistency: sequential
     const { thresholds, checkers } = makePlan(read('thresholds: stale_reads_p99 < 1s\n').request);
     expect({ thresholds, checkers }).toEqual({ thresholds: ['stale_reads_p99 < 1s'], checkers: ['stale-reads'] });
     expect(() => makePlan(read('workload: lin-kv\nthresholds: [recovery < 1s, lateness < 1s]\n').request)).toThrow(
-      'nothing is measured as "lateness"',
+      'there is no metric "lateness"',
     );
   });
 
@@ -145,17 +145,17 @@ consistency: sequential
     ],
     [
       'nodes: many\n',
-      'INVALID_CONFIGURATION: nodes: "many" is not a whole number from 1 to 99 at mine.yaml:1:8 (key nodes)',
+      'INVALID_CONFIGURATION: nodes: "many" is not an integer from 1 to 99 at mine.yaml:1:8 (key nodes)',
     ],
     [
       'network: overlai\n',
       'INVALID_CONFIGURATION: network: "overlai" is not allowed at mine.yaml:1:10 (key network); did you mean "overlay"?',
     ],
-    ['workload: [lin-kv]\n', 'INVALID_CONFIGURATION: workload: must be text at mine.yaml:1:11 (key workload)'],
+    ['workload: [lin-kv]\n', 'INVALID_CONFIGURATION: workload: must be a string at mine.yaml:1:11 (key workload)'],
     ['- toy\n', 'INVALID_CONFIGURATION: must be a map at mine.yaml:1:1'],
     ['', 'INVALID_CONFIGURATION: the configuration is empty at mine.yaml:1:1; system: NAME'],
     ['a: *b\n', 'INVALID_YAML: invalid YAML: there is no anchor &b at mine.yaml:1:4'],
-    ['a: &b\n  c: *b\n', 'INVALID_YAML: invalid YAML: *b stands inside of its own anchor at mine.yaml:2:6'],
+    ['a: &b\n  c: *b\n', 'INVALID_YAML: invalid YAML: *b is used inside its own anchor at mine.yaml:2:6'],
   ])('%j is refused with its place', (text, expected) => {
     expect(refusal(text)).toBe(expected);
   });
@@ -188,7 +188,7 @@ consistency: sequential
     ['network: overlay\n', 'CONFLICTING_FLAGS: a network can only be chosen for a system in Docker at mine.yaml:1:10'],
     [
       'workload: g-counter\nconsistency: sequential\n',
-      'CONFLICTING_FLAGS: g-counter is not judged by a consistency model at mine.yaml:2:14',
+      'CONFLICTING_FLAGS: g-counter is not checked against a consistency model at mine.yaml:2:14',
     ],
     ['system: store\nbug: stale-read\n', 'CONFLICTING_FLAGS: store has no bugs to plant at mine.yaml:2:6 (key bug)'],
   ])('%j has no plan, and the place is told', (text, expected) => {
@@ -276,26 +276,26 @@ cases:
   test.each([
     ['[]', 'cases: has no case at mine.yaml:1:8 (key cases); - {name: bad, expect: fail}'],
     ['[{expect: pass}]', 'name is missing at mine.yaml:1:9 (key cases[0])'],
-    ['[{name: a}, {name: a}]', 'name: there are two cases "a" at mine.yaml:1:27 (key cases[1].name)'],
+    ['[{name: a}, {name: a}]', 'name: duplicate case "a" at mine.yaml:1:27 (key cases[1].name)'],
     [
       '[{name: a, expect: fails}]',
       'expect: "fails" is not allowed at mine.yaml:1:27 (key cases[0].expect); did you mean "fail"?',
     ],
     [
       '[{name: a, expect: {verdict: pass, anomaly: lost}}]',
-      'only a verdict of fail comes with an anomaly at mine.yaml:1:43 (key cases[0].expect.anomaly)',
+      'anomaly requires the verdict fail at mine.yaml:1:43 (key cases[0].expect.anomaly)',
     ],
     [
       '[{name: a, expect: {verdict: fail, anomaly: [lost, stael-read]}}]',
-      'anomaly: nothing is found as "stael-read" at mine.yaml:1:59 (key cases[0].expect.anomaly[1]); did you mean "stale-read"?',
+      'anomaly: there is no finding "stael-read" at mine.yaml:1:59 (key cases[0].expect.anomaly[1]); did you mean "stale-read"?',
     ],
     [
       '[{name: a, expect: {verdict: fail, anomaly: "lost-elemnet:g-set"}}]',
-      'anomaly: nothing is found as "lost-elemnet:g-set" at mine.yaml:1:52 (key cases[0].expect.anomaly); did you mean "lost-element"?',
+      'anomaly: there is no finding "lost-elemnet:g-set" at mine.yaml:1:52 (key cases[0].expect.anomaly); did you mean "lost-element"?',
     ],
     [
       '[{name: a, expect: {verdict: fail, anomaly: xyz}}]',
-      'anomaly: nothing is found as "xyz" at mine.yaml:1:52 (key cases[0].expect.anomaly); ordeal list findings shows them',
+      'anomaly: there is no finding "xyz" at mine.yaml:1:52 (key cases[0].expect.anomaly); ordeal list findings shows them',
     ],
     [
       '[{name: a, nemesys: none}]',
@@ -307,7 +307,7 @@ cases:
     ],
     [
       '[{name: a}, {name: b, same-history-as: a, rate: 3}]',
-      'rate cannot be changed when the history of another case is judged again at mine.yaml:1:50 (key cases[1].rate)',
+      'rate cannot be changed when the history of another case is rechecked at mine.yaml:1:50 (key cases[1].rate)',
     ],
     [
       '[{name: a}, {name: b, same-history-as: a}, {name: c, same-history-as: b}]',
@@ -320,8 +320,8 @@ cases:
 
 test('a map in the place of a text is told what to write', () => {
   expect([refusal('thresholds: {recovery: 15s}\n'), refusal('nemesis: [{fault: kill}]\n')]).toEqual([
-    "INVALID_CONFIGURATION: thresholds: must be text and not a map at mine.yaml:1:13 (key thresholds); ['recovery < 15s', 'latency_p99 < 2s']",
-    'INVALID_CONFIGURATION: nemesis: must be text and not a map at mine.yaml:1:11 (key nemesis[0]); partition-primary, or the path of a file with faults of your own',
+    "INVALID_CONFIGURATION: thresholds: must be a string, not a map at mine.yaml:1:13 (key thresholds); ['recovery < 15s', 'latency_p99 < 2s']",
+    'INVALID_CONFIGURATION: nemesis: must be a string, not a map at mine.yaml:1:11 (key nemesis[0]); partition-primary, or the path of a custom nemesis file',
   ]);
 });
 
@@ -365,7 +365,11 @@ cases:
 
   test.each([
     [text, 'nigthly', 'UNKNOWN_PROFILE: there is no profile "nigthly"; did you mean "nightly"?'],
-    ['rate: 5\n', 'gate', 'UNKNOWN_PROFILE: there is no profile "gate", nor any other at mine.yaml; write one'],
+    [
+      'rate: 5\n',
+      'gate',
+      'UNKNOWN_PROFILE: there is no profile "gate": the configuration defines none at mine.yaml; write one',
+    ],
     [
       'profiles: {gate: {}, nightly: {time_limit: 10m}}\n',
       'gate',

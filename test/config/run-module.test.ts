@@ -54,7 +54,7 @@ export default { workload: { name: 'mine', main() {} }, checker: ['availability'
   });
 
   test.each([
-    ['{ nodes: "many" }', '(key nodes)', 'nodes: "many" is not a whole number from 1 to 99'],
+    ['{ nodes: "many" }', '(key nodes)', 'nodes: "many" is not an integer from 1 to 99'],
     ['{ "time-limits": "1s" }', '(key time-limits)', 'unknown key "time-limits"'],
     ['{ cases: [{ name: "a", network: "overlai" }] }', '(key cases[0].network)', 'network: "overlai" is not allowed'],
     ['{ system: { image: "a", client: { port: 1 } } }', '(key system.client)', 'functions is missing'],

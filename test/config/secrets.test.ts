@@ -125,7 +125,7 @@ describe('a plan', () => {
   test('cannot be run when a variable is missing', () => {
     const choice = planned(text, environment);
     expect(complaint(() => withValues(choice, { ...environment, TOKEN: '' }))).toBe(
-      'MISSING_VARIABLE: the variable TOKEN is not set, and the plan has only its name; set it as it was for the first run',
+      'MISSING_VARIABLE: the variable TOKEN is not set, and the plan stores only its name; set it as it was for the first run',
     );
   });
 
@@ -188,9 +188,7 @@ test('a line of .env keeps the value that it took, and unused lines make no secr
 test('a value that is too long to be kept secret is refused, unless it is public', () => {
   save('long.env', `CERTS=${'abcdefgh'.repeat(4_001)}\n`);
   const text = `system:\n  image: a\n  user: ""\n  env_file: long.env${client}`;
-  expect(complaint(() => planned(text, { TOKEN: 'token 0' }))).toContain(
-    'with CERTS, the secrets have more than 32,000 bytes',
-  );
+  expect(complaint(() => planned(text, { TOKEN: 'token 0' }))).toContain('with CERTS, the secrets exceed 32,000 bytes');
   expect(() => planned(`${text}public: CERTS\n`, { TOKEN: 'token 0' })).not.toThrow();
 });
 

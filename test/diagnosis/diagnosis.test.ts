@@ -121,7 +121,7 @@ test('the order of two appends comes with the read that shows it', () => {
 test('transactions that keep to no level do not even keep to the weakest', () => {
   const seen = history('p0 invoke txn - [["r","x",null]]\np0 ok [["r","x",[7]]]');
   expect(consistent(['serializable'], { model: 'list-append' }).check(seen, defaultBudget).summary).toBe(
-    '1 transaction keeps to no isolation level, not even to read-uncommitted (phantom); required: serializable',
+    '1 transaction satisfies no isolation level, not even read-uncommitted (phantom); required: serializable',
   );
 });
 
@@ -137,7 +137,7 @@ test('replicas that differ after transactions are shown by key, the shortest fir
   const lines = [read('x', '[1,2,3]'), read('y', 'null'), `n2 ${read('x', '[4]')}`, `n2 ${read('y', '[1]')}`];
   expect(findingsIn(['phase final-reads', ...lines], [convergence])[0]?.cases[0]).toMatchObject({
     sentences: [
-      'In the end, the replicas do not agree:',
+      'The final states of the replicas differ:',
       '- the read of key y: n1 says null; n2 says [1]',
       '- the read of key x: n1 says [1,2,3]; n2 says [4]',
     ],
@@ -184,7 +184,7 @@ test('each violation of one kind of finding is shown and counted, however many o
   const seen = history(`${failed}p0@n1 invoke read\np0 ok [0,1,2,3,4,5,6,7,8,9,10,11,12]`, { workload: 'g-set' });
   expect(diagnose(seen, [set.check(seen, defaultBudget)]).findings.map(inOneLine)).toEqual([
     'A read returned a write that was not committed (6 cases)',
-    'A read returned something that nobody had written (7 cases)',
+    'A read returned a value that was never written (7 cases)',
   ]);
 });
 

@@ -19,7 +19,7 @@ interface Store {
 }
 
 /** Four clients of a register that applies each change exactly once. */
-function titlesOf(seed: number, { read, values }: Store): readonly string[] {
+function findingsOf(seed: number, { read, values }: Store): readonly string[] {
   const random = Random.fromSeed(seed);
   const [held, lines]: [number[], string[]] = [[], []];
   const open = new Map<number, () => void>();
@@ -43,25 +43,25 @@ function titlesOf(seed: number, { read, values }: Store): readonly string[] {
   }
   const seen = history(lines.join('\n'), { nodes: [] });
   const result = linearizable(modelByName('cas-register'), { explain: false }).check(seen, defaultBudget);
-  return diagnose(seen, [result]).findings.map(({ title }) => title);
+  return diagnose(seen, [result]).findings.map(({ signature }) => signature.split(':')[0]);
 }
 
 const lagging: Store['read'] = (random, held) => held.at(random.chance(0.3) ? -random.integer(1, 4) : -1);
 const early: Store['read'] = (random, held, next) => (random.chance(0.1) ? next : held.at(-1));
-const late = ['Stale reads', 'Stale reads or lost writes', 'Wrong answers'];
+const late = ['stale-read', 'stale-or-lost', 'wrong-answer'];
 
 test.each<readonly [string, Store, readonly string[]]>([
   ['lags behind', { read: lagging, values: Infinity }, late],
   ['lags behind, and whose values repeat', { read: lagging, values: 5 }, late],
-  ['reads the future', { read: early, values: Infinity }, ['A read returned something that nobody had written']],
-])('a store that %s', (_, store, titles) => {
+  ['reads the future', { read: early, values: Infinity }, ['phantom']],
+])('a store that %s', (_, store, ids) => {
   const seen = new Set<string>();
   const property = fc.property(fc.nat(), seed => {
-    for (const title of titlesOf(seed, store)) {
-      expect(titles).toContain(title);
-      seen.add(title);
+    for (const id of findingsOf(seed, store)) {
+      expect(ids).toContain(id);
+      seen.add(id);
     }
   });
   fc.assert(property, { numRuns: fuzzRuns(300) });
-  expect(seen).toContain(titles[0]);
+  expect(seen).toContain(ids[0]);
 });

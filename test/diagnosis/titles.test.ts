@@ -11,7 +11,7 @@ import { history } from '../history/build.ts';
 
 const [stale, unclear, lost] = ['Stale reads', 'Stale reads or lost writes', 'Acknowledged writes were lost'];
 const order = 'Wrong order';
-const phantom = 'A read returned something that nobody had written';
+const phantom = 'A read returned a value that was never written';
 
 /** `steps`: `request -> answer` on key x, each by a new process, or events of p0; between them `;`. No client has a node. */
 function worst(model: string | Model, steps: string, initial?: unknown, level = 'linearizable') {
@@ -105,7 +105,7 @@ test('a list that two reads disagree on has its entries counted in one way', () 
   const read = (list: string): string => `txn [["r","x",null]] -> [["r","x",${list}]]`;
   const appends = 'txn [["append","x",1]]; txn [["append","x",2]]; txn [["append","x",3]]';
   expect(worst('list-append', `${appends}; ${read('[1,2,3]')}; ${read('[1,3,2]')}`).sentences?.[0]).toBe(
-    'Entry 1 of the list at key x was 2 for #3 and 3 for #4, so neither list is the beginning of the other.',
+    'Entry 1 of the list at key x was 2 for #3 and 3 for #4, so neither list is a prefix of the other.',
   );
 });
 
@@ -214,7 +214,7 @@ test('kv names a failed write where an acknowledged one has the same text, and a
 test('without real time, an item that a later one has overtaken is not called lost, nor is a key that passes', () => {
   const overtaken = 'enqueue 1; enqueue 2; p0 invoke dequeue x; p0 ok 2; p0 invoke dequeue x; p0 ok null';
   const wrong = 'p0 invoke enqueue y 7; p0 ok; p0 invoke dequeue y; p0 ok null';
-  expect(worst('queue', `${overtaken}; ${wrong}`, undefined, 'sequential').title).toBe('Wrong answers');
+  expect(worst('queue', `${overtaken}; ${wrong}`, undefined, 'sequential').title).toBe('Inconsistent responses');
 });
 
 test('a write that is read later is never the one that is called lost', () => {

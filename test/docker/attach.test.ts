@@ -102,7 +102,7 @@ test.each(['first', 'second'])('the %s run passes under faults, and changes noth
   const { exit, stdout, stderr } = await attached(workplace, '--seed', '1', '--time-limit', '15s', ...nemeses);
   expect(exit, stdout + stderr).toBe(0);
   expect(stderr).toContain(
-    'no fault hits c, nor its links: give the services that may have faults the label ordeal.faults: "true"',
+    'faults will not affect c or its links: to allow faults on a service, label it ordeal.faults: "true"',
   );
   const faults = readFileSync(workplace.latest('history.jsonl'), 'utf8')
     .split('\n')
@@ -118,7 +118,17 @@ test.each(['pause-one', 'kill-one'])('SIGKILL under %s: the cluster is put right
   using workplace = new Workplace();
   const before = await state();
   writeFileSync(join(workplace.out, 'run.yaml'), configuration);
-  const running = workplace.start('run', 'run.yaml', '--attach', project, '-n', nemesis, '-n', 'partition-halves');
+  const running = workplace.start(
+    'run',
+    'run.yaml',
+    '--attach',
+    project,
+    '-n',
+    nemesis,
+    '-n',
+    'partition-halves',
+    '--verbose',
+  );
   const owner = `${label.owner}=${ownerOf(running.pid ?? 0)}`;
   await end(running, ['SIGKILL', 'under a fault', undefined]);
   await expect.poll(() => marked(docker, owner), { timeout: 20_000 }).toEqual([]);
@@ -141,8 +151,8 @@ test('while a run goes on, another one is refused', async () => {
 });
 
 test.each([
-  [['-w', 'g-set'], 64, 'NEEDS_EMPTY_STORE: g-set needs an empty store, and a cluster that already runs may hold data'],
-  [['-n', 'starve-cpu'], 69, 'FAULT_UNAVAILABLE: this cluster lacks cpu (Docker could not set the limits back'],
+  [['-w', 'g-set'], 64, 'NEEDS_EMPTY_STORE: g-set needs an empty store, but a running cluster may hold data'],
+  [['-n', 'starve-cpu'], 69, 'FAULT_UNAVAILABLE: this cluster lacks cpu (Docker cannot restore the original limits'],
   [['--attach', `${project}x`], 64, `UNKNOWN_PROJECT: Docker has no container of a compose project "${project}x"`],
 ])('%s is refused', async (flags, expected, message) => {
   using workplace = new Workplace();

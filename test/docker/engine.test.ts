@@ -193,7 +193,7 @@ describe('an engine is refused', () => {
     environment({ DOCKER_CONFIG: ways.context({ Host, SkipTLSVerify: true }) });
     expect(await refusal(connectEngine(clock))).toMatch(/: it does not accept our certificate, or requires one/);
     environment({ DOCKER_CONFIG: ways.context({ Host }) });
-    expect(await refusal(connectEngine(clock))).toMatch(/: it closed the connection without an answer$/);
+    expect(await refusal(connectEngine(clock))).toMatch(/: it closed the connection without a response$/);
   });
 });
 

@@ -41,7 +41,7 @@ test.concurrent.for<Ending>([
   ['SIGKILL', 'under a fault', undefined],
 ])('%s while it is %s: exit code %s, and nothing is left', async (ending, { expect: own }) => {
   using workplace = new Workplace();
-  const running = workplace.start('run', 'redis', '--time-limit', '10s');
+  const running = workplace.start('run', 'redis', '--time-limit', '10s', '--verbose');
   await end(running, ending);
   own((await running).exitCode).toBe(ending[2]);
   await own.poll(() => left(ownerOf(running.pid ?? 0)), { timeout: 20_000 }).toEqual([]);
@@ -83,7 +83,7 @@ test('an engine that does not answer any more ends the run, and what is left is 
   });
   const { exitCode, stderr } = await running;
   engine.close();
-  expect(stderr).toMatch(/\nerror DOCKER_LOST: the Docker Engine does not answer any more: .+\n hint: .+$/);
+  expect(stderr).toMatch(/\nerror DOCKER_LOST: the Docker Engine stopped responding: .+\n hint: .+$/);
   expect([exitCode, (await workplace.ordeal('report', 'latest', '--exit-code')).exit]).toEqual([69, 69]);
   await workplace.ordeal('doctor', '--clean');
   expect(await left(ownerOf(running.pid ?? 0))).toEqual([]);
@@ -122,7 +122,7 @@ test('a run that is still going on is left alone', async () => {
   const owner = ownerOf(running.pid ?? 0);
   await expect.poll(async () => (await left(owner)).length, { timeout: 20_000 }).toBeGreaterThan(2);
   const { stdout } = await workplace.ordeal('doctor', '--clean');
-  expect(stdout).toMatch(/- run [0-9a-f]{8} in Docker, begun 0 min ago: \d+ containers?, .*: in use/);
+  expect(stdout).toMatch(/- run [0-9a-f]{8} in Docker, started 0 min ago: \d+ containers?, .*: appears to be in use/);
   const { exitCode } = await running;
   expect(exitCode).toBe(0);
   expect(await left(owner)).toEqual([]);

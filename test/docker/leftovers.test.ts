@@ -146,7 +146,7 @@ test('a command that the image does not contain is named in the error', async ()
 
 test.each(['/:/host', '/var/run/docker.sock:/docker.sock:ro'])('a node must not mount %s', async volume => {
   const start = textCluster({ pod: () => ({ ...textPod, volumes: [volume] }) });
-  await expect(start).rejects.toThrow('would have power over this whole machine');
+  await expect(start).rejects.toThrow('would control the host');
 });
 
 test('what the engine refuses is told in its own words', async () => {

@@ -64,7 +64,7 @@ describe('a cut', () => {
     await clock.run(fault.begin());
     cluster.everybodyTalks();
     expect((await fault.effect()).evidence).toBe(
-      '4 messages dropped on 4 links; all 4 links were closed after 0 ms; closed before the fault began, but by no fault: n3>n2',
+      '4 messages dropped on 4 links; all 4 links were closed after 0 ms; already closed before the fault, and not by another fault: n3>n2',
     );
     await clock.run(fault.end());
     expect(clock.now()).toBe(0);
@@ -133,7 +133,7 @@ describe('a heal', () => {
 describe('clients that are cut off', () => {
   const cases = [
     { direction: 'in', rules: ['@clients>n2'], words: 'no request reaches n2' },
-    { direction: 'out', rules: ['n2>@clients'], words: 'no answer of n2 reaches clients' },
+    { direction: 'out', rules: ['n2>@clients'], words: 'no response from n2 reaches clients' },
     { direction: 'both', rules: ['@clients>n2', 'n2>@clients'], words: 'clients | n2' },
   ];
 

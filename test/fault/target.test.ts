@@ -87,7 +87,7 @@ describe('targets', () => {
   test('there is no follower when all nodes that are left lead', () => {
     expect(resolve('followers', { primaries: ['n2'], busy: ['n1', 'n3', 'n4', 'n5'] })).toEqual({
       targets: [],
-      note: 'another fault is acting on every node that does not lead',
+      note: 'another fault is acting on every follower',
     });
     expect([targetSize('followers', 1), targetSize('followers', 2)]).toEqual([0, 1]);
   });
@@ -143,15 +143,15 @@ describe('targets', () => {
       outcome('n3,n4', ['n1', 'n2']),
     ]).toMatchInlineSnapshot(`
       [
-        "one, n1 down: 0 more (n1 was down already, and this fault allows only 1 node to be down at once)",
-        "minority, n1 down: 1 more (n1 was down already)",
-        "minority, n1 n2 down: 0 more (n1 n2 were down already, and this fault allows only 2 nodes to be down at once)",
-        "majority, n1 down: 2 more (n1 was down already)",
-        "majority, n1 n2 n3 down: 0 more (n1 n2 n3 were down already, and this fault allows only 3 nodes to be down at once)",
-        "primaries, n1 down: 0 more (n1 was down already, and this fault allows only 1 node to be down at once)",
-        "followers, n1 down: 0 more (n1 was down already, and this fault allows only 1 node to be down at once)",
-        "random, n1 n2 n3 n4 down: 0 more (n1 n2 n3 n4 were down already, and this fault allows only 4 nodes to be down at once)",
-        "all, n1 n2 down: 3 more (n1 n2 were down already)",
+        "one, n1 down: 0 more (n1 was already down, and this fault allows only 1 node to be down at once)",
+        "minority, n1 down: 1 more (n1 was already down)",
+        "minority, n1 n2 down: 0 more (n1 n2 were already down, and this fault allows only 2 nodes to be down at once)",
+        "majority, n1 down: 2 more (n1 was already down)",
+        "majority, n1 n2 n3 down: 0 more (n1 n2 n3 were already down, and this fault allows only 3 nodes to be down at once)",
+        "primaries, n1 down: 0 more (n1 was already down, and this fault allows only 1 node to be down at once)",
+        "followers, n1 down: 0 more (n1 was already down, and this fault allows only 1 node to be down at once)",
+        "random, n1 n2 n3 n4 down: 0 more (n1 n2 n3 n4 were already down, and this fault allows only 4 nodes to be down at once)",
+        "all, n1 n2 down: 3 more (n1 n2 were already down)",
         "n3,n4, n1 n2 down: 2 more",
       ]
     `);
@@ -179,11 +179,11 @@ describe('targets', () => {
       refusal('xyzzy'),
     ]).toMatchInlineSnapshot(`
       [
-        "UNKNOWN_TARGET: "primary" is neither a target word nor a node (did you mean "primaries"?)",
-        "UNKNOWN_TARGET: "m2" is neither a target word nor a node (did you mean "n2"?)",
-        "UNKNOWN_TARGET: "minorty" is neither a target word nor a node (did you mean "minority"?)",
-        "UNKNOWN_TARGET: "," is neither a target word nor a node (one of one, minority, majority, primaries, followers, all, random, n1, n2, n3, n4, n5)",
-        "UNKNOWN_TARGET: "xyzzy" is neither a target word nor a node (one of one, minority, majority, primaries, followers, all, random, n1, n2, n3, n4, n5)",
+        "UNKNOWN_TARGET: "primary" is neither a target selector nor a node (did you mean "primaries"?)",
+        "UNKNOWN_TARGET: "m2" is neither a target selector nor a node (did you mean "n2"?)",
+        "UNKNOWN_TARGET: "minorty" is neither a target selector nor a node (did you mean "minority"?)",
+        "UNKNOWN_TARGET: "," is neither a target selector nor a node (one of one, minority, majority, primaries, followers, all, random, n1, n2, n3, n4, n5)",
+        "UNKNOWN_TARGET: "xyzzy" is neither a target selector nor a node (one of one, minority, majority, primaries, followers, all, random, n1, n2, n3, n4, n5)",
       ]
     `);
   });

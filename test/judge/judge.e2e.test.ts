@@ -106,7 +106,7 @@ describe('a judgement', () => {
 
   test('is told by coverage what the run had set out to do', async () => {
     const judgement = await judge({ file: recorded(lostSet()), checkers: [], expectation: { functions: ['fly'] } });
-    expect(judgement.results[1]?.summary).toContain('fly was never asked for');
+    expect(judgement.results[1]?.summary).toContain('fly was never attempted');
   });
 
   test.each(['register', 'max-register'])(
@@ -120,7 +120,7 @@ describe('a judgement', () => {
       for (const request of [{ consistency: 'sequential' }, { checkers: ['linearizable'] }])
         expect(await errorOf(judge({ file, ...request }))).toMatchObject({
           code: 'NO_MODEL',
-          message: `the workload mine is not one of ours, so its model ${model} may not be either`,
+          message: expect.stringMatching(`mine .* ${model} `),
         });
       const { results } = await judge({ file, model: 'register', initial: 0 });
       expect(results[2]).toMatchObject({ checker: 'linearizable', validity: 'valid' });

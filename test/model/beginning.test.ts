@@ -61,10 +61,10 @@ test('every model has a beginning of its own choice or says that it has none', (
   const without = models.filter(model => !('stateOf' in model)).map(({ name }) => name);
   expect([...without, ...Object.keys(ways)].toSorted()).toEqual(models.map(({ name }) => name).toSorted());
   expect(() => beginningWith(modelByName('mutex'), 3)).toThrow(
-    'the model mutex cannot begin with 3: it always begins the same',
+    expect.objectContaining({ code: 'NO_SUCH_BEGINNING', message: expect.stringMatching(/mutex .*3:/) }),
   );
   expect(() => beginningWith(modelByName('set'), 3)).toThrow(
-    expect.objectContaining({ code: 'NO_SUCH_BEGINNING', hint: 'it begins with the list of its elements' }),
+    expect.objectContaining({ code: 'NO_SUCH_BEGINNING', hint: 'the initial value must be the list of its elements' }),
   );
 });
 

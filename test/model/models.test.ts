@@ -365,12 +365,12 @@ describe('each model behaves like one copy of its data', () => {
         ['get', null, null],
       ]),
     ).toEqual([
-      'get -> "": the text is ""',
-      'append "a": the text is "a"',
-      'append "b": the text is "ab"',
-      'get -> "ab": the text is "ab"',
-      'put "c": the text is "c"',
-      'get -> "c": the text is "c"',
+      'get -> "": the string is ""',
+      'append "a": the string is "a"',
+      'append "b": the string is "ab"',
+      'get -> "ab": the string is "ab"',
+      'put "c": the string is "c"',
+      'get -> "c": the string is "c"',
       'get -> null: impossible',
     ]);
   });
@@ -421,10 +421,10 @@ describe('the catalogue', () => {
     expect(complaints).toEqual([
       'the value of a cas is [from, to]',
       'the value of a cas is [from, to]',
-      'the value of add is the whole number that is added',
-      'the value of enqueue cannot be null: null comes out when it is empty',
-      'the value of put cannot be null: null comes out when it is empty',
-      'the value of put is a text',
+      'the value of add must be an integer',
+      'the value of enqueue cannot be null: null means that it is empty',
+      'the value of put cannot be null: null means that it is empty',
+      'the value of put must be a string',
       'the value of acquire is the number of permits that the semaphore has',
       'the value of acquire is the number of permits that the semaphore has',
       null,

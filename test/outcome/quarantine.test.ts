@@ -126,9 +126,9 @@ test('a mistake in the file is told with its place', () => {
     there is no bug "stale-reed" (line 2; did you mean "stale-read"? (ordeal list bugs))
     accepted 1
     must be a list (line 1; null)
-    signature: "stale-reed:lin-kv" is not the signature of a finding (line 1; did you mean "stale-read"?)
-    signature: "stale-read" is not the signature of a finding (line 1; it looks like stale-read:lin-kv, and stands in verdict.json under diagnosis.findings)
-    expires: "2026-02-30" is not a day (line 7; 2027-03-31)
+    signature: "stale-reed:lin-kv" is not a finding signature (line 1; did you mean "stale-read"?)
+    signature: "stale-read" is not a finding signature (line 1; signatures look like stale-read:lin-kv and are listed in verdict.json under diagnosis.findings)
+    expires: "2026-02-30" is not a date (line 7; 2027-03-31)
     owner is missing (line 1; null)
     unknown key "because" (line 4; one of signature, system, nemesis, reason, issue, owner, expires)"
   `);

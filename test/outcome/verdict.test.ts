@@ -95,7 +95,9 @@ describe('the verdict of a run', () => {
     };
     expect(judged([measured], 'recovery < 14s', 'ok_rate > 0.8')).toBe('pass 0\navailability: measured');
     expect(judged([measured], 'recovery < 13s', 'ok_rate >= 90%', 'ok_rate')).toBe(
-      ['limit 4', 'recovery < 13s: it was 13.1s', 'ok_rate >= 90%: it was 89.9 %', 'ok_rate: it was 89.9 %'].join('\n'),
+      ['limit 4', 'recovery < 13s: measured 13.1s', 'ok_rate >= 90%: measured 89.9 %', 'ok_rate: measured 89.9 %'].join(
+        '\n',
+      ),
     );
     expect(judged([measured, nothing], 'ok_rate')).toBe('vacuous 3\nd: no read');
     expect(judged([valid], 'converged < 1s')).toBe('pass 0\na: all is well');

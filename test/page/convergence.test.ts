@@ -70,9 +70,9 @@ test('says that the replicas still differ, and lists the answers of each node', 
   );
   const rows = panel.locator('tbody tr');
   expect(await rows.nth(0).innerText()).toMatch(
-    /read of x\s+40 elements\s+40 elements\s+lacks 7 and 9; has 40 and 41 in addition\s+40 elements\s+still differs/,
+    /read of x\s+40 elements\s+40 elements\s+lacks 7 and 9; also has 40 and 41\s+40 elements\s+still differs/,
   );
-  expect(await rows.nth(1).innerText()).toMatch(/own copy of y\s+1\s+no answer\s+1\s+still differs/);
+  expect(await rows.nth(1).innerText()).toMatch(/local copy of y\s+1\s+no answer\s+1\s+still differs/);
   expect(await rows.nth(2).innerText()).toMatch(
     /read of grow\s+\[1\]\s+lacks 1 element of other nodes: 2\s+\[1,2\]\s+\[1\]\s+lacks 1 element of other nodes: 2\s+still differs/,
   );
@@ -126,7 +126,7 @@ test('the chart can be read with the pointer and with the arrow keys', async () 
   await canvas.focus();
   await opened.page.keyboard.press('ArrowRight');
   const readout = opened.page.locator('#convergence .readout');
-  expect(await readout.textContent()).toBe('At 5.200 s: n1 agrees, n2 has not answered, n3 has not answered.');
+  expect(await readout.textContent()).toBe('At 5.200 s: n1 agrees, n2 has not responded, n3 has not responded.');
   await opened.page.keyboard.press('ArrowRight');
   expect(await readout.textContent()).toBe('At 5.600 s: n1 agrees, n2 differs on 3, n3 agrees.');
   const box = await canvas.boundingBox();
@@ -145,7 +145,7 @@ test('replicas that never differed need no chart', async () => {
   const { points } = diverged;
   await using opened = await openReport(reportWith({ ...diverged, points, agreedAt: 5e9, subjects: [], leftOut: 0 }));
   const panel = opened.page.locator('#convergence');
-  expect(await panel.locator('.answer').textContent()).toBe('✓All replicas agreed from healing on.');
+  expect(await panel.locator('.answer').textContent()).toBe('✓All replicas have agreed since healing.');
   expect(await panel.locator('canvas, table').count()).toBe(0);
 });
 

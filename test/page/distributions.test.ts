@@ -76,7 +76,7 @@ describe('stale reads', () => {
     await using opened = await openReport(reportWith(none));
     const panel = opened.page.locator('#staleness');
     expect(await panel.locator('.answer').textContent()).toBe(
-      'Among 812 reads, the order of the writes alone shows no stale one. That is a lower bound.',
+      'Write order alone shows no stale reads among 812 reads. This is a lower bound.',
     );
     expect(await panel.locator('table').count()).toBe(0);
   });
@@ -106,7 +106,7 @@ describe('the latency distribution', () => {
     const panel = opened.page.locator('#latency-distribution');
     await panel.scrollIntoViewIfNeeded();
     await panel.getByText('4 operations ended ok').waitFor();
-    await panel.getByLabel('only the visible time').check();
+    await panel.getByLabel('visible range only').check();
     expect(await panel.locator('tbody tr').allInnerTexts()).toEqual([expect.stringMatching(/^read\s+1\s+10\.0 ms/)]);
     expect(await panel.innerText()).toContain('From 2.050 s to 2.400 s, 1 operation ended ok.');
     await panel.locator('h2').click();

@@ -28,7 +28,7 @@ test('errors that differ only in numbers are one row, with the nodes and the tim
     ['2', 'no answer from port *', 'write, read', 'n2, n3', '1.100 s to 2.100 s'],
     ['1', 'no leader', 'read', 'n2', '3.010 s'],
   ]);
-  expect(await page.textContent('#errors .hint')).toContain('one row, with * where they differ');
+  expect(await page.textContent('#errors .hint')).toContain('share a row, with * where they differ');
   await rows.first().getByTitle('search the operations for these words').click();
   await settled(page);
   await page.getByText('2 of 4 operations', { exact: true }).waitFor();

@@ -51,7 +51,7 @@ test('says what went wrong, and shows it by node, with the cut between those tha
   );
   const texts = (selector: string): Promise<string[]> => page.locator(`.finding-picture ${selector}`).allTextContents();
   expect(await texts('.node')).toEqual(['n1', 'n2', 'n3']);
-  expect(await texts('.role')).toEqual(['leads, term 4', 'leads, term 3']);
+  expect(await texts('.role')).toEqual(['leader, term 4', 'leader, term 3']);
   expect(await texts('.healed-name')).toEqual([expect.stringMatching(/^final healing at /)]);
   expect(await texts('.lost .remark')).toEqual(['acknowledged, then lost']);
   expect(await texts('.wrong .remark')).toEqual(['expected 2', 'expected 2', 'expected 2']);
@@ -165,7 +165,7 @@ test('examples without a key are counted within their finding', async () => {
   await using opened = await openReport(reportOfStory(story, { checkers: ['set'] }));
   expect(await opened.page.locator('.others li').allTextContents()).toEqual([
     'Duplicatesexample 1',
-    'A read returned something that nobody had written (2 cases)example 1example 2',
+    'A read returned a value that was never written (2 cases)example 1example 2',
   ]);
 });
 

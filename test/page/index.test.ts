@@ -48,12 +48,12 @@ test('the first screen shows the verdict of last night, what is new and how much
       .allInnerTexts()
       .then(lines => lines.map(line => line.replaceAll(/\s+/g, ' '))),
   ).toEqual([
-    'Last night, 21 Nov 4 runs: ✗1 fail …1 unfinished ✓2 pass',
+    'Latest nightly run, 21 Nov 4 runs: ✗1 fail …1 unfinished ✓2 pass',
     'All 3 nights 9 runs: ✗2 fail …1 unfinished ✓6 pass',
   ]);
   expect(await page.locator('.news li').allInnerTexts()).toEqual([
     '✗new: Stale reads on redis-sentinelopen the run',
-    '?not run last night, but the night before: zookeeper, g-set, none',
+    '?in the previous nightly run but not in the latest: zookeeper, g-set, none',
   ]);
   await page.getByText('copy as Markdown').click();
   await page.getByText('copied').waitFor();
@@ -72,7 +72,7 @@ test('a finding says whether it is new and how often it was seen, and a button s
   ).toBe(
     'new Stale reads on redis-sentinel lin-kv, pause-one stale-read:lin-kv 1 of 4 runs in 4.0 h, 0.3 per hour ' +
       'probably in 4.6 to 70 % of such runs ' +
-      'seen last night for the first time, after 2.0 h (2 runs) without it show 1 run seen 2026-11-22 01:00',
+      'first seen in the latest nightly run, after 2.0 h (2 runs) without it show 1 run seen 2026-11-22 01:00',
   );
   expect(await rows.locator('.badge').allInnerTexts()).toEqual(['new', 'not seen again']);
   expect(await rows.first().locator('.strip rect.seen, .strip rect.tested').count()).toBe(3);
@@ -163,7 +163,7 @@ test('filters apply to the grid, the trends and the table, and are part of the a
   // Enter submits nothing, which the page would refuse with an error.
   await page.keyboard.press('Enter');
   await settled(page);
-  expect(await words(page, '#grid .grid-scroll')).toBe('No run passes the filters.');
+  expect(await words(page, '#grid .grid-scroll')).toBe('No runs match the filters.');
   await page.locator('#filter-text').blur();
   await page.keyboard.press('x');
   await settled(page);
@@ -183,7 +183,9 @@ test('the table can be sorted by any column, and shows a run in full', async () 
   expect((await seeds(page)).at(-1)).toBe('i');
   await page.locator('.all-runs tr', { hasText: 'unfinished' }).getByRole('button').click();
   await settled(page);
-  expect(await words(page, '.all-runs .opened')).toContain('no verdict.json: the run was killed, or still goes on');
+  expect(await words(page, '.all-runs .opened')).toContain(
+    'no verdict.json: the run was killed, or is still in progress',
+  );
   expect(page.url()).toContain('run=runs');
 });
 

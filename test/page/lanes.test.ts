@@ -151,7 +151,7 @@ test('operations that the filter hides are counted, and a button clears the filt
   await page.fill('#lanes-key', 'nothing');
   await settled(page);
   expect(await status(page)).toBe(
-    'no operation passes the filter; 4 operations hidden by the filter (key nothing); the selected #1 is one of them',
+    'no operations match the filter; 4 operations hidden by the filter (key nothing); the selected #1 is one of them',
   );
 });
 

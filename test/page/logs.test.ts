@@ -66,7 +66,7 @@ test('shows the lines of all nodes in order of time, with the lines of the harne
     '2.015 s|n2|vote',
     '2.045 s|n1|ordeal: killed',
   ]);
-  expect(await panel.innerText()).toContain('5 lines in the visible time.');
+  expect(await panel.innerText()).toContain('5 lines in the visible range.');
   expect(await panel.locator('summary').textContent()).toBe('n3: 1 line without a timestamp');
 });
 
@@ -75,7 +75,7 @@ test('if no line is in the visible time, a button goes to the nearest one', asyn
     hash: 'from=1200000000&to=1300000000',
   });
   const panel = await panelOf(opened);
-  expect(await panel.innerText()).toContain('No line in the visible time. The nearest is at 1.000 s');
+  expect(await panel.innerText()).toContain('No lines in the visible range. The nearest is at 1.000 s');
   await panel.getByRole('button', { name: 'go there' }).click();
   await settled(opened.page);
   expect(await rowsOf(panel)).toEqual(['1.000 s|n1|write x', '|n1|  in raft.js']);
@@ -86,11 +86,11 @@ test('lines can be searched in upper or lower case, and shown in a column for ea
   const panel = await panelOf(opened);
   await panel.getByLabel('containing').fill('VOTE');
   expect(await rowsOf(panel)).toEqual(['1.005 s|n2|… 17 lines of this log not in the report …', '2.015 s|n2|vote']);
-  expect(await panel.innerText()).toContain('1 of 5 lines in the visible time contains “VOTE”.');
+  expect(await panel.innerText()).toContain('1 of 5 lines in the visible range contains “VOTE”.');
   await panel.getByLabel('layout').selectOption('columns');
   expect(await rowsOf(panel)).toEqual(['1.005 s||… 17 lines of this log not in the report …', '2.015 s||vote']);
   await panel.getByLabel('containing').fill('nowhere');
-  expect(await panel.innerText()).toContain('No line containing “nowhere” in any log.');
+  expect(await panel.innerText()).toContain('No lines containing “nowhere” in any log.');
 });
 
 test('lines that were written during the selected operation are highlighted', async () => {
@@ -108,9 +108,9 @@ test('of many lines, only those around the selected operation are shown, but all
   await using opened = await openReport(reportWith([many]), { hash: 'operation=3' });
   const panel = await panelOf(opened);
   expect(await panel.innerText()).toContain(
-    '2,500 lines in the visible time; the 500 around operation #3 are shown, 1.850 s to 2.349 s.',
+    '2,500 lines in the visible range; the 500 around operation #3 are shown, 1.850 s to 2.349 s.',
   );
   await panel.getByRole('button', { name: 'zoom in on operation #3' }).click();
   await settled(opened.page);
-  expect(await panel.innerText()).toContain('500 lines in the visible time.');
+  expect(await panel.innerText()).toContain('500 lines in the visible range.');
 });

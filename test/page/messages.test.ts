@@ -48,14 +48,14 @@ async function panelOf({ page }: OpenPage): Promise<Locator> {
 test('there is an arrow for each message in the visible time', async () => {
   await using opened = await openReport(few);
   const panel = await panelOf(opened);
-  expect(await panel.innerText()).toContain('6 messages in the visible time.');
+  expect(await panel.innerText()).toContain('6 messages in the visible range.');
   expect(await panel.locator('g.message').evaluateAll(all => all.map(one => one.getAttribute('aria-label')))).toEqual([
-    'write from c1 to n1, sent at 1.000 s, arrived at once',
+    'write from c1 to n1, sent at 1.000 s, arrived immediately',
     'append from n1 to n2, sent at 1.002 s, arrived after 98.0 ms',
     'append from n1 to n3, sent at 1.002 s, lost',
-    'write_ok from n1 to c1, sent at 1.010 s, arrived at once',
+    'write_ok from n1 to c1, sent at 1.010 s, arrived immediately',
     'heartbeat from n2 to n1, sent at 1.500 s, arrived after 100 ms',
-    'heartbeat from n2 to n1, sent at 2.490 s, still on its way at the end of the run',
+    'heartbeat from n2 to n1, sent at 2.490 s, still in flight at the end of the run',
   ]);
   expect(await panel.locator('.lost .cross').count()).toBe(1);
   const stroke = await panel.locator('.on-its-way .flight').evaluate(arrow => getComputedStyle(arrow).stroke);
@@ -122,11 +122,11 @@ test('of many messages, those around the selected operation are drawn, and a but
   const panel = await panelOf(opened);
   expect(await panel.locator('g.message').count()).toBe(300);
   expect(await panel.innerText()).toContain(
-    '2,000 messages in the visible time; the 300 around operation #0 are drawn, 0.850 s to 1.149 s.',
+    '2,000 messages in the visible range; the 300 around operation #0 are drawn, 0.850 s to 1.149 s.',
   );
   await panel.getByRole('button', { name: 'zoom in on operation #0' }).click();
   await settled(opened.page);
-  expect(await panel.innerText()).toContain('301 messages in the visible time');
+  expect(await panel.innerText()).toContain('301 messages in the visible range');
   expect(new URL(opened.page.url()).hash).toContain('from=850000000');
 });
 
@@ -134,7 +134,7 @@ test('if no message is in the visible time, a button goes to the nearest one', a
   await using opened = await openReport(few, { hash: 'from=1700000000&to=1800000000' });
   const panel = opened.page.locator('#messages');
   await panel.scrollIntoViewIfNeeded();
-  await panel.getByText('No message in the visible time. The nearest was sent at 1.500 s').waitFor();
+  await panel.getByText('No messages in the visible range. The nearest was sent at 1.500 s').waitFor();
   await panel.getByRole('button', { name: 'go there' }).click();
   await panel.locator('g.message').first().waitFor();
 });

@@ -43,7 +43,7 @@ test('every operation has a row', async () => {
   expect(await cells(page)).toEqual([
     '0 | 1.000000 s | 0 | n1 | write | x | 1 |  | ● ok | 400 µs | ',
     '1 | 1.010000 s | 1 |  | cas | x | [1,2] |  | ○ fail | 10.0 ms | refused',
-    '2 | 1.030000 s | 2 | n2 | add |  | 5 |  | ◐ info | never ended | ',
+    '2 | 1.030000 s | 2 | n2 | add |  | 5 |  | ◐ info | never completed | ',
   ]);
   expect(await count(page)).toBe('3 operations');
 });
@@ -76,7 +76,7 @@ test('the table can be limited to the visible time', async () => {
   await using opened = await openReport(reportOfStory(staleRead), { hash: 'from=2005000000&to=2050000000' });
   const { page } = opened;
   await show(page);
-  await page.locator('#table').getByLabel('only the visible time').check();
+  await page.locator('#table').getByLabel('visible range only').check();
   await settled(page);
   expect(await column(page, 0)).toEqual(['1', '2']);
   expect(await count(page)).toBe('2 of 4 operations');

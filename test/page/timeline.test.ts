@@ -282,7 +282,7 @@ test('a fault without an effect is marked in the table, and counted', async () =
   await using opened = await openReport(report);
   const { page } = opened;
   expect(await page.textContent('.faults-sum')).toMatch(
-    /^3 of 5 faults took effect; 1 was not measured\. The longest time without an ok was /,
+    /^3 of 5 faults took effect; 1 was not measured\. Longest outage: /,
   );
   const without = page.locator('.faults tr.no-effect');
   expect(await without.count()).toBe(1);

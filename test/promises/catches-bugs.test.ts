@@ -25,7 +25,7 @@ describe.concurrent('planted bugs', () => {
         expect(anomalies.length).toBeGreaterThan(0);
         expect(anomalies[0]?.operations.length, stdout).toBeLessThanOrEqual(8);
         expect(stdout).toMatch(/^FAIL [A-Z]/m);
-        expect(stdout).toContain('run it again: npx ordeal run --plan');
+        expect(stdout).toContain('rerun: npx ordeal run --plan');
         return;
       }
     },
@@ -46,7 +46,7 @@ describe.concurrent('correct stores', () => {
     expect(stdout).toMatch(/[1-9]\d* of \d+ faults took effect/);
     expect(stdout).toContain('✓ convergence');
     expect(stdout).not.toContain('ended early');
-    const notice = `--bail has no effect: the answers of ${workload} can only be judged at the end`;
+    const notice = `--bail has no effect: ${workload} can only be checked at the end`;
     expect(stderr.includes(notice), stderr).toBe(!isWatched);
   });
 });

@@ -27,7 +27,7 @@ test.each([
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'mine.yaml'), 'matrix: {nemesis: [kill-one, pause-one], time-limit: [3s, 4s]}\n');
   const { exit, stderr } = await workplace.ordeal('run', 'mine.yaml', '--dry-run', ...flags);
-  const note = `note: the flags override what some cases differ in: ${choices}`;
+  const note = `note: the flags override options that distinguish some cases: ${choices}`;
   expect([exit, stderr]).toEqual([0, choices === null ? '' : note]);
 });
 
@@ -40,7 +40,7 @@ test('a workload that the system cannot run is refused as by a run', async () =>
 test.each([
   ['toy --nemesis power-loss', 69, 'this cluster lacks power (only nodes in Docker have it)'],
   ['toy --nemesis power-loss --episodes 2', 69, 'this cluster lacks power'],
-  ['toy --nemesis kill-lone-primary', 69, 'cannot tell the state primary-alone'],
+  ['toy --nemesis kill-lone-primary', 69, 'cannot report the state primary-alone'],
   ['toy --bug lost-write --workload g-set', 64, 'the bug lost-write is in the raft store'],
   ['redis --nemesis rolling-upgrade', 69, 'lacks upgrade (no other version is known'],
   ['etcd --nemesis move-shards', 69, 'lacks move-shards (the store has no shards'],

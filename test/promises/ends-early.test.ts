@@ -17,9 +17,9 @@ describe('--bail', () => {
     const flags = ['--bug', 'stale-read', '--time-limit', '120s', '--seed', '1', '--bail'];
     const { exit, stdout, stderr } = await workplace.ordeal('run', 'toy', ...flags);
     expect(exit, stdout).toBe(1);
-    expect(stderr).toMatch(/no order explains read -> \S+ on key \d+ \(#\d+, event \d+\): ending the run/);
+    expect(stderr).toMatch(/read -> \S+ on key \d+ is not linearizable \(#\d+, event \d+\): stopping the run/);
     expect(stdout).toContain('not linearizable');
-    expect(stdout).toContain('ended early: no order explains read');
+    expect(stdout).toContain('ended early: read');
 
     const { facts, results } = workplace.json('verdict.json') as { facts: RunFacts; results: CheckResult[] };
     expect(facts).toMatchObject({ errors: [], crashed: null, interrupted: false });

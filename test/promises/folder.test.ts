@@ -27,7 +27,7 @@ test('every case is run, by the name of its file and its own, and the record has
   const record = readFileSync(join(workplace.out, 'record.md'), 'utf8');
   expect(record.match(/^\| t\S+/gm)).toEqual(['| t2', '| t10/strong', '| t10/weak']);
   const { stdout: chosen } = await workplace.ordeal('run', 'gate', '--case', 't10', '--dry-run');
-  expect(chosen).toContain('t10/weak (judges the history of t10/strong again)');
+  expect(chosen).toContain('t10/weak (rechecks the history of t10/strong)');
   expect(chosen).not.toContain('t2');
 });
 

@@ -40,7 +40,7 @@ describe('a run that is ended early', () => {
     const { exitCode, stdout } = await running;
     expect(exitCode).toBe(130);
     expect(stdout).toContain('linearizable');
-    expect(stdout).toContain('interrupted: only what was recorded until then was judged');
+    expect(stdout).toContain('interrupted: only the partial history was checked');
     expect(existsSync(workplace.latest('verdict.json'))).toBe(true);
     expect(readHistory(workplace.latest('history.jsonl')).truncated).toBeNull();
     expect(await workplace.survivors()).toEqual([]);
@@ -52,7 +52,7 @@ describe('a run that is ended early', () => {
     ['a closed terminal', 'under a fault', 130],
   ])('%s while it is %s: exit code %s, and no process is left', async (ending, { expect: own }) => {
     using workplace = new Workplace();
-    const running = workplace.start(...longRun, '--nemesis', 'partition-halves');
+    const running = workplace.start(...longRun, '--nemesis', 'partition-halves', '--verbose');
     await end(running, ending);
     own((await running).exitCode).toBe(ending[2]);
     own(await workplace.survivors()).toEqual([]);

@@ -18,7 +18,7 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
   const flags = ['toy', '--bug', 'stale-read', '--nodes', '3', '--seed', 'a', '--regressions', 'kept'];
   const night = await workplace.ordeal('run', ...flags, '--episodes', '2', '--learn');
   expect(night.exit, night.stdout + night.stderr).toBe(1);
-  const run = present(/make it smaller: npx ordeal minimise (\S+)/.exec(night.stdout)?.[1]);
+  const run = present(/shrink: npx ordeal minimise (\S+)/.exec(night.stdout)?.[1]);
 
   const gate = await workplace.ordeal(
     'run',
@@ -32,7 +32,7 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
     'kept',
   );
   expect(gate.exit, gate.stdout + gate.stderr).toBe(1);
-  expect(gate.stdout).toMatch(/✗ still there: Stale reads( or lost writes)? on toy with stale-read, in [^]*PASS/);
+  expect(gate.stdout).toMatch(/✗ still failing: Stale reads( or lost writes)? on toy with stale-read, in [^]*PASS/);
 
   const small = await workplace.ordeal('minimise', run, '--runs', '1', '--budget', '10s', '--regressions', 'kept');
   expect(small.exit, small.stdout + small.stderr).toBe(0);
@@ -70,7 +70,7 @@ test.concurrent('a shard that is interrupted leaves results that merge, and the 
   const { exit, stdout } = await workplace.ordeal('report', '.', '--exit-code');
   expect(exit).not.toBe(0);
   expect(stdout).toContain(
-    '? shard 3 of 3 did not come back (seed a)\n  ? shard 2 of 3 did not get to the end (seed a)\n',
+    '? shard 3 of 3 did not report results (seed a)\n  ? shard 2 of 3 did not finish (seed a)\n',
   );
   expect(workplace.processes()).toEqual([]);
 });
@@ -85,7 +85,7 @@ test.concurrent('a night that has no time for a regression plan, or for any epis
   const { exit, stdout } = await workplace.ordeal('run', '--for', '2s', '--jobs', '1', '--regressions', 'kept');
   expect([exit, stdout]).toEqual([
     3,
-    expect.stringMatching(/not run, because the time was up: kept.toy-b.json[^]*no episode had its turn/),
+    expect.stringMatching(/skipped, the --for budget ran out: kept.toy-b.json[^]*no episode was started/),
   ]);
   const report = await workplace.ordeal('report', '.', '--exit-code');
   expect([report.exit, report.stdout]).toEqual([3, expect.stringContaining('--for')]);
@@ -110,7 +110,7 @@ test.concurrent('the quarantine of a case holds for regression plans, also when 
   );
   write('gate.yaml', { ...common, cases: [{ ...bad, quarantine: 'known.yaml' }, { name: 'good' }] });
   const { exit, stdout } = await workplace.ordeal('run', 'gate.yaml', '--case', 'good', '--regressions', 'kept');
-  expect([exit, stdout]).toEqual([0, expect.stringContaining('still there')]);
+  expect([exit, stdout]).toEqual([0, expect.stringContaining('still failing')]);
 });
 
 test.concurrent('a command with too few episodes for its cases does not pass', async () => {
@@ -129,7 +129,7 @@ test.concurrent('when a finding does not show again, minimise says how the runs 
   writeFileSync(node, `sed -u 3q | python3 ${program}; exit 3`);
   const minimise = () => workplace.ordeal('minimise', 'latest', '--runs', '1', '--budget', '1ms');
   expect((await minimise()).stdout).toContain(
-    'It did not fail in this way again in 1 run (1 failed in another way or came to no verdict)',
+    'The failure was not reproduced in 1 run (1 failed differently or had no verdict)',
   );
 
   // What an earlier call has written may be better.
@@ -137,7 +137,7 @@ test.concurrent('when a finding does not show again, minimise says how the runs 
   for (const file of files) writeFileSync(file, 'earlier');
   const { exit, stdout } = await minimise();
   expect(files.map(file => readFileSync(file, 'utf8').slice(0, 10))).toEqual(['earlier', 'earlier', 'earlier']);
-  expect([exit, stdout]).toEqual([0, expect.stringContaining('minimal-plan.json is from an earlier call')]);
+  expect([exit, stdout]).toEqual([0, expect.stringContaining('minimal-plan.json is from an earlier invocation')]);
 });
 
 test.concurrent('a node that is replayed gives the answers that it gave in the run', async () => {
@@ -171,9 +171,9 @@ test.concurrent('a node that is replayed gives the answers that it gave in the r
 });
 
 test.concurrent.each([
-  [['--shard', '1/2'], '--shard is for episodes, and there are none'],
-  [['--shard', '1/2', '--episodes', '4'], 'shards divide the episodes of one seed, and none was given'],
-  [['--shard', '0/2', '--episodes', '4'], 'It must be like 2/8'],
+  [['--shard', '1/2'], '--shard applies only to episodes'],
+  [['--shard', '1/2', '--episodes', '4'], '--shard requires --seed'],
+  [['--shard', '0/2', '--episodes', '4'], 'It must have the form 2/8'],
   [['--for', '2'], 'It must be a number and a unit'],
   [['--episodes', '2', '--runs', '2'], 'cannot be used with'],
 ])('run %j is refused', async (flags, words) => {

@@ -55,7 +55,7 @@ test('a link is never replaced: the recording is kept in its file, and without o
   using workplace = new Workplace();
   symlinkSync('file', join(workplace.out, 'link'));
   const record = () => workplace.ordeal('record', '--out', 'link', '--', 'node', '-e', recordOne);
-  expect((await record()).stderr).toContain('cannot be kept in "link", which is not a file');
+  expect((await record()).stderr).toContain('cannot be saved to "link", which is not a file');
   writeFileSync(join(workplace.out, 'file'), '');
   await record();
   expect(readFileSync(join(workplace.out, 'file'), 'utf8')).toBe(`${withoutStatements}\n`);
@@ -74,7 +74,7 @@ test.each(['SIGTERM', 'SIGHUP'] as const)(
     const { exitCode, stdout } = await running;
     expect([exitCode, stdout]).toEqual([
       130,
-      expect.stringContaining('interrupted: the command may not have run to its end'),
+      expect.stringContaining('interrupted: the command may not have finished'),
     ]);
   },
 );
@@ -111,7 +111,7 @@ test('a call that records nothing says that the recording is an earlier one', as
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'last'), 'kept');
   const { stderr } = await workplace.ordeal('record', '--out', 'last', '--', 'true');
-  expect(stderr).toContain('no transaction was recorded; last is the recording of an earlier call');
+  expect(stderr).toContain('no transaction was recorded; last is the recording of an earlier invocation');
 });
 
 test('a call that is interrupted before any transaction says so', async () => {

@@ -68,11 +68,11 @@ describe('the report of a run', () => {
     utimesSync(workplace.latest('history.jsonl'), longAgo, longAgo);
     const { exit, stdout, stderr } = await workplace.ordeal('report', 'latest');
     expect(exit, stderr).toBe(0);
-    expect(stderr).toContain('there is no verdict yet, judging what was recorded');
+    expect(stderr).toContain('no verdict yet, checking the recorded history');
     expect(stdout.trim()).toMatch(/^runs\/.*\/report\.html$/);
     const { data } = await unpack(workplace.latest('report.html'));
     expect(data.verdict).toMatchObject({ verdict: 'error', exit: 130 });
-    expect(data.verdict.reasons[0]).toBe('the run was killed, or ended with an error, before it was judged');
+    expect(data.verdict.reasons[0]).toBe('the run was killed, or ended with an error, before it was checked');
     expect(data.verdict.reasons.join()).not.toContain('BUG');
     expect(data.truncated).not.toBeNull();
   });

@@ -48,7 +48,7 @@ test('a timer of the module does not keep the command from ending, and a slow re
   const ended = once(running, 'exit');
   await expect.poll(() => existsSync(workplace.latest('summary.md')), { timeout: 30_000 }).toBe(true);
   await sleep(3000);
-  expect((await text(running.stdout)).slice(1e6)).toMatch(/^\n.*run it again: .*plan\.json\n$/s);
+  expect((await text(running.stdout)).slice(1e6)).toMatch(/^\n.*rerun: .*plan\.json\n$/s);
   expect(await ended).toEqual([4, null]);
 });
 
@@ -56,7 +56,7 @@ test('a module that waits for what cannot happen is an error with a sentence', a
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'run.mjs'), 'await new Promise(() => {});');
   const { exit, stderr } = await workplace.ordeal('run', 'run.mjs');
-  expect([exit, stderr]).toEqual([70, expect.stringContaining('waits for a promise that nothing can settle')]);
+  expect([exit, stderr]).toEqual([70, expect.stringContaining('is waiting for a promise that can never settle')]);
 });
 
 test.each([
@@ -70,5 +70,5 @@ test.each([
   );
   const { exit, stderr } = await workplace.ordeal('run', 'run.mjs');
   expect([exit, stderr]).toEqual([70, expect.stringMatching(shown)]);
-  expect(stderr).toContain('unless it comes from a module of yours');
+  expect(stderr).toContain('unless it comes from one of your modules');
 });

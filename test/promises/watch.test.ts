@@ -14,7 +14,7 @@ test('a change of the configuration, even during a run, repeats the failed seed 
   const waits = command.iterable({ from: 'stderr' })[Symbol.asyncIterator]();
   const untilWaiting = async (): Promise<void> => {
     for (let line = await waits.next(); !line.done; line = await waits.next()) {
-      if (line.value.startsWith('waiting for a change of watched.yaml')) return;
+      if (line.value.startsWith('watching watched.yaml')) return;
     }
   };
   // The run has read it by the time that it shows its progress.

@@ -30,10 +30,10 @@ test('the summary has the same facts as the terminal', () => {
     ✗ #3 read -> 1   invalid: the value is 2
     \`\`\`
 
-    - ℹ️ **availability**: 100.0 % of 4 operations answered, 1.9 ok a second, at most 1.020 s without an ok
+    - ℹ️ **availability**: 100.0 % of 4 operations; throughput: 1.9 ok/s; longest outage: 1.020 s
     - ❌ **linearizable**: 1 of 1 key is not linearizable
 
-    Run it again:
+    Rerun:
 
     \`\`\`text
     ordeal run --plan .ordeal/latest/plan.json

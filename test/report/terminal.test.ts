@@ -28,7 +28,7 @@ function report(text: string, facts: RunFacts | null = null): string {
     operations: [...seen.operations],
   } as unknown as Judgement;
   const verdict = conclude(judgement, facts);
-  const closing = ['run it again: ordeal run --plan .ordeal/latest/plan.json'];
+  const closing = ['rerun: ordeal run --plan .ordeal/latest/plan.json'];
   return textReport({ title: 'toy, lin-kv, seed 7', judgement, verdict, closing, colour: false, width: 100 });
 }
 
@@ -70,7 +70,7 @@ test('a stale read is shown with its operations, a drawing, the reason and the f
         #1 write 2     the value is 2
       ✗ #3 read -> 1   invalid: the value is 2
 
-      run it again: ordeal run --plan .ordeal/latest/plan.json
+      rerun: ordeal run --plan .ordeal/latest/plan.json
     "
   `);
 });
@@ -89,14 +89,14 @@ test('an anomaly without a known cause is shown with the longest order of its op
     "
       ✗ linearizable: 1 of 1 key is not linearizable
 
-    FAIL Wrong answers
+    FAIL Inconsistent responses
       toy, lin-kv, seed 7
 
       Key x: These 2 operations fit no order in which each takes effect between its call and its return:
         #1 process 1 on n2: cas 2 to 3, at any time from 1.020 s or never
         #3 process 3 on n1: read -> 3, 1.050 s to 1.060 s
       The longest valid order ends here:
-        At first the value is null, and read -> 3 (#3) cannot come next.
+        Initially the value is null, and read -> 3 (#3) cannot come next.
 
       process 1 on n2  ├ #1 cas 2 to 3 ╌╌
       process 3 on n1    ├ #3 read -> 3 ┤
@@ -106,7 +106,7 @@ test('an anomaly without a known cause is shown with the longest order of its op
       ✗ #3 read -> 3                      invalid: the value is null
       ✗ #1 cas 2 to 3 (outcome unknown)   invalid: the value is null
 
-      run it again: ordeal run --plan .ordeal/latest/plan.json
+      rerun: ordeal run --plan .ordeal/latest/plan.json
     "
   `);
 });
@@ -121,7 +121,7 @@ test('the outcome of an acknowledged write is not called unknown, although the p
 test('a node that died is named after the violation', () => {
   const facts = { errors: [], crashed: 'n2 died: exit code 3', interrupted: false, skipped: [] };
   const printed = report('p0@n1 invoke write x 1\np0 ok\np1@n2 invoke read x\np1 ok 2', facts);
-  expect(printed).toContain('\n\n  → n2 died: exit code 3\n\n  run it again');
+  expect(printed).toContain('\n\n  → n2 died: exit code 3\n\n  rerun');
 });
 
 test('an answer of null is shown, for it is not the same as none', () => {
@@ -132,10 +132,10 @@ test('an answer of null is shown, for it is not the same as none', () => {
 test('a linearizable history is reported in a few lines', () => {
   expect(report('p0@n1 invoke write x 1\np0 ok\np1@n2 invoke read x\np1 ok 1')).toMatchInlineSnapshot(`
     "
-      ✓ linearizable: an order explains every answer of 2 operations on 1 key
+      ✓ linearizable: 2 operations on 1 key are linearizable
 
     PASS toy, lin-kv, seed 7
-      run it again: ordeal run --plan .ordeal/latest/plan.json
+      rerun: ordeal run --plan .ordeal/latest/plan.json
     "
   `);
 });

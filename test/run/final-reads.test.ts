@@ -17,7 +17,7 @@ import { Recorder } from '../../src/history/record/recorder.ts';
 import { finalReads } from '../../src/run/final-reads.ts';
 import type { Plan } from '../../src/run/plan.ts';
 import type { OpenSystem } from '../../src/system/system.ts';
-import { explanations, shortVerdict } from '../checker/verdicts.ts';
+import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
 import { FakeClock } from '../fake-clock.ts';
 import { testHeader } from '../history/build.ts';
 
@@ -83,7 +83,7 @@ describe('a store that is slow is not silent', () => {
   test('when a node comes back after the deadline', async () => {
     const history = await readFinally(({ node, ms }) => (node === 'n3' && ms < 11_000 ? null : { value: 5 }));
     expect(explanations(convergence, history)[0]).toMatch(
-      /^all 3 replicas converged \(first check\); n3 did not answer in the first \d+\.\d+ s of the final reads$/,
+      /^all 3 replicas converged \(first check\); n3 did not respond in the first \d+\.\d+ s of the final reads$/,
     );
   });
 
@@ -92,7 +92,7 @@ describe('a store that is slow is not silent', () => {
       keys: 40,
     });
     expect(explanations(convergence, history)[0]).toMatch(
-      /^all 3 replicas converged \(first check\); n3 did not answer in the first \d+\.\d+ s of the final reads$/,
+      /^all 3 replicas converged \(first check\); n3 did not respond in the first \d+\.\d+ s of the final reads$/,
     );
   });
 
@@ -101,7 +101,7 @@ describe('a store that is slow is not silent', () => {
       node === 'n3' && ms < 18_000 ? (ms < 12_000 ? null : { value: 4 }) : { value: 5 },
     );
     expect(explanations(convergence, history)[0]).toMatch(
-      /^all 3 replicas converged 1[78]\.\d+ s after healing; n3 did not answer in the first 12\./,
+      /^all 3 replicas converged 1[78]\.\d+ s after healing; n3 did not respond in the first 12\./,
     );
   });
 
@@ -123,20 +123,36 @@ describe('a store that is slow is not silent', () => {
 });
 
 describe('the run gives up', () => {
+  const anomaliesIn = history =>
+    verdictOf(convergence, history).anomalies.map(({ kind, key, operations }) => ({
+      kind,
+      key,
+      cited: operations.map(id => history.operations.get(id)),
+    }));
+
   const lastCall = (history: History): number =>
     Math.round(history.operations.get(history.operations.length - 1).callTime / 1e9);
 
   test('after 10 s when replicas differ', async () => {
     const history = await readFinally(({ node }) => ({ value: node === 'n3' ? 4 : 5 }));
-    expect(explanations(convergence, history)).toEqual([
-      'In the end, the replicas do not agree:\n- get 0: n1 and n2 say 5; n3 says 4',
+    expect(anomaliesIn(history)).toMatchObject([
+      {
+        kind: 'not-converged',
+        key: 0,
+        cited: [
+          { node: 'n1', output: 5 },
+          { node: 'n3', output: 4 },
+        ],
+      },
     ]);
     expect(lastCall(history)).toBe(10);
   });
 
   test('after 30 s when a node is silent, however many keys there are', async () => {
     const history = await readFinally(({ node }) => (node === 'n3' ? null : { value: 5 }), { keys: 100 });
-    expect(explanations(convergence, history)[0]).toMatch(/^After everything was healed, n3 never answered get 0, /);
+    expect(anomaliesIn(history)).toMatchObject([
+      { kind: 'never-answered', cited: expect.arrayContaining([expect.objectContaining({ node: 'n3', key: 0 })]) },
+    ]);
     expect(lastCall(history)).toBeLessThan(40);
   });
 
@@ -145,7 +161,7 @@ describe('the run gives up', () => {
       keys: 20,
     });
     expect(explanations(convergence, history)[0]).toMatch(
-      /^After everything was healed, n3 never answered get 0, get 1, get 2, get 3 and get 4, although it was asked \d+ times/,
+      /^After healing, n3 never responded to get 0, get 1, get 2, get 3 and get 4, although it was queried \d+ times/,
     );
   });
 });

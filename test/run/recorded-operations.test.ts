@@ -9,7 +9,7 @@ import { readHistory } from '../../src/history/read/read.ts';
 import { jsonLines } from '../../src/history/write/jsonl.ts';
 import { type Added, addRecorded } from '../../src/run/recorded-operations.ts';
 import { Story } from '../checker/story.ts';
-import { explanations } from '../checker/verdicts.ts';
+import { explanations, verdictOf } from '../checker/verdicts.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -65,9 +65,10 @@ test('operations at the same moment overlap, and one that was never answered may
     model + at(100, write(1)) + at(200, answered()) + at(300, write(2)) + at(400, write(3)) + at(401, answered()),
     at(200, read) + at(201, answered()) + at(500, read) + at(501, answered(2)),
   );
-  expect(explanations(checkerByName('linearizable'), history)).toEqual([
-    'an order explains every answer of 5 operations',
-  ]);
+  expect(verdictOf(checkerByName('linearizable'), history)).toMatchObject({
+    validity: 'valid',
+    stats: { judged: 5, parts: 1 },
+  });
   const reads = [...history.operations].filter(({ f }) => f === 'read');
   expect(reads.length).toBe(2);
 });

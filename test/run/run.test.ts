@@ -168,7 +168,7 @@ describe('a run', () => {
     const schedule = [{ id: 1, beginMs: 0, endMs: 50, kind: 'kill', target: 'one', parameters: {}, when }];
     const open = vi.spyOn(system, 'open');
     await expect(run({ ...options({ ...plan, schedule }), system })).rejects.toThrow(
-      'cannot tell the state primary-alone',
+      expect.objectContaining({ code: 'FAULT_UNAVAILABLE', message: expect.stringMatching(/primary-alone/) }),
     );
     expect(open).not.toHaveBeenCalled();
   });

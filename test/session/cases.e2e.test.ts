@@ -157,7 +157,7 @@ describe('the outcome of cases', () => {
     expect(count).toBe(2);
     expect(outcomes.map(({ error }) => error?.message ?? null)).toEqual([
       'no Docker',
-      'b: there is no history to judge again, because a did not run',
+      'b: there is no history to recheck, because a did not run',
       null,
     ]);
     expect(lines).toEqual([

@@ -43,7 +43,7 @@ describe('a node that makes one mistake is told which', () => {
     type: 'n0 answered with "echo" instead of "echo_ok"',
     field: 'malformed echo_ok of n0: it has no "echo"',
     in_reply_to:
-      'messages of the nodes answered no request ("in_reply_to" must be its "msg_id"), such as {"type":"echo_ok"',
+      'messages from the nodes matched no request ("in_reply_to" must be its "msg_id"), such as {"type":"echo_ok"',
     newline: 'n0 printed ',
   };
   test.each(Object.entries(mistakes))('in the %s of its answers', async (mistake, sentence) => {

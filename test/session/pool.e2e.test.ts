@@ -175,7 +175,7 @@ describe('a starved run', () => {
       'unknown',
       2,
       2,
-      'the processors of this machine were busy all the time, so what depends on time was not checked',
+      'the CPUs of this machine were saturated, so timing-dependent checks were skipped',
     ]);
   });
 });

@@ -1,5 +1,5 @@
 /**
- * The life of a regression plan: found, still there, fixed, and back again.
+ * The life of a regression plan: found, still failing, fixed, and back again.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -85,7 +85,7 @@ test('a folder that cannot be written hides no failure', async () => {
   writeFileSync(folder, '');
   const outcome = present(await pool.run(each, signal));
   expect(keepAndTell(folder, outcome)).toBe(
-    `no regression plan could be kept in ${folder}: a part of its path is not a folder; choose another folder with --regressions\n`,
+    `no regression plan could be saved in ${folder}: a part of its path is not a folder; choose another folder with --regressions\n`,
   );
 
   const notices: string[] = [];
@@ -141,7 +141,9 @@ test('plans that fail run first, then quick ones, then old ones', async () => {
   expect(titles).toEqual(['d old', 'c young', 'b slow', 'a fixed']);
 
   writeFileSync(join(workplace.out, 'plain.json'), JSON.stringify(makePlan({})));
-  await expect(loadRegressions(workplace.out)).rejects.toThrow('this plan does not say what it has found');
+  await expect(loadRegressions(workplace.out)).rejects.toThrow(
+    expect.objectContaining({ code: 'MALFORMED_PLAN', message: expect.stringMatching(/finding/) }),
+  );
 });
 
 test('a kept plan does not name the folder of this checkout', () => {
@@ -157,7 +159,7 @@ test.each([
   [['error'], '? not tested: Lost on memory; error: no read (kept.json)'],
   [
     ['vacuous', 'pass'],
-    '✓ still fixed: Lost on memory, after 2 clean runs; it had been found in 18 of 20 runs (kept.json)',
+    '✓ still fixed: Lost on memory, after 2 clean runs; previously found in 18 of 20 runs (kept.json)',
   ],
 ] as const)('a fixed plan is called so only if a run has tested it: %j', async (verdicts, words) => {
   const [{ planned }, failure] = [await new MemoryStore().planned(), { ...known, clean: 2 }];
@@ -166,9 +168,9 @@ test.each([
 });
 
 test.each([
-  ['fail', {}, /^✗ still there: .* so far \(/],
-  ['fail', { quarantinedUntil: '2999-01-01' }, /^· still there, in quarantine: .* so far \(/],
-  ['vacuous', { quarantinedUntil: '2999-01-01' }, /^· still there, in quarantine: .* so far; vacuous: no read \(/],
+  ['fail', {}, /^✗ still failing: .* so far \(/],
+  ['fail', { quarantinedUntil: '2999-01-01' }, /^· still failing, quarantined: .* so far \(/],
+  ['vacuous', { quarantinedUntil: '2999-01-01' }, /^· still failing, quarantined: .* so far; vacuous: no read \(/],
 ] as const)('a failure that shows again is marked by its own quarantine: %s %j', async (verdict, quarantine, words) => {
   const { planned } = await new MemoryStore().planned();
   const runs = [{ verdict, reasons: ['no read'], findings: [{ ...known, cases: 1, sentences: [], ...quarantine }] }];

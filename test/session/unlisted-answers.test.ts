@@ -32,7 +32,7 @@ test('a cas whose refusal is not listed', () => {
     ]),
   ).toMatchInlineSnapshot(`
     [
-      "2 of 4 cas operations had an answer that the client does not list, which can hide bugs: status 409, it was *. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 409; or refused: 409, if it also proves that a cas found another value",
+      "2 of 4 cas operations got a response that the client does not list, which can hide bugs: status 409, it was *. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 409; or refused: 409, if it also proves that a cas found another value",
     ]
   `);
 });
@@ -51,8 +51,8 @@ test('answers that differ only in their status are two', () => {
     ]),
   ).toMatchInlineSnapshot(`
     [
-      "1 of 4 write operations had an answer that the client does not list, which can hide bugs: status 400. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 400",
-      "1 of 4 write operations had an answer that the client does not list, which can hide bugs: status 403. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 403",
+      "1 of 4 write operations got a response that the client does not list, which can hide bugs: status 400. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 400",
+      "1 of 4 write operations got a response that the client does not list, which can hide bugs: status 403. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: 403",
     ]
   `);
 });
@@ -60,14 +60,14 @@ test('answers that differ only in their status are two', () => {
 test('where the status is that of a success, the body must tell', () => {
   expect(said('cas', [[200, '{"swapped":false}']])).toMatchInlineSnapshot(`
     [
-      "1 of 2 cas operations had an answer that the client does not list, which can hide bugs: status 200, {"swapped":false}. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: {body: 'a part of it'}; or refused: {body: 'a part of it'}, if it also proves that a cas found another value",
+      "1 of 2 cas operations got a response that the client does not list, which can hide bugs: status 200, {"swapped":false}. Only if it proves that nothing was changed or ever will be, add to each request that can get it: fail: {body: 'a part of it'}; or refused: {body: 'a part of it'}, if it also proves that a cas found another value",
     ]
   `);
 });
 
 test('a success that speaks of a timeout in place of its value gets a note', () => {
   const outcomes: HttpOutcome[] = [{ outcome: 'ok', status: [200], value: '$.v' }];
-  expect(said('read', [[200, '{"error":"timeout"}']], outcomes)[0]).toContain('is ok by its status but speaks of');
+  expect(said('read', [[200, '{"error":"timeout"}']], outcomes)[0]).toContain('has an ok status but mentions');
 });
 
 test('after an error of the server or a timeout nobody knows, so no line is missing', () => {
@@ -92,6 +92,6 @@ test('after several runs it is said once for each case', () => {
 
 test.each(['{"error":"busy"}', '{"v":1,"cache":{"timeout":300}}'])('%s in an answer that is ok by its status', body => {
   expect(said('write', [[200, body]], [{ outcome: 'ok', status: [200] }])).toEqual([
-    `1 of 2 write operations had an answer that is ok by its status but speaks of an error or a timeout, which can hide bugs: status 200, ${body}. Declare with json or body which answers are ok`,
+    `1 of 2 write operations got a response that has an ok status but mentions an error or a timeout, which can hide bugs: status 200, ${body}. Use json or body to declare which responses are ok`,
   ]);
 });

@@ -63,7 +63,7 @@ test('a history in which nothing succeeded never passes', () => {
     "Too little was tested
 
     → availability: the history has no operations
-    → coverage: no operation was asked for"
+    → coverage: no operation was attempted"
   `);
 });
 
@@ -106,6 +106,6 @@ test('other checkers are asked for by their names', () => {
 
     → set: no final read was answered, so lost elements cannot be found; end the history with a read
       that begins after the last change
-    → convergence: no node was asked for a final read"
+    → convergence: no final read was attempted"
   `);
 });

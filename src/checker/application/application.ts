@@ -23,11 +23,11 @@ const kinds = {
 } as const;
 
 const oneAtATime =
-  'no race could happen, because no two transactions changed something at the same time: let a test send several requests at once';
+  'no race was possible, because no two transactions wrote concurrently: make a test send several requests in parallel';
 
 export const application: Checker = {
   name: 'application',
-  summary: 'no transaction of the application undid what it had not seen, judged by the rows that its tests touched',
+  summary: "the application's transactions have no lost updates or write skew on the rows that its tests touched",
   anomalies: Object.keys(kinds),
   check,
 };
@@ -73,8 +73,8 @@ function explainLost(cases: readonly LostUpdate[], placeOf: PlaceOf): Flaw {
   return {
     key: row,
     explanation: [
-      `Lost update on ${row}: ${readAt} read ${columns.join(', ')} before ${lostAt} changed it for somebody else. Then ${writeAt} wrote its own value, and that change is gone.`,
-      'To prevent it, let the statement work out the value (SET n = n - 1), or lock the row when it is read (SELECT ... FOR UPDATE).',
+      `Lost update on ${row}: ${readAt} read ${columns.join(', ')} before ${lostAt} changed it in another transaction. Then ${writeAt} wrote its own value, and that change was lost.`,
+      'To prevent it, compute the value in the statement (SET n = n - 1), or lock the row when it is read (SELECT ... FOR UPDATE).',
       ...again(cases),
     ].join('\n'),
     operations: [read.id, lost.id, write.id].filter((id, at, ids) => ids.indexOf(id) === at),
@@ -86,7 +86,7 @@ function explainSkew(cases: readonly WriteSkew[], placeOf: PlaceOf): Flaw {
   return {
     key: skew[0].what,
     explanation: [
-      `Write skew: ${inWords(skew, placeOf)}. Each decided on something that the other one was changing.`,
+      `Write skew: ${inWords(skew, placeOf)}. Each acted on data that the other was changing.`,
       'To prevent it, use a constraint, lock a row that both read (SELECT ... FOR UPDATE), or run both at ISOLATION LEVEL SERIALIZABLE.',
       ...again(cases),
     ].join('\n'),
@@ -97,7 +97,7 @@ function explainSkew(cases: readonly WriteSkew[], placeOf: PlaceOf): Flaw {
 /** `src/book.ts:12 read bookings 7 before src/book.ts:20 changed it, in two transactions at once` */
 function inWords(skew: WriteSkew, placeOf: PlaceOf): string {
   const [one, other] = wordsOf(skew, placeOf);
-  return one === other ? `${one}, in two transactions at once` : `${one}; and ${other}`;
+  return one === other ? `${one}, in two concurrent transactions` : `${one}; and ${other}`;
 }
 
 function wordsOf(skew: WriteSkew, placeOf: PlaceOf): readonly string[] {

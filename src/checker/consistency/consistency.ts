@@ -79,12 +79,12 @@ export function judgeKeys<R>(model: Model, recorded: History, consistency: Consi
   const witness = witnessOf(parts, decided);
   const isWhole = witness.length === 1 && witness[0]?.key === null;
   const keys = isWhole ? '' : ` on ${countOf(witness.length, 'key')}`;
-  const apart = isWhole || precedence === 'real-time' ? '' : ', each key by itself (all keys together are not judged)';
-  const summary = `an ${orderWords[precedence]} explains every answer of ${countOf(judged, 'operation')}${keys}${apart}`;
+  const apart = isWhole || precedence === 'real-time' ? '' : ' per key (not checked across keys)';
+  const summary = `${countOf(judged, 'operation')}${keys} ${judged === 1 ? 'is' : 'are'} ${adjectives[precedence]}${apart}`;
   return { checker, validity: 'valid', witness, summary, stats };
 }
 
-const orderWords = { 'real-time': 'order', 'process-order': 'order that keeps that of each process' } as const;
+const adjectives = { 'real-time': 'linearizable', 'process-order': 'sequentially consistent' } as const;
 
 /** The work on some keys, for this thread or another. */
 export function workOf<R>(
@@ -116,7 +116,7 @@ function invalid<R>(
 ): CheckResult {
   const { name, precedence, beginnings, briefly, initial } = consistency;
   const { holds = 'other' } = knownOf(beginningOf(model)?.model ?? model);
-  const adjective = { 'real-time': 'linearizable', 'process-order': 'sequentially consistent' }[precedence];
+  const adjective = adjectives[precedence];
   const explainUntil = clock.now() + explainMs * nanosPerMs;
   const found: Counterexample[] = [];
   for (const { part, search } of decided.invalid.toSorted((one, other) => one.part.size - other.part.size)) {
@@ -140,7 +140,7 @@ function invalid<R>(
       ? 'the history is'
       : `${showCount(refuted.length)} of ${countOf(judged, 'key')} ${refuted.length === 1 ? 'is' : 'are'}`;
   const left = decided.undecided.length;
-  const open = left === 0 ? '' : `; ${countOf(left, 'more key')} ${left === 1 ? 'was' : 'were'} not judged to the end`;
+  const open = left === 0 ? '' : `; ${countOf(left, 'more key')} ${left === 1 ? 'was' : 'were'} not fully checked`;
   return {
     checker: name,
     validity: 'invalid',

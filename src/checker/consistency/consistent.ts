@@ -67,8 +67,8 @@ function modelOf({ header }: History): Model {
     return modelByName(header.model);
   const message =
     header.model === null
-      ? 'the history does not say which model it should be judged against'
-      : `the workload ${header.workload} is not one of ours, so its model ${header.model} may not be either`;
+      ? 'the history does not specify a model to check against'
+      : `the workload ${header.workload} is not built in, so its model ${header.model} may not be either`;
   throw new OrdealError(message, {
     code: 'NO_MODEL',
     hint: 'name one with --model (ordeal list models)',
@@ -102,7 +102,7 @@ function strongest(checkers: readonly Checker[], history: History, budget: Budge
   const others = judged.filter(each => each !== result && each.validity === result.validity);
   const names = enumerate(others.map(({ checker }) => checker));
   const verb =
-    result.validity === 'valid' ? ['holds as well', 'hold as well'] : ['does not hold either', 'do not hold either'];
+    result.validity === 'valid' ? ['also holds', 'also hold'] : ['does not hold either', 'do not hold either'];
   return {
     ...result,
     summary:

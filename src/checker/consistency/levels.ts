@@ -23,12 +23,12 @@ interface Named {
 export const consistencyModels: readonly (Named & { readonly includes: readonly string[] })[] = [
   {
     name: 'linearizable',
-    summary: 'the answers are those of one copy of the data, which each operation changes at one moment',
+    summary: 'each operation appears to take effect atomically between its invocation and its completion',
     includes: ['sequential', ...Object.keys(rules)],
   },
   {
     name: 'sequential',
-    summary: 'on each key, the answers are those of one copy of the data, in an order that keeps that of each process',
+    summary: 'on each key, operations appear to run in a single order that respects process order',
     includes: ['monotonic-reads', 'read-your-writes'],
   },
   ...Object.entries(rules).map(([name, rule]) => ({
@@ -61,20 +61,17 @@ export function refuseOtherData(names: readonly string[], model: Model): void {
   if (holdingOf(model)) {
     const guarantee = names.find(name => isGuarantee(name) && !isLevel(name));
     if (guarantee)
-      refuse(`${guarantee} is for single operations, and ${model.name} has transactions`, 'ask for causal');
+      refuse(`${guarantee} applies to single operations, but ${model.name} has transactions`, 'use causal');
     return;
   }
   const level = names.find(name => !isSingle(name));
   if (level !== undefined) {
-    const hint = `ask for ${consistencyModels.map(({ name }) => name).join(' or ')}`;
-    refuse(`${level} is a level for transactions, and ${model.name} has single operations`, hint);
+    const hint = `use ${consistencyModels.map(({ name }) => name).join(' or ')}`;
+    refuse(`${level} is a level for transactions, but ${model.name} has single operations`, hint);
   }
   const guarantee = names.find(isGuarantee);
   if (guarantee === undefined || hasVersions(model)) return;
-  refuse(
-    `${guarantee} is judged for registers and sets, and ${model.name} is neither`,
-    'ask for linearizable or sequential',
-  );
+  refuse(`${guarantee} applies to registers and sets, and ${model.name} is neither`, 'use linearizable or sequential');
 }
 
 /** Whether it is a level, or a list of levels. */

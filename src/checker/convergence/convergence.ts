@@ -47,11 +47,11 @@ const kinds = {
 
 export const convergence: Checker = {
   name: 'convergence',
-  summary: 'after healing, every replica answers, and all give the same answers',
+  summary: 'after healing, every replica responds and all return the same data',
   judgesEnd: true,
   metrics: {
     converged: {
-      summary: 'time until the replicas agreed, after everything was healed',
+      summary: 'time from healing until the replicas converged',
       unit: 'duration',
       of: ({ convergedMs }) => convergedMs,
     },
@@ -97,7 +97,7 @@ function check(history: History): CheckResult {
       ...notes,
     ].join('; '),
     missing: isCutShort
-      ? 'the replicas did not agree yet when the history breaks off'
+      ? 'the history ends before the replicas converged'
       : untested.length > 0
         ? untested.join('; ')
         : notAsked(nodes, asked, copies),
@@ -119,11 +119,13 @@ function elementsOrKeys(differing: readonly Standing[], kind: AnswerKind): strin
 
 /** A sentence when too little was asked to speak of agreement. */
 function notAsked(nodes: readonly NodeName[], asked: readonly Operation[], copies: number): string | null {
-  if (asked.length === 0) return copies > 1 ? null : 'no node was asked for a final read';
+  if (asked.length === 0) return copies > 1 ? null : 'no final read was attempted';
   const subjects = new Set(asked.map(subjectName)).size;
   const reads = groupBy(asked, ({ node }) => node);
   const left = nodes.filter(node => new Set(reads.get(node)?.map(subjectName)).size < subjects);
-  return left.length === 0 ? null : `${enumerate(left)} ${left.length === 1 ? 'was' : 'were'} not asked for everything`;
+  return left.length === 0
+    ? null
+    : `${enumerate(left)} ${left.length === 1 ? 'was' : 'were'} not sent every final read`;
 }
 
 const shownSubjects = 5;
@@ -143,7 +145,7 @@ function disagreement(differing: readonly Standing[], nodes: readonly NodeName[]
   return {
     key: differing.length === 1 ? (differing[0]?.key ?? null) : null,
     explanation: [
-      'In the end, the replicas do not agree:',
+      'The final states of the replicas differ:',
       ...shown.map(({ standing, sides }) => `- ${subjectWords(standing)}: ${sidesInWords(sides, kind)}`),
       ...(more > 0 ? [`- and ${more} more`] : []),
     ].join('\n'),
@@ -164,7 +166,7 @@ function withoutAccess({ f }: Subject, side: Side): Side {
 }
 
 function subjectWords({ f, key }: Subject): string {
-  const what = f === 'replica' ? 'own copy of' : f === 'txn' && key !== null ? 'the read of key' : f;
+  const what = f === 'replica' ? 'local copy of' : f === 'txn' && key !== null ? 'the read of key' : f;
   return key === null ? what : `${what} ${showKey(key)}`;
 }
 
@@ -188,11 +190,11 @@ function sidesInWords(sides: readonly Side[], kind: AnswerKind): string {
 
 function silenceInWords({ node, before, reads }: Silence): Flaw {
   const latest = [...new Map(reads.map(read => [subjectName(read), read])).values()];
-  const answered = `It had answered ${subjectWords(before)} (#${before.id}) at ${moment(before.returnTime, before.return)}.`;
+  const answered = `It had responded to ${subjectWords(before)} (#${before.id}) at ${moment(before.returnTime, before.return)}.`;
   return {
     explanation:
-      `After everything was healed, ${node} never answered ${enumerate(latest.map(subjectWords))}, ` +
-      `although it was asked ${times(reads.length)}. ${lastTime(reads)} ${answered}`,
+      `After healing, ${node} never responded to ${enumerate(latest.map(subjectWords))}, ` +
+      `although it was queried ${times(reads.length)}. ${lastTime(reads)} ${answered}`,
     operations: [before.id, ...latest.slice(0, shownSubjects).map(({ id }) => id)],
   };
 }
@@ -203,15 +205,15 @@ function unreadableInWords({ reads, proof }: Unreadable): Flaw {
   const first = present(reads[0]);
   return {
     explanation:
-      `After everything was healed, every node answered other reads, but none answered ${subjectWords(first)}, ` +
-      `which was asked ${times(reads.length)}. ${lastTime(reads)}`,
+      `After healing, every node served other reads, but none served ${subjectWords(first)}, ` +
+      `which was attempted ${times(reads.length)}. ${lastTime(reads)}`,
     operations: [...new Set([...proof, ...firstOfEach])].map(({ id }) => id).toSorted((left, right) => left - right),
   };
 }
 
 function lastTime(reads: readonly Operation[]): string {
   const last = present(reads.at(-1));
-  return `The last time (${atNode(last)}) ended ${last.outcome}${last.error ? `: ${last.error}` : ''}.`;
+  return `The last attempt (${atNode(last)}) ended ${last.outcome}${last.error ? `: ${last.error}` : ''}.`;
 }
 
 /** When a difference was last seen, counted from healing; or that there never was one. */
@@ -221,13 +223,13 @@ function timeOfAgreement(
   { subjects }: Standings,
 ): { readonly when: string; readonly notes: readonly string[]; readonly afterMs: Readonly<Record<string, number>> } {
   const healed = phaseStart(history, 'heal');
-  if (healed === null) return { when: '', notes: ['the history does not say when it was healed'], afterMs: {} };
+  if (healed === null) return { when: '', notes: ['the history has no heal phase'], afterMs: {} };
   const late = lastInVain(asked);
   const notes =
     late === null
       ? []
       : [
-          `${late.node} did not answer in the first ${formatNanos(Math.min(late.returnTime, history.duration) - present(asked[0]).callTime)} of the final reads`,
+          `${late.node} did not respond in the first ${formatNanos(Math.min(late.returnTime, history.duration) - present(asked[0]).callTime)} of the final reads`,
         ];
   const splits = [...subjects.values()].flatMap(({ lastSplit }) => lastSplit ?? []);
   if (splits.length === 0) return { when: ' (first check)', notes, afterMs: { convergedMs: 0 } };

@@ -65,9 +65,9 @@ export function findSilence(history: History, asked: readonly Operation[], { sub
   return {
     ...blame(silent, { asked, nodes: history.header.nodes }),
     untested: [
-      ...(unclear.length === 0 ? [] : [`the answers of ${enumerate(unclear)} could not be judged`]),
+      ...(unclear.length === 0 ? [] : [`the responses of ${enumerate(unclear)} could not be checked`]),
       ...frequentError(unjudged),
-      ...(late.length === 0 ? [] : [`${enumerate(late)} came back late, too late to be asked for everything again`]),
+      ...(late.length === 0 ? [] : [`${enumerate(late)} recovered too late to repeat every final read`]),
       ...(never.length === 0 ? [] : [neverWorked(never, inVain)]),
       // If no node answered, the coverage says why.
       ...(never.length === history.header.nodes.length ? [] : frequentError(inVain)),

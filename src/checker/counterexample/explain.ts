@@ -42,11 +42,11 @@ function whatHasNoOrder(
   const what = isOne ? 'This operation fits' : `These ${operations.length} operations fit`;
   const order = {
     'real-time': `no order in which ${isOne ? 'it' : 'each'} takes effect between its call and its return`,
-    'process-order': 'no order that keeps that of each process',
+    'process-order': 'no order that respects process order',
   }[precedence];
   const inOrder = precedence === 'real-time' ? few : few.toSorted((one, other) => one.process - other.process);
   return [
-    `${what} ${order}${from === 'any' ? ', whatever the state was before' : ''}:`,
+    `${what} ${order}${from === 'any' ? ', for any initial state' : ''}:`,
     ...(operations.length > few.length ? [`  (${operations.length - few.length} earlier ones, and)`] : []),
     ...inOrder.map(operation => `  ${line(model, operation, present(originals.get(operation.id)))}`),
     ...(typeof from === 'object'
@@ -95,7 +95,7 @@ function whereItEnds({ operations }: Evidence, { start, earlierSteps, steps, nex
   const last = steps.slice(-mostSteps);
   const earlier = earlierSteps + steps.length - last.length;
   const order = [...(earlier > 0 ? [`${earlier} others`] : []), ...last.map(named)].join(', ');
-  const before = steps.length === 0 ? 'At first' : `After ${order}`;
+  const before = steps.length === 0 ? 'Initially' : `After ${order}`;
   const stuck = next.filter(({ operation }) => operations[operation]?.completed).map(named);
   return `${before} ${steps.at(-1)?.state ?? start}, and ${enumerate(stuck)} cannot come next.`;
 }

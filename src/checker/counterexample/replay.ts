@@ -34,7 +34,7 @@ export function orderFault(
     latestCalls[group] = Math.max(latestCall, call[position]!);
     const operation = examples[classOf[position]!] ?? subhistory.operation(position);
     if (areFew) examples[classOf[position]!] = operation;
-    if (!data.apply(operation)) return `#${id[position]} cannot happen where the order has it`;
+    if (!data.apply(operation)) return `#${id[position]} is invalid at its position in the order`;
   }
   for (let position = 0; position < length; position++) {
     if (done[position] === 0 && returns[position] !== never) return `#${id[position]} is not in the order`;

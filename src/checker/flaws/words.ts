@@ -49,5 +49,5 @@ export function moment(time: Nanos, index: number): string {
 export function leftOut(count: number): string {
   if (count <= 0) return '';
   const verb = count === 1 ? 'is' : 'are';
-  return ` ${countOf(count, 'more operation')} ${verb} needed to show this, and ${verb} left out.`;
+  return ` ${countOf(count, 'more operation')} ${verb} needed to show this, and ${verb} omitted.`;
 }

@@ -78,9 +78,9 @@ export function dataOf(model: Model, begun: Model): Data {
   const kind = present(kinds.get(model));
   if (!kind.grows) return { ...kind, model, initial: valueKey(begun.initial) };
   if (begun === model) return { ...kind, model, initial: undefined };
-  throw new OrdealError('a set that is judged by session guarantees begins empty', {
+  throw new OrdealError('session guarantees require an initially empty set', {
     code: 'NO_SUCH_BEGINNING',
-    hint: 'leave the initial value out, or ask for linearizable',
+    hint: 'omit the initial value, or use linearizable',
   });
 }
 
@@ -89,10 +89,10 @@ export function refuseOtherOperations({ model, functions }: Data, invoked: reado
   const other = invoked.find(f => model.functions.includes(f) && !functions.includes(f));
   if (other === undefined) return;
   throw new OrdealError(
-    `session guarantees say nothing about ${other}: a ${model.name} is judged by ${functions.join(' and ')}`,
+    `session guarantees do not cover ${other}: a ${model.name} is checked using ${functions.join(' and ')}`,
     {
       code: 'OTHER_DATA',
-      hint: 'ask for linearizable or sequential',
+      hint: 'use linearizable or sequential',
     },
   );
 }

@@ -31,7 +31,7 @@ export function guarantee(name: Guarantee, model: Model, begun = model): Checker
   const data = dataOf(model, begun);
   return {
     name,
-    summary: `no client of a ${model.name} misses what it must know by ${name}`,
+    summary: `every client of a ${model.name} observes the writes required by ${name}`,
     check({ operations }, { timeMs }): CheckResult {
       const clock = systemClock();
       const deadline = clock.now() + timeMs * nanosPerMs;
@@ -39,7 +39,7 @@ export function guarantee(name: Guarantee, model: Model, begun = model): Checker
       const { accesses, phantom, repeated, refused } = readAccesses(data, operations);
       const common = { checker: name, stats: { operations: operations.length, accesses: accesses.count, refused } };
       const failed = (found: Defect): CheckResult => {
-        const summary = `${name} is broken (minimal example: ${countOf(found.operations.length, 'operation')})`;
+        const summary = `${name} is violated (minimal example: ${countOf(found.operations.length, 'operation')})`;
         return { ...common, validity: 'invalid', anomalies: [anomalyOf(name, model, found)], summary };
       };
       if (phantom) return failed(phantomExample(data, phantom, operations));
@@ -55,8 +55,8 @@ export function guarantee(name: Guarantee, model: Model, begun = model): Checker
       if ('links' in judged) {
         return failed(counterexample(data, rules[name], citedBy(accesses, rules[name], judged.links)));
       }
-      const but = refused === 0 ? '' : `; ${refused} refused cas ${refused === 1 ? 'was' : 'were'} not looked at`;
-      const summary = `no process misses what it must know, in ${countOf(operations.length, 'operation')}${but}`;
+      const but = refused === 0 ? '' : `; ${refused} refused cas ${refused === 1 ? 'was' : 'were'} not checked`;
+      const summary = `no violation in ${countOf(operations.length, 'operation')}${but}`;
       return { ...common, validity: 'valid', witness: ordersOf(accesses, judged.order), summary };
     },
   };

@@ -29,23 +29,24 @@ export interface Rule {
 /** The strongest first. */
 export const rules = {
   causal: {
-    summary: 'whoever sees a write sees all that its process had seen or written before; also for transactions',
+    summary:
+      'a process that sees a write also sees everything its writer had seen or written; also applies to transactions',
     ...{ ownWrites: true, ownReads: true, writesBefore: true, readsBefore: true },
   },
   'writes-follow-reads': {
-    summary: 'whoever sees a write sees what its process had read before it, and never goes back',
+    summary: 'a process that sees a write also sees, from then on, what its writer had read before it',
     ...{ ownWrites: false, ownReads: true, writesBefore: false, readsBefore: true },
   },
   'monotonic-writes': {
-    summary: 'whoever sees a write sees the earlier writes of the same process, and never goes back',
+    summary: 'a process that sees a write also sees, from then on, the earlier writes of the same writer',
     ...{ ownWrites: false, ownReads: true, writesBefore: true, readsBefore: false },
   },
   'monotonic-reads': {
-    summary: 'a process never reads something older than what it has read before',
+    summary: 'a process never reads a value older than one it has already read',
     ...{ ownWrites: false, ownReads: true, writesBefore: false, readsBefore: false },
   },
   'read-your-writes': {
-    summary: 'a process never reads something older than what it has written itself',
+    summary: 'a process never reads a value older than its own last write',
     ...{ ownWrites: true, ownReads: false, writesBefore: false, readsBefore: false },
   },
 } as const satisfies Readonly<Record<string, Rule>>;

@@ -36,7 +36,7 @@ export function explain(accesses: Accesses, rule: Rule, links: readonly Link[]):
   const mistake = grows
     ? `without ${missed}`
     : others.length === 0
-      ? 'which is what was there at first'
+      ? 'which is the initial value'
       : reasons.length === 0
         ? 'which is older'
         : `which is older than ${missed}, because ${reasons.join(', and ')}`;
@@ -111,6 +111,6 @@ export function explainPhantom({ read, value }: NonNullable<Origins['phantom']>,
 /** Why nothing can be concluded. */
 export function repeatedWords({ read, writers: [one, other] }: NonNullable<Origins['repeated']>): string {
   const value = showValue(valueWritten(other));
-  const first = one === null ? 'was there at first' : `was written by #${one.id}`;
-  return `${value} ${first} and again by #${other.id}${onKey(read.key)}, so nobody can tell which of them #${read.id} read; each value may be written only once to a key`;
+  const first = one === null ? 'was the initial value' : `was written by #${one.id}`;
+  return `${value} ${first} and again by #${other.id}${onKey(read.key)}, so it is ambiguous which of them #${read.id} read; each value may be written only once to a key`;
 }

@@ -48,7 +48,7 @@ export function linearizable(given: Model, options: LinearizableOptions = {}): C
   };
   return {
     name: 'linearizable',
-    summary: `the answers are those of one ${model.name}, which each operation changes at one moment`,
+    summary: `each operation on the ${model.name} appears to take effect atomically between its invocation and its completion`,
     check: (history, budget) => judgeKeys(model, history, consistency, { budget, clock, bail }),
   };
 }
@@ -87,7 +87,7 @@ function briefly(model: Model, { key }: Part, { subhistory, until }: Refuted): C
       kind: 'not-linearizable',
       key,
       signature: `linearizable:${model.name}:unexplained`,
-      explanation: `When ${model.describe.operation(last)} (#${last.id}) returned, no order explained every answer any more.`,
+      explanation: `The history stopped being linearizable when ${model.describe.operation(last)} (#${last.id}) returned.`,
       operations: [last.id],
     },
     stats: {},

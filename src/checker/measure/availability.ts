@@ -47,17 +47,17 @@ const leastDuration: Nanos = nanosPerMs;
 
 export const availability: Checker = {
   name: 'availability',
-  summary: 'reports how many operations were answered and how fast; never judges',
+  summary: 'measures availability, throughput and latency; informational only',
   metrics: {
     ok_rate: {
       summary:
-        'share of the operations before the final reads that were answered; a node that is cut off weighs little, because its clients wait and ask less',
+        'fraction of operations before the final reads that got a response; an isolated node has little weight, because its blocked clients send fewer requests',
       unit: 'share',
       of: ({ ok, refused, operations }) => (Number(ok) + Number(refused)) / Number(operations),
     },
-    latency_p50: { summary: 'median time of a successful operation', unit: 'duration', of: ({ p50Ms }) => p50Ms },
+    latency_p50: { summary: 'median latency of successful operations', unit: 'duration', of: ({ p50Ms }) => p50Ms },
     latency_p99: {
-      summary: 'time that 99 of 100 successful operations needed at most',
+      summary: '99th percentile latency of successful operations',
       unit: 'duration',
       of: ({ p99Ms }) => p99Ms,
     },
@@ -89,19 +89,19 @@ function check(history: History): CheckResult {
     return { checker: 'availability', validity: 'unknown', reason: 'no-data', detail, summary: detail, stats };
   }
   const sentences = [
-    `${showPercent(answered)} of ${countOf(operations, 'operation')} answered`,
-    ...(isTimed ? [`${okPerSecond.toFixed(1)} ok a second`, ...standstills(measured)] : []),
+    `${showPercent(answered)} of ${countOf(operations, 'operation')}`,
+    ...(isTimed ? [`throughput: ${okPerSecond.toFixed(1)} ok/s`, ...standstills(measured)] : []),
   ];
-  return { checker: 'availability', validity: 'valid', isMeasure: true, summary: sentences.join(', '), stats };
+  return { checker: 'availability', validity: 'valid', isMeasure: true, summary: sentences.join('; '), stats };
 }
 
 /** The longest time without an `ok`, and the longest after a fault if that is another one. */
 function standstills({ longestGap, recovery }: Availability): readonly string[] {
   const longest = longestGap === null ? 0 : longestGap.to - longestGap.from;
-  if (recovery !== null && recovery.time >= longest) return [`no ok for ${recoveryInWords(recovery)}`];
+  if (recovery !== null && recovery.time >= longest) return [`longest outage: ${recoveryInWords(recovery)}`];
   return [
-    ...(longestGap === null ? [] : [`at most ${formatNanos(longest)} without an ok`]),
-    ...(recovery === null ? [] : [`and in the slowest recovery ${recoveryInWords(recovery)}`]),
+    ...(longestGap === null ? [] : [`longest outage: ${formatNanos(longest)}`]),
+    ...(recovery === null ? [] : [`slowest recovery: ${recoveryInWords(recovery)}`]),
   ];
 }
 

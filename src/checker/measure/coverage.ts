@@ -62,10 +62,10 @@ export const coverage: Checker = coverageChecker({});
 export function coverageChecker(expected: Expectation): Checker {
   return {
     name: 'coverage',
-    summary: 'the run tested something: functions succeeded, faults took effect, final reads were answered',
+    summary: 'the run tested something: functions succeeded, faults took effect, final reads succeeded',
     metrics: {
       faults_effective: {
-        summary: 'share of the faults that took effect',
+        summary: 'fraction of faults that took effect',
         unit: 'share',
         of: ({ faults, 'faults that took effect': effective }) =>
           faults === 0 ? undefined : Number(effective) / Number(faults),
@@ -99,7 +99,7 @@ function check(history: History, expected: Expectation): CheckResult {
     ...(faults.withEffect === 0 ? [] : [`${faults.withEffect} of ${countOf(faults.begun, 'fault')} took effect`]),
     ...(finalReads.asked === 0
       ? []
-      : [`${showCount(finalReads.answered)} of ${countOf(finalReads.asked, 'final read')} answered`]),
+      : [`${showCount(finalReads.answered)} of ${countOf(finalReads.asked, 'final read')} succeeded`]),
     ...notes,
   ].join('; ');
   return { checker: 'coverage', validity: 'valid', summary, stats };
@@ -112,13 +112,11 @@ function unreadAnswers(history: History): string | null {
   for (const { id, f, outcome, error, errorCode } of history.operations) {
     if (outcome === 'ok' || !isUnchecked(errorCode)) continue;
     const advice =
-      errorCode === 'missing-value'
-        ? '. If the store may answer so, declare what that means, with not-found or fail'
-        : '';
+      errorCode === 'missing-value' ? '. If this is a legitimate response, declare it with not-found or fail' : '';
     found.push(`${f} #${id}: ${error ?? errorCode}${advice}`);
   }
   if (found.length === 0) return null;
-  return `${countOf(found.length, 'answer')} could not be judged, and may have been wrong; the first, of ${found[0]}. Mend the store, or its client if the store did not say that`;
+  return `${countOf(found.length, 'response')} could not be checked and may be incorrect; the first, from ${found[0]}. Fix the store, or the client if it misreported the response`;
 }
 
 const blindWrites: ReadonlySet<string> = new Set(['write', 'put']);
@@ -140,7 +138,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
   const lacks = [
     ...(neverCommitted ? [`no write was committed, in ${countOf(writes.asked, 'attempt')}`] : []),
     ...fallen.flatMap(([name, { asked }]) => [
-      `no ${name} succeeded, of ${showCount(asked)} that ${asked === 1 ? 'was' : 'were'} asked for`,
+      `no ${name} succeeded, of ${showCount(asked)} that ${asked === 1 ? 'was' : 'were'} attempted`,
       ...frequentError(callsOf(history, name)),
     ]),
     ...(faults.begun > 0 && faults.withEffect === 0 ? [noneTookEffect(faults)] : []),
@@ -154,7 +152,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
   const noFinal = finalReads.answered === 0 && finalReads.asked > 0;
   return {
     vacuousReasons: [
-      ...(history.operations.length === 0 ? ['no operation was asked for'] : []),
+      ...(history.operations.length === 0 ? ['no operation was attempted'] : []),
       ...(isExcused ? [] : lacks),
       ...(plannedFaults > 0 && faults.begun === 0 ? [noneBegan(plannedFaults, skippedFaults)] : []),
       ...(expected.finalReads && finalReads.asked === 0 ? ['there were no final reads'] : []),
@@ -164,12 +162,12 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
     ],
     notes: [
       ...(isExcused ? lacks : []),
-      ...(history.operations.length > 0 && undrawn.length > 0 ? [`${enumerate(undrawn)} was never asked for`] : []),
+      ...(history.operations.length > 0 && undrawn.length > 0 ? [`${enumerate(undrawn)} was never attempted`] : []),
       ...(faults.withEffect > 0 && faults.withoutEffect.length > 0
-        ? [`without effect: ${enumerate(faults.withoutEffect)}`]
+        ? [`no effect: ${enumerate(faults.withoutEffect)}`]
         : []),
       ...(faults.withEffect > 0 && faults.unended.length > 0
-        ? [`no end was recorded of ${enumerate(faults.unended)}`]
+        ? [`no end was recorded for ${enumerate(faults.unended)}`]
         : []),
     ],
     faults,

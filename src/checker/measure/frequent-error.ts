@@ -14,7 +14,7 @@ export function frequentError(operations: Iterable<Operation>): readonly string[
   const errors = Array.from(operations, ({ error }) => error ?? '').filter(error => error !== '');
   const groups = [...groupBy(errors, withoutNumbers).values()];
   const [most] = groups.toSorted((left, right) => right.length - left.length);
-  return most ? [`most often: ${showError(commonText(most), longest)}, ${times(most.length)}`] : [];
+  return most ? [`most frequent error: ${showError(commonText(most), longest)}, ${times(most.length)}`] : [];
 }
 
 /** In one line, and without anything that a terminal would obey. */

@@ -21,7 +21,7 @@ import { countBelow } from '../../base/bisect.ts';
 import type { Nanos } from '../../base/names.ts';
 import { formatNanos, nanosPerSecond } from '../../base/time.ts';
 import { columnsOf } from '../../history/columns/columns.ts';
-import { type FaultRecord, nameFault } from '../../history/event.ts';
+import type { FaultRecord } from '../../history/event.ts';
 import { type FaultWindow, type History, hasTimes, phaseStart } from '../../history/history.ts';
 import { answerTimes, type Span } from './answer-times.ts';
 import { askedUntil } from './asked-until.ts';
@@ -123,9 +123,9 @@ export function slowestRecovery(history: History): Recovery | null {
   return recoveries(history).toSorted((left, right) => right.time - left.time)[0] ?? null;
 }
 
-/** `13.100 s from 20.900 s on, after fault #3 (partition n1 | n2 n3) was lifted at 20.500 s` */
-export function recoveryInWords({ fault, healed, from, time, only }: Recovery): string {
-  return `${formatNanos(time)}${only ? ` (${only} only)` : ''} from ${formatNanos(from)} on, after ${nameFault(fault)} was lifted at ${formatNanos(healed)}`;
+/** `13.100 s (writes only, start: 20.900 s, after partition fault #3)` */
+export function recoveryInWords({ fault, from, time, only }: Recovery): string {
+  return `${formatNanos(time)} (${only ? `${only} only, ` : ''}start: ${formatNanos(from)}, after ${fault.kind} fault #${fault.id})`;
 }
 
 interface Heal {

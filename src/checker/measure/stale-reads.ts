@@ -9,24 +9,24 @@ import { stalenessOf } from './staleness/staleness.ts';
 
 export const staleReads: Checker = {
   name: 'stale-reads',
-  summary: 'reports how many reads were stale and how old their answers were; never judges',
+  summary: 'measures the number and age of stale reads; informational only',
   metrics: {
     stale_reads_p50: {
-      summary: 'median age of the answers of stale reads',
+      summary: 'median age of stale reads',
       unit: 'duration',
       of: ({ p50Ms }) => p50Ms,
     },
     stale_reads_p99: {
-      summary: 'age that 99 of 100 stale reads had at most',
+      summary: '99th percentile age of stale reads',
       unit: 'duration',
       of: ({ p99Ms }) => p99Ms,
     },
-    stale_reads_max: { summary: 'age of the oldest answer', unit: 'duration', of: ({ maxMs }) => maxMs },
+    stale_reads_max: { summary: 'maximum age of stale reads', unit: 'duration', of: ({ maxMs }) => maxMs },
   },
   check(history) {
     const found = stalenessOf(history);
     if (found === null || found.reads === 0) {
-      const detail = 'of no read it is known how old its answer was';
+      const detail = 'staleness could not be measured for any read';
       return { checker: 'stale-reads', validity: 'unknown', reason: 'no-data', detail, summary: detail, stats: {} };
     }
     const { reads, stale, age } = found;
@@ -36,8 +36,8 @@ export const staleReads: Checker = {
       isMeasure: true,
       summary:
         age === null
-          ? `among ${countOf(reads, 'read')}, the order of the writes alone shows no stale one`
-          : `${showPercent(stale / reads)} of ${reads} reads were stale, the oldest answer by ${formatNanos(age.max)}`,
+          ? `write order alone shows no stale reads among ${countOf(reads, 'read')}`
+          : `stale: ${showPercent(stale / reads)} of ${reads} reads; maximum age: ${formatNanos(age.max)}`,
       stats: { reads, stale, p50Ms: inMs(age?.p50), p99Ms: inMs(age?.p99), maxMs: inMs(age?.max) },
     };
   },

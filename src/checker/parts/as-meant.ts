@@ -26,7 +26,7 @@ export function requireExactSums(model: Model, { operations }: History): void {
     const sum = (sums.get(operation.key) ?? Math.abs(Number(model.initial))) + amount;
     sums.set(operation.key, sum);
     if (sum <= Number.MAX_SAFE_INTEGER) continue;
-    const message = `the initial value and the changes of the ${model.name} together pass 2^53, so their sums may not be exact`;
+    const message = `the initial value and the changes of the ${model.name} add up to more than 2^53, so their sums may not be exact`;
     throw new UnsupportedOperation(message, { event: operation.call, hint: 'use smaller numbers' });
   }
 }

@@ -144,7 +144,7 @@ function requireKnown(model: Model, known: ReadonlySet<string>, operation: Opera
     throw new UnsupportedOperation(message, { event: operation.call, hint });
   }
   if (operation.outcome !== 'ok' || !isOverlooked(model, operation)) return;
-  const answered = `${operation.f} (#${operation.id}) was answered ${showValue(operation.output)}`;
+  const answered = `${operation.f} (#${operation.id}) returned ${showValue(operation.output)}`;
   throw new UnsupportedOperation(`${answered}, which says nothing to the model ${model.name}`, {
     event: operation.return,
     hint,

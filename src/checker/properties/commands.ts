@@ -22,7 +22,7 @@ export function commandProperties(history: History): readonly FoundProperty[] {
       const [first] = failed;
       if (!first) {
         const hasSucceeded = runs.some(({ outcome }) => outcome === 'ok');
-        const lacks = 'never ended with exit code 0';
+        const lacks = 'never exited with code 0';
         return { property: { ...property, ...(hasSucceeded ? { state: 'holds' } : { state: 'missing', lacks }) } };
       }
       const explanation = `${name} failed in ${first.node}, ${countOf(failed.length, 'time')} of ${runs.length}: ${first.error}`;

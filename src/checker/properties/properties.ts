@@ -32,7 +32,7 @@ export const properties: Checker = propertiesChecker({ earlier: [], moreToCome: 
 export function propertiesChecker(others: OtherRuns): Checker {
   return {
     name: 'properties',
-    summary: 'the assertions of the tests that a system brings along hold, and its test commands succeed',
+    summary: "the assertions in the system's own tests hold, and its test commands succeed",
     anomalies: Object.keys(kinds),
     check: history => check(history, others),
   };

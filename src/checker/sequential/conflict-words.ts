@@ -31,12 +31,12 @@ export function conflictDefect(model: Model, conflict: Conflict, part: readonly 
   if (conflict.type === 'taken-twice') {
     const { operations } = conflict;
     const value = showValue(neededBy(operations[0]));
-    const text = `${operations.map(told).join('. ')}. Both succeeded, and that is impossible: whichever came first took ${value} away, and nothing wrote it again. One of the two updates is lost.`;
+    const text = `${operations.map(told).join('. ')}. Both succeeded, which is impossible: whichever came first replaced ${value}, and nothing wrote it again. One of the two updates is lost.`;
     return { shape: 'lost-update', violation: 'lost-update', text, operations };
   }
   if (conflict.type === 'circle') {
     const { operations } = conflict;
-    const text = `Each of ${enumerate(operations.map(named), 8)} found what another of them left, so none of them can have come first.`;
+    const text = `Each of ${enumerate(operations.map(named), 8)} read what another of them wrote, so none of them can have come first.`;
     return { shape: 'circular-updates', violation: 'wrong-order', text, operations };
   }
   const { steps } = conflict;
@@ -57,10 +57,10 @@ function wentBack(model: Model, steps: readonly Succession[]): Explained {
   const [newer, older] = [valueAt(first), valueAt(second)];
   const isOwn = valueLeft(first) !== undefined;
   const why = sameValue(older, null)
-    ? 'null is what was there at first, and nothing writes it again'
+    ? 'null is the initial value, and nothing writes it again'
     : sameValue(newer, older)
       ? 'nothing else ever wrote that value'
-      : `${showValue(older)} was there before ${showValue(newer)}, and nothing wrote it again`;
+      : `${showValue(older)} preceded ${showValue(newer)}, and nothing wrote it again`;
   const text = `${told(second)}. That is impossible: the same process had already ${isOwn ? 'written' : 'seen'} ${showValue(newer)} by ${named(first)}; ${why}.`;
   return { shape: isOwn ? 'own-write-missed' : 'went-back', violation: 'stale-read', text };
 }
@@ -77,7 +77,9 @@ function disagreement(model: Model, steps: readonly Succession[]): Explained {
     const [from, to] = [valueAt(second), valueAt(next)];
     return sameValue(from, to) ? [] : [`${showValue(from)} and ${showValue(to)} follow each other by cas.`];
   });
-  const text = [...orders, ...links, 'Each value was written only once, so this cannot all be right.'].join(' ');
+  const text = [...orders, ...links, 'Each value was written only once, so these orders contradict each other.'].join(
+    ' ',
+  );
   return { shape: 'orders-disagree', violation: 'wrong-order', text };
 }
 

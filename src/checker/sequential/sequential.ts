@@ -20,7 +20,7 @@ import { Decision } from './judge-key.ts';
 export function sequential(model: Model, clock: Clock = systemClock()): Checker {
   return {
     name: 'sequential',
-    summary: `on each key, the answers are those of one ${model.name}, in an order that keeps that of each process`,
+    summary: `on each key, operations on the ${model.name} appear to run in a single order that respects process order`,
     check: (history, budget) => judgeKeys(model, history, sequentialConsistency(model), { budget, clock }),
   };
 }

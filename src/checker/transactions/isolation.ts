@@ -17,7 +17,7 @@ import type { IsolationVerdict, TransactionAnomaly } from './verdict.ts';
 export function isolation(holding: Holding, asked: readonly Level[]): Checker {
   return {
     name: 'isolation',
-    summary: `the transactions keep to ${asked.join(' or ')}`,
+    summary: `the transactions satisfy ${asked.join(' or ')}`,
     check(history, budget) {
       const transactions = readTransactions(history, holding);
       const verdict =
@@ -66,7 +66,7 @@ function outermostLevels({ levels: verdicts }: IsolationVerdict): readonly Level
 
 /** `812 transactions keep to snapshot-isolation, but not to serializable (write skew); required: read-committed` */
 function summaryOf(judged: readonly JudgedLevel[], count: number, asked: readonly Level[]): string {
-  const transactions = `${countOf(count, 'transaction')} ${count === 1 ? 'keeps' : 'keep'} to`;
+  const transactions = `${countOf(count, 'transaction')} ${count === 1 ? 'satisfies' : 'satisfy'}`;
   const named = (wanted: JudgedLevel['validity']): string =>
     enumerate(
       judged.flatMap(({ name, validity, anomaly }) =>
@@ -76,10 +76,10 @@ function summaryOf(judged: readonly JudgedLevel[], count: number, asked: readonl
   const has = (wanted: JudgedLevel['validity']): boolean => judged.some(({ validity }) => validity === wanted);
   if (!has('valid') && !has('invalid')) return `nothing is known about ${countOf(count, 'transaction')}`;
   const broken = has('valid')
-    ? `but not to ${named('invalid')}`
+    ? `but not ${named('invalid')}`
     : has('unknown')
-      ? `${countOf(count, 'transaction')} ${count === 1 ? 'does' : 'do'} not keep to ${named('invalid')}`
-      : `${transactions} no isolation level, not even to ${named('invalid')}`;
+      ? `${countOf(count, 'transaction')} ${count === 1 ? 'does' : 'do'} not satisfy ${named('invalid')}`
+      : `${transactions} no isolation level, not even ${named('invalid')}`;
   const found = [
     ...(has('valid') ? [`${transactions} ${named('valid')}`] : []),
     ...(has('invalid') ? [broken] : []),

@@ -5,15 +5,15 @@
  * PostgreSQL and hardly more than read committed in MySQL.
  */
 const plain = {
-  'read-uncommitted': 'writes of two transactions are not mixed: on every key the same one is the later',
+  'read-uncommitted': 'writes of two transactions are ordered the same way on every key',
   'read-committed': 'a transaction reads only what was committed',
-  'monotonic-atomic-view': 'a transaction that has seen a part of another one sees the rest in what it reads next',
-  'read-atomic': 'a transaction sees all of another one or nothing',
-  causal: 'a transaction sees everything that came before what it sees',
-  'consistent-view': 'a transaction reads a state that existed, and no update is lost',
+  'monotonic-atomic-view': 'once a transaction has seen one write of another, its later reads see the rest',
+  'read-atomic': 'a transaction sees either all or none of the writes of another',
+  causal: 'a transaction sees everything that causally precedes what it sees',
+  'consistent-view': 'a transaction reads a consistent state, and no update is lost',
   'snapshot-isolation':
-    'a transaction reads the state in which it began; of two that change the same key at the same time, one fails',
-  serializable: 'as if the transactions had run one after the other, in some order',
+    'a transaction reads from a snapshot taken at its start; of two concurrent writers of a key, one aborts',
+  serializable: 'transactions appear to run one at a time, in some order',
 } as const;
 
 export type PlainLevel = keyof typeof plain;

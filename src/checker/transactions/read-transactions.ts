@@ -123,9 +123,9 @@ function refuseOtherAnswer(
   while (at < answered.length && isSame(answered[at]!, asked[at])) at++;
   if (at === answered.length && at === asked.length) return;
   const [got, wanted] = [answered[at], asked[at]].map(access => (access ? showValue(access) : 'nothing more'));
-  throw new UnsupportedOperation(`a transaction was answered with ${got} where ${wanted} was asked for`, {
+  throw new UnsupportedOperation(`a transaction returned ${got} where ${wanted} was requested`, {
     event,
-    hint: 'the answer repeats the transaction, with the results of its reads',
+    hint: 'the response must repeat the transaction, with the results of its reads',
   });
 }
 
@@ -142,7 +142,7 @@ function noTransaction(f: string, event: number, holding: Holding): UnsupportedO
 
 function keyed({ id, call }: Operation, key: Key): UnsupportedOperation {
   return new UnsupportedOperation(
-    `transactions are judged all together, but #${id} has the key ${showKey(key)}, and others do not`,
-    { event: call, hint: 'write a history for each key, or leave the keys out if all transactions share their data' },
+    `transactions are checked together, but #${id} has the key ${showKey(key)}, and others do not`,
+    { event: call, hint: 'write a history for each key, or omit the keys if all transactions share their data' },
   );
 }

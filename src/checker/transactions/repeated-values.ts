@@ -10,6 +10,6 @@ export function undecidable(transactions: Transactions, repeated: readonly [numb
   const owners = ownersOf(transactions);
   const [one, other] = repeated.map(access => `#${owners[access]} ${accessWords(transactions, access)}`);
   const done = transactions.holding === 'lists' ? 'appended' : 'written';
-  const detail = `${one}, and ${other}. Nobody can tell who read which, so each value may be ${done} only once to a key`;
+  const detail = `${one}, and ${other}. Reads of it are ambiguous, so each value may be ${done} only once to a key`;
   return { levels: byLevel(() => ({ validity: 'unknown', detail })), order: null };
 }

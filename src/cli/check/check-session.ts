@@ -49,7 +49,7 @@ export async function checkSession(
   if (timeMs === null) {
     throw new OrdealError(`--budget: "${flags.budget}" ${whyNoDuration(flags.budget)}`, {
       code: 'BAD_DURATION',
-      hint: 'write a number and a unit: 500ms, 15s, 2m',
+      hint: 'use a number and a unit: 500ms, 15s, 2m',
     });
   }
   const budget = { ...defaultBudget, timeMs };
@@ -70,7 +70,7 @@ export async function checkSession(
     const interrupted = interrupt.signal.aborted || recording?.interrupted === true;
     const { verdict } = decideRun(recordOf(judgement, { interrupted }));
     const closing = [
-      ...(recording?.interrupted ? ['interrupted: the command may not have run to its end'] : []),
+      ...(recording?.interrupted ? ['interrupted: the command may not have finished'] : []),
       ...(flags.initial === undefined && beganOtherwise(judgement) ? [beginningHint] : []),
       ...(page ? [page.write(judgement, verdict, reading)] : []),
     ];
@@ -103,7 +103,7 @@ function renamed(error: unknown, { file, name }: { readonly file: string; readon
   return error.with({ message: error.message.replaceAll(file, name), place: { ...error.place, file: name } });
 }
 
-const beginningHint = 'did the data hold this before the first operation? Then say so: --initial VALUE';
+const beginningHint = 'if this was the initial value, pass --initial VALUE';
 
 /** Whether something was found in the history of another tool that nobody had put there: it may have been there at first. */
 function beganOtherwise({ header, results }: Judgement): boolean {
@@ -117,7 +117,7 @@ function initialOf(text: string): unknown {
   } catch (error) {
     throw new OrdealError(`--initial ${text}: ${(error as Error).message}`, {
       code: 'BAD_INITIAL_VALUE',
-      hint: `write a value as it is in a history: 0, [1,2], or '"text"' with its quotes`,
+      hint: `use the same syntax as in a history: 0, [1,2], or '"text"' with its quotes`,
     });
   }
 }

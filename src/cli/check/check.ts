@@ -16,32 +16,27 @@ Examples:
   $ zcat history.jsonl.gz | ordeal check - --model register
   $ ordeal check store/etcd/latest/history.edn --model cas-register --report page.html
 
-Formats (guessed, unless --format names one):
+Formats (detected automatically unless --format is given):
 ${formats.map(({ name, summary }) => `  ${name.padEnd(10)}  ${summary}`).join('\n')}
 
-A history in JSON is one object a line: {"process":3,"type":"invoke","f":"write","key":"x","value":5}, and later the same
+A JSON history has one object per line: {"process":3,"type":"invoke","f":"write","key":"x","value":5}, and later the same
 process with type ok, fail or info. The order of the lines is the order of the history.
 `;
 
 export const subcommand = new Command('check')
-  .description(
-    'Reads histories and judges them. Without --model, the workload named in the file says which checkers apply.',
-  )
-  .argument('<history...>', 'history files, ours or of another tool, also gzipped; - reads stdin')
-  .option('-m, --model <name>', 'what the data is: a register, a queue, transactions on lists (ordeal list models)')
+  .description('Checks recorded histories. Without --model, the workload named in the file selects the checkers.')
+  .argument('<history...>', 'history files from ordeal or another tool, optionally gzipped; - reads stdin')
+  .option('-m, --model <name>', 'the data model, such as a register, a queue or list transactions (ordeal list models)')
   .option(
     '--consistency <names>',
-    'levels of which the history must keep to one, such as sequential or snapshot-isolation (ordeal list consistencies; default: the strongest)',
+    'consistency levels, such as sequential or snapshot-isolation; at least one must hold (ordeal list consistencies; default: the strongest)',
   )
-  .option(
-    '--initial <json>',
-    'what the model holds before the first operation (each key, if there are several): 0, or [1,2] for a set',
-  )
-  .option('-c, --checker <name>', 'run this checker; may be repeated (ordeal list checkers)', collect, [])
-  .option('--budget <duration>', 'time for each search; exhausted means unknown, never pass', '60s')
-  .option('--json', 'print the verdict with its findings as JSON, a line for each history')
-  .option('--report <file>', 'write the page of this history: timeline, counterexample, operations')
-  .option('--bail', 'give the verdict as soon as one key is not linearizable, without looking at the others')
+  .option('--initial <json>', 'initial value of the model (of each key, if there are several): 0, or [1,2] for a set')
+  .option('-c, --checker <name>', 'run this checker (ordeal list checkers); repeatable', collect, [])
+  .option('--budget <duration>', 'time budget per search; if it runs out, the verdict is unknown', '60s')
+  .option('--json', 'print the verdict and findings as JSON, one line per history')
+  .option('--report <file>', 'write an HTML report: timeline, counterexample, operations')
+  .option('--bail', 'stop at the first key that is not linearizable')
   .addOption(formatOption())
   .addOption(independentOption())
   .addHelpText('after', examples)

@@ -25,9 +25,9 @@ export interface HistoryPage extends Disposable {
 /** Finds out before the work whether the page can be written. Errors: `ONE_REPORT`, `OUTPUT_IS_INPUT`, `CANNOT_WRITE_REPORT`. */
 export function preparePage(path: string, [name = '', ...others]: readonly string[]): HistoryPage {
   if (others.length > 0) {
-    throw new OrdealError('--report is for one history', {
+    throw new OrdealError('--report takes a single history', {
       code: 'ONE_REPORT',
-      hint: 'give each history a command and a page of its own',
+      hint: 'run the command once per history',
     });
   }
   refuseOverwriting({ history: name, out: path });
@@ -44,7 +44,7 @@ export function preparePage(path: string, [name = '', ...others]: readonly strin
         writePage(path, historyReport({ title: fileName(name), history, results, diagnosis, verdict, reproduce }));
         return `report: ${path}`;
       } catch (error) {
-        return `report: could not be made: ${(error as Error).message}`;
+        return `report: could not be written: ${(error as Error).message}`;
       }
     },
     [Symbol.dispose]: () => kept?.[Symbol.dispose](),

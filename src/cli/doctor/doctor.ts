@@ -24,9 +24,9 @@ import { type Checkup, type TrialOptions, tryFaults } from './doctor-trial.ts';
 
 export const subcommand = new Command('doctor')
   .description(
-    'Tries every fault on a small cluster (of processes, and of containers if there is Docker), and looks for what killed runs have left behind.',
+    'Tries every fault on a small cluster (processes, and containers if Docker is available), and lists resources left by killed runs.',
   )
-  .option('--clean', 'remove what killed runs have left behind, and do nothing else')
+  .option('--clean', 'only remove resources left by killed runs')
   .action(async ({ clean = false }: { readonly clean?: boolean }) => {
     process.exitCode = await examine(clean);
   });
@@ -73,15 +73,16 @@ async function leftovers(engine: Engine | OrdealError, clean: boolean): Promise<
   const found = [
     ...(processes ?? []).map(({ node, pid, command }) => `${node}, pid ${pid}: ${command}`),
     ...runs.filter(({ isLeft }) => isLeft).map(describeRun),
-    ...withGroups.map(run => `the empty control groups of run ${run}`),
+    ...withGroups.map(run => `the empty cgroups of run ${run}`),
   ];
   const living: Checkup = runs
     .filter(({ isLeft }) => !isLeft)
-    .map(run => ['skipped', `${describeRun(run)}: in use, as far as can be seen from here`]);
+    .map(run => ['skipped', `${describeRun(run)}: appears to be in use`]);
   if (found.length === 0)
-    return [processes ? ['ok', 'nothing'] : ['skipped', 'processes: only Linux shows them'], ...living];
+    return [processes ? ['ok', 'nothing'] : ['skipped', 'processes: can only be listed on Linux'], ...living];
   if (!clean) {
-    const hint = 'remove it with: ordeal doctor --clean (the next run in Docker also removes what is in Docker)';
+    const hint =
+      'remove it with: ordeal doctor --clean (the next run in Docker also removes leftover Docker resources)';
     return [...found.map(what => ['failed', what] as const), ['hint', hint], ...living];
   }
   if (processes) endLeftovers(processes);
@@ -92,7 +93,7 @@ async function leftovers(engine: Engine | OrdealError, clean: boolean): Promise<
 
 function describeRun({ run, containers, networks, volumes, ageMs }: DockerRun): string {
   const parts = [countOf(containers, 'container'), countOf(networks, 'network'), countOf(volumes, 'volume')];
-  return `run ${run} in Docker, begun ${Math.round(ageMs / 60_000)} min ago: ${parts.join(', ')}`;
+  return `run ${run} in Docker, started ${Math.round(ageMs / 60_000)} min ago: ${parts.join(', ')}`;
 }
 
 async function trial(

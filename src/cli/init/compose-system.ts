@@ -29,8 +29,8 @@ export function composeSystem(folder: string): FoundSystem | null {
     found: `${file} with ${countOf(own.length, 'node')}: ${own.join(', ')}${support}${client.found}`,
     system: `system:
   compose: ${file}
-  nodes: ${inYaml(own)}  # those that keep running; faults never touch other services
-  # data: {${own[0]}: /data}  # what a node keeps on its disk, if the compose file has no volume for it
+  nodes: ${inYaml(own)}  # long-running services; faults never affect other services
+  # data: {${own[0]}: /data}  # the data directory of a node, if the compose file has no volume for it
 ${client.system}`,
     todo: client.todo,
   };

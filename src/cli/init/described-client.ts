@@ -12,7 +12,7 @@ export function describedClient(image: string | null, ports: readonly number[]):
     const own = ports.length === 0 || ports.includes(protocol.port) ? protocol.port : ports[0];
     return {
       system: `  client: {system: ${protocol.name}, ports: [${own}]}\n`,
-      found: `; the client of ${protocol.name} talks to it`,
+      found: `; using the ${protocol.name} client`,
     };
   }
   const [port, ...others] = ports;
@@ -20,14 +20,14 @@ export function describedClient(image: string | null, ports: readonly number[]):
   return {
     system: `  client:
     port: ${port === undefined ? '8080  # none is declared' : `${port}${also}`}
-    # Adapt these requests. An answer that is not listed means that nobody knows whether the operation took effect.
+    # Adapt these requests. An unlisted response counts as an unknown outcome.
     functions:
       read: {request: 'GET /kv/{key}', ok: {status: 200, value: $.value}, not-found: null}
       write: {request: {method: PUT, path: '/kv/{key}', body: {value: '{value}'}}, ok: [200, 204]}
-      # Without compare-and-set, leave this out and run the workload rw-kv.
+      # Without compare-and-set, omit this and run the workload rw-kv.
       cas: {request: {method: POST, path: '/kv/{key}', body: {from: '{from}', to: '{to}'}}, ok: [200, 204], refused: 409}
 `,
     found: '',
-    todo: 'adapt port and requests in it to your store (all ways to talk to it: docs/guides/http-clients.md)',
+    todo: 'adapt the port and requests to your store (see docs/guides/http-clients.md)',
   };
 }

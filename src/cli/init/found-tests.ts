@@ -23,7 +23,7 @@ export function foundTests(folder: string): string | null {
     ...filesIn(directory),
   ]);
   if (![...new Set([...filesIn(folder), ...files])].some(isPrepared)) return null;
-  return `${name} with ${countOf(services.size, 'service')} and tests for Antithesis`;
+  return `${name} with ${countOf(services.size, 'service')} and Antithesis tests`;
 }
 
 function filesIn(folder: string): readonly string[] {

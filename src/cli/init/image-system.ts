@@ -17,9 +17,9 @@ export function imageSystem(folder: string): FoundSystem | null {
     system: `system:
   build: .
   nodes: 1
-  # With more nodes, tell each where the others are: {node}, {address} and {nodes:http://{peer}:2380} stand for names and addresses.
+  # With more nodes, tell each where the others are: {node}, {address} and {nodes:http://{peer}:2380} expand to names and addresses.
   # command: [--name, '{node}', --peers, '{nodes:http://{peer}:2380}']
-  # data: /data  # what a node keeps on its disk
+  # data: /data  # the data directory of a node
 ${client.system}`,
     todo: client.todo,
   };

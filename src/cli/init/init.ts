@@ -19,14 +19,14 @@ const file = 'ordeal.yaml';
 
 export const subcommand = new Command('init')
   .description(
-    `Writes a configuration, ${file}, for what is in this folder: a compose file, a program that speaks the Maelstrom protocol, a Dockerfile, or else the toy store. What was prepared for Antithesis needs none.`,
+    `Writes a configuration, ${file}, for the compose file, Maelstrom node or Dockerfile in this folder, or else for the toy store. Antithesis test templates need no configuration.`,
   )
-  .option('--force', `replace ${file} if there is one, and write it also where tests for Antithesis were found`)
+  .option('--force', `overwrite an existing ${file}, and write it even if Antithesis tests are found`)
   .action(({ force = false }: { readonly force?: boolean }) => {
     const tests = force ? null : foundTests('.');
     if (tests !== null) {
       process.stdout.write(
-        `found: ${tests}\nnext:  npx ordeal run .\nor:    npx ordeal init --force, if these are no such tests\n`,
+        `found: ${tests}\nnext:  npx ordeal run .\nor:    npx ordeal init --force, if these are not Antithesis tests\n`,
       );
       return;
     }
@@ -44,9 +44,9 @@ export function initialFile(folder: string): FoundSystem & { readonly text: stri
   const text = `${schemaLine(folder)}# npx ordeal run ${file} --profile gate
 ${found.system}
 workload: ${workload}  # what the clients do (npx ordeal list workloads)
-nemesis: ${inYaml(nemesis)}  # what goes wrong (npx ordeal list nemeses)
+nemesis: ${inYaml(nemesis)}  # the faults to inject (npx ordeal list nemeses)
 
-profiles:  # other choices for another occasion; every key can stand here
+profiles:  # named overrides; any option is allowed here
   gate: {time-limit: 15s}
   nightly: {time-limit: 10m}
 `;
@@ -54,7 +54,7 @@ profiles:  # other choices for another occasion; every key can stand here
 }
 
 const toy: FoundSystem = {
-  found: 'nothing to test yet, so this is the toy store that comes with ordeal',
+  found: 'nothing to test yet, so using the built-in toy store',
   system: `system: toy  # or another one (npx ordeal list systems), or a description of your own store
 # bug: stale-read  # see how a bug is caught (npx ordeal list bugs)
 `,
@@ -71,7 +71,7 @@ function write(text: string, force: boolean): void {
     writeFileSync(file, hide(text), { flag: force ? 'w' : 'wx' });
   } catch (error) {
     const exists = (error as NodeJS.ErrnoException).code === 'EEXIST';
-    throw new OrdealError(exists ? `there is already a file ${file}` : `cannot write ${(error as Error).message}`, {
+    throw new OrdealError(exists ? `${file} already exists` : `cannot write ${(error as Error).message}`, {
       code: exists ? 'FILE_EXISTS' : 'CANNOT_WRITE',
       hint: exists ? '--force replaces it' : null,
     });

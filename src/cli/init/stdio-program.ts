@@ -28,7 +28,7 @@ export function stdioProgram(folder: string): FoundSystem | null {
   const also = others.length === 0 ? '' : ` (as do ${others.map(({ name }) => name).join(', ')})`;
   return {
     found: `${first.name} speaks the Maelstrom protocol${also}`,
-    system: `bin: ${inYaml(first.command)}  # one process for each node; a path begins where ordeal is started\n`,
+    system: `bin: ${inYaml(first.command)}  # one process per node; paths are relative to the working directory\n`,
     workload: workloadIn(first.content),
   };
 }

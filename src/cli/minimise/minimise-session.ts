@@ -54,11 +54,11 @@ export async function minimiseSession(target: string, flags: MinimiseFlags): Pro
   ).find(flag => flag in flags);
   if (unfit) {
     throw conflict(
-      `--${unfit} is for ${isRun ? 'a history alone, and a run has its plan' : 'a run, and this is a history'}`,
-      `leave it out, or name ${isRun ? 'history.jsonl of the run' : 'the run directory'}`,
+      `--${unfit} applies only to ${isRun ? 'a history file; a run takes it from its plan' : 'a run, not to a history file'}`,
+      `omit it, or pass ${isRun ? 'history.jsonl of the run' : 'the run directory'}`,
     );
   }
-  using interrupt = onInterrupt(() => process.stderr.write('interrupted: keeping what has been reached\n'));
+  using interrupt = onInterrupt(() => process.stderr.write('interrupted: saving the best result so far\n'));
   using time = signalAfter(systemClock(), flags.budget);
   const limits = { signal: interrupt.signal, budget: AbortSignal.any([interrupt.signal, time.signal]) };
   await (isRun ? minimiseRun : minimiseFile)(target, flags, limits);
@@ -80,7 +80,7 @@ async function minimiseFile(file: string, flags: MinimiseFlags, { signal, budget
 async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): Promise<void> {
   const directory = runDirectory(existsSync(path) ? realpathSync(path) : path);
   if (!existsSync(directory.plan)) {
-    throw new OrdealError('this is not the directory of a run', {
+    throw new OrdealError('this is not a run directory', {
       code: 'NOT_A_RUN',
       place: { file: path },
       hint: 'runs are in .ordeal/runs, and .ordeal/latest is the last one; npx ordeal report .ordeal lists those that failed',
@@ -107,9 +107,9 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const rate = example ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };
   const plan = { ...smallest, failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 10) } };
   const file = join(out, basename(directory.minimalPlan));
-  const cutShort = minimal.isCutShort ? ['There was no time for more steps: give it a greater --budget.'] : [];
+  const cutShort = minimal.isCutShort ? ['The time budget ran out: increase --budget to shrink further.'] : [];
   if (example === null && existsSync(file)) {
-    const stays = `${shownPath(file)} is from an earlier call, and stays as it is.\n`;
+    const stays = `${shownPath(file)} is from an earlier invocation and was not changed.\n`;
     process.stdout.write([notAgain(after), ...cutShort, stays].join('\n'));
     return;
   }
@@ -130,14 +130,14 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     planLine(plan),
     ...(plan.schedule.length > 0 ? [scheduleTable(plan)] : []),
     example
-      ? `It fails in ${inWords(after)}${before ? `; the plan of the run failed in ${inWords(before)}` : ''}. This took ${showHours(elapsedMs)}.`
+      ? `It fails in ${inWords(after)}${before ? `; the original plan failed in ${inWords(before)}` : ''}. This took ${showHours(elapsedMs)}.`
       : notAgain(after),
     ...cutShort,
-    `  run it again: ${reproduce}`,
+    `  rerun:    ${reproduce}`,
     // What is there already may be better than a plan that did not fail again, or whose steps were interrupted.
     ...(regressions === null || example === null || limits.signal.aborted
       ? []
-      : [`  kept as:      ${shownPath(keepPlan(regressions, plan))}`]),
+      : [`  saved as: ${shownPath(keepPlan(regressions, plan))}`]),
   ];
   process.stdout.write(`${history}\n${lines.join('\n')}\n`);
 }
@@ -167,8 +167,8 @@ function inWords({ failed, runs }: Counts): string {
 }
 
 function notAgain({ runs, passed }: Counts): string {
-  const others = runs > passed ? ` (${runs - passed} failed in another way or came to no verdict)` : '';
-  return `It did not fail in this way again in ${countOf(runs, 'run')}${others}, and no smaller plan was found that does. Try more: --runs ${5 * runs}`;
+  const others = runs > passed ? ` (${runs - passed} failed differently or had no verdict)` : '';
+  return `The failure was not reproduced in ${countOf(runs, 'run')}${others}, nor by any smaller plan. Try more runs: --runs ${5 * runs}`;
 }
 
 /** Finds out before the work that the results can be written. */

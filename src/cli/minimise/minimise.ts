@@ -10,35 +10,31 @@ const examples = `
 Examples:
   $ ordeal minimise                                  the last run
   $ ordeal minimise .ordeal/runs/20261121-*-7 --budget 30m --regressions test/regressions
-  $ ordeal minimise history.edn --model cas-register   a history alone: nothing is run
+  $ ordeal minimise history.edn --model cas-register   a history file: nothing is run
 
-Of a run, it tries plans with fewer faults, nodes, clients, keys and operations, and less time. A step is taken if the gravest
-finding shows as often as before. The results are minimal-history.jsonl, minimal.html and, for a run,
-minimal-plan.json. The exit code is 0 when they were written. Ctrl-C keeps what has been reached.
+For a run, it tries plans with fewer faults, nodes, clients, keys and operations, and less time. A step is accepted if the
+most severe finding occurs as often as before. The results are minimal-history.jsonl, minimal.html and, for a run,
+minimal-plan.json. The exit code is 0 when they were written. Ctrl-C saves the best result so far.
 `;
 
 export const subcommand = new Command('minimise')
-  .description(
-    'Makes a run that has failed smaller: a small plan that fails again at a known rate, and the smallest history.',
-  )
-  .argument('[run]', 'a run directory, or a history of any tool', '.ordeal/latest')
+  .description('Shrinks a failed run to a small plan with a known failure rate, and a minimal history.')
+  .argument('[run]', 'a run directory, or a history from any tool', '.ordeal/latest')
   .addOption(
-    new Option('--budget <duration>', 'try no more steps after this time')
-      .argParser(durationMs)
-      .default(600_000, '10m'),
+    new Option('--budget <duration>', 'stop shrinking after this time').argParser(durationMs).default(600_000, '10m'),
   )
-  .option('--out <directory>', 'where the results go (default: the run directory; for a history, the current folder)')
+  .option('--out <directory>', 'output directory (default: the run directory; for a history, the current folder)')
   .optionsGroup('For a run:')
-  .option(
-    '--runs <count>',
-    'repetitions by which each step is judged; more for a rare failure (default: 10)',
-    wholeNumber(1, 1_000),
-  )
+  .option('--runs <count>', 'runs per shrinking step; use more for a rare failure (default: 10)', wholeNumber(1, 1_000))
   .addOption(jobsOption())
-  .option('--regressions <folder>', 'also keep the plan there, instead of the one for the same finding', somePath)
-  .optionsGroup('For a history alone, as with ordeal check:')
-  .option('-m, --model <name>', 'what the data is (ordeal list models)')
-  .option('--consistency <names>', 'levels of which the history must keep to one (ordeal list consistencies)')
+  .option(
+    '--regressions <folder>',
+    'also save the plan in this folder, replacing any plan for the same finding',
+    somePath,
+  )
+  .optionsGroup('For a history file, as with ordeal check:')
+  .option('-m, --model <name>', 'the data model (ordeal list models)')
+  .option('--consistency <names>', 'consistency levels; at least one must hold (ordeal list consistencies)')
   .option('-c, --checker <name>', 'a checker (ordeal list checkers), or a module that exports one; repeatable', collect)
   .addOption(formatOption())
   .addOption(independentOption())

@@ -61,9 +61,9 @@ export async function smallestHistory(request: JudgeRequest, options: SmallestOp
 }
 
 export function nothingFound(file: string): OrdealError {
-  return new OrdealError('no finding has caused a failure here, so there is nothing to minimise', {
+  return new OrdealError('no finding caused a failure, so there is nothing to minimise', {
     code: 'NOTHING_TO_MINIMISE',
     place: { file: shownPath(file) },
-    hint: 'name a run that has failed with a finding (npx ordeal report .ordeal lists them); for a finding in quarantine, run again without its entry',
+    hint: 'pass a run that failed with a finding (npx ordeal report .ordeal lists them); for a quarantined finding, rerun without its entry',
   });
 }

@@ -73,7 +73,7 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
   const byCase = groupBy(runs, ({ name }) => name);
   const rows = drawing.cases.flatMap(({ name }) => {
     const own = byCase.get(name);
-    if (!own) return [[`· ${name}`, 'no episode had its turn']];
+    if (!own) return [[`· ${name}`, 'no episode was started']];
     const { verdict, counted } = decideSuite(own);
     const why = isConclusive(verdict) ? '' : `: ${counted.find(({ asExpected }) => !asExpected)?.reasons[0]}`;
     return [[`${verdicts[verdict].mark} ${name}`, verdictsInWords(own) + why]];
@@ -83,8 +83,8 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     return [
       '',
       `${words}, in ${countOf(own.length, 'episode')}`,
-      `  the shortest:    ${path}/${existsSync(`${path}/report.html`) ? 'report.html' : ' (its report could not be written)'}`,
-      `  make it smaller: ${ordealCommand('minimise', path)}`,
+      `  shortest: ${path}/${existsSync(`${path}/report.html`) ? 'report.html' : ' (its report could not be written)'}`,
+      `  shrink:   ${ordealCommand('minimise', path)}`,
     ];
   });
   const perHour = showCount(Math.round((runs.length / elapsedMs) * hourMs));
@@ -96,8 +96,8 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     ...found,
     ...quarantinedLines(runs).flatMap(line => ['', line]),
     '',
-    `${countOf(runs.length, 'episode')} in ${showHours(elapsedMs)} (${perHour} an hour), seed ${drawing.seed}${starved}`,
-    `all runs on one page: ${ordealCommand('report', shownPath(out))}`,
+    `${countOf(runs.length, 'episode')} in ${showHours(elapsedMs)} (${perHour} per hour), seed ${drawing.seed}${starved}`,
+    `report of all runs: ${ordealCommand('report', shownPath(out))}`,
     '',
   ].join('\n');
 }

@@ -33,12 +33,10 @@ export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Wo
   const { episodes: count = Infinity, shard = onlyShard } = flags;
   const { seed = freshSeed() } = file.request;
   if (flags.shard && file.request.seed === undefined) {
-    throw conflict(
-      'shards divide the episodes of one seed, and none was given',
-      'give all of them the same: --seed "$CI_PIPELINE_ID"',
-    );
+    throw conflict('--shard requires --seed', 'give every shard the same seed: --seed "$CI_PIPELINE_ID"');
   }
-  if (count < shard.count) throw conflict(`${count} episodes are too few for ${shard.count} shards`, 'ask for more');
+  if (count < shard.count)
+    throw conflict(`${count} episodes are too few for ${shard.count} shards`, 'increase --episodes');
   const plans = await plansOfCases(file, seed);
   const drawing = { cases: plans, seed, count, shard };
   const drawn = flags.dryRun ? episodeNumbers({ shard, count: flags.episodes ?? shownInDryRun * shard.count }) : null;
@@ -59,8 +57,8 @@ async function plansOfCases(file: RunFile, seed: string): Promise<readonly Requi
   const all = casesOrOnlyRun(file);
   const taken = all.filter(({ expect, sameHistoryAs }) => expectsPass(expect) && sameHistoryAs === null);
   const others = enumerate(all.flatMap(each => (taken.includes(each) ? [] : [each.name])));
-  const leftOut = `only cases that run and are expected to pass have episodes, and not ${others}`;
-  if (taken.length === 0) throw conflict(leftOut, '--runs 10 says how often a case comes out as expected');
+  const leftOut = `episodes require cases that run and are expected to pass, which excludes ${others}`;
+  if (taken.length === 0) throw conflict(leftOut, 'use --runs 10 to measure how often a case has the expected verdict');
   const plans = await Promise.all(
     taken.map(async each => {
       const { name, planned } = await planCase({ ...each, request: { ...each.request, seed } });
@@ -69,7 +67,7 @@ async function plansOfCases(file: RunFile, seed: string): Promise<readonly Requi
     }),
   );
   if (!plans.some(({ planned }) => planned.plan.workload === ownTestsWorkload)) return plans;
-  throw conflict('tests that a system brings along cannot be cut into episodes', 'repeat them instead: --runs 10');
+  throw conflict('test templates cannot be split into episodes', 'repeat them instead: --runs 10');
 }
 
 async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkContext): Promise<readonly CallRun[]> {
@@ -85,7 +83,7 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
       pool: shown.pool,
       timeIsUp,
       learn: flags.learn === true,
-      onGivenUp: name => shown.notice(`${name} cannot be started, and has no more episodes`),
+      onGivenUp: name => shown.notice(`${name} cannot be started; skipping its remaining episodes`),
       onOutcome(outcome) {
         const run = { ...callRun(outcome), group: outcome.name };
         const what = run.cause ? [run.system, run.cause] : [run.name, run.verdict];

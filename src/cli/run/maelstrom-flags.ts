@@ -46,12 +46,12 @@ const translations: Readonly<Record<string, (value: string, all: Words) => Words
   '--nemesis-interval': () =>
     refuse(
       '--nemesis-interval',
-      'each nemesis says how often its faults come: leave it out, or write one: --nemesis mine.yaml',
+      'the nemesis sets the fault interval: omit this flag, or write a custom nemesis: --nemesis mine.yaml',
     ),
   ...Object.fromEntries(
     ['--key-count', '--max-txn-length', '--max-writes-per-key'].map(flag => [
       flag,
-      () => refuse(flag, 'each workload chooses its keys and transactions: leave it out'),
+      () => refuse(flag, 'each workload chooses its keys and transactions: omit this flag'),
     ]),
   ),
   // What follows `--` are arguments of the program.
@@ -93,7 +93,7 @@ function asCommand(bin: string): string {
 }
 
 function refuse(what: string, hint: string): never {
-  throw conflict(`${what} of Maelstrom has no counterpart here`, hint);
+  throw conflict(`Maelstrom's ${what} is not supported`, hint);
 }
 
 /** `--rate=5` becomes two words. The arguments of the program stay as they are. */

@@ -31,7 +31,7 @@ export async function readRequest(target: string | undefined, { over, profile, n
   const quarantines = [...new Set(all.flatMap(each => over.quarantine ?? each?.request.quarantine ?? []))];
   if (file === null) {
     const flag = profile !== undefined ? 'profile' : names.length > 0 ? 'case' : null;
-    if (flag !== null) throw nothingToChoose(flag, `--${flag} chooses from a configuration, and none was given`);
+    if (flag !== null) throw nothingToChoose(flag, `--${flag} requires a configuration file`);
     return { request: { ...over, ...(target === undefined ? {} : { system: target }) }, cases: null, quarantines };
   }
   const { request, cases } = file;
@@ -45,7 +45,7 @@ function overridden(cases: readonly RunCase[], over: RunRequest): readonly RunCa
   const choices = new Set(cases.flatMap(({ request }) => Object.keys(request) as (keyof RunRequest)[]));
   const lost = [...choices].filter(key => key !== 'places' && countValues(changed, key) < countValues(cases, key));
   const words = enumerate(lost.map(key => key.replace(/[A-Z]/g, '-$&').toLowerCase()));
-  if (lost.length > 0) process.stderr.write(`note: the flags override what some cases differ in: ${words}\n`);
+  if (lost.length > 0) process.stderr.write(`note: the flags override options that distinguish some cases: ${words}\n`);
   return changed;
 }
 
@@ -70,7 +70,7 @@ async function configurationAt(target: string, options: RunFileOptions): Promise
 function nothingToChoose(flag: 'case' | 'profile', message: string): OrdealError {
   return new OrdealError(message, {
     code: `NO_${flag.toUpperCase()}S`,
-    hint: `leave out --${flag}, or give a configuration with ${flag}s:`,
+    hint: `omit --${flag}, or give a configuration with ${flag}s:`,
   });
 }
 

@@ -30,7 +30,7 @@ export async function regressionsOf(
   quarantines.forEach(loadQuarantine);
   const all = (await loadRegressions(folder)).map(each => ({ ...each, planned: { ...each.planned, quarantines } }));
   if (!existsSync(folder))
-    process.stderr.write(`there is no folder ${folder} yet; it is made for the first regression plan\n`);
+    process.stderr.write(`the folder ${folder} does not exist yet; it will be created for the first regression plan\n`);
   // By its name alone, because another shard may have added a plan.
   const own = all.filter(({ name }) => Random.fromSeed(name).integer(1, count) === index);
   return {
@@ -70,7 +70,7 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
     if (first !== undefined) return shown.write(`${stateInWords(before, failure, own)}\n`, stream);
     if (context.signal.aborted) return;
     runs.push(withoutTurn(regression.name, regression.planned.plan, context.out));
-    shown.write(`✗ not run, because the time was up: ${shownPath(regression.file)}\n`, stream);
+    shown.write(`✗ skipped, the --for budget ran out: ${shownPath(regression.file)}\n`, stream);
   };
   await Promise.all(once.map(finish));
   return runs;
@@ -91,12 +91,12 @@ export function stateInWords(
   const isKnown = runs.some(run =>
     run.findings.some(one => signaturesOf(one).includes(now.signature) && one.quarantinedUntil),
   );
-  const found = isFixed(before) ? 'back again' : 'still there';
+  const found = isFixed(before) ? 'regressed' : 'still failing';
   const state =
     now.failed > before.failed
-      ? `${isKnown ? `· ${found}, in quarantine` : `✗ ${found}`}: ${what}, in ${rate} so far`
+      ? `${isKnown ? `· ${found}, quarantined` : `✗ ${found}`}: ${what}, in ${rate} so far`
       : isFixed(now)
-        ? `✓ ${isFixed(before) ? 'still fixed' : 'fixed'}: ${what}, after ${countOf(now.clean, 'clean run')}; it had been found in ${rate}`
-        : `? not seen: ${what}; ${now.clean} of the ${cleanRunsNeeded(now)} clean runs after which it is called fixed`;
+        ? `✓ ${isFixed(before) ? 'still fixed' : 'fixed'}: ${what}, after ${countOf(now.clean, 'clean run')}; previously found in ${rate}`
+        : `? not seen: ${what}; ${now.clean} of the ${cleanRunsNeeded(now)} clean runs needed to count as fixed`;
   return `${state}${lack} (${shownPath(file)})`;
 }

@@ -29,12 +29,12 @@ interface ReporterKind {
 
 export const reporters: Readonly<Record<string, ReporterKind>> = {
   json: {
-    summary: 'one result for the whole call (docs/result.schema.json)',
+    summary: 'one result for the whole invocation (docs/result.schema.json)',
     usualFile: null,
     write: (call, file) => put(file, `${JSON.stringify(published(call), null, file === null ? 0 : 2)}\n`),
   },
   junit: {
-    summary: 'JUnit XML, a test case for each run',
+    summary: 'JUnit XML, one test case per run',
     usualFile: 'junit.xml',
     write: (call, file) => put(file, junitXml(call)),
   },
@@ -44,7 +44,7 @@ export const reporters: Readonly<Record<string, ReporterKind>> = {
     write: (call, file) => put(file, callMarkdown(call, summaryOf)),
   },
   html: {
-    summary: 'a page of the runs of this call',
+    summary: 'an HTML index of the runs of this invocation',
     usualFile: 'ordeal.html',
     write: ({ runs, exit }, file) =>
       void writeIndex({
@@ -55,13 +55,13 @@ export const reporters: Readonly<Record<string, ReporterKind>> = {
       }),
   },
   record: {
-    summary: 'a table in Markdown of how often each case came out as expected, which keeps the cases of other calls',
+    summary: 'a Markdown table of how often each case had the expected verdict; preserves rows from other invocations',
     usualFile: 'record.md',
     write: (call, file) =>
       put(file, withRecord(file !== null && existsSync(file) ? readFileSync(file, 'utf8') : '', call)),
   },
   github: {
-    summary: 'for GitHub Actions: an annotation for each finding, and the summary of the job',
+    summary: 'for GitHub Actions: one annotation per finding, and a job summary',
     usualFile: null,
     hasOwnPlace: true,
     write(call) {
@@ -92,7 +92,7 @@ export function chosenReporters(texts: readonly string[]): readonly ChosenReport
     if (!kind) throw unknownName({ kind: 'reporter', name }, Object.keys(reporters));
     if (kind.hasOwnPlace && rest.length > 0) {
       throw conflict(
-        `the reporter ${name} writes no file of its own`,
+        `the reporter ${name} does not write a file`,
         `--reporter ${name}, and for a file --reporter markdown=FILE`,
       );
     }
@@ -117,7 +117,7 @@ export function reportCall(call: CallResult, chosen: readonly ChosenReporter[]):
     try {
       reporters[name]?.write(call, file);
     } catch (error) {
-      process.stderr.write(`the reporter ${name} failed, which changes no verdict: ${reasonOf(error)}\n`);
+      process.stderr.write(`the reporter ${name} failed (the verdict is unaffected): ${reasonOf(error)}\n`);
     }
   }
 }
@@ -134,5 +134,5 @@ function summaryOf({ directory }: CallRun): string | null {
 
 function within(text: string, bytes: number): string {
   if (Buffer.byteLength(text) <= bytes) return text;
-  return `${Buffer.from(text).subarray(0, bytes).toString('utf8')}\n\n(cut: the whole text is longer than GitHub allows)\n`;
+  return `${Buffer.from(text).subarray(0, bytes).toString('utf8')}\n\n(truncated to the size that GitHub allows)\n`;
 }

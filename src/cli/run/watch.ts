@@ -41,7 +41,7 @@ export async function watchSession(target: string | undefined, flags: RunFlags):
     const watched = [...files].filter(file => changedAt(file) !== null);
     // A built-in system has no file that could change.
     if (watched.length === 0) return exit;
-    process.stderr.write(`\nwaiting for a change of ${enumerate(watched.map(shownPath))}; Ctrl-C ends this\n`);
+    process.stderr.write(`\nwatching ${enumerate(watched.map(shownPath))} for changes; press Ctrl-C to exit\n`);
     await changeSince(began, watched);
   }
 }

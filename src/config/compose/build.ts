@@ -33,6 +33,6 @@ export function buildOf(field: Field, { directory, lookup }: EnvironmentContext)
 
 function contextOf(field: Field, directory: string): string {
   const text = someTextOf(field);
-  if (/^([a-z+]+:\/\/|git@)/.test(text)) throw invalidValue(field, 'must be a folder on this machine, not an address');
+  if (/^([a-z+]+:\/\/|git@)/.test(text)) throw invalidValue(field, 'must be a local folder, not a URL');
   return resolve(directory, text);
 }

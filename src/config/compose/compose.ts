@@ -159,7 +159,7 @@ function optionsWithoutEffect(volumes: Members): readonly WithoutEffect[] {
   return [...volumes.values()]
     .flatMap(({ value }) => Object.entries(isJsonObject(value) ? value : {}))
     .filter(([key, value]) => !['name', 'labels'].includes(key) && value !== 'local' && value !== false)
-    .map(([key]) => ({ key: `volumes: ${key}`, why: 'every run has volumes of its own, which are empty at first' }));
+    .map(([key]) => ({ key: `volumes: ${key}`, why: 'every run starts with its own empty volumes' }));
 }
 
 /** A valid name of an image: lower case letters, digits and dashes. In that form, a secret could not be hidden any more. */
@@ -222,7 +222,7 @@ function startOrder(services: ReadonlyMap<string, Service>, place: Field): Reado
     for (const other of Object.keys({ ...service.wishes, ...service.container.dependsOn })) {
       if (cycle.includes(other)) {
         const field = memberOf(place, name, 'depends_on', other);
-        throw invalidValue(field, `these services wait for each other: ${[...cycle, other].join(' -> ')}`);
+        throw invalidValue(field, `circular dependency between services: ${[...cycle, other].join(' -> ')}`);
       }
       add(other, cycle);
     }

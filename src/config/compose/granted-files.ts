@@ -48,7 +48,7 @@ export function grantedFiles(
       const path = resolve(folders[kind], someTextOf(target.value === undefined ? source : target));
       const content = declared[kind].get(someTextOf(source));
       if (!content) {
-        const hint = `describe it at the top: ${kind}: {${someTextOf(source)}: {file: ./FILE}}`;
+        const hint = `declare it at the top level: ${kind}: {${someTextOf(source)}: {file: ./FILE}}`;
         throw invalidValue(source, 'the content is not in this file', hint);
       }
       for (const earlier of [mounts, texts]) earlier.delete(path);

@@ -45,9 +45,5 @@ function durationOf(field: Field): number {
   if (parts.length > 0 && parts.map(([part]) => part).join('') === text) {
     return parts.reduce((sum, [, count, unit]) => sum + Number(count) * (unitsMs[unit as string] as number), 0);
   }
-  throw invalidValue(
-    field,
-    `${JSON.stringify(field.value)} is not a duration`,
-    'write it with units: 500ms, 10s, 1m30s',
-  );
+  throw invalidValue(field, `${JSON.stringify(field.value)} is not a duration`, 'include a unit: 500ms, 10s, 1m30s');
 }

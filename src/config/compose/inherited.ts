@@ -7,7 +7,7 @@ import type { DocumentPath } from '../yaml/document.ts';
 import { type Field, invalidKey, invalidValue, memberOf, someTextOf } from '../yaml/field.ts';
 
 /** What helps against each key that refers to another file. */
-export const oneFileHint = 'write all of it into one file with: docker compose config >whole.yaml';
+export const oneFileHint = 'merge the files with: docker compose config >whole.yaml';
 
 /** The map of all services, in which each has what it takes from others. */
 export function withInherited(services: Field): Field {

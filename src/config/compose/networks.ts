@@ -71,7 +71,7 @@ export function fixedAddressesIn(services: Members, { subnets }: DeclaredNetwork
       used ??= subnet;
       if (subnet !== used) {
         const why = `all services share one network, and another service has an address in ${used}`;
-        throw invalidValue(address, why, 'give all fixed addresses in one network');
+        throw invalidValue(address, why, 'put all fixed addresses in one network');
       }
       of[service] = someTextOf(address);
     }
@@ -95,6 +95,6 @@ export function namesOf(field: Field | undefined): readonly string[] {
 export function refuseUndeclared(field: Field | undefined, { names, host }: DeclaredNetworks): void {
   for (const [name, member] of networksOf(field)) {
     if (names.has(name) || host.has(name)) continue;
-    throw invalidValue(member, `there is no network "${name}"`, `declare it at the top (networks: {${name}: })`);
+    throw invalidValue(member, `there is no network "${name}"`, `declare it at the top level (networks: {${name}: })`);
   }
 }

@@ -9,7 +9,7 @@ import { type DeclaredNetworks, networksOf } from './networks.ts';
 import { type Mount, mountText } from './volumes.ts';
 
 const whyNotHostNetwork =
-  "on the host's network a node has no address of its own, so cutting it off would cut off the machine";
+  'a node on the host network has no address of its own, so isolating it would isolate the host';
 const useNames = 'remove it, and let the services find each other by their names';
 
 /** Null for a service that can be run. */
@@ -17,7 +17,7 @@ export function refusalOf(members: Members, mounts: readonly Mount[], { host }: 
   const mode = members.get('network_mode');
   if (mode && !['bridge', 'default'].includes(textOf(mode))) {
     if (mode.value === 'host') return invalidKey(mode, `network_mode: ${whyNotHostNetwork}`, useNames);
-    return invalidKey(mode, 'network_mode: every container has its own place in the network of the run', useNames);
+    return invalidKey(mode, 'network_mode: every container gets its own address in the network of the run', useNames);
   }
   for (const [name, network] of networksOf(members.get('networks'))) {
     if (host.has(name)) return invalidValue(network, whyNotHostNetwork, useNames);
@@ -36,7 +36,7 @@ export function allCapabilities(field: Field | undefined): OrdealError | null {
   const all = elementsIfAny(field).find(({ value }) => /^(cap_)?all$/i.test(String(value)));
   if (!all) return null;
   const why = 'with all capabilities, a container could change the host and the network rules of faults';
-  return invalidValue(all, why, 'list those that it needs');
+  return invalidValue(all, why, 'list only the capabilities that it needs');
 }
 
 /** The error about a name that Docker would refuse, such as `store:` or `/store`. The finer rules are left to the engine. */
@@ -45,6 +45,6 @@ export function invalidImage(field: Field | undefined): OrdealError | null {
   const name = textOf(field).trim();
   const hasCapitals = /(^|\/)[^/:@[]*[A-Z][^/]*$/.test(name);
   if (/^(\w[\w.-]*|\[[\da-f:]+\])([/:@]\w[\w.-]*)*$/i.test(name) && !hasCapitals) return null;
-  const hint = 'write name or name:TAG; only a compose file has variables here, and one that is not set is empty text';
-  return invalidValue(field, `${JSON.stringify(field.value)} is not the name of an image`, hint);
+  const hint = 'use name or name:TAG; variables are expanded only in a compose file, where an unset one is empty';
+  return invalidValue(field, `${JSON.stringify(field.value)} is not a valid image name`, hint);
 }

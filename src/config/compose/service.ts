@@ -248,9 +248,9 @@ export function wordsOf(field: Field, { inCompose = false } = {}): readonly stri
     const words = splitCommand(text, { inCompose });
     const name = splitSecret(text, words);
     if (name === undefined) return words;
-    throw new OrdealError(`the value of ${name} is split into words here, so it could not be kept secret`, {
+    throw new OrdealError(`the value of ${name} is split into words here, so it could not be redacted`, {
       code: 'SPLIT_SECRET',
-      hint: `write the command as a list, or say in the configuration that it is no secret: public: [${name}]`,
+      hint: `write the command as a list, or declare the variable public in the configuration: public: [${name}]`,
     });
   } catch (error) {
     if (error instanceof OrdealError) throw invalidValue(field, error.message, error.hint ?? undefined);

@@ -35,7 +35,7 @@ export function startedWith(nodes: readonly string[], { file, services, withoutE
     services: started,
     notices: [
       ...(left.size > 0 ? [`${shownPath(file)}: not started, because no node needs it: ${out}`] : []),
-      ...(keys.length > 0 ? [`${shownPath(file)}: without effect: ${formatWithoutEffect(keys)}`] : []),
+      ...(keys.length > 0 ? [`${shownPath(file)}: ignored: ${formatWithoutEffect(keys)}`] : []),
     ],
   };
 }

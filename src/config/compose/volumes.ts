@@ -99,7 +99,7 @@ function shortMount(field: Field, context: VolumeContext): Mount {
 
 /** The second volume of the service `db` is `db-unnamed-2`. */
 function unnamedVolume(field: Field, path: string, { service, named }: VolumeContext): string {
-  if (!service) throw invalidValue(field, `${JSON.stringify(path)} is a volume without a name`, 'use data: /path');
+  if (!service) throw invalidValue(field, `${JSON.stringify(path)} is an anonymous volume`, 'use data: /path');
   let name = `${service}-unnamed-${Number(field.path.at(-1)) + 1}`;
   while (named.has(name)) name += '_';
   return name;
@@ -107,7 +107,7 @@ function unnamedVolume(field: Field, path: string, { service, named }: VolumeCon
 
 function namedVolume(field: Field, name: string, { named, unnamedHint }: VolumeContext): string {
   if (named.has(name)) return name;
-  const hint = unnamedHint ?? `declare it at the top (volumes: {${name}: }), or write ./${name} for a folder`;
+  const hint = unnamedHint ?? `declare it at the top level (volumes: {${name}: }), or write ./${name} for a folder`;
   throw invalidValue(field, `there is no volume "${name}"`, hint);
 }
 

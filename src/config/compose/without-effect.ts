@@ -21,9 +21,9 @@ export const serviceKeysWithoutEffect = reasons(
   'blkio_config cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset: only faults limit a node',
   'mem_limit mem_reservation mem_swappiness memswap_limit: only faults limit a node',
   'oom_kill_disable oom_score_adj pids_limit storage_opt deploy: only faults limit a node',
-  'privileged devices device_cgroup_rules gpus runtime cgroup cgroup_parent: no container has power over the machine',
-  'ipc isolation pid userns_mode uts sysctls credential_spec use_api_socket: no container has power over the machine',
-  'cap_drop security_opt read_only group_add: containers have the usual rights',
+  'privileged devices device_cgroup_rules gpus runtime cgroup cgroup_parent: containers get no privileges on the host',
+  'ipc isolation pid userns_mode uts sysctls credential_spec use_api_socket: containers get no privileges on the host',
+  'cap_drop security_opt read_only group_add: containers have the default privileges',
   'domainname mac_address dns dns_opt dns_search external_links: the run assigns names and addresses',
   'platform pull_policy: an image is pulled when it is missing, for the platform of this machine',
   'annotations attach develop label_file labels logging stdin_open tty: a run does not need it',
@@ -31,7 +31,7 @@ export const serviceKeysWithoutEffect = reasons(
 
 /** Keys of `build`. */
 export const buildKeysWithoutEffect = reasons(
-  'cache_from cache_to entitlements extra_hosts isolation labels network no_cache platforms privileged provenance pull sbom shm_size tags ulimits: images are built with the usual options',
+  'cache_from cache_to entitlements extra_hosts isolation labels network no_cache platforms privileged provenance pull sbom shm_size tags ulimits: images are built with the default options',
 );
 
 /** A key as the user knows it, and why it has no effect. */

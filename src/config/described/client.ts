@@ -110,5 +110,5 @@ export function workloadsOf(field: Field | undefined, client: DescribedClient, o
   if (spoken === null) return ['lin-kv', ...workloads.map(({ name }) => name).filter(name => name !== 'lin-kv')];
   if (spoken.length > 0) return spoken;
   const needs = workloads.map(({ name, functions }) => `${name}: ${functions.join(', ')}`).join('; ');
-  throw invalidValue(memberOf(owner, 'client', 'functions'), 'are not the operations of any workload', needs);
+  throw invalidValue(memberOf(owner, 'client', 'functions'), 'do not match the operations of any workload', needs);
 }

@@ -87,8 +87,8 @@ export function describedOf(field: Field, context: FileContext): Described {
     return asked === 'client' ? asked : withVariables(asked, each, environment);
   });
   if (!isRunning && client.type === 'command' && nodes.ports.length === 0 && !ready) {
-    const hint = byCompose ? 'add expose: [7000] to each of its services' : 'add ports: [7000] beside client';
-    throw invalidValue(clientField, 'the program cannot reach the store, of which no port is known', hint);
+    const hint = byCompose ? 'add expose: [7000] to each of its services' : 'add ports: [7000] next to client';
+    throw invalidValue(clientField, 'the client program cannot reach the store, because no port is declared', hint);
   }
   const described: DescribedSystem = {
     ...nodes.containers,

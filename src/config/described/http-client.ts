@@ -81,7 +81,7 @@ function certificateOf(field: Field, directory: string): string {
     throw invalidValue(field, `cannot be read: ${(error as Error).message}`);
   }
   if (text.includes('-----BEGIN CERTIFICATE-----')) return text;
-  throw invalidValue(field, 'is no certificate in PEM', 'name the file that begins with -----BEGIN CERTIFICATE-----');
+  throw invalidValue(field, 'is not a PEM certificate', 'name the file that begins with -----BEGIN CERTIFICATE-----');
 }
 
 /** The workloads whose operations the client supports, those with the most operations first. */
@@ -105,12 +105,17 @@ function stepsOf(field: Field, name: string): readonly HttpStep[] {
     const values = step.outcomes.filter(({ outcome }) => outcome === 'ok').map(({ value }) => value);
     const isLast = index === elements.length - 1;
     if (isLast && isHttpRead(name) && values.includes(undefined)) {
-      throw invalidValue(ok, 'does not say which value was read', 'value: $.value (a path into JSON), or value: body');
+      throw invalidValue(
+        ok,
+        'does not specify the value that was read',
+        'value: $.value (a JSON path), or value: body',
+      );
     }
     if (!isLast && values.some(value => value !== undefined)) {
       throw invalidValue(ok, 'has a value, but only the last step ends the operation', 'keep: {name: $.value}');
     }
-    if (isLast && step.keep) throw invalidValue(memberOf(element, 'keep'), 'is for later steps, and none follows');
+    if (isLast && step.keep)
+      throw invalidValue(memberOf(element, 'keep'), 'captures values for later steps, but this is the last step');
     known = [...known, ...Object.keys(step.keep ?? {})];
     return step;
   });
@@ -120,7 +125,7 @@ function stepOf(field: Field, known: readonly string[]): HttpStep {
   const members = membersOf(field, ['request', ...outcomes, 'keep', 'only-reads']);
   refuseMisspelt(field, text => misspeltIn(hide(text), known));
   const request = requestOf(required(members, field, 'request', 'request: GET /kv/{key}'));
-  required(entriesOf(field), field, 'ok', 'write which answers mean success, such as ok: 200');
+  required(entriesOf(field), field, 'ok', 'list the responses that mean success, such as ok: 200');
   const [keep, onlyReads] = [members.get('keep'), members.get('only-reads')];
   const rules = [...entriesOf(field)].flatMap(([key, member]) => {
     const outcome = outcomes.find(word => word === key);
@@ -141,8 +146,9 @@ function refuseContradiction(step: Field, rules: readonly HttpOutcome[]): void {
   const ok = byStatus.flatMap(({ outcome, status }) => (outcome === 'ok' ? status : []));
   for (const { outcome, status } of byStatus) {
     const both = status.find(each => outcome !== 'ok' && ok.includes(each));
-    const hint = 'remove one of them, or tell the answers apart with json or body';
-    if (both) throw invalidValue(memberOf(step, outcome), `has the status ${both}, which is ok as well`, hint);
+    const hint = 'remove one of them, or distinguish the responses with json or body';
+    if (both)
+      throw invalidValue(memberOf(step, outcome), `has the status ${both}, which is also listed under ok`, hint);
   }
 }
 
@@ -152,7 +158,7 @@ function keepOf(field: Field): NonNullable<HttpStep['keep']> {
       if (!/^[a-z]\w*$/i.test(name))
         throw invalidKey(member, `"${name}" cannot be a placeholder`, 'use letters and digits');
       if (!placeholders.some(known => known === name)) return [name, sourceOf(member)];
-      throw invalidKey(member, `{${name}} is already a part of the operation`, 'choose another name, such as version');
+      throw invalidKey(member, `{${name}} is already a field of the operation`, 'choose another name, such as version');
     }),
   );
 }
@@ -171,7 +177,10 @@ function misspeltIn(text: string, known: readonly string[]): ReturnType<FindMiss
       return { written, meant: encoding === undefined ? `{${near}}` : `{${near}:base64}` };
     }
     if (isStrict)
-      return { written, meant: `${known.map(each => `{${each}}`).join(' or ')}, or to keep it in an earlier step` };
+      return {
+        written,
+        meant: `${known.map(each => `{${each}}`).join(' or ')}, or to capture it with keep in an earlier step`,
+      };
   }
   return null;
 }
@@ -191,7 +200,7 @@ export function requestOf(field: Field): DeclaredRequest {
   const path = required(members, field, 'path');
   if (!textOf(path).startsWith('/')) throw invalidValue(path, 'must begin with a slash', '/kv/{key}');
   const method = required(members, field, 'method');
-  if (!/^[A-Z]+$/.test(textOf(method))) throw invalidValue(method, 'is not a method', 'GET, PUT, POST, DELETE');
+  if (!/^[A-Z]+$/.test(textOf(method))) throw invalidValue(method, 'is not an HTTP method', 'GET, PUT, POST, DELETE');
   const given = withoutUndefined({
     headers: optional(members, 'headers', headersOf),
     body: members.get('body')?.value,
@@ -203,7 +212,7 @@ function headersOf(field: Field): Readonly<Record<string, string>> {
   return Object.fromEntries(
     [...entriesOf(field)].map(([name, member]) => {
       if (/^[\w!#$%&'*+.^`|~-]+$/.test(name)) return [name, textOf(member)];
-      throw invalidValue(member, 'is not the name of a header');
+      throw invalidValue(member, 'is not a valid header name');
     }),
   );
 }
@@ -212,7 +221,11 @@ function headersOf(field: Field): Readonly<Record<string, string>> {
 function rulesOf(field: Field, outcome: HttpOutcome['outcome']): readonly HttpOutcome[] {
   if (field.value === null) {
     if (outcome === 'not-found') return [{ outcome, status: [404] }];
-    throw invalidValue(field, 'does not say which answers it means', `${outcome}: 200, or ${outcome}: {status: 200}`);
+    throw invalidValue(
+      field,
+      'does not specify which responses it matches',
+      `${outcome}: 200, or ${outcome}: {status: 200}`,
+    );
   }
   if (isJsonObject(field.value)) return [ruleOf(field, outcome)];
   const list = oneOrMore(field);
@@ -230,7 +243,8 @@ function ruleOf(field: Field, outcome: HttpOutcome['outcome']): HttpOutcome {
 /** Reads which answers are meant, by `status`, `json` and `body`. */
 export function answerOf(members: Members, owner: Field): Pick<HttpOutcome, 'status' | 'json' | 'body'> {
   const [status, json, body] = ['status', 'json', 'body'].map(key => members.get(key));
-  if (!status && !json && !body) throw invalidValue(owner, 'does not say which answers it means', 'status: 200');
+  if (!status && !json && !body)
+    throw invalidValue(owner, 'does not specify which responses it matches', 'status: 200');
   return {
     status: status ? statusOf(status) : [],
     ...(json ? { json: conditionsOf(json) } : {}),
@@ -249,9 +263,9 @@ function conditionsOf(field: Field): NonNullable<HttpOutcome['json']> {
     const { value } = member;
     if (parseJsonPath(path) === null) throw notPath(member, path);
     if (typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER))
-      throw invalidValue(member, 'is no number that can be held exactly', 'write its decimal digits in quotes');
+      throw invalidValue(member, 'cannot be represented exactly as a number', 'write its decimal digits in quotes');
     if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) return [path, value];
-    throw invalidValue(member, 'must be text, a number, true, false or null');
+    throw invalidValue(member, 'must be a string, a number, true, false or null');
   });
   return Object.fromEntries(pairs) as NonNullable<HttpOutcome['json']>;
 }
@@ -259,7 +273,7 @@ function conditionsOf(field: Field): NonNullable<HttpOutcome['json']> {
 function notPath(field: Field, path: string): Error {
   return invalidValue(
     field,
-    `${JSON.stringify(path)} is not a path into JSON`,
+    `${JSON.stringify(path)} is not a JSON path`,
     "$.node.value, $.items[0], $.items[*].id, $['a.b'], $['{key}']",
   );
 }
@@ -274,7 +288,7 @@ function sourceOf(field: Field): HttpSource {
   const body = expressionOf(member);
   // With an empty alternative the expression matches any text, and the result contains all its groups.
   if ((new RegExp(`${body}|`).exec('')?.length ?? 0) < 2) {
-    throw invalidValue(field, 'needs a group for the value', "{body: 'value=(\\d+)'}");
+    throw invalidValue(field, 'needs a capture group for the value', "{body: 'value=(\\d+)'}");
   }
   return { body };
 }

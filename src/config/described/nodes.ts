@@ -56,7 +56,7 @@ export function imageNodes(members: Members, owner: Field, context: FileContext)
     lookup: environment.lookup,
     imageName: imageName(name),
     named: new Set(),
-    unnamedHint: 'all nodes would share it; use data: /path for a volume of each node, or ./ for a folder of the host',
+    unnamedHint: 'all nodes would share it; use data: /path for a per-node volume, or ./ for a host folder',
   });
   for (const key of ['command', 'entrypoint', 'environment', 'files', 'backup'])
     refuseMisspelt(members.get(key), misspeltPlaceholder);
@@ -137,7 +137,7 @@ function maintenanceOf(members: Members): Pick<PodSpec, 'upgradeTo' | 'backup'> 
 
 function backupOf(field: Field, members: Members): PodSpec['backup'] {
   if (!members.has('data'))
-    throw invalidValue(field, 'needs the folder that a restore replaces', 'name it with data, beside backup');
+    throw invalidValue(field, 'needs the folder that a restore replaces', 'set data next to backup');
   const commands = membersOf(field, ['take', 'restore']);
   const command = (key: 'take' | 'restore'): string => someTextOf(required(commands, field, key));
   return { take: command('take'), restore: command('restore') };

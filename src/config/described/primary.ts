@@ -13,7 +13,7 @@ const hint = "primary: {request: 'GET /status', json: {$.role: leader}}";
 export function primaryOf(field: Field, client: DescribedClient, ports: readonly number[]): 'client' | HttpClientSpec {
   if (field.value === 'client') {
     if (client.type === 'command') return 'client';
-    throw invalidValue(field, 'only a client that is a program can be asked who leads', hint);
+    throw invalidValue(field, 'only a client program can be queried for the leader', hint);
   }
   const members = membersOf(field, ['request', 'port', 'status', 'json', 'body']);
   const request = requestOf(required(members, field, 'request', hint));

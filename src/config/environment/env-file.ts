@@ -49,7 +49,7 @@ export function parseEnvironmentFile(
       values.set(name, raw === undefined ? null : valueOf(raw, known));
       parts.set(name, [...used]);
     } catch (error) {
-      const message = `line ${line}: the value of ${name} is malformed, or has a variable that is missing`;
+      const message = `line ${line}: the value of ${name} is malformed, or uses an unset variable`;
       throw error instanceof OrdealError ? error : new Error(message);
     }
   }

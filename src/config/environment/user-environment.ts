@@ -113,8 +113,8 @@ export class UserEnvironment {
     if (value === undefined || !this.isSecret(variable, value) || this.taken.some(other => other.value === value))
       return value;
     if (Buffer.byteLength(value + this.taken.map(other => other.value).join('')) > mostBytes) {
-      const message = `with ${variable}, the secrets have more than ${showCount(mostBytes)} bytes, and cannot be hidden`;
-      const hint = `mount it as a file, or write public: [${variable}] if anybody may see it`;
+      const message = `with ${variable}, the secrets exceed ${showCount(mostBytes)} bytes and cannot be redacted`;
+      const hint = `mount it as a file, or write public: [${variable}] if it is not a secret`;
       throw new OrdealError(message, { code: 'SECRET_TOO_LONG', hint });
     }
     const name = source === undefined ? variable : this.nameFor(variable.replaceAll(/\W/g, '_'), value);
@@ -173,7 +173,7 @@ export function withValues(choice: DescribedChoice, variables: Variables): Descr
 function valueOf({ name, from }: StoredSecret, environment: UserEnvironment): string {
   const value = environment.lookup(name) || (from && environment.take(name, environment.valueIn(from), from));
   if (value) return value;
-  throw new OrdealError(`the variable ${name} is not set, and the plan has only its name`, {
+  throw new OrdealError(`the variable ${name} is not set, and the plan stores only its name`, {
     code: 'MISSING_VARIABLE',
     hint: from ? `set it, or write ${from.variable} into ${from.file} again` : 'set it as it was for the first run',
   });

@@ -46,7 +46,7 @@ export function parseNemesis({ text, file, name }: NemesisText, own: readonly Fa
   const members = mapOf(top, ['hypothesis', 'overlap', 'steps', 'swarm', 'faults']);
   const said = needed(top, 'hypothesis');
   const hypothesis = stringOf(said).trim().replace(/\s+/g, ' ');
-  if (hypothesis === '') throw invalidValue(said, 'must say what the nemesis tests');
+  if (hypothesis === '') throw invalidValue(said, 'must describe what the nemesis tests');
   const common = { name, hypothesis, ...withoutUndefined({ overlap: optional(members, 'overlap', booleanOf) }) };
   const [steps, swarm, faults] = ['steps', 'swarm', 'faults'].map(key => members.get(key));
   if (steps && (swarm || faults)) {
@@ -55,7 +55,7 @@ export function parseNemesis({ text, file, name }: NemesisText, own: readonly Fa
   }
   if (steps) return { ...common, body: { type: 'steps', steps: stepsOf(steps, own) } };
   if (swarm && faults) return { ...common, body: swarmOf(swarm, faults, own) };
-  const hint = 'a nemesis has steps (one after the other), or swarm with faults (several at once)';
+  const hint = 'a nemesis has steps (sequential), or swarm with faults (concurrent)';
   throw invalidValue(top, faults ? 'swarm is missing' : swarm ? 'faults are missing' : 'steps are missing', hint);
 }
 
@@ -79,7 +79,7 @@ function swarmOf(swarm: Field, list: Field, own: readonly FaultKind[]): Nemesis[
   const choose = numberRangeOf(count);
   if (choose.low < 1) throw invalidValue(count, `${written(count.value)} is too small`, 'at least 1');
   if (!Number.isInteger(choose.low) || !Number.isInteger(choose.high)) {
-    throw invalidValue(count, 'must be a whole number, or a range of whole numbers');
+    throw invalidValue(count, 'must be an integer or a range of integers');
   }
   const gapMs = durationRangeOf(needed(swarm, 'gap'));
   const atOnce = optional(members, 'at-once', field => wholeNumberOf(field, { low: 1, high: 100 })) ?? 1;
@@ -162,7 +162,7 @@ function drawableOf(field: Field): Drawable {
   const { value } = field;
   if (typeof value === 'number' || (typeof value === 'string' && /^[\d.\s]+$/.test(value))) return numberRangeOf(field);
   if (typeof value === 'string' || typeof value === 'boolean') return value;
-  throw invalidValue(field, `${JSON.stringify(value)} is neither a word nor a number`);
+  throw invalidValue(field, `${JSON.stringify(value)} is neither a string nor a number`);
 }
 
 function bounds(value: Drawable): (string | boolean | number)[] {
@@ -190,7 +190,7 @@ function needed(map: Field, key: string): Field {
 /** Unlike `textOf`, refuses a number. */
 function stringOf(field: Field): string {
   if (typeof field.value === 'string') return field.value;
-  throw invalidValue(field, 'must be text');
+  throw invalidValue(field, 'must be a string');
 }
 
 /** The value as it looks in the file. */

@@ -8,7 +8,7 @@ import type { Range } from '../../fault/schedule.ts';
 import { type Field, invalidValue } from '../yaml/field.ts';
 
 const longestMs = 24 * 3_600_000;
-const durationHint = 'write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s';
+const durationHint = 'include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s';
 
 /** A range of whole milliseconds. */
 export function durationRangeOf(field: Field): Range {

@@ -22,9 +22,9 @@ export async function attachedRequest(request: RunRequest): Promise<RunRequest> 
   const { attach: project, described } = request;
   if (project === undefined) {
     if (!described?.isRunning) return request;
-    throw new OrdealError('the configuration does not say how the nodes of the system are started', {
+    throw new OrdealError('the configuration does not specify how to start the nodes', {
       code: 'INVALID_CONFIGURATION',
-      hint: 'add image, build or compose; or test a compose project that already runs: --attach PROJECT',
+      hint: 'add image, build or compose; or test a running compose project: --attach PROJECT',
       place: request.places?.['described'],
     });
   }
@@ -70,7 +70,7 @@ function builtIn({ attach = '', system, bin }: RunRequest): DescribedChoice {
 }
 
 function noClient(project: string): OrdealError {
-  return new OrdealError(`nobody has said how clients talk to the nodes of ${project}`, {
+  return new OrdealError(`no client is configured for the nodes of ${project}`, {
     code: 'NO_CLIENT',
     hint: `name a built-in store that speaks the same protocol (ordeal run redis --attach ${project}), or a configuration with system: {client: ...}`,
   });
@@ -78,16 +78,16 @@ function noClient(project: string): OrdealError {
 
 function chooseWorkload({ workload }: RunRequest, description: DockerDescription): string | Workload {
   const keyed = workloads.filter(({ isKeyed }) => isKeyed).map(({ name }) => name);
-  const hint = `only ${keyed.join(' and ')} keep to keys of their own`;
+  const hint = `only ${keyed.join(' and ')} leave existing keys untouched`;
   const refusal = (message: string): OrdealError => new OrdealError(message, { code: 'NEEDS_EMPTY_STORE', hint });
   if (workload === undefined) {
     const possible = description.workloads(description.settings.parse({})).find(name => keyed.includes(name));
     if (possible !== undefined) return possible;
-    throw refusal('this client can run no workload on a cluster that may hold data');
+    throw refusal('this client supports no workload that is safe on a cluster with existing data');
   }
   const { name, isKeyed } = typeof workload === 'string' ? workloadByName(workload) : workload;
   if (isKeyed) return workload;
-  throw refusal(`${name} needs an empty store, and a cluster that already runs may hold data`);
+  throw refusal(`${name} needs an empty store, but a running cluster may hold data`);
 }
 
 /** The containers that are named, or else all with the most important port that clients use. */
@@ -112,7 +112,7 @@ function chooseNodes(
     });
   }
   if (stopped) {
-    throw new OrdealError(`${stopped.name} does not run in the compose project ${project}`, {
+    throw new OrdealError(`${stopped.name} is not running in the compose project ${project}`, {
       code: 'NODE_NOT_RUNNING',
       hint: `start it first (docker compose -p ${project} start ${stopped.name}), or list the nodes: system: {nodes: [...]}`,
     });
@@ -124,7 +124,7 @@ function chooseNodes(
   });
 }
 
-const howToAllow = 'give the services that may have faults the label ordeal.faults: "true" in the compose file';
+const howToAllow = 'to allow faults on a service, label it ordeal.faults: "true" in the compose file';
 
 /** By default one that is possible with so many nodes. */
 function chooseNemesis({ nemesis }: RunRequest, count: number): readonly string[] {
@@ -138,5 +138,5 @@ function chooseNemesis({ nemesis }: RunRequest, count: number): readonly string[
 
 function sparedNotice(nodes: readonly ProjectContainer[]): readonly string[] {
   const spared = nodes.filter(({ mayFail }) => !mayFail).map(({ name }) => name);
-  return spared.length === 0 ? [] : [`no fault hits ${spared.join(', ')}, nor its links: ${howToAllow}`];
+  return spared.length === 0 ? [] : [`faults will not affect ${spared.join(', ')} or its links: ${howToAllow}`];
 }

@@ -68,7 +68,7 @@ function inDocker(description: DockerDescription, system: Plan['system'], reques
 function ownSystem({ name, workloads: [workload = 'lin-kv'] }: System, { bug, settings }: RunRequest): ChosenSystem {
   if (bug?.length || settings) {
     throw conflict(
-      `${name} is a system of your own, which has neither bugs nor settings to choose`,
+      `${name} is a custom system, so it has no planted bugs or settings`,
       'choose them in the module that exports the system',
     );
   }
@@ -81,10 +81,7 @@ function namedSystem(request: RunRequest, name: string | undefined): Plan['syste
   if (described) return described.choice;
   if (bin === undefined) return { name: name ?? 'toy', bugs };
   if (name !== undefined || bugs.length > 0) {
-    throw conflict(
-      '--bin names the system: another system or a --bug cannot be chosen as well',
-      'leave out either --bin or the other',
-    );
+    throw conflict('--bin cannot be combined with another system or with --bug', 'omit one of them');
   }
   return { name: 'bin', command: atPlace(request, 'bin', () => splitCommand(bin)) };
 }

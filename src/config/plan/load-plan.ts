@@ -21,7 +21,7 @@ export function loadPlan(request: RunRequest): Plan {
   if (also.length > 0) {
     const given = [...new Set(also)].join(', ');
     throw conflict(
-      `a plan holds every choice: ${given} cannot be given together with --plan`,
+      `a plan fixes every option: ${given} cannot be combined with --plan`,
       'change a copy of the plan instead',
     );
   }
@@ -30,7 +30,7 @@ export function loadPlan(request: RunRequest): Plan {
   const parsed = planSchema.safeParse(upgradePlan(json), firstIssueOnly);
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0];
-  throw new OrdealError(`this is not a plan: ${issue?.message ?? 'unknown form'}`, {
+  throw new OrdealError(`this is not a plan: ${issue?.message ?? 'unknown format'}`, {
     code: 'MALFORMED_PLAN',
     place: { file, key: issue?.path.join('.') || '(top)' },
     hint: 'ordeal run writes a plan.json into each run directory',

@@ -57,7 +57,7 @@ function defaultsOf(plan: Plan, defaults: SystemDefaults): Defaults {
       plan.mayDiverge ? 'never' : formatDurationMs(plan.convergenceDeadlineMs),
       by('convergenceDeadlineMs'),
     ],
-    seed: [plan.seed, 'drawn for this call'],
+    seed: [plan.seed, 'generated for this invocation'],
   };
 }
 

@@ -50,9 +50,9 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
   const choice = toRun && 'secrets' in plan.system ? withValues(plan.system, process.env) : plan.system;
   const judged = judgedAs(plan, find<Workload>('main', plan.workload) ?? workloadByName(plan.workload));
   if (judged.checkers.length === 0 && !plan.checkers?.length) {
-    throw new OrdealError(`no checker would judge the workload ${plan.workload}`, {
+    throw new OrdealError(`no checker applies to the workload ${plan.workload}`, {
       code: 'NOTHING_TO_JUDGE',
-      hint: 'name one in its checkers (linearizable judges by its model), or with --checker',
+      hint: 'add one to its checkers (linearizable uses its model), or pass --checker',
     });
   }
   return {
@@ -79,7 +79,7 @@ function secretsNotice({ system }: Plan): readonly string[] {
   if (!('secrets' in system) || !system.secrets) return [];
   const names = system.secrets.map(({ name }) => name).join(', ');
   return [
-    `shown by name only, because they come from the environment: ${names} (public: [NAME] in the configuration shows a value)`,
+    `redacted because they come from the environment: ${names} (public: [NAME] in the configuration shows a value)`,
   ];
 }
 

@@ -105,7 +105,7 @@ function chooseNodes({ described, nodes }: RunRequest, usual: SystemDefaults): r
   if (hasNames && nodes !== undefined) {
     throw conflict(
       'the configuration names the services that are the nodes, so their number is fixed',
-      'leave out --nodes, or change nodes: in the description of the system',
+      'omit --nodes, or change nodes: in the system description',
     );
   }
   if (described && nodes === undefined) return described.nodes;
@@ -116,19 +116,19 @@ function chooseNodes({ described, nodes }: RunRequest, usual: SystemDefaults): r
 function network({ network: chosen, attach }: RunRequest, inDocker: boolean): Pick<Plan, 'network'> {
   if (chosen === undefined) return {};
   if (attach !== undefined && chosen !== 'direct') {
-    throw conflict(`the nodes of ${attach} have their own network already`, 'leave out --network');
+    throw conflict(`the nodes of ${attach} have their own network already`, 'omit --network');
   }
   if (inDocker) return { network: chosen };
   throw conflict(
     'a network can only be chosen for a system in Docker',
-    'leave out network: between processes on this machine, ordeal itself is the network',
+    'omit network: ordeal itself routes messages between local processes',
   );
 }
 
 function topology({ topology: chosen }: RunRequest, { name }: Workload): Pick<Plan, 'topology'> {
   if (chosen === undefined) return {};
   if (name === 'broadcast') return { topology: chosen };
-  throw conflict(`nodes are told no topology when they run ${name}`, 'leave out topology, or run broadcast');
+  throw conflict(`the workload ${name} does not use a topology`, 'omit topology, or run broadcast');
 }
 
 /** What the store promises with its settings, unless the user asks for something else. */
@@ -140,7 +140,7 @@ function consistency(
   if (!checkers.includes('linearizable')) {
     if (request.consistency === undefined) return {};
     if (modelOnRequest) return { consistency: levelsFor(modelOnRequest, request.consistency) };
-    throw conflict(`${name} is not judged by a consistency model`, 'leave out consistency, or run lin-kv');
+    throw conflict(`${name} is not checked against a consistency model`, 'omit consistency, or run lin-kv');
   }
   const isTransactional = model !== null && holdingOf(model) !== null;
   if (request.consistency !== undefined) return { consistency: levelsFor(model, request.consistency) };
@@ -181,7 +181,7 @@ function requireChecker({ name, judgedBy }: FaultKind, workload: Workload): void
   if (judgedBy === undefined || workload.checkers.includes(judgedBy)) return;
   const suitable = workloads.find(({ checkers }) => checkers.includes(judgedBy));
   throw conflict(
-    `the fault ${name} discards data on purpose, and the workload ${workload.name} would blame the store`,
+    `the fault ${name} discards data on purpose, which the workload ${workload.name} would report as a violation`,
     suitable ? `run it with --workload ${suitable.name}` : `run a workload with the checker ${judgedBy}`,
   );
 }
@@ -195,7 +195,7 @@ function duration(request: RunRequest, choice: keyof typeof durationFlags, usual
   if (value !== null && value > 0) return value;
   throw new OrdealError(`${durationFlags[choice]}: "${text}" ${whyNoDuration(text)}`, {
     code: 'BAD_DURATION',
-    hint: 'write a number and a unit: 500ms, 15s, 2m',
+    hint: 'use a number and a unit: 500ms, 15s, 2m',
     place: request.places?.[choice],
   });
 }

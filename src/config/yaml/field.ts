@@ -110,7 +110,7 @@ export function textOf(field: Field): string {
   const { value } = field;
   if (typeof value === 'string') return value;
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  throw invalidValue(field, 'must be text');
+  throw invalidValue(field, 'must be a string');
 }
 
 export function someTextOf(field: Field): string {
@@ -128,7 +128,7 @@ export function wholeNumberOf(field: Field, { low, high }: WholeNumberRange): nu
   const text = textOf(field).trim();
   const value = Number(text);
   if (text !== '' && Number.isInteger(value) && value >= low && value <= high) return value;
-  throw invalidValue(field, `${JSON.stringify(field.value)} is not a whole number from ${low} to ${high}`);
+  throw invalidValue(field, `${JSON.stringify(field.value)} is not an integer from ${low} to ${high}`);
 }
 
 export const portRange = { low: 1, high: 65_535 };

@@ -42,7 +42,7 @@ export function checkNodes(root: Node | null, refuse: Refuse): void {
     const offset = offsetOf(alias);
     if (++aliases > limits.yamlAliases) refuse(`the file ${tooMany(limits.yamlAliases, 'aliases')}`, offset);
     const anchored = anchors.get(alias.source) ?? refuse(`there is no anchor &${alias.source}`, offset);
-    return finished.get(anchored) ?? refuse(`*${alias.source} stands inside of its own anchor`, offset);
+    return finished.get(anchored) ?? refuse(`*${alias.source} is used inside its own anchor`, offset);
   };
 
   const measure = (node: Node): Extent => {

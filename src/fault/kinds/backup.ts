@@ -34,7 +34,7 @@ export const restore: FaultKind = {
   defaultTarget: () => 'all',
   needs: () => ['kill', 'backup'],
   contradiction: ({ target }) => (target === 'all' ? null : 'a backup is restored on all nodes'),
-  whyNothing: 'there is no backup, or not all nodes run',
+  whyNothing: 'there is no backup, or not all nodes are running',
   prepare(context) {
     const { cluster, targets } = context;
     return cluster.backups?.hasBackup() && targets.length === cluster.nodes.length ? restoreFault(context) : null;

@@ -65,7 +65,7 @@ const defaults = {
   needs: () => [],
   contradiction: () => null,
   impossible: () => null,
-  whyNothing: 'no node is left for it',
+  whyNothing: 'no eligible node is left',
 } satisfies Partial<FaultKind>;
 
 export type CompleteFaultKind = FaultKind & Required<Pick<FaultKind, keyof typeof defaults>>;

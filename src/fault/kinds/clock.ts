@@ -29,7 +29,7 @@ const schema = z.strictObject({
 
 export const clock: FaultKind = {
   name: 'clock',
-  summary: 'moves wall clocks forward or back, and sets them right at the end',
+  summary: 'moves wall clocks forward or back, and resets them at the end',
   holds: 'clock',
   forgets: 'nothing',
   schema,

@@ -14,7 +14,7 @@ const schema = z.strictObject({ direction: z.enum(['in', 'out', 'both']).default
 
 export const cutClients: FaultKind = {
   name: 'cut-clients',
-  summary: 'cuts clients off from nodes: requests, answers, or both',
+  summary: 'disconnects clients from nodes: drops requests, responses or both',
   holds: 'links',
   forgets: 'nothing',
   schema,
@@ -30,7 +30,7 @@ export const cutClients: FaultKind = {
     const names = targets.join(' ');
     const description = {
       in: `no request reaches ${names}`,
-      out: `no answer of ${names} reaches clients`,
+      out: `no response from ${names} reaches clients`,
       both: `clients | ${names}`,
     }[direction];
     return networkFault({ context, rules, description, targets, effect: 'dropped' });

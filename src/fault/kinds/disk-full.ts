@@ -24,7 +24,7 @@ const schema = z.strictObject({
 
 export const diskFull: FaultKind = {
   name: 'disk-full',
-  summary: 'fills the disk with the data, and restarts processes that exited because of it',
+  summary: 'fills the data disk, and restarts processes that exited because of it',
   holds: 'disk',
   forgets: 'memory',
   schema,

@@ -16,7 +16,7 @@ const schema = z.strictObject({ kill: z.boolean().default(false) });
 
 export const diskStall: FaultKind = {
   name: 'disk-stall',
-  summary: 'makes everything wait that is written to the disk with the data; kill: true kills the node meanwhile',
+  summary: 'blocks all writes to the data disk; kill: true kills the node during the stall',
   holds: 'process',
   forgets: 'memory',
   needsFreshCluster: true,
@@ -33,11 +33,11 @@ function stallFault({ cluster, targets, clock }: FaultContext, kills: boolean): 
   const stalls = present(cluster.stalls, 'the cluster has the capability stall');
   return nodeFault({
     context: { cluster, targets },
-    ...(kills ? { description: `${targets.join(' ')}, killed meanwhile` } : {}),
+    ...(kills ? { description: `${targets.join(' ')}, killed during the stall` } : {}),
     strike: node => stalls.stall(node),
     async measure(node) {
       const tookEffect = await stalls.isStalled(node);
-      return { tookEffect, evidence: `its disk ${tookEffect ? 'stood still' : 'did not stand still'}` };
+      return { tookEffect, evidence: `its disk ${tookEffect ? 'stalled' : 'did not stall'}` };
     },
     async undo(node) {
       const killed = kills ? killNode(processes, node) : Promise.resolve();

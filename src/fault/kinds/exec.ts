@@ -18,7 +18,7 @@ const schema = z.strictObject({ begin: command, end: command, proof: command.opt
 
 export const exec: FaultKind = {
   name: 'exec',
-  summary: 'runs a command of your own inside of nodes, and at the end the one that undoes it',
+  summary: 'runs a custom command inside nodes, and an undo command at the end',
   holds: 'process',
   forgets: 'memory',
   needsFreshCluster: true,

@@ -21,7 +21,7 @@ const schema = z.strictObject({ downMs: duration.default(300), upMs: duration.de
 
 export const flap: FaultKind = {
   name: 'flap',
-  summary: 'cuts and restores all links of the targets again and again, as a loose cable does',
+  summary: 'repeatedly cuts and restores all links of the targets',
   holds: 'links',
   forgets: 'nothing',
   schema,

@@ -17,7 +17,7 @@ const milliseconds = z.number().int().min(0).max(600_000);
 
 export const loss = linkFault({
   name: 'loss',
-  summary: 'loses messages with a given probability',
+  summary: 'drops messages with a given probability',
   schema: z.strictObject({ probability: probability.default(0.3) }),
   needs: 'loss',
   effect: 'dropped',
@@ -74,7 +74,7 @@ export const corrupt = linkFault({
 
 export const bandwidth = linkFault({
   name: 'bandwidth',
-  summary: 'limits the bandwidth, in kilobits per second',
+  summary: 'limits bandwidth, in kilobits per second',
   schema: z.strictObject({ rateKbit: z.number().min(1).max(10_000_000).default(128) }),
   needs: 'rate',
   effect: 'throttled',

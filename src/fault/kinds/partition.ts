@@ -76,9 +76,9 @@ export const partition: FaultKind = {
   contradiction({ target, parameters }) {
     const { shape, direction } = schema.parse(parameters);
     const { hasTargets } = shapes[shape];
-    if (direction !== undefined && shape !== 'one-way') return `direction is for one-way, not for ${shape}`;
-    if (target !== 'all' && !hasTargets) return `${shape} concerns all nodes and takes no target`;
-    if (target === 'all' && hasTargets) return `${shape} needs other nodes to cut the targets off from`;
+    if (direction !== undefined && shape !== 'one-way') return `direction applies to one-way, not to ${shape}`;
+    if (target !== 'all' && !hasTargets) return `${shape} affects all nodes and takes no target`;
+    if (target === 'all' && hasTargets) return `${shape} needs other nodes to isolate the targets from`;
     return null;
   },
   impossible,
@@ -107,7 +107,7 @@ function impossible({ target, parameters }: FaultRequest, nodeCount: number): st
   const { fewestNodes, hasTargets } = shapes[shape];
   if (nodeCount < fewestNodes) return `the partition ${shape} needs ${fewestNodes} nodes`;
   const isEveryNode = hasTargets && targetSize(target, nodeCount) >= nodeCount;
-  return isEveryNode ? `${target} is every node, so there is none to cut them off from` : null;
+  return isEveryNode ? `${target} is every node, so there is none to isolate them from` : null;
 }
 
 /** Cuts the services off from everybody from whom this node is cut off. */
@@ -156,7 +156,7 @@ function cutOneWay({ nodes, targets, random, direction = 'random' }: ShapeContex
   const outward = crossing(targets, others);
   const links = way === 'out' ? outward : outward.map(({ from, to }) => ({ from: to, to: from }));
   const names = targets.join(' ');
-  const description = way === 'out' ? `nobody hears ${names}` : `${names} hears nobody`;
+  const description = way === 'out' ? `no node receives from ${names}` : `${names} receives from no node`;
   return { links, targets, description, groups: [targets, others] };
 }
 

@@ -17,13 +17,13 @@ const words: readonly string[] = ['one', 'minority', 'majority', 'all', 'random'
 
 export const pauseClients: FaultKind = {
   name: 'pause-clients',
-  summary: 'pauses clients that run in processes of their own, and resumes them at the end',
+  summary: 'pauses clients that run in separate processes, and resumes them at the end',
   holds: 'clients',
   forgets: 'nothing',
   needs: () => ['pause-clients'],
   contradiction: ({ target }) =>
     words.includes(target) ? null : `${target} selects nodes; clients are selected by ${words.join(', ')}`,
-  whyNothing: 'no client runs in a process of its own now, as those of the workload locked-set do',
+  whyNothing: 'no client is running in a separate process (those of the locked-set workload do)',
   prepare: pauseClientsFault,
 };
 
@@ -45,7 +45,7 @@ function pauseClientsFault({ cluster, target, random, clock }: FaultContext): Fa
     if (pid === null) return { tookEffect: false, evidence: 'was not paused by this fault' };
     const now = isGone(name) ? null : await clients.inspect(name);
     if (now === null || now.status === 'dead') {
-      return { tookEffect: true, evidence: `pid ${pid} was paused and is gone by now` };
+      return { tookEffect: true, evidence: `pid ${pid} was paused and has since exited` };
     }
     return { tookEffect: now.status === 'paused', evidence: `pid ${now.pid} was ${now.status}` };
   }

@@ -12,7 +12,7 @@ import { deathOf, killNode, revive } from '../node-state.ts';
 
 export const powerLoss: FaultKind = {
   name: 'power-loss',
-  summary: 'kills processes and takes away what they have not synced to the disk, and restarts them at the end',
+  summary: 'kills processes, discards their unsynced writes, and restarts them at the end',
   holds: 'disk',
   forgets: 'memory',
   needsFreshCluster: true,
@@ -40,7 +40,7 @@ function powerLossFault(context: FaultContext): Fault {
     },
     async measure(node, process) {
       const tookEffect = (await losses.get(node)) ?? false;
-      const data = tookEffect ? 'what was not synced is gone' : 'what was not synced is still there';
+      const data = tookEffect ? 'unsynced writes were discarded' : 'unsynced writes survived';
       return { tookEffect, evidence: `${deathOf(process).evidence}, ${data}` };
     },
     async undo(node) {

@@ -75,7 +75,7 @@ const pauseSchema = z.strictObject({
 
 export const pause: FaultKind = {
   name: 'pause',
-  summary: 'pauses processes in the middle of their work, and resumes them at the end',
+  summary: 'pauses processes and resumes them at the end',
   holds: 'process',
   forgets: 'nothing',
   schema: pauseSchema,

@@ -23,7 +23,7 @@ export const replaceMember: FaultKind = {
     if (nodeCount < 3) return 'replacing a member needs 3 nodes';
     return targetSize(target, nodeCount) > 1 ? 'only one member can be replaced at a time' : null;
   },
-  whyNothing: 'more than one node is meant, and only one member can be replaced at a time',
+  whyNothing: 'more than one node is targeted, but only one member can be replaced at a time',
   prepare: context => (context.targets.length > 1 ? null : replacement(context)),
 };
 
@@ -51,7 +51,7 @@ function replacement(context: FaultContext): Fault {
     },
     async measure(node, process) {
       const isMember = await membership.has(node);
-      const member = isMember ? 'still a member' : 'no member any more';
+      const member = isMember ? 'still a member' : 'no longer a member';
       return { tookEffect: !isMember, evidence: `${member}, ${deathOf(process).evidence}` };
     },
     async undo(node) {

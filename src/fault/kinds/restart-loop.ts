@@ -19,7 +19,7 @@ const schema = z.strictObject({ periodMs: z.number().int().min(100).max(60_000).
 
 export const restartLoop: FaultKind = {
   name: 'restart-loop',
-  summary: 'kills and restarts processes again and again, as a crash loop does',
+  summary: 'repeatedly kills and restarts processes, like a crash loop',
   holds: 'process',
   forgets: 'memory',
   schema,

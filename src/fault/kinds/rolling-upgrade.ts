@@ -27,7 +27,7 @@ type Options = z.output<typeof schema>;
 
 export const rollingUpgrade: FaultKind = {
   name: 'rolling-upgrade',
-  summary: 'restarts node after node with another version; with back: true, they go back at the end',
+  summary: 'restarts the nodes one at a time with another version; back: true rolls them back at the end',
   holds: 'process',
   forgets: 'memory',
   needsFreshCluster: true,
@@ -68,7 +68,7 @@ function rollingUpgradeFault({ cluster, targets, clock }: FaultContext, { pauseM
     }
   }
   return {
-    description: `${targets.join(' ')}, one after the other`,
+    description: `${targets.join(' ')}, one at a time`,
     targets,
     patienceMs: graceMs + (cluster.readyDeadlineMs ?? graceMs),
     restartsAtEnd: targets.length,

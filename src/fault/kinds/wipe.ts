@@ -17,7 +17,7 @@ const tooMany: readonly string[] = ['majority', 'all', 'random'];
 
 export const wipe: FaultKind = {
   name: 'wipe',
-  summary: 'kills processes and deletes their data, and restarts them from nothing at the end',
+  summary: 'kills processes and deletes their data, and restarts them empty at the end',
   holds: 'disk',
   forgets: 'disk',
   needsFreshCluster: true,

@@ -7,33 +7,36 @@ import type { SuiteRun } from '../../outcome/suite.ts';
 import { labelOfExit, runVerdicts } from '../../outcome/verdict.ts';
 
 const finding = z.strictObject({
-  signature: z.string().describe('the same for the same defect, whatever the seed: lost-write:lin-kv'),
+  signature: z.string().describe('identifies the finding across seeds, such as lost-write:lin-kv'),
   title: z.string(),
-  cases: z.int().positive().describe('how often it was found; once for each key'),
-  sentences: z.array(z.string()).describe('the clearest case, for a person'),
-  quarantinedUntil: z.string().exactOptional().describe('it is known, and does not fail the run until this day'),
+  cases: z.int().positive().describe('number of occurrences, counted once per key'),
+  sentences: z.array(z.string()).describe('a human-readable description of the clearest occurrence'),
+  quarantinedUntil: z
+    .string()
+    .exactOptional()
+    .describe('the finding is quarantined and does not fail the run until this date'),
 });
 
 const run = z.strictObject({
-  name: z.string().describe('of the case, or the system and the workload'),
-  system: z.string().describe('with the settings that were chosen'),
+  name: z.string().describe('the case name, or the system and workload'),
+  system: z.string().describe('the system and its settings'),
   workload: z.string(),
   nemesis: z.array(z.string()),
   seed: z.string(),
   verdict: z.enum([...runVerdicts, 'not run', 'interrupted']),
   title: z.string(),
   reasons: z.array(z.string()),
-  expected: z.string().nullable().describe('null where nothing was expected but a pass'),
+  expected: z.string().nullable().describe('the expected result; null if none was declared'),
   asExpected: z.boolean(),
-  exit: z.int().describe('0 when it came out as expected'),
+  exit: z.int().describe('0 if the run had the expected result'),
   seconds: z.number(),
-  warnings: z.array(z.string()).exactOptional().describe('gaps in the description of the client, which can hide bugs'),
-  findings: z.array(finding).describe('the gravest first'),
+  warnings: z.array(z.string()).exactOptional().describe('gaps in the client description, which can hide bugs'),
+  findings: z.array(finding).describe('most severe first'),
   directory: z
     .string()
     .nullable()
     .describe(
-      'has report.html, verdict.json, plan.json and the history, or the logs of nodes that did not start; null if nothing began',
+      'contains report.html, verdict.json, plan.json and the history, or the logs of nodes that did not start; null if the run never started',
     ),
 });
 
@@ -42,7 +45,7 @@ export const callSchema = z.strictObject({
   ordeal: z.string().describe('the version of ordeal'),
   startedAt: z.iso.datetime(),
   seconds: z.number(),
-  exit: z.int().describe('the exit code of the call'),
+  exit: z.int().describe('the exit code of the invocation'),
   runs: z.array(run),
 });
 

@@ -22,7 +22,7 @@ export function githubAnnotations(call: CallResult): string {
       const own = all.filter(annotation => annotation.level === level);
       if (own.length <= mostOfLevel) return own;
       const title = countOf(own.length - mostOfLevel + 1, 'more finding');
-      const rest = { level, title, message: 'They are in the summary of this job.' };
+      const rest = { level, title, message: 'See the job summary.' };
       return [...own.slice(0, mostOfLevel - 1), rest];
     })
     .map(({ level, title, message }) => `::${level} title=${property(title)}::${data(message)}\n`)

@@ -63,7 +63,7 @@ function testCase(run: CallRun, name: string, result: Result | null): readonly s
     `verdict: ${verdict}`,
     `seed: ${seed}`,
     ...known.map(({ title, quarantinedUntil }) => `quarantined until ${quarantinedUntil}: ${title}`),
-    ...(directory === null ? [] : [`everything: ${directory}`]),
+    ...(directory === null ? [] : [`files: ${directory}`]),
   ];
   const classname = workload === '' ? system : `${system}.${workload}`;
   return [

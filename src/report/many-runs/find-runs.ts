@@ -25,7 +25,7 @@ export function findRuns(paths: readonly string[]): readonly string[] {
     if (!found.has(place)) found.set(place, run);
   }
   if (found.size === 0) {
-    throw new OrdealError(`there is no run in ${paths.join(', ')}`, {
+    throw new OrdealError(`no runs found in ${paths.join(', ')}`, {
       code: 'NO_RUNS',
       hint: 'give run directories, or a directory that contains some, such as .ordeal',
     });
@@ -52,7 +52,7 @@ function assertDirectory(path: string): void {
   if (found?.isDirectory()) return;
   throw new OrdealError(found ? `${path} is not a directory` : `there is no directory ${path}`, {
     code: 'NO_SUCH_DIRECTORY',
-    hint: 'give run directories, or a directory that contains some; ordeal run keeps its runs in .ordeal',
+    hint: 'give run directories, or a directory that contains some; ordeal run saves its runs in .ordeal',
   });
 }
 

@@ -10,9 +10,9 @@ import type { IndexFacts } from './words.ts';
 export const statusWords = {
   single: 'found',
   new: 'new',
-  back: 'back again',
+  back: 'regressed',
   'first-look': 'found at first test',
-  still: 'still there',
+  still: 'still failing',
   untested: 'not tested',
   quiet: 'not seen again',
   fixed: 'fixed',
@@ -29,15 +29,15 @@ export function statusInWords({ status, before, since, tested, runs }: IndexFind
     case 'single':
       return '';
     case 'new':
-      return `seen last night for the first time, after ${sumWords(before)} without it`;
+      return `first seen in the latest nightly run, after ${sumWords(before)} without it`;
     case 'back':
-      return 'seen again last night, but not in the last test before that';
+      return 'seen again in the latest nightly run, but not in the previous test';
     case 'first-look':
-      return 'seen last night, when this was tested for the first time';
+      return 'seen in the latest nightly run, the first to test this';
     case 'still':
-      return 'seen last night and in the last test before that';
+      return 'seen in the latest nightly run and in the previous test';
     case 'untested':
-      return 'last night no run could have found it';
+      return 'not covered by the latest nightly run';
     default:
       return `not seen since, in ${sumWords(since)}${expectation(runs.length, tested.ms - since.ms, since.ms)}`;
   }
@@ -70,13 +70,13 @@ export function frequencyInWords({ runs, tested }: IndexFinding): string {
  */
 export function chanceInWords({ runs, tested, before, since, status }: IndexFinding): string {
   const count = Math.max(runs.length, tested.runs - (status === 'fixed' ? since.runs : 0));
-  if (count === 1) return 'one run does not tell how often it happens';
+  if (count === 1) return 'one run is too few to estimate a rate';
   const [rate, squared] = [runs.length / count, 1.96 ** 2 / count];
   const spread = Math.sqrt(squared * (rate * (1 - rate) + squared / 4));
   const [low, high] = [-spread, spread].map(side =>
     Number(((100 * (rate + squared / 2 + side)) / (1 + squared)).toPrecision(2)),
   );
-  const first = before.runs === 0 ? 'the first of them found it' : `first found after ${sumWords(before)}`;
+  const first = before.runs === 0 ? 'found in the first run' : `first found after ${sumWords(before)}`;
   // The status of a new finding says how long it took.
   return `probably in ${low} to ${high} % of such runs${status === 'new' ? '' : `; ${first}`}`;
 }

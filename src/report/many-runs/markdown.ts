@@ -51,15 +51,15 @@ export function indexMarkdown(index: IndexFacts): string {
     '',
     `${verdicts[worst].emoji} ${markdownLine(lastNightInWords(index))}`,
     '',
-    `In all: ${verdictsInWords(index, index.runs)}.`,
+    `Total: ${verdictsInWords(index, index.runs)}.`,
     ...(news.length === 0 ? [] : ['', ...news]),
-    ...table('Findings', ['', 'finding', 'how often', 'seen', ''], findings),
-    ...table('To see them again', ['finding', '', 'command'], plans),
-    ...table('Not passed last night', ['runs', 'system, workload, nemesis', 'reason'], failed),
+    ...table('Findings', ['', 'finding', 'frequency', 'seen', ''], findings),
+    ...table('To reproduce', ['finding', '', 'command'], plans),
+    ...table('Not passed in the latest nightly run', ['runs', 'system, workload, nemesis', 'reason'], failed),
     ...versionTables(index).flatMap(({ title, rows }) =>
       table(`By version: ${markdownLine(title)}`, versionHeads, rows),
     ),
-    ...table('Never tested', ['system', 'workloads, faults and roles', 'for the nearest gap, try'], untested),
+    ...table('Never tested', ['system', 'workloads, faults and roles', 'to cover the nearest gap, try'], untested),
     '',
   ].join('\n');
 }

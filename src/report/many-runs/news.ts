@@ -44,11 +44,11 @@ export function newsLines(index: IndexFacts, outliers: readonly Outlier[]): read
   const isTested = lastNightRuns(index).some(isJudged);
   const more = outliers.length - unusual.length;
   return [
-    ...(found.length > 0 || !isTested ? found : [{ weight: 'good', text: 'nothing new was found' } as const]),
+    ...(found.length > 0 || !isTested ? found : [{ weight: 'good', text: 'no new findings' } as const]),
     ...shards,
     ...fixed,
     ...combinationLine(index, 'planted bug not found', missedLastNight(index)),
-    ...combinationLine(index, 'not run last night, but the night before', droppedLastNight(index)),
+    ...combinationLine(index, 'in the previous nightly run but not in the latest', droppedLastNight(index)),
     ...unusual,
     ...(more > 0 ? [{ weight: 'doubt', text: countOf(more, 'more unusual measurement') } as const] : []),
   ];
@@ -68,6 +68,6 @@ function outlierInWords(index: IndexFacts, { combination, measure, last, low, hi
   const [least, most] = [showMeasure(measure.name, low), showMeasure(measure.name, high)];
   const range = least === most ? least : `${least} to ${most}`;
   const name = combinationName(index.combinations[combination] as Combination);
-  const now = `median ${showMeasure(measure.name, last)} last night`;
+  const now = `median ${showMeasure(measure.name, last)} in the latest nightly run`;
   return `${measure.label} of ${name}: ${now}, ${range} in the ${countOf(nights, 'night')} before`;
 }

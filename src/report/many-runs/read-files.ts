@@ -27,7 +27,7 @@ export function readJsonFile<T>(path: string, schema: z.ZodType<T>): Read<T> {
     const [why] = parsed.error.issues.map(({ path: field, message }) =>
       field.length === 0 ? message : `${field.join('.')}: ${message}`,
     );
-    return { value: null, problem: `${name} is not a file of a run: ${why}` };
+    return { value: null, problem: `${name} is not a valid run file: ${why}` };
   } catch (error) {
     return { value: null, problem: problemOf(error as NodeJS.ErrnoException, name) };
   }
@@ -41,7 +41,7 @@ export function versionOf(json: unknown): unknown {
 function problemOf({ code, message }: NodeJS.ErrnoException, name: string): string {
   if (code === 'INPUT_TOO_LARGE') return `${name} cannot be read: ${message}`;
   if (code !== 'ENOENT') return `${name} cannot be read: ${code ?? message}`;
-  return name === 'verdict.json' ? 'no verdict.json: the run was killed, or still goes on' : `no ${name}`;
+  return name === 'verdict.json' ? 'no verdict.json: the run was killed, or is still in progress' : `no ${name}`;
 }
 
 const headerBytes = 16_384;

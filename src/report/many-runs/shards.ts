@@ -52,7 +52,7 @@ export function missingShards(files: readonly string[], { night, seeds }: LastNi
       const which = byFate.get(hasBegun)?.map(String);
       if (!which) return [];
       const shards = `${which.length === 1 ? 'shard' : 'shards'} ${enumerate(which, 20)} of ${count}`;
-      return [`${shards} did not ${hasBegun ? 'get to the end' : 'come back'} (seed ${seed})`];
+      return [`${shards} did not ${hasBegun ? 'finish' : 'report results'} (seed ${seed})`];
     });
   });
 }

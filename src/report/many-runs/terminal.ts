@@ -45,7 +45,7 @@ export function indexText(data: IndexData, { colour }: { readonly colour: boolea
     `${headline(data)}: ${verdictsInWords(data, data.runs)}`,
     '',
     ...section('findings', findings, mostFindings),
-    ...section('not passed last night', failed, mostFailed),
+    ...section('not passed in the latest nightly run', failed, mostFailed),
     `${verdictLabel(data.verdict, colour)} ${safe(lastNightInWords(data))}`,
     ...news,
     '',

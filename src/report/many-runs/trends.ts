@@ -16,12 +16,12 @@ export interface Measure {
 }
 
 export const measures: readonly Measure[] = [
-  { name: 'p99Ms', label: 'p99 latency', meaning: '99 % of the answers came within this time', moreIsWorse: true },
+  { name: 'p99Ms', label: 'p99 latency', meaning: 'p99 response time', moreIsWorse: true },
   { name: 'okPerSecond', label: 'throughput', meaning: 'successful operations per second', moreIsWorse: false },
   {
     name: 'recoveryMs',
     label: 'recovery',
-    meaning: 'the longest time without an ok after a fault had ended',
+    meaning: 'longest time without a successful operation after a fault ended',
     moreIsWorse: true,
   },
   {

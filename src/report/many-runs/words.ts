@@ -61,7 +61,9 @@ export function lastNightTitle(index: IndexFacts): string {
   const night = index.nights.at(-1) ?? undated;
   if (night === undated) return 'No date';
   if (index.nights.length === 1 && night === nightOf(index.madeAt)) return `Since ${nightLabel(night)}, 12:00 UTC`;
-  return nightsWithout(index) === 0 ? `Last night, ${nightLabel(night)}` : `Night of ${nightLabel(night)}`;
+  return nightsWithout(index) === 0
+    ? `Latest nightly run, ${nightLabel(night)}`
+    : `Nightly run of ${nightLabel(night)}`;
 }
 
 /** How many nights without runs there were between the last night with runs and the making of the index. */

@@ -28,7 +28,7 @@ export function markdownSummary(summary: Summary): string {
     ...results.map(result => `- ${markOf(result).emoji} **${result.checker}**: ${markdownLine(result.summary)}`),
     ...(run?.facts.notes ?? []).map(note => `- Note: ${markdownLine(note)}`),
     '',
-    'Run it again:',
+    'Rerun:',
     '',
     markdownBlock(reproduce),
     '',
@@ -53,6 +53,6 @@ function describe({ diagnosis, results, verdict, operationOf }: Summary): readon
     ...first.sentences.map(sentence => markdownLine(sentence)),
     '',
     ...(blocks.length === 0 ? [] : [markdownBlock(blocks.join('\n\n')), '']),
-    ...(all === '' ? [] : [`In all: ${markdownLine(all)}`, '']),
+    ...(all === '' ? [] : [`Total: ${markdownLine(all)}`, '']),
   ];
 }

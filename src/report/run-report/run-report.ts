@@ -164,9 +164,9 @@ function readJson(path: string): unknown {
 }
 
 function notARun(file: string, why: string, key = ''): OrdealError {
-  return new OrdealError(`this is not a file of a run: ${why}`, {
+  return new OrdealError(`this is not a valid run file: ${why}`, {
     code: 'NOT_A_RUN',
     place: { file, ...(key === '' ? {} : { key }) },
-    hint: 'give an unchanged run directory; for a history alone: ordeal check FILE --report page.html',
+    hint: 'give an unmodified run directory; for a history file: ordeal check FILE --report page.html',
   });
 }

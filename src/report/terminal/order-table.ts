@@ -40,7 +40,7 @@ function usesOnly(cited: readonly number[], { operations }: Evidence, { steps, n
 }
 
 function title({ anyStart, farthest, complete }: Evidence, order: PartialLinearization): string {
-  const start = anyStart ? `, from ${order.start === null ? 'any state' : 'the state that suits it best'}` : '';
+  const start = anyStart ? `, from ${order.start === null ? 'any state' : 'the most favourable state'}` : '';
   const others = farthest > 1 ? ` (one of ${farthest})` : '';
   return `longest valid order${complete ? '' : ' found'} of the counterexample${start}${others}`;
 }
@@ -79,6 +79,6 @@ function idleLine({ operations, complete }: Evidence, { next }: PartialLineariza
 /** `#3 cas 4 to 3 (at any time)` */
 function named(operation: EvidenceOperation): string {
   const { id, words, weakened } = operation;
-  const part = weakened.includes('part-of-answer') ? ' (part of its answer)' : '';
+  const part = weakened.includes('part-of-answer') ? ' (part of its response)' : '';
   return `#${id} ${cut(words, longestWords)}${part}${timeRemark(operation)}`;
 }

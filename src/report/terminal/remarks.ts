@@ -8,7 +8,7 @@ import type { RunFacts } from '../../run/run.ts';
 
 export function remarksOn({ endedEarly, interrupted, notes = [] }: RunFacts): readonly string[] {
   return [
-    ...(interrupted ? ['interrupted: only what was recorded until then was judged, and convergence was not'] : []),
+    ...(interrupted ? ['interrupted: only the partial history was checked, and convergence was not'] : []),
     ...(endedEarly === undefined ? [] : [`ended early: ${endedEarly}`]),
     ...notes.map(note => `note: ${note}`),
   ];

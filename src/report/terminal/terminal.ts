@@ -94,7 +94,7 @@ export function explanation(
   const others = first ? reasons.filter(reason => !said.some(text => text.includes(reason))) : reasons;
   return [
     ...(first ? [sentencesOf(first, room), valuesOf(first), drawingOf(first, found, room)] : []),
-    all === '' ? '' : point('in all:', all, room),
+    all === '' ? '' : point('total:', all, room),
     listed([...new Set([...others, ...known])]),
   ]
     .filter(block => block !== '')

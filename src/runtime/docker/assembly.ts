@@ -220,7 +220,7 @@ async function requireVolume(node: NodeName, container: Docker.Container): Promi
   if (mounts.some(({ Type, RW }) => Type === 'volume' && RW)) return;
   throw new OrdealError(`${node} has no volume, so it would lose its data when it is upgraded`, {
     code: 'UPGRADE_WITHOUT_VOLUME',
-    hint: 'say in its description where the data is: data: /path',
+    hint: 'declare its data directory: data: /path',
   });
 }
 

@@ -39,8 +39,8 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
     ['stall', realDisks && all('data'), needsRealDisk],
     ['power', realDisks && all('data'), needsRealDisk],
     ['upgrade', all('upgradeTo'), 'no other version is known: choose one with upgrade-to'],
-    ['members', members && all('data'), 'it is not known how a node leaves the store and joins it again'],
-    ['backup', all('backup') && all('data'), 'it is not known how the store is backed up, or where its data is'],
+    ['members', members && all('data'), 'the system does not define how a node leaves and rejoins the cluster'],
+    ['backup', all('backup') && all('data'), 'the system does not define a backup procedure or a data directory'],
     ['clock', all('faketimeLibrary'), "the store's image has no libfaketime"],
     ['move-shards', hasShards, 'the store has no shards, or ordeal cannot move them'],
   ];

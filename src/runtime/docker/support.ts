@@ -74,7 +74,7 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
       );
       if (holds(condition, state)) return;
       const late = `is not ${condition} after ${conditionDeadlineMs / 1000} s`;
-      const what = state.Status === 'exited' ? `ended with exit code ${state.ExitCode}` : late;
+      const what = state.Status === 'exited' ? `exited with code ${state.ExitCode}` : late;
       throw new OrdealError(`${name} ${what}: ${log.lastWords()}`, {
         code: 'SUPPORT_NOT_READY',
         place: { file: log.path },

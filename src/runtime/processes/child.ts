@@ -46,7 +46,7 @@ interface Ending {
 
 /** `exited with code 1`, `was ended by SIGKILL`. */
 export function describeEnding({ exitCode, signal }: Ending): string {
-  return signal ? `was ended by ${signal}` : `exited with code ${exitCode}`;
+  return signal ? `was terminated by ${signal}` : `exited with code ${exitCode}`;
 }
 
 /** The process writes to the file itself, unless there are secrets: it has our environment and may print them. */

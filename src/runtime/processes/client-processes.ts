@@ -96,7 +96,7 @@ export class LocalClientProcesses implements ClientProcesses, AsyncDisposable {
   }
 
   async pause(name: string): Promise<void> {
-    signalGroup(present(this.running.get(name)?.pid, `no client ${name} runs`), 'SIGSTOP');
+    signalGroup(present(this.running.get(name)?.pid, `no client ${name} is running`), 'SIGSTOP');
   }
 
   /** Does nothing when the client has ended. */

@@ -12,7 +12,7 @@ export function whyNotStarted(
   const isPath = basename(file) !== file;
   const isThere = existsSync(path);
   if (code === 'EACCES') return { reason: 'it is not executable', hint: `chmod +x ${shownPath(path)}` };
-  if (code !== 'ENOENT') return { reason: message, hint: 'run it by hand to see why' };
+  if (code !== 'ENOENT') return { reason: message, hint: 'run it manually to see why' };
   if (isPath && isThere) {
     return {
       reason: 'the interpreter in its first line (#!) does not exist',

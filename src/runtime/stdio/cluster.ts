@@ -126,7 +126,7 @@ export class StdioCluster implements Cluster {
       refusal: request => this.refusal(request),
       send: message => this.route(message.src, { message, line: null }),
       onStray: ({ body }) =>
-        this.oddities.note('of the nodes answered no request ("in_reply_to" must be its "msg_id")', body),
+        this.oddities.note('from the nodes matched no request ("in_reply_to" must be its "msg_id")', body),
     });
     this.control = this.endpoints.create(controlName);
     let onTrouble: (sentence: string) => void = () => undefined;
@@ -145,7 +145,9 @@ export class StdioCluster implements Cluster {
   /** Sentences about what the nodes did wrong and no operation shows. */
   remarks(): readonly string[] {
     const unended = [...this.members.values()].flatMap(({ name, unended: bytes }) =>
-      bytes === 0 ? [] : [`${name} printed ${countOf(bytes, 'byte')} that are no message, because no newline followed`],
+      bytes === 0
+        ? []
+        : [`${name} printed ${countOf(bytes, 'byte')} without a trailing newline, so they were not read as a message`],
     );
     return [...this.oddities.sentences(), ...unended];
   }
@@ -176,16 +178,16 @@ export class StdioCluster implements Cluster {
       initialise: async (node, signal) => {
         const rpc = (body: Body): Promise<Body> => this.control.rpc(node, body, signal);
         const reply = await rpc({ type: 'init', node_id: node, node_ids: options.nodes });
-        if (reply.type !== 'init_ok') throw new Error(`it answered init with ${showValue(reply, 400)}`);
+        if (reply.type !== 'init_ok') throw new Error(`it responded to init with ${showValue(reply, 400)}`);
         this.member(node).knowsItsName();
         await options.afterInit?.(node, rpc);
       },
       onMessage: (message, line) => {
         const { dest, body } = message;
         if (!this.knows(dest)) {
-          this.oddities.note(`of ${name} went to ${showValue(dest)}, which does not exist`, body);
+          this.oddities.note(`from ${name} went to ${showValue(dest)}, which does not exist`, body);
         } else if (this.serving.has(dest) && isDeeper(body, mostLevels)) {
-          this.oddities.note(`of ${name} to ${dest} had more than ${mostLevels} levels and got no answer`, body);
+          this.oddities.note(`from ${name} to ${dest} had more than ${mostLevels} levels and got no response`, body);
         } else this.route(name, { message, line });
       },
       onGone: (node, reason) => this.endpoints.abandon(node, reason),

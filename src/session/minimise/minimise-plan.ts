@@ -79,8 +79,8 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
   // Repeating a long plan costs most. Nobody needs its rate if a much smaller one fails every time.
   const isCertain = await takeOne(fewerFaults(planned, options.suspects).slice(0, boldSteps), runs);
   if (!isCertain) {
-    best = await count({ words: 'the plan as it is', plan: planned.plan }, { needed: 0, runs, timeIsUp: signal });
-    onStep('the plan as it is', best.counts, true);
+    best = await count({ words: 'the original plan', plan: planned.plan }, { needed: 0, runs, timeIsUp: signal });
+    onStep('the original plan', best.counts, true);
   }
   const first = best;
   // A rate that has risen may fall a little, but never below the first one.
@@ -96,7 +96,7 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
   const last = { runs: 2 * runs, timeIsUp: signal };
   let result = await count({ words: 'the result', plan: best.plan }, { ...last, needed: 0 });
   const asOften = Math.ceil((last.runs * first.counts.failed) / first.counts.runs);
-  if (result.counts.failed < asOften) onStep('the smallest plan, counted anew', result.counts, false);
+  if (result.counts.failed < asOften) onStep('the smallest plan, measured again', result.counts, false);
   for (const step of largerAgain(best.plan, planned.plan)) {
     if (result.counts.failed >= asOften || signal.aborted) break;
     const next = await count(step, { ...last, needed: result.counts.failed + 1 });

@@ -145,7 +145,7 @@ const lowestRate = 10;
 
 function fewerOperations({ plan }: PlannedRun): readonly PlanStep[] {
   const rate = plan.rate === 0 ? 500 : Math.round(plan.rate / 2);
-  return rate < lowestRate ? [] : [{ words: `${rate} operations a second`, plan: { ...plan, rate } }];
+  return rate < lowestRate ? [] : [{ words: `${rate} operations per second`, plan: { ...plan, rate } }];
 }
 
 /** For a result that fails less often than the whole plan did: a little larger again, the smallest first. */

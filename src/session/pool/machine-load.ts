@@ -70,9 +70,9 @@ export function loadSince(before: LoadSample, meter: LoadMeter): Load {
 
 /** How it shows that the machine was too busy; null when it was not. */
 export function starvationIn({ busyShare, lateShare, stoodStill }: Load): string | null {
-  if (stoodStill) return `ordeal itself stood still for more than ${standstillMs} ms`;
-  if (lateShare > 0.3) return `ordeal itself had to wait for a processor ${Math.round(lateShare * 100)} % of the time`;
-  return busyShare > 0.97 ? 'the processors of this machine were busy all the time' : null;
+  if (stoodStill) return `ordeal itself stalled for more than ${standstillMs} ms`;
+  if (lateShare > 0.3) return `ordeal itself waited for a CPU ${Math.round(lateShare * 100)} % of the time`;
+  return busyShare > 0.97 ? 'the CPUs of this machine were saturated' : null;
 }
 
 /** Enough for a cluster of Java servers. */

@@ -28,7 +28,7 @@ function record(reply: Body, field: string): Readonly<Record<string, unknown>> {
 }
 
 function offset(value: unknown, what: string): number {
-  if (!Number.isInteger(value)) throw noNumber(value, what, 'a whole number');
+  if (!Number.isInteger(value)) throw noNumber(value, what, 'an integer');
   return value as number;
 }
 

@@ -51,7 +51,7 @@ describe('an update is lost', () => {
         {
           key: 'events 1',
           explanation: expect.stringMatching(
-            /^Lost update on events 1: T1:0 read free before T2:2 changed it for somebody else\. Then T1:4 wrote its own value/,
+            /^Lost update on events 1: T1:0 read free before T2:2 changed it in another transaction\. Then T1:4 wrote its own value/,
           ),
           operations: [0, 1],
         },
@@ -208,7 +208,7 @@ test('a recording in which only one transaction at a time wrote something is no 
   expect(judged(['T1', write], ['T1', 'commit'], ['T2', again], ['T2', 'commit'])).toMatchObject({
     validity: 'unknown',
     reason: 'no-data',
-    detail: expect.stringMatching(/at the same time/),
+    detail: expect.stringMatching(/concurrently/),
   });
   expect(
     judged(['T1', write], ['T2', updates('events 2', '702', given)], ['T1', 'commit'], ['T2', 'commit']),

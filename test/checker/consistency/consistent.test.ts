@@ -32,7 +32,7 @@ const inShort = (result: CheckResult) => [result.checker, result.validity, resul
 
 describe('transactions', () => {
   test('must keep to the level that is asked for, and the answer names the strongest that holds', () => {
-    const found = '2 transactions keep to strict-snapshot-isolation, but not to serializable (write skew)';
+    const found = '2 transactions satisfy strict-snapshot-isolation, but not serializable (write skew)';
     const answer = (validity: string, required: string) => ['isolation', validity, `${found}; required: ${required}`];
     const asked = (name: string) => inShort(judged(name, writeSkew, 'list-append'));
     expect(asked('linearizable')).toEqual(answer('invalid', 'strict-serializable'));
@@ -82,7 +82,7 @@ describe('single operations', () => {
 
   test('have no isolation level', () => {
     expect(() => judged('serializable', staleRead, 'register')).toThrow(
-      'serializable is a level for transactions, and register has single operations',
+      expect.objectContaining({ code: 'OTHER_DATA', message: expect.stringMatching(/^serializable .*register/) }),
     );
   });
 });

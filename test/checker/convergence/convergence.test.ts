@@ -60,7 +60,7 @@ describe('replicas that do not agree', () => {
           kind: 'not-converged',
           key: 'x',
           signature: 'convergence:not-converged',
-          explanation: 'In the end, the replicas do not agree:\n- get x: n1 and n3 say 5; n2 says 6',
+          explanation: 'The final states of the replicas differ:\n- get x: n1 and n3 say 5; n2 says 6',
           operations: [0, 1],
         },
       ],
@@ -75,7 +75,7 @@ describe('replicas that do not agree', () => {
       .run('n2', 'read', { output: all })
       .run('n3', 'read', { output: [8, 0] });
     expect(explanations(convergence, story.history())).toEqual([
-      'In the end, the replicas do not agree:\n- read: n1 and n2 hold all 9; n3 lacks 1, 2, 3, 4, 5 and 2 more',
+      'The final states of the replicas differ:\n- read: n1 and n2 hold all 9; n3 lacks 1, 2, 3, 4, 5 and 2 more',
     ]);
   });
 
@@ -85,7 +85,7 @@ describe('replicas that do not agree', () => {
       for (let key = 0; key < 8; key++) story.run(node, 'get', { key, output: `${node}-${key}` });
     expect(explanations(convergence, story.history())).toEqual([
       [
-        'In the end, the replicas do not agree:',
+        'The final states of the replicas differ:',
         '- get 0: n1 says "n1-0"; n2 says "n2-0"; n3 says "n3-0"',
         '- get 1: n1 says "n1-1"; n2 says "n2-1"; n3 says "n3-1"',
         '- get 2: n1 says "n1-2"; n2 says "n2-2"; n3 says "n3-2"',
@@ -108,7 +108,7 @@ describe('replicas that do not agree', () => {
     expect(convergence.check(history, { timeMs: 1, states: 1 })).toMatchObject({
       validity: 'unknown',
       reason: 'no-data',
-      detail: 'the replicas did not agree yet when the history breaks off',
+      detail: 'the history ends before the replicas converged',
     });
   });
 });
@@ -131,7 +131,7 @@ describe('silent replicas', () => {
         {
           kind: 'never-answered',
           explanation:
-            'After everything was healed, n3 never answered get x, although it was asked 2 times. The last time (n3 (#6)) ended fail: no leader. It had answered get x (#2) at 0.600 s.',
+            'After healing, n3 never responded to get x, although it was queried 2 times. The last attempt (n3 (#6)) ended fail: no leader. It had responded to get x (#2) at 0.600 s.',
           operations: [2, 6],
         },
       ],
@@ -148,7 +148,7 @@ describe('silent replicas', () => {
     });
     expect(verdictOf(convergence, story.history())).toMatchObject({
       validity: 'unknown',
-      detail: expect.stringContaining('the answers of n3 could not be judged') as unknown,
+      detail: expect.stringContaining('the responses of n3 could not be checked') as unknown,
     });
   });
 
@@ -175,7 +175,7 @@ describe('silent replicas', () => {
   test('one that answers at last is not silent, but late', () => {
     const story = healed().run('n3', 'get', { key: 'x', outcome: 'info' });
     expect(explanations(convergence, round(story, 5, 5, 5).history())).toEqual([
-      'all 3 replicas converged (first check); n3 did not answer in the first 0.100 s of the final reads',
+      'all 3 replicas converged (first check); n3 did not respond in the first 0.100 s of the final reads',
     ]);
   });
 
@@ -196,7 +196,7 @@ describe('silent replicas', () => {
       reason: 'no-data',
       detail:
         'no get succeeded on n3 in the whole run, so nothing was tested there: the node never worked, or its client does not; ' +
-        'most often: connection to :* refused, 2 times',
+        'most frequent error: connection to :* refused, 2 times',
     });
   });
 
@@ -204,7 +204,7 @@ describe('silent replicas', () => {
     const story = worked().run('n3', 'get', { key: 'x', outcome: 'info' });
     for (const node of nodes) story.run(node, 'get', { key: 'y', output: 1 });
     expect(explanations(convergence, round(story, 5, 5).history())).toEqual([
-      'n3 came back late, too late to be asked for everything again',
+      'n3 recovered too late to repeat every final read',
     ]);
     story.run('n3', 'get', { key: 'x', outcome: 'info' });
     expect(shortVerdict(convergence, story.history())).toBe('never-answered');
@@ -223,7 +223,7 @@ describe('silent replicas', () => {
           kind: 'unreadable',
           key: null,
           explanation:
-            'After everything was healed, every node answered other reads, but none answered get y, which was asked 3 times. The last time (n3 (#8)) ended fail: EIO.',
+            'After healing, every node served other reads, but none served get y, which was attempted 3 times. The last attempt (n3 (#8)) ended fail: EIO.',
           operations: [3, 4, 5, 6, 7, 8, 9, 10, 11],
         },
       ],
@@ -233,8 +233,8 @@ describe('silent replicas', () => {
   });
 
   test('a node that was never asked makes the result unknown', () => {
-    expect(explanations(convergence, round(healed(), 5, 5).history())).toEqual(['n3 was not asked for everything']);
-    expect(explanations(convergence, healed().history())).toEqual(['no node was asked for a final read']);
+    expect(explanations(convergence, round(healed(), 5, 5).history())).toEqual(['n3 was not sent every final read']);
+    expect(explanations(convergence, healed().history())).toEqual(['no final read was attempted']);
     expect(shortVerdict(convergence, new Story('lww-map').run('n1', 'get', { key: 'x' }).history())).toBe(
       'unknown no-data',
     );
@@ -258,7 +258,7 @@ describe('copies that nodes show of themselves', () => {
       stats: { copies: 3 },
     });
     expect(explanations(convergence, shown({ x: 5, y: 1 }, { x: 5 }, { x: 5 }).history())).toEqual([
-      'In the end, the replicas do not agree:\n- own copy of y: n2 and n3 say null; n1 says 1',
+      'The final states of the replicas differ:\n- local copy of y: n2 and n3 say null; n1 says 1',
     ]);
   });
 

@@ -33,7 +33,7 @@ describe('a value that had been replaced', () => {
     expect(shown('register', list)).toMatchInlineSnapshot(`
       "
       linearizable:register:stale-read
-      Process 4: read -> 1 (#4, 0.060 s to 0.070 s). That is impossible: read -> 2 (#3, by process 3) had already been answered at 0.050 s, before this read began, and nothing wrote 1 again. The only write 1 (#0) had happened: read -> 1 (#2) had seen it before read -> 2 (#3) began.
+      Process 4: read -> 1 (#4, 0.060 s to 0.070 s). That is impossible: read -> 2 (#3, by process 3) had already completed at 0.050 s, before this read began, and nothing wrote 1 again. The only write 1 (#0) had happened: read -> 1 (#2) had seen it before read -> 2 (#3) began.
       process 0  ├ #0 write 1 ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
       process 2    ├ #2 read -> 1 ┤
       process 3                     ├ #3 read -> 2 ┤
@@ -47,7 +47,7 @@ describe('a value that had been replaced', () => {
     expect(shown('cas-register', list)).toMatchInlineSnapshot(`
       "
       linearizable:cas-register:wrong-refusal
-      Process 1 on n1: cas 15 to 17 -> refused (#1, 0.020 s to 0.030 s), although 15 was there: cas 15 to 18 (#2, by process 2 on n2) found it afterwards, and nothing had replaced it.
+      Process 1 on n1: cas 15 to 17 -> refused (#1, 0.020 s to 0.030 s), although 15 was the current value: cas 15 to 18 (#2, by process 2 on n2) found it afterwards, and nothing had replaced it.
       process 0 on n1  ├ #0 write 15 ┤
       process 1 on n1                  ├ #1 cas 15 to 17 -> refused ┤
       process 2 on n2                                                 ├ #2 cas 15 to 18 ┤
@@ -74,7 +74,7 @@ describe('a value that had been replaced', () => {
     expect(shown('cas-register', list)).toMatchInlineSnapshot(`
       "
       linearizable:cas-register:stale-read
-      Process 13: read -> 39 (#13, 0.250 s to 0.260 s). That is impossible: read -> 40 (#12, by process 12) had already been answered at 0.240 s, before this read began, and nothing wrote 39 again. The only operation that did, cas 37 to 39 (#10), had ended at 0.210 s, before read -> 40 (#12) began.
+      Process 13: read -> 39 (#13, 0.250 s to 0.260 s). That is impossible: read -> 40 (#12, by process 12) had already completed at 0.240 s, before this read began, and nothing wrote 39 again. The only operation that did, cas 37 to 39 (#10), had ended at 0.210 s, before read -> 40 (#12) began.
       process 10  ├ #10 cas 37 to 39 ┤
       process 12                       ├ #12 read -> 40 ┤
       process 13                                          ├ #13 read -> 39 ┤
@@ -86,7 +86,7 @@ describe('a value that had been replaced', () => {
     expect(shown('register', [on('n1', write(5, 0, 1)), on('n2', read(null, 2, 3))])).toMatchInlineSnapshot(`
       "
       linearizable:register:stale-read
-      Process 1 on n2: read -> null (#1, 0.020 s to 0.030 s). That is impossible: write 5 (#0, by process 0 on n1) had been acknowledged at 0.010 s, before this read began, and nothing wrote null again. null is what was there at first.
+      Process 1 on n2: read -> null (#1, 0.020 s to 0.030 s). That is impossible: write 5 (#0, by process 0 on n1) had been acknowledged at 0.010 s, before this read began, and nothing wrote null again. null is the initial value.
       process 0 on n1  ├ #0 write 5 ┤
       process 1 on n2                 ├ #1 read -> null ┤
       "
@@ -111,7 +111,7 @@ describe('a value that had been replaced', () => {
     expect(shown('cas-register', list)).toMatchInlineSnapshot(`
       "
       linearizable:cas-register:lost-update
-      Process 2: cas 1 to 3 (#2, 0.030 s to 0.040 s). Process 1: cas 1 to 2 (#1, 0.020 s to 0.050 s). Both succeeded, and that is impossible: the first of them took 1 away, and nothing wrote it again. One of the two updates is lost.
+      Process 2: cas 1 to 3 (#2, 0.030 s to 0.040 s). Process 1: cas 1 to 2 (#1, 0.020 s to 0.050 s). Both succeeded, which is impossible: the first one replaced 1, and nothing wrote it again. One of the two updates is lost.
       process 0  ├ #0 write 1 ┤
       process 1                 ├ #1 cas 1 to 2 ────┤
       process 2                   ├ #2 cas 1 to 3 ┤
@@ -125,7 +125,7 @@ describe('a value that cannot have been there yet', () => {
     expect(shown('register', [write(5, 0, 1), on('n2', read(9, 2, 3))])).toMatchInlineSnapshot(`
       "
       linearizable:register:phantom-value
-      Process 1 on n2: read -> 9 (#1, 0.020 s to 0.030 s). That is impossible: nothing had written 9 by then, nor ever after.
+      Process 1 on n2: read -> 9 (#1, 0.020 s to 0.030 s). That is impossible: nothing had written 9 by then, or later.
       process 1 on n2  ├ #1 read -> 9 ┤
       "
     `);
@@ -146,7 +146,7 @@ describe('a value that cannot have been there yet', () => {
     expect(shown('register', [{ ...write(5, 0, 1), outcome: 'fail' }, read(5, 2, 3)])).toMatchInlineSnapshot(`
       "
       linearizable:register:dirty-read
-      Process 1: read -> 5 (#1, 0.020 s to 0.030 s). That is impossible: nothing had written 5 by then; write 5 (#0, by process 0) failed, so nobody may ever see what it would have written.
+      Process 1: read -> 5 (#1, 0.020 s to 0.030 s). That is impossible: nothing had written 5 by then; write 5 (#0, by process 0) failed, so its value must never be visible.
       process 0  ├ #0 write 5 -> failed ┤
       process 1                           ├ #1 read -> 5 ┤
       "
@@ -157,7 +157,7 @@ describe('a value that cannot have been there yet', () => {
     expect(shown('cas-register', [write(1, 0, 1), refused(1, 3, 4, 5)])).toMatchInlineSnapshot(`
       "
       linearizable:cas-register:wrong-refusal
-      Process 1: cas 1 to 3 -> refused (#1, 0.040 s to 0.050 s), although 1 was there all the time. write 1 (#0, by process 0) shows it, and nothing else was written from then on until this was refused.
+      Process 1: cas 1 to 3 -> refused (#1, 0.040 s to 0.050 s), although 1 was the current value throughout. write 1 (#0, by process 0) shows it, and nothing else was written from then on until this was refused.
       process 0  ├ #0 write 1 ┤
       process 1                 ├ #1 cas 1 to 3 -> refused ┤
       "
@@ -175,7 +175,7 @@ describe('other models', () => {
     expect(shown('mutex', list)).toMatchInlineSnapshot(`
       "
       linearizable:mutex:two-holders
-      Process 1 on n2: acquire (#1, 0.020 s to 0.030 s). That is impossible: process 0 on n1 held it, by acquire (#0) at 0.010 s, and did not ask to release it before 0.040 s (release (#2)).
+      Process 1 on n2: acquire (#1, 0.020 s to 0.030 s). That is impossible: process 0 on n1 held it, by acquire (#0) at 0.010 s, and did not try to release it before 0.040 s (release (#2)).
       process 0 on n1  ├ #0 acquire ┤                ├ #2 release ┤
       process 1 on n2                 ├ #1 acquire ┤
       "
@@ -191,7 +191,7 @@ describe('other models', () => {
     expect(shown('queue', list)).toMatchInlineSnapshot(`
       "
       linearizable:queue:duplicate-item
-      Process 2: dequeue -> 7 (#2, 0.040 s to 0.050 s). That is impossible: 7 went in once (enqueue 7 (#0)) and came out 2 times: also by dequeue -> 7 (#1, by process 1).
+      Process 2: dequeue -> 7 (#2, 0.040 s to 0.050 s). That is impossible: 7 was inserted once (enqueue 7 (#0)) and removed 2 times: also by dequeue -> 7 (#1, by process 1).
       process 0  ├ #0 enqueue 7 ┤
       process 1                   ├ #1 dequeue -> 7 ┤
       process 2                                       ├ #2 dequeue -> 7 ┤
@@ -204,7 +204,7 @@ describe('other models', () => {
     expect(shown('set', [add, { f: 'read', output: [], at: [4, 5] }])).toMatchInlineSnapshot(`
       "
       linearizable:set:lost-element
-      Process 1: read -> [] (#1, 0.040 s to 0.050 s). That is impossible: add 1 (#0, by process 0) had been acknowledged at 0.010 s, before this read began, and nobody had asked to remove 1.
+      Process 1: read -> [] (#1, 0.040 s to 0.050 s). That is impossible: add 1 (#0, by process 0) had been acknowledged at 0.010 s, before this read began, and no client had tried to remove 1.
       process 0  ├ #0 add 1 ┤
       process 1               ├ #1 read -> [] ┤
       "
@@ -213,7 +213,7 @@ describe('other models', () => {
     expect(shown('set', [add, remove, { f: 'read', output: [1], at: [4, 5] }])).toMatchInlineSnapshot(`
       "
       linearizable:set:resurrected-element
-      Process 2: read -> [1] (#2, 0.040 s to 0.050 s). That is impossible: remove 1 (#1, by process 1) had been acknowledged at 0.030 s, before this read began, and nobody added 1 again: the last addition, add 1 (#0), had ended before that.
+      Process 2: read -> [1] (#2, 0.040 s to 0.050 s). That is impossible: remove 1 (#1, by process 1) had been acknowledged at 0.030 s, before this read began, and no client added 1 again: the last addition, add 1 (#0), had ended before that.
       process 0  ├ #0 add 1 ┤
       process 1               ├ #1 remove 1 ┤
       process 2                               ├ #2 read -> [1] ┤
@@ -230,7 +230,7 @@ describe('other models', () => {
     expect(shown('counter', list)).toMatchInlineSnapshot(`
       "
       linearizable:counter:excess-amount
-      Process 2: read -> 4 (#2, 0.040 s to 0.050 s). That is impossible: the changes that had been acknowledged before add up to 1, and 1 more may have been made by then; so the counter was at least 1 and at most 3.
+      Process 2: read -> 4 (#2, 0.040 s to 0.050 s). That is impossible: the previously acknowledged changes add up to 1, and 1 more may have been made by then; so the counter was at least 1 and at most 3.
       process 0  ├ #0 add 1 ┤
       process 1               ├ #1 add 2 ────────┤
       process 2                 ├ #2 read -> 4 ┤
@@ -300,7 +300,7 @@ describe('a violation without a sentence of its own', () => {
     expect(shown('cas-register', list)).toMatchInlineSnapshot(`
       "
       linearizable:cas-register:impossible-read
-      These 6 operations fit no order in which each takes effect between its call and its return, whatever the state was before:
+      These 6 operations fit no order in which each takes effect between its call and its return, for any initial state:
         #3 process 3: cas 4 to 3, at any time from 0.100 s or never
         #4 process 4: write 4, 0.110 s to 0.120 s
         #5 process 5: read -> 3, 0.130 s to 0.140 s
@@ -340,7 +340,7 @@ describe('a violation without a sentence of its own', () => {
     expect(shown('register', list)).toMatchInlineSnapshot(`
       "
       linearizable:register:phantom-value
-      Process 1: read -> 2 (#1, 0.020 s to 0.030 s). That is impossible: nothing had written 2 by then, nor ever after.
+      Process 1: read -> 2 (#1, 0.020 s to 0.030 s). That is impossible: nothing had written 2 by then, or later.
       process 1  ├ #1 read -> 2 ┤
       "
     `);

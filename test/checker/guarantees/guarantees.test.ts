@@ -55,7 +55,7 @@ describe('a history that breaks', () => {
       p0 read x -> null`);
     expect(broken(missed)).toEqual(['linearizable', 'sequential', 'causal', 'read-your-writes']);
     expect(explained(judged('read-your-writes', missed))).toBe(
-      'Process 0 wrote 1 to x (#0) and then read null from x (#1), which is what was there at first.',
+      'Process 0 wrote 1 to x (#0) and then read null from x (#1), which is the initial value.',
     );
   });
 
@@ -79,7 +79,7 @@ describe('a history that breaks', () => {
       p1 read x -> null`);
     expect(broken(missed)).toEqual(['linearizable', 'causal', 'monotonic-writes']);
     expect(explained(judged('monotonic-writes', missed))).toBe(
-      'Process 0 wrote 1 to x (#0) and then wrote 2 to y (#1); process 1 read 2 from y (#2) and then read null from x (#3), which is what was there at first.',
+      'Process 0 wrote 1 to x (#0) and then wrote 2 to y (#1); process 1 read 2 from y (#2) and then read null from x (#3), which is the initial value.',
     );
   });
 
@@ -153,7 +153,7 @@ describe('what is known', () => {
     const twice = (...more: readonly string[]) => done(['p0 write x 1', 'p1 write x 1', ...more].join('\n'));
     expect(judged('causal', twice('p0 write x 2', 'p0 read x -> 2')).validity).toBe('valid');
     expect(judged('causal', twice('p0 write x 2', 'p0 read x -> 1')).summary).toBe(
-      '1 was written by #0 and again by #1 on key x, so nobody can tell which of them #3 read; each value may be written only once to a key',
+      '1 was written by #0 and again by #1 on key x, so it is ambiguous which of them #3 read; each value may be written only once to a key',
     );
     expect(explained(judged('causal', twice('p0 read x -> 1', 'p1 read x -> 9')))).toBe(
       'Process 1 read 9 from x (#3), and nothing ever wrote that.',
@@ -197,11 +197,13 @@ describe('what is known', () => {
 test('what guarantees say nothing about is refused', () => {
   const refused = (text: string, model: string) => () => judged('causal', done(text), { model });
   expect(refused('p0 remove - 1', 'set')).toThrow(
-    'session guarantees say nothing about remove: a set is judged by add and read',
+    expect.objectContaining({ code: 'OTHER_DATA', message: expect.stringMatching(/remove: .*add and read/) }),
   );
-  expect(refused('p0 append - 1', 'log')).toThrow('causal is judged for registers and sets, and log is neither');
+  expect(refused('p0 append - 1', 'log')).toThrow(
+    expect.objectContaining({ code: 'OTHER_DATA', message: expect.stringMatching(/^causal .*log/) }),
+  );
   expect(() => judged('monotonic-reads', done('p0 txn - [["r","x",null]]'), { model: 'list-append' })).toThrow(
-    'monotonic-reads is for single operations, and list-append has transactions',
+    expect.objectContaining({ code: 'OTHER_DATA', message: expect.stringMatching(/^monotonic-reads .*list-append/) }),
   );
 });
 

@@ -94,7 +94,7 @@ describe('a history that the model cannot judge', () => {
     expect(() => judged('counter', written([{ f: 'add', input: 'x', at: [0, 1] }]))).toThrow(
       expect.objectContaining({
         code: 'UNSUPPORTED_OPERATION',
-        message: 'the operation #0 (add) is malformed: the value of add is the whole number that is added',
+        message: 'the operation #0 (add) is malformed: the value of add must be an integer',
       }),
     );
     expect(verdictOf('counter', [{ f: 'read', output: 'x', at: [0, 1] }])).toBe('invalid');
@@ -107,7 +107,7 @@ describe('keys', () => {
   test('are judged apart, and each has its own order', () => {
     const history = written([...onKey('x', [write(1, 0, 1)]), ...onKey('y', [read(null, 2, 3), write(1, 4, 5)])]);
     const result = judged('register', history);
-    expect(result.summary).toBe('an order explains every answer of 3 operations on 2 keys');
+    expect(result).toMatchObject({ validity: 'valid', stats: { judged: 3, parts: 2 } });
     expect(result).toMatchObject({
       witness: [
         { key: 'x', order: Int32Array.of(0) },
@@ -127,7 +127,7 @@ describe('keys', () => {
     const easy = onKey('z', [{ f: 'dequeue', output: 7, at: [900, 901] }]);
     const result = judged('queue', written([...onKey('a', tooHard), ...easy]));
     expect(result).toMatchObject({ validity: 'invalid', anomalies: [{ key: 'z' }] });
-    expect(result.summary).toMatch(/is not linearizable; 1 more key was not judged to the end$/);
+    expect(result.summary).toMatch(/is not linearizable; 1 more key was not fully checked$/);
   });
 
   test('one key that is too hard makes the whole history unknown, if no key is invalid', () => {
@@ -232,7 +232,7 @@ describe('a bug of ours', () => {
       hints: { ...register.hints, simplify: list => list.filter(({ f }) => f === 'write') },
     };
     expect(() => linearizable(lenient).check(history, defaultBudget)).toThrow(
-      'a wrong order was found by search: #1 cannot happen where the order has it',
+      'a wrong order was found by search: #1 is invalid at its position in the order',
     );
   });
 
@@ -282,8 +282,8 @@ describe('the replay of a witness', () => {
       '#2 is not in the order',
       '#4 is not in the order',
       '#1 is in the order twice, or is not one of the operations',
-      '#2 cannot happen where the order has it',
-      '#2 cannot happen where the order has it',
+      '#2 is invalid at its position in the order',
+      '#2 is invalid at its position in the order',
       '#1 had returned before one that comes earlier in the order was called',
     ];
     expect(orders.map(fault)).toEqual(faults);

@@ -18,7 +18,7 @@ export function witnessFault(model: Model, operations: readonly Operation[], ord
       return `#${id} had returned before one that comes earlier in the order was called`;
     latestCall = Math.max(latestCall, operation.call);
     states = after(model, states, operation);
-    if (states.length === 0) return `#${id} cannot happen where the order has it`;
+    if (states.length === 0) return `#${id} is invalid at its position in the order`;
   }
   const missing = [...left.values()].find(operation => operation.outcome === 'ok' || isTelling(model, operation));
   return missing ? `#${missing.id} is not in the order` : null;

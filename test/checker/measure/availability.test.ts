@@ -45,7 +45,10 @@ describe('availability', () => {
       .phase('final-reads')
       .run('n1', 'read', { output: [1] })
       .run('n2', 'read', { output: [1] });
-    expect(verdictOf(availability, story.history()).summary).toMatch(/^50(.0)? % of 2 operations answered/);
+    expect(availabilityOf(story.history())).toMatchObject({
+      answered: 0.5,
+      total: { ok: 1, refused: 0, fail: 1, info: 0 },
+    });
   });
 
   test('measures the rate and the longest silence in the main phase, and the recovery after a fault', () => {
@@ -57,7 +60,7 @@ describe('availability', () => {
       // The main phase lasts from 0.2 s to the last answer at 1.8 s.
       okPerSecond: 3 / 1.6,
       longestGap: { from: 6e8, to: 18e8 },
-      recovery: { fault: { id: 1, kind: 'kill', description: 'n1' }, time: 4e8 },
+      recovery: { fault: { id: 1, kind: 'kill', description: 'n1' }, healed: 14e8, time: 4e8 },
       latency: { p50: 1e8, p99: 1e8, max: 1e8 },
     });
     expect(verdictOf(availability, story.history())).toEqual({
@@ -65,7 +68,7 @@ describe('availability', () => {
       validity: 'valid',
       isMeasure: true,
       summary:
-        '55.5 % of 9 operations answered, 1.9 ok a second, at most 1.200 s without an ok, and in the slowest recovery 0.400 s from 1.400 s on, after fault #1 (kill n1) was lifted at 1.400 s',
+        '55.5 % of 9 operations; throughput: 1.9 ok/s; longest outage: 1.200 s; slowest recovery: 0.400 s (start: 1.400 s, after kill fault #1)',
       stats: {
         operations: 9,
         ok: 5,
@@ -87,7 +90,7 @@ describe('availability', () => {
     story.endFault(fault).run('n1', 'echo', { outcome: 'info' }).phase('heal').phase('final-reads');
     for (let read = 0; read < 9; read++) story.run('n1', 'echo', { outcome: 'info' });
     expect(verdictOf(availability, story.history()).summary).toMatch(
-      / ok a second, no ok for \d\.\d+ s from 0\.400 s on, after fault #1 \(kill n1\) was lifted at 0\.400 s$/,
+      /ok\/s; longest outage: \d\.\d+ s \(start: 0\.400 s, after kill fault #1\)$/,
     );
   });
 

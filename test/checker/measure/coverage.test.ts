@@ -10,18 +10,18 @@ const reasons = (story: Story, expected = {}) => coverageOf(story.history(), exp
 
 describe('vacuous', () => {
   test('is a run without operations', () => {
-    expect(reasons(new Story('echo'))).toEqual(['no operation was asked for']);
+    expect(reasons(new Story('echo'))).toEqual(['no operation was attempted']);
   });
 
   test('is a run in which a function never succeeded', () => {
     const story = new Story('lin-kv').run('n1', 'read').run('n1', 'cas', { outcome: 'fail', output: 'refused' });
     expect(reasons(story.run('n1', 'cas', { outcome: 'info' }))).toEqual([
-      'no cas succeeded, of 2 that were asked for',
+      'no cas succeeded, of 2 that were attempted',
     ]);
     expect(verdictOf(coverage, story.history())).toMatchObject({
       validity: 'unknown',
       reason: 'no-data',
-      detail: 'no cas succeeded, of 2 that were asked for',
+      detail: 'no cas succeeded, of 2 that were attempted',
     });
   });
 
@@ -32,14 +32,14 @@ describe('vacuous', () => {
     }
     story.run('n1', 'read', { outcome: 'info', error: 'timeout' }).phase('final-reads');
     expect(reasons(story.run('n1', 'read', { outcome: 'info', error: 'timeout' }))).toEqual([
-      'no read succeeded, of 4 that were asked for',
-      'most often: could not connect: 127.0.0.1:* refused, 2 times',
-      'none of 1 final read was answered',
+      'no read succeeded, of 4 that were attempted',
+      'most frequent error: could not connect: 127.0.0.1:* refused, 2 times',
+      'none of 1 final read succeeded',
     ]);
     const fallen = new Story('lin-kv').run('n1', 'read').phase('final-reads');
     expect(reasons(fallen.run('n1', 'read', { outcome: 'info', error: 'timeout' }))).toEqual([
-      'none of 1 final read was answered',
-      'most often: timeout, once',
+      'none of 1 final read succeeded',
+      'most frequent error: timeout, once',
     ]);
   });
 
@@ -64,7 +64,7 @@ describe('vacuous', () => {
   test('is a run without answered final reads', () => {
     const story = () => new Story('g-set').run('n1', 'read');
     expect(reasons(story().phase('final-reads').run('n1', 'read', { outcome: 'info' }))).toEqual([
-      'none of 1 final read was answered',
+      'none of 1 final read succeeded',
     ]);
     expect(reasons(story().phase('final-reads'), {})).toEqual([]);
   });
@@ -90,7 +90,7 @@ describe('covered', () => {
       ),
     ).toMatchObject({
       validity: 'valid',
-      summary: 'read succeeded; there were no faults; no cas succeeded, of 1 that was asked for',
+      summary: 'read succeeded; there were no faults; no cas succeeded, of 1 that was attempted',
     });
     const unread = foreign([
       ['write', 'ok'],
@@ -108,7 +108,7 @@ describe('covered', () => {
       return verdictOf(coverage, history).summary;
     };
     expect(summary(true)).toBe(
-      'echo succeeded; 1 of 1 fault took effect; no end was recorded of #1 partition start: it said so',
+      'echo succeeded; 1 of 1 fault took effect; no end was recorded for #1 partition start: it said so',
     );
     expect(summary(false)).toBe('echo succeeded; none of 1 fault took effect (#1 partition start: it said so)');
   });
@@ -163,6 +163,6 @@ test('an answer that could not be recorded may have been wrong, so the verdict i
     validity: 'unknown',
     reason: 'unclear',
     detail:
-      '1 answer could not be judged, and may have been wrong; the first, of read #1: the completion of process 2 cannot be recorded: value is Infinity. Mend the store, or its client if the store did not say that',
+      '1 response could not be checked and may be incorrect; the first, from read #1: the completion of process 2 cannot be recorded: value is Infinity. Fix the store, or the client if it misreported the response',
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { recoveries, recoveryInWords } from '../../../src/checker/measure/recovery.ts';
+import { recoveries } from '../../../src/checker/measure/recovery.ts';
 import type { History } from '../../../src/history/history.ts';
 import { history } from '../../history/build.ts';
 
@@ -40,8 +40,8 @@ describe('the time without an ok after a fault', () => {
     const told = tell(fault(1, 1000, 6000), [[1500, 7000]]);
     const [window] = told.faults;
     const faults = window ? [{ ...window, fault: { ...window.fault, releasedAt: 2e9 } }] : [];
-    expect(recoveries({ ...told, faults }).map(recoveryInWords)).toEqual([
-      '5.050 s from 2.000 s on, after fault #1 (cut n1) was lifted at 2.000 s',
+    expect(recoveries({ ...told, faults })).toMatchObject([
+      { time: 5.05e9, from: 2e9, healed: 2e9, fault: { id: 1, kind: 'cut', description: 'cut n1' } },
     ]);
   });
 
@@ -58,8 +58,8 @@ describe('the time without an ok after a fault', () => {
   });
 
   test('may begin a little later: the end of a fault can disturb a system that had coped with it', () => {
-    expect(recoveries(tell(fault(1, 1000, 2000), [[3000, 9000]])).map(recoveryInWords)).toEqual([
-      '6.100 s from 2.950 s on, after fault #1 (cut n1) was lifted at 2.000 s',
+    expect(recoveries(tell(fault(1, 1000, 2000), [[3000, 9000]]))).toMatchObject([
+      { time: 6.1e9, from: 2.95e9, healed: 2e9, fault: { id: 1, kind: 'cut', description: 'cut n1' } },
     ]);
     expect(standstills(fault(1, 1000, 2000), [[5000, 9000]])).toEqual(['#1 100 ms']);
   });

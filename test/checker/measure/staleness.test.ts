@@ -378,6 +378,6 @@ test('a stale read that only other reads prove is not found, and not denied', ()
   story.run('n2', 'write', { input: 7 }).end(slow);
   for (const output of [7, 6]) story.run('n2', 'read', { output });
   expect(staleReads.check(story.history(), defaultBudget).summary).toBe(
-    'among 2 reads, the order of the writes alone shows no stale one',
+    'write order alone shows no stale reads among 2 reads',
   );
 });

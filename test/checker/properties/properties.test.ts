@@ -164,7 +164,7 @@ describe('a test command', () => {
     const fault = story.beginFault('kill', ['client']);
     story.end(process, failed).endFault(fault);
     expect(explanations(properties, story.history())).toEqual([
-      '0 of 1 properties hold; so far, serial_driver_a never ended with exit code 0',
+      '0 of 1 properties hold; so far, serial_driver_a never exited with code 0',
     ]);
     expect(shortVerdict(coverage, story.run('client', 'assertions', { output: [] }).history())).toBe('valid');
   });

@@ -113,7 +113,7 @@ describe('the explanation', () => {
   test('of a valid history says that each key was judged by itself', () => {
     const keys = ['x', 'y'].map(key => ({ ...by(1, write(1, 0, 1)), key }));
     expect(check(keys).summary).toBe(
-      'an order that keeps that of each process explains every answer of 2 operations on 2 keys, each key by itself (all keys together are not judged)',
+      '2 operations on 2 keys are sequentially consistent per key (not checked across keys)',
     );
     // Each key has an order, and both together have none: this is what the sentence warns of.
     const together = history(`
@@ -139,14 +139,14 @@ describe('the explanation', () => {
     expect(result.summary).toBe('1 of 1 key is not sequentially consistent');
     expect(textOf(result)).toMatchInlineSnapshot(`
       "sequential:cas-register:went-back
-      Key 0: Process 1 on n2: read -> null (#3, 0.600 s to 0.700 s). That is impossible: the same process had already seen 2 by read -> 2 (#2); null is what was there at first, and nothing writes it again."
+      Key 0: Process 1 on n2: read -> null (#3, 0.600 s to 0.700 s). That is impossible: the same process had already seen 2 by read -> 2 (#2); null is the initial value, and nothing writes it again."
     `);
   });
 
   test('of a process that missed its own write names the write', () => {
     expect(textOf(check([by(1, write(1, 0, 1)), by(1, read(null, 2, 3))]))).toMatchInlineSnapshot(`
       "sequential:cas-register:own-write-missed
-      Process 1 on n1: read -> null (#1, 0.020 s to 0.030 s). That is impossible: the same process had already written 1 by write 1 (#0); null is what was there at first, and nothing writes it again."
+      Process 1 on n1: read -> null (#1, 0.020 s to 0.030 s). That is impossible: the same process had already written 1 by write 1 (#0); null is the initial value, and nothing writes it again."
     `);
   });
 
@@ -161,7 +161,7 @@ describe('the explanation', () => {
     ];
     expect(textOf(check(list))).toMatchInlineSnapshot(`
       "sequential:cas-register:orders-disagree
-      For process 3, 1 came before 2: read -> 1 (#2), then read -> 2 (#3). For process 4, 2 came before 1: read -> 2 (#4), then read -> 1 (#5). Each value was written only once, so this cannot all be right."
+      For process 3, 1 came before 2: read -> 1 (#2), then read -> 2 (#3). For process 4, 2 came before 1: read -> 2 (#4), then read -> 1 (#5). Each value was written only once, so these orders contradict each other."
     `);
   });
 
@@ -181,7 +181,7 @@ describe('the explanation', () => {
     const list = [by(1, write(1, 0, 1)), by(2, cas(1, 2, 2, 3)), by(3, cas(1, 3, 2, 3))];
     expect(textOf(check(list))).toMatchInlineSnapshot(`
       "sequential:cas-register:lost-update
-      Process 2 on n2: cas 1 to 2 (#1, 0.020 s to 0.030 s). Process 3 on n3: cas 1 to 3 (#2, 0.020 s to 0.030 s). Both succeeded, and that is impossible: whichever came first took 1 away, and nothing wrote it again. One of the two updates is lost."
+      Process 2 on n2: cas 1 to 2 (#1, 0.020 s to 0.030 s). Process 3 on n3: cas 1 to 3 (#2, 0.020 s to 0.030 s). Both succeeded, which is impossible: whichever came first replaced 1, and nothing wrote it again. One of the two updates is lost."
     `);
   });
 
@@ -189,7 +189,7 @@ describe('the explanation', () => {
     const list = [by(1, write(1, 0, 1)), by(2, read(1, 2, 3)), by(2, refused(1, 9, 4, 5)), by(2, read(1, 6, 7))];
     expect(textOf(check(list))).toMatchInlineSnapshot(`
       "sequential:cas-register:impossible-cas
-      These 3 operations fit no order that keeps that of each process:
+      These 3 operations fit no order that respects process order:
         #0 process 1 on n1: write 1, 0.000 s to 0.010 s
         #1 process 2 on n2: read -> 1, 0.020 s to 0.030 s
         #2 process 2 on n2: cas 1 to 9 -> refused, 0.040 s to 0.050 s
@@ -226,7 +226,7 @@ describe('a history that cannot be judged', () => {
   test('is refused when it names no model', () => {
     const nameless = new Story('other').run('n1', 'write', { input: 1 }).history();
     expect(() => checkerByName('sequential').check(nameless, defaultBudget)).toThrow(
-      'the history does not say which model it should be judged against',
+      'the history does not specify a model to check against',
     );
     expect(checkerByName('sequential', { model: 'register' }).check(nameless, defaultBudget).validity).toBe('valid');
   });
@@ -284,9 +284,9 @@ describe('the replay of an order', () => {
 
   test('says what is wrong with any other order', () => {
     expect([faultOf(1, 0), faultOf(0), faultOf(0, 2, 1), faultOf(0, 0, 1)]).toEqual([
-      '#1 cannot happen where the order has it',
+      '#1 is invalid at its position in the order',
       '#1 is not in the order',
-      '#1 cannot happen where the order has it',
+      '#1 is invalid at its position in the order',
       '#0 is in the order twice, or is not one of the operations',
     ]);
     expect(faultOf(3, 0, 1)).toContain('is not one of the operations');

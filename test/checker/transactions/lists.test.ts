@@ -89,7 +89,7 @@ test('a value that was appended twice decides nothing, and the detail says where
       JSON.stringify({
         validity: 'unknown',
         detail:
-          '#0 appended 1 to x, and #1 appended 1 to x. Nobody can tell who read which, so each value may be appended only once to a key',
+          '#0 appended 1 to x, and #1 appended 1 to x. Reads of it are ambiguous, so each value may be appended only once to a key',
       }),
     ]),
   );

@@ -15,7 +15,7 @@ function verdict(writer: Told, reader: Told): string {
 
 test('transactions under several keys are refused, and not taken for those of one database', () => {
   expect(() => verdict({ key: 'a' }, { key: 'b' })).toThrow(
-    'transactions are judged all together, but #0 has the key a, and others do not',
+    'transactions are checked together, but #0 has the key a, and others do not',
   );
   expect(() => verdict({}, { key: 'b' })).toThrow('#1 has the key b');
 });

@@ -180,11 +180,11 @@ networks: {net: {ipam: {config: [{subnet: 10.0.0.0/24}]}}}
     );
     expect(services.get('db')?.container).toEqual({ image: { name: 'a' }, aliases: ['shop-db'] });
     expect(notices).toEqual([
-      'docker-compose.yml: without effect: volumes: external (every run has volumes of its own, which are empty at first); ' +
+      'docker-compose.yml: ignored: volumes: external (every run starts with its own empty volumes); ' +
         'networks: ipam (all services share the network of the run); ' +
         'restart (only faults stop and restart a node); mem_limit, deploy.resources (only faults limit a node); ' +
-        'privileged (no container has power over the machine); labels, tty, logging (a run does not need it); ' +
-        'build.network (images are built with the usual options)',
+        'privileged (containers get no privileges on the host); labels, tty, logging (a run does not need it); ' +
+        'build.network (images are built with the default options)',
     ]);
   });
 
@@ -499,7 +499,7 @@ services:
     ['services: {s: {image: a, depends_on: [t]}}', 't: there is no such service at docker-compose.yml:1:38'],
     [
       'services: {s: {image: a, depends_on: [t]}, t: {image: a, depends_on: [s]}}',
-      's: these services wait for each other: s -> t -> s at docker-compose.yml:1:70',
+      's: circular dependency between services: s -> t -> s at docker-compose.yml:1:70',
     ],
     [
       'services: {s: {image: a, depends_on: {t: {condition: service_healthy}}}, t: {image: a}}',
@@ -515,7 +515,7 @@ services:
     ],
     ['services: {s: {image: a, healthcheck: {test: [curl]}}}', 'test: a list must begin with CMD, CMD-SHELL or NONE'],
     ['services: {s: {image: a, env_file: gone.env}}', 'env_file: cannot be read: ENOENT'],
-    ['services: {s: {build: https://example.org/x.git}}', 'build: must be a folder on this machine, not an address'],
+    ['services: {s: {build: https://example.org/x.git}}', 'build: must be a local folder, not a URL'],
     [
       'services: {s: {build: {ssh: [default]}}}',
       'build.ssh is not supported at docker-compose.yml:1:24 (key services.s.build.ssh); build the image yourself, and write image: NAME in place of build',
@@ -525,11 +525,11 @@ services:
     ['services: {s: {build: {dockerfile_inline: FROM a}}}', 'build.dockerfile_inline is not supported'],
     [
       'services: {s: {image: a, secrets: [x]}}\nsecrets: {x: {external: true}}',
-      'secrets: the content is not in this file at docker-compose.yml:1:36 (key services.s.secrets[0]); describe it at the top: secrets: {x: {file: ./FILE}}',
+      'secrets: the content is not in this file at docker-compose.yml:1:36 (key services.s.secrets[0]); declare it at the top level: secrets: {x: {file: ./FILE}}',
     ],
     [
       'services: {s: {extends: {file: b.yml, service: b}}}',
-      'extends cannot take a service from another file at docker-compose.yml:1:16 (key services.s.extends); write all of it into one file with: docker compose config >whole.yaml',
+      'extends cannot take a service from another file at docker-compose.yml:1:16 (key services.s.extends); merge the files with: docker compose config >whole.yaml',
     ],
     [
       'services: {s: {extends: t, image: a}, t: {extends: s}}',
@@ -537,7 +537,7 @@ services:
     ],
     [
       'include: [b.yml]\nservices: {s: {image: a}}',
-      'include: other files are not read at docker-compose.yml:1:1 (key include); write all of it into one file with: docker compose config >whole.yaml',
+      'include: other files are not read at docker-compose.yml:1:1 (key include); merge the files with: docker compose config >whole.yaml',
     ],
   ])('%s is refused', (text, expected) => {
     expect(refusal(`${text}\n`)).toContain(`INVALID_COMPOSE: ${expected}`);
@@ -606,19 +606,19 @@ describe('as in Docker Compose', () => {
 
 describe('a service that cannot be run', () => {
   const hostNetwork =
-    "network_mode: on the host's network a node has no address of its own, so cutting it off would cut off the machine";
+    'network_mode: a node on the host network has no address of its own, so isolating it would isolate the host';
   const useNames = 'remove it, and let the services find each other by their names';
 
   test.each([
     ['network_mode: host', `${hostNetwork} at docker-compose.yml:4:5 (key services.s.network_mode); ${useNames}`],
     [
       'network_mode: "service:b"',
-      `network_mode: every container has its own place in the network of the run at docker-compose.yml:4:5 (key services.s.network_mode); ${useNames}`,
+      `network_mode: every container gets its own address in the network of the run at docker-compose.yml:4:5 (key services.s.network_mode); ${useNames}`,
     ],
-    ['networks: [host]', "networks: on the host's network a node has no address of its own"],
+    ['networks: [host]', 'networks: a node on the host network has no address of its own'],
     [
       'volumes: ["/var/run/docker.sock:/s"]',
-      'a container that mounts /var/run/docker.sock would have power over this whole machine at docker-compose.yml:4:14 (key services.s.volumes); leave this volume out',
+      'a container that mounts /var/run/docker.sock would control the host at docker-compose.yml:4:14 (key services.s.volumes); remove this volume',
     ],
     [
       'cap_add: [ALL]',
@@ -719,7 +719,7 @@ describe('files of variables', () => {
 
   test('refuse any other line, with its number and without its text, which may be secret', () => {
     expect(() => entries('A=1\nhunter 2\n')).toThrow(/^line 2 is not NAME=value$/);
-    const message = /^line 1: the value of A is malformed, or has a variable that is missing$/;
+    const message = /^line 1: the value of A is malformed, or uses an unset variable$/;
     expect(() => entries('A=hunter${2')).toThrow(message);
   });
 });
@@ -735,7 +735,7 @@ describe('the name of an image', () => {
     ['store:${TAG}-alpine', 'store:-alpine'],
   ])('%s is refused when its variable is not set', (written, name) => {
     expect(complaint(() => startWith(`image: "${written}"`))).toMatch(
-      new RegExp(`image: "${name}" is not the name of an image at .*:1:38 \\(key services.t.image\\)`),
+      new RegExp(`image: "${name}" is not a valid image name at .*:1:38 \\(key services.t.image\\)`),
     );
   });
 

@@ -230,9 +230,9 @@ describe('who leads', () => {
   });
 
   test.each([
-    ['client', 'only a client that is a program can be asked who leads'],
+    ['client', 'only a client program can be queried for the leader'],
     ['{json: {$.a: 1}}', 'request is missing'],
-    ['{request: GET /status}', 'does not say which answers it means'],
+    ['{request: GET /status}', 'does not specify which responses it matches'],
     ['{request: GET /status, sttus: 200}', 'unknown key "sttus"'],
   ])('primary: %s is refused', (value, expected) => {
     expect(refusal(`${system}${client}  primary: ${value}\n`)).toContain(expected);
@@ -243,7 +243,7 @@ test('setup is a command, or a list of them', () => {
   const setupOf = (setup: string) => makePlan(load(`system:\n  image: a\n${client}  setup: ${setup}\n`), []).system;
   expect(setupOf('mystore init --replicas 3')).toMatchObject({ described: { setup: ['mystore init --replicas 3'] } });
   expect(setupOf('[a, b $X]')).toMatchObject({ described: { setup: ['a', 'b $X'] } });
-  expect(() => setupOf('[{run: a}]')).toThrow('setup: must be text');
+  expect(() => setupOf('[{run: a}]')).toThrow('setup: must be a string');
 });
 
 describe('a system by a compose file', () => {
@@ -340,7 +340,7 @@ describe('mistakes in a description', () => {
     ],
     [
       '{image: a, client: etcd, volumes: [x:/y]}',
-      'volumes: there is no volume "x" at run.yaml:1:44 (key system.volumes[0]); all nodes would share it; use data: /path for a volume of each node, or ./ for a folder of the host',
+      'volumes: there is no volume "x" at run.yaml:1:44 (key system.volumes[0]); all nodes would share it; use data: /path for a per-node volume, or ./ for a host folder',
     ],
     [
       '{image: a, client: etcd, command: ["{adress}"]}',
@@ -360,7 +360,7 @@ describe('mistakes in a description', () => {
     ],
     [
       '{image: a, client: {command: [a]}}',
-      'client: the program cannot reach the store, of which no port is known at run.yaml:1:28 (key system.client); add ports: [7000] beside client',
+      'client: the client program cannot reach the store, because no port is declared at run.yaml:1:28 (key system.client); add ports: [7000] next to client',
     ],
     ['{image: a, client: {command: []}}', 'client: the command is empty at run.yaml:1:28 (key system.client)'],
     [
@@ -393,24 +393,21 @@ describe('mistakes in a description', () => {
       "{port: 1, functions: {write: {request: {method: PUT, path: /, body: {v: '{vaule}'}}, ok: 200}}}",
       'v: there is no placeholder {vaule}',
     ],
-    ['{port: 1, functions: {read: {request: GET /, ok: 200}}}', 'ok: does not say which value was read'],
+    ['{port: 1, functions: {read: {request: GET /, ok: 200}}}', 'ok: does not specify the value that was read'],
     ['{port: 1, functions: {read: {request: GET /}}}', 'ok is missing'],
-    ['{port: 1, functions: {add: {request: PUT /, ok: 2000}}}', 'ok: 2000 is not a whole number from 100 to 599'],
+    ['{port: 1, functions: {add: {request: PUT /, ok: 2000}}}', 'ok: 2000 is not an integer from 100 to 599'],
     ['{port: 1, functions: {add: {request: PUT /, ok: 200, fial: 400}}}', 'unknown key "fial"'],
     [
       '{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: 0x7fffffffffffffff}}}}}',
-      '$.a: is no number that can be held',
+      '$.a: cannot be represented',
     ],
-    ['{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: .inf}}}}}', '$.a: is no number that can be held'],
-    ['{port: 1, functions: {add: {request: PUT /, ok: null}}}', 'ok: does not say which answers'],
-    [
-      '{port: 1, functions: {add: {request: PUT /, ok: {status: 200, json: {a: 1}}}}}',
-      'a: "a" is not a path into JSON',
-    ],
+    ['{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: .inf}}}}}', '$.a: cannot be represented'],
+    ['{port: 1, functions: {add: {request: PUT /, ok: null}}}', 'ok: does not specify which responses'],
+    ['{port: 1, functions: {add: {request: PUT /, ok: {status: 200, json: {a: 1}}}}}', 'a: "a" is not a JSON path'],
     ['{port: 1, functions: {add: {request: PUT /, ok: {body: "("}}}}', 'body: Invalid regular expression'],
     [
       '{port: 1, functions: {read: {request: GET /, ok: {status: 200, value: {body: x}}}}}',
-      'value: needs a group for the value',
+      'value: needs a capture group for the value',
     ],
     [
       "{port: 1, functions: {write: {request: 'PUT /{key:base46}', ok: 200}}}",
@@ -423,15 +420,18 @@ describe('mistakes in a description', () => {
     ],
     [
       "{port: 1, functions: {cas: [{request: {method: GET, path: /, headers: {a: '{tag}'}}, ok: 200, keep: {tag: $.v}}]}}",
-      'a: there is no placeholder {tag} at run.yaml:1:102 (key system.client.functions.cas[0].request.headers.a); did you mean {key} or {value} or {from} or {to}, or to keep it in an earlier step?',
+      'a: there is no placeholder {tag} at run.yaml:1:102 (key system.client.functions.cas[0].request.headers.a); did you mean {key} or {value} or {from} or {to}, or to capture it with keep in an earlier step?',
     ],
     [
       '{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {value: $.v}}}}',
-      '{value} is already a part of the operation',
+      '{value} is already a field of the operation',
     ],
     ['{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {a-b: $.v}}}}', '"a-b" cannot be a placeholder'],
     ['{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {tag: {}}}}}', 'tag: needs one of body, header'],
-    ['{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {a: $.v}}}}', 'keep: is for later steps, and none'],
+    [
+      '{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {a: $.v}}}}',
+      'keep: captures values for later steps, but this is the last step',
+    ],
     ['{port: 1, functions: {cas: []}}', 'cas: needs at least one step'],
     [
       '{port: 1, functions: {read: [{request: GET /, ok: {status: 200, value: $.v}}, {request: GET /, ok: 200}]}}',
@@ -439,11 +439,14 @@ describe('mistakes in a description', () => {
     ],
     [
       '{port: 1, functions: {add: {request: PUT /, ok: [200, 204], fail: [503, 204]}}}',
-      'fail: has the status 204, which is ok as well at run.yaml:1:94 (key system.client.functions.add.fail)',
+      'fail: has the status 204, which is also listed under ok at run.yaml:1:94 (key system.client.functions.add.fail)',
     ],
     ['{port: 1, functions: {cas: {request: PUT /, refused: {status: 200}, ok: 200}}}', 'refused: has the status 200'],
     ['{port: 1, tls: yes please, functions: {}}', 'tls: must be true or false'],
-    ['{port: 1, functions: {add: {request: PUT /, ok: 200}}}', 'functions: are not the operations of any workload'],
+    [
+      '{port: 1, functions: {add: {request: PUT /, ok: 200}}}',
+      'functions: do not match the operations of any workload',
+    ],
   ])('client: %s', (declared, expected) => {
     expect(refusal(`system: {image: a, client: ${declared}}\n`)).toContain(`INVALID_CONFIGURATION: ${expected}`);
     expect(refusal(`system: {image: a, client: ${declared}}\n`)).toContain(' at run.yaml:1:');
@@ -467,7 +470,7 @@ describe('the commands for backups', () => {
       [backup, '  data: /data\n  backup: {take: dump}\n'].map(keys => refusal(system + keys)),
     ).toMatchInlineSnapshot(`
       [
-        "INVALID_CONFIGURATION: backup: needs the folder that a restore replaces at run.yaml:16:11 (key system.backup); name it with data, beside backup",
+        "INVALID_CONFIGURATION: backup: needs the folder that a restore replaces at run.yaml:16:11 (key system.backup); set data next to backup",
         "INVALID_CONFIGURATION: restore is missing at run.yaml:17:11 (key system.backup)",
       ]
     `);
@@ -475,8 +478,8 @@ describe('the commands for backups', () => {
 });
 
 test.each([
-  ['image: "store:${TAG}"', 'image: "store:${TAG}" is not the name of an image at run.yaml:2:10 (key system.image)'],
-  ['image: a\n  upgrade-to: "a:"', 'upgrade-to: "a:" is not the name of an image at run.yaml:3:15'],
+  ['image: "store:${TAG}"', 'image: "store:${TAG}" is not a valid image name at run.yaml:2:10 (key system.image)'],
+  ['image: a\n  upgrade-to: "a:"', 'upgrade-to: "a:" is not a valid image name at run.yaml:3:15'],
 ])('%j is refused', (keys, expected) => {
   expect(refusal(`system:\n  ${keys}\n${client}`)).toContain(expected);
 });

@@ -170,22 +170,22 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
     expect(found.join('\n')).toMatchInlineSnapshot(`
       "INVALID_NEMESIS: a nemesis must be a map at mine.yaml:1:1
       INVALID_NEMESIS: a nemesis must be a map at mine.yaml:1:1
-      INVALID_NEMESIS: hypothesis: must be text at mine.yaml:1:13 (key hypothesis)
+      INVALID_NEMESIS: hypothesis: must be a string at mine.yaml:1:13 (key hypothesis)
       INVALID_NEMESIS: hypothesis is missing at mine.yaml:1:1 (key hypothesis)
-      INVALID_NEMESIS: hypothesis: must say what the nemesis tests at mine.yaml:1:13 (key hypothesis)
-      INVALID_NEMESIS: steps are missing at mine.yaml:1:1; a nemesis has steps (one after the other), or swarm with faults (several at once)
+      INVALID_NEMESIS: hypothesis: must describe what the nemesis tests at mine.yaml:1:13 (key hypothesis)
+      INVALID_NEMESIS: steps are missing at mine.yaml:1:1; a nemesis has steps (sequential), or swarm with faults (concurrent)
       INVALID_NEMESIS: unknown key "step" at mine.yaml:2:1 (key step); did you mean "steps"?
       INVALID_NEMESIS: steps: must be a list at mine.yaml:2:8 (key steps)
       INVALID_NEMESIS: swarm cannot be combined with steps at mine.yaml:3:1 (key swarm); use steps, or swarm with faults
-      INVALID_NEMESIS: faults are missing at mine.yaml:1:1; a nemesis has steps (one after the other), or swarm with faults (several at once)
-      INVALID_NEMESIS: swarm is missing at mine.yaml:1:1; a nemesis has steps (one after the other), or swarm with faults (several at once)
+      INVALID_NEMESIS: faults are missing at mine.yaml:1:1; a nemesis has steps (sequential), or swarm with faults (concurrent)
+      INVALID_NEMESIS: swarm is missing at mine.yaml:1:1; a nemesis has steps (sequential), or swarm with faults (concurrent)
       INVALID_NEMESIS: faults: must contain at least one fault at mine.yaml:3:9 (key faults)
       INVALID_NEMESIS: swarm must be a map at mine.yaml:2:8 (key swarm)
       INVALID_NEMESIS: choose: must not be more than the number of faults (1) at mine.yaml:2:17 (key swarm.choose)
       INVALID_NEMESIS: choose: 0.5 is too small at mine.yaml:2:17 (key swarm.choose); at least 1
       INVALID_NEMESIS: unknown key "atonce" at mine.yaml:2:29 (key swarm.atonce); did you mean "at-once"?
-      INVALID_NEMESIS: at-once: 0 is not a whole number from 1 to 100 at mine.yaml:2:38 (key swarm.at-once)
-      INVALID_NEMESIS: at-once: 1000000 is not a whole number from 1 to 100 at mine.yaml:2:38 (key swarm.at-once)"
+      INVALID_NEMESIS: at-once: 0 is not an integer from 1 to 100 at mine.yaml:2:38 (key swarm.at-once)
+      INVALID_NEMESIS: at-once: 1000000 is not an integer from 1 to 100 at mine.yaml:2:38 (key swarm.at-once)"
     `);
   });
 
@@ -207,12 +207,12 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
     expect(found.join('\n')).toMatchInlineSnapshot(`
       "INVALID_NEMESIS: a step must be a wait or a fault at mine.yaml:3:5 (key steps[0]); - wait: 1s, or - {fault: partition, shape: halves, for: 2s}
       INVALID_NEMESIS: no step is a fault at mine.yaml:3:3 (key steps); - wait: 1s, or - {fault: partition, shape: halves, for: 2s}
-      INVALID_NEMESIS: wait: 5 is not a duration at mine.yaml:3:11 (key steps[0].wait); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
-      INVALID_NEMESIS: wait: "5 seconds" is not a duration at mine.yaml:3:11 (key steps[0].wait); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
+      INVALID_NEMESIS: wait: 5 is not a duration at mine.yaml:3:11 (key steps[0].wait); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
+      INVALID_NEMESIS: wait: "5 seconds" is not a duration at mine.yaml:3:11 (key steps[0].wait); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
       INVALID_NEMESIS: wait: the range "3s..1s" is in the wrong order at mine.yaml:3:11 (key steps[0].wait); write the lower bound first
-      INVALID_NEMESIS: wait: "1s..2s..3s" is not a duration at mine.yaml:3:11 (key steps[0].wait); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
-      INVALID_NEMESIS: wait: "25h" is longer than a day at mine.yaml:3:11 (key steps[0].wait); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
-      INVALID_NEMESIS: wait: null is not a duration at mine.yaml:3:10 (key steps[0].wait); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
+      INVALID_NEMESIS: wait: "1s..2s..3s" is not a duration at mine.yaml:3:11 (key steps[0].wait); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
+      INVALID_NEMESIS: wait: "25h" is longer than a day at mine.yaml:3:11 (key steps[0].wait); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
+      INVALID_NEMESIS: wait: null is not a duration at mine.yaml:3:10 (key steps[0].wait); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
       INVALID_NEMESIS: unknown key "for" at mine.yaml:3:16 (key steps[0].for); one of wait
       INVALID_NEMESIS: a step is a wait or a fault, not both at mine.yaml:3:5 (key steps[0]); write two steps
       INVALID_NEMESIS: unknown key "wiat" at mine.yaml:3:6 (key steps[0].wiat); did you mean "wait"?
@@ -254,17 +254,17 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
       INVALID_NEMESIS: for is missing at mine.yaml:4:5 (key steps[1].for)
       INVALID_NEMESIS: unknown key "four" at mine.yaml:4:39 (key steps[1].four); did you mean "for"?
       INVALID_NEMESIS: for: 10ms is too small at mine.yaml:4:44 (key steps[1].for); at least 50ms
-      INVALID_NEMESIS: halves concerns all nodes and takes no target at mine.yaml:4:5 (key steps[1])
-      INVALID_NEMESIS: isolate needs other nodes to cut the targets off from at mine.yaml:4:5 (key steps[1])
-      INVALID_NEMESIS: direction is for one-way, not for halves at mine.yaml:4:5 (key steps[1])
-      INVALID_NEMESIS: target: must be text at mine.yaml:4:27 (key steps[1].target)
+      INVALID_NEMESIS: halves affects all nodes and takes no target at mine.yaml:4:5 (key steps[1])
+      INVALID_NEMESIS: isolate needs other nodes to isolate the targets from at mine.yaml:4:5 (key steps[1])
+      INVALID_NEMESIS: direction applies to one-way, not to halves at mine.yaml:4:5 (key steps[1])
+      INVALID_NEMESIS: target: must be a string at mine.yaml:4:27 (key steps[1].target)
       INVALID_NEMESIS: unknown key "shape" at mine.yaml:4:19 (key steps[1].shape); one of fault, target, for, when
       INVALID_NEMESIS: probability: must be at most 1 at mine.yaml:4:32 (key steps[1].probability)
       INVALID_NEMESIS: probability: must be at most 1 at mine.yaml:4:32 (key steps[1].probability)
       INVALID_NEMESIS: probability: must be a number at mine.yaml:4:32 (key steps[1].probability)
       INVALID_NEMESIS: probability is missing at mine.yaml:4:32 (key steps[1].probability)
-      INVALID_NEMESIS: probability: {"low":1} is neither a word nor a number at mine.yaml:4:32 (key steps[1].probability)
-      INVALID_NEMESIS: delay: 100 is not a duration at mine.yaml:4:27 (key steps[1].delay); write it with its unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
+      INVALID_NEMESIS: probability: {"low":1} is neither a string nor a number at mine.yaml:4:32 (key steps[1].probability)
+      INVALID_NEMESIS: delay: 100 is not a duration at mine.yaml:4:27 (key steps[1].delay); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
       INVALID_NEMESIS: unknown key "delayMs" at mine.yaml:4:20 (key steps[1].delayMs); did you mean "delay"?
       INVALID_NEMESIS: delay: must be at least 1ms at mine.yaml:4:27 (key steps[1].delay)
       INVALID_NEMESIS: within: must be at most 600000ms at mine.yaml:4:30 (key steps[1].within)

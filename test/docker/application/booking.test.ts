@@ -38,7 +38,7 @@ test('tests that are green show a lost update, with the lines that read and wrot
     readFileSync(join(repository, 'examples/booking/booking.js'), 'utf8').split(text)[0]!.split('\n').length;
   const [read, write] = [lineOf("'SELECT free"), lineOf("'UPDATE events")];
   expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
-    `Lost update on events 1: booking.js:${read} read free before booking.js:${write} changed it for somebody else.`,
+    `Lost update on events 1: booking.js:${read} read free before booking.js:${write} changed it in another transaction.`,
   );
 });
 

@@ -275,14 +275,14 @@ describe('a stalled disk', () => {
 
   test('moves again at the end, and the node lives on', async () => {
     const { cluster, clock, fault } = await started({});
-    expect(await fault.effect()).toEqual({ tookEffect: true, evidence: 'n2: its disk stood still' });
+    expect(await fault.effect()).toEqual({ tookEffect: true, evidence: 'n2: its disk stalled' });
     await clock.run(fault.end());
     expect(cluster.log).toEqual(['stall n2', 'unstall n2']);
   });
 
   test('moves again only when the node was killed', async () => {
     const { cluster, clock, fault } = await started({ kill: true });
-    expect(fault.description).toBe('n2, killed meanwhile');
+    expect(fault.description).toBe('n2, killed during the stall');
     await clock.run(fault.end());
     expect(cluster.log).toEqual(['stall n2', 'kill n2', 'unstall n2', 'start n2']);
   });
@@ -295,7 +295,7 @@ describe('a power loss', () => {
     await fault.begin();
     expect(await fault.effect()).toEqual({
       tookEffect: true,
-      evidence: 'n2: pid 72 is gone, what was not synced is gone',
+      evidence: 'n2: pid 72 is gone, unsynced writes were discarded',
     });
     await fault.end();
     expect(cluster.log).toEqual(['kill n2', 'lose power n2', 'start n2']);
@@ -308,7 +308,7 @@ describe('a power loss', () => {
     await fault.begin();
     expect(await fault.effect()).toEqual({
       tookEffect: false,
-      evidence: 'n2: pid 72 is gone, what was not synced is still there',
+      evidence: 'n2: pid 72 is gone, unsynced writes survived',
     });
   });
 
@@ -476,7 +476,7 @@ describe('a replaced member', () => {
     const cluster = everything();
     const fault = prepare({ cluster, kind: 'replace-member' });
     await fault.begin();
-    expect(await fault.effect()).toEqual({ tookEffect: true, evidence: 'n2: no member any more, pid 72 is gone' });
+    expect(await fault.effect()).toEqual({ tookEffect: true, evidence: 'n2: no longer a member, pid 72 is gone' });
     await fault.end();
     expect(cluster.log).toEqual([
       'remove member n2',
@@ -645,7 +645,7 @@ describe('commands of your own', () => {
     ['succeeded and fails now', [0, 1], true, 'succeeded; now it failed with exit code 1: no'],
     ['succeeded and still does', [0, 0], false, 'succeeded; now it succeeded'],
     ['fails in another way', [1, 2], false, 'failed with exit code 1: no; now it failed with exit code 2: no'],
-    ['never ends now', [0, null], false, 'succeeded; now it did not end in time: no'],
+    ['never ends now', [0, null], false, 'succeeded; now it timed out: no'],
   ])('are judged by a proof that %s', async (_, codes, tookEffect, evidence) => {
     const cluster = answering({});
     const left = [...codes];
@@ -669,7 +669,7 @@ describe('commands of your own', () => {
     const cluster = answering(answers);
     const fault = prepare({ cluster, kind: 'exec', parameters });
     await fault.begin();
-    await expect(fault.end()).rejects.toThrow('n2: `start_app` did not end in time');
+    await expect(fault.end()).rejects.toThrow('n2: `start_app` timed out');
     delete answers['start_app'];
     await fault.end();
     expect(cluster.broken()).toEqual([]);

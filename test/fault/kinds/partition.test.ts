@@ -139,7 +139,7 @@ describe('shapes of partitions', () => {
   test('one-way without a direction takes either, depending on the seed', () => {
     const context = { nodes: named(3), targets: ['n2'] };
     const drawn = seeds.map(seed => shapes['one-way'].cut({ ...context, random: Random.fromSeed(seed) }).description);
-    expect([...new Set(drawn)].toSorted()).toEqual(['n2 hears nobody', 'nobody hears n2']);
+    expect([...new Set(drawn)].toSorted()).toEqual(['n2 receives from no node', 'no node receives from n2']);
   });
 
   test('the description of a cut says everything that is needed to draw it', () => {
@@ -155,7 +155,7 @@ describe('shapes of partitions', () => {
       isolate: n2 n4 | n1 n3 n5 (n2 n4)
       majorities-ring: n1 sees n3 n4, n2 sees n4 n5, n3 sees n1 n5, n4 sees n1 n2, n5 sees n2 n3 (n1 n2 n3 n4 n5)
       bridge: n1 n4 | n3 n5, joined by n2 (n1 n3 n4 n5)
-      one-way: nobody hears n2 n4 (n2 n4)"
+      one-way: no node receives from n2 n4 (n2 n4)"
     `);
   });
 

@@ -34,7 +34,7 @@ describe('pausing clients', () => {
     cluster.clients.clear();
     expect(tryPrepare({ cluster, kind })).toBeNull();
     expect(faultKind(kind).whyNothing).toBe(
-      'no client runs in a process of its own now, as those of the workload locked-set do',
+      'no client is running in a separate process (those of the locked-set workload do)',
     );
   });
 
@@ -72,7 +72,7 @@ describe('pausing clients', () => {
     cluster.clients.set('c2', { status: 'dead', pid: null });
     expect(await fault.effect()).toEqual({
       tookEffect: true,
-      evidence: 'c1: pid 501 was paused and is gone by now; c2: pid 502 was paused and is gone by now',
+      evidence: 'c1: pid 501 was paused and has since exited; c2: pid 502 was paused and has since exited',
     });
     cluster.before = deed => {
       if (deed !== 'resume client') return;

@@ -91,7 +91,7 @@ print(json.dumps([suite.attrib] + [[one.attrib, [[child.tag, child.attrib, child
   // A parser makes one line break of two characters.
   const text = name.replace('\r', '');
   const about = { classname: 'etcd.lin-kv', time: '12.500' };
-  const kept = 'verdict: fail\nseed: 1\neverything: /runs/1';
+  const kept = 'verdict: fail\nseed: 1\nfiles: /runs/1';
   expect(read).toEqual([
     {
       name: 'ordeal',
@@ -128,7 +128,7 @@ print(json.dumps([suite.attrib] + [[one.attrib, [[child.tag, child.attrib, child
         [
           'system-out',
           {},
-          'verdict: pass\nseed: 1\nquarantined until 2027-01-31: Acknowledged writes were lost\neverything: /runs/1',
+          'verdict: pass\nseed: 1\nquarantined until 2027-01-31: Acknowledged writes were lost\nfiles: /runs/1',
         ],
       ],
     ],
@@ -166,7 +166,7 @@ test('GitHub takes ten annotations of a level, so the last one counts the rest',
     .trimEnd()
     .split('\n');
   expect(lines).toHaveLength(10);
-  expect(lines.at(-1)).toBe('::error title=6 more findings::They are in the summary of this job.');
+  expect(lines.at(-1)).toBe('::error title=6 more findings::See the job summary.');
 });
 
 test('as Markdown, several runs are a table, followed by those that did not come out as expected', () => {

@@ -168,15 +168,15 @@ test('takes the start of a killed run from its history', () => {
 });
 
 test.each([
-  ['killed', { 'plan.json': plan }, 'no verdict.json: the run was killed, or still goes on'],
+  ['killed', { 'plan.json': plan }, 'no verdict.json: the run was killed, or is still in progress'],
   ['half', { 'plan.json': plan, 'verdict.json': '{"verdict":"pass"' }, /^verdict.json cannot be read: .*JSON/],
   [
     'other',
     { 'plan.json': plan, 'verdict.json': { ...verdict, verdict: 'fine' } },
-    /^verdict.json is not a file of a run: verdict: /,
+    /^verdict.json is not a valid run file: verdict: /,
   ],
   ['without a plan', { 'verdict.json': verdict }, 'no plan.json'],
-  ['foreign', { 'plan.json': '[1]', 'verdict.json': verdict }, /^plan.json is not a file of a run: Invalid input/],
+  ['foreign', { 'plan.json': '[1]', 'verdict.json': verdict }, /^plan.json is not a valid run file: Invalid input/],
 ] as const)('a damaged run (%s) is unfinished, with the reason', (name, files, reason) => {
   const path = directory(`broken/20261121-210358858-${name}`, files);
   const run = readRunForIndex(runDirectory(path));
@@ -328,7 +328,7 @@ test('a finding is not fixed while a combination that showed it has not been run
 test('a night that tested nothing brings no good news, and a planted bug in quarantine was not missed', () => {
   const text = (name: string, last: Record<string, object | string>) =>
     indexText(indexOfNights(name, [last, last]), { colour: false });
-  expect(text('nothing', { ...withoutFinding('unknown'), verdict: 'vacuous' })).not.toContain('nothing new');
+  expect(text('nothing', { ...withoutFinding('unknown'), verdict: 'vacuous' })).not.toContain('no new findings');
   const planted = { plan: { system: { name: 'toy', bugs: ['stale-read'] } }, verdict: 'pass' };
   expect(text('missed', { ...planted, ...withoutFinding('valid') })).toContain('planted bug not found');
   expect(text('found', planted)).not.toContain('planted bug not found');
@@ -352,10 +352,10 @@ test('a finding is shown as quarantined if it was so in every run of the last ni
     '? new: Stale reads on etcd reads=serializable (quarantined until 2026-11-02)',
   ]);
   expect(lines('known later', [{}, known(false)])).toEqual([
-    'still there          Stale reads on etcd reads=serializable (quarantined until 2026-11-02)',
+    'still failing        Stale reads on etcd reads=serializable (quarantined until 2026-11-02)',
   ]);
   expect(lines('over', [known(false), known(true)])).toEqual([
-    'still there          Stale reads on etcd reads=serializable',
+    'still failing        Stale reads on etcd reads=serializable',
   ]);
   const sameNight = { history: { ...verdict.history, startedAt: '2026-11-02T22:00:00Z' } };
   expect(lines('not everywhere', [clean, known(false), sameNight])).toEqual([

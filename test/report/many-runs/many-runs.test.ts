@@ -34,8 +34,8 @@ test('a first night that still goes on is not last night, one run gives no rate,
   const index = indexOf([{ ...run, findings: [died, ...run.findings] }]);
   expect(lastNightTitle({ ...index, madeAt: '2026-11-22T05:10:00Z' })).toBe('Since 21 Nov, 12:00 UTC');
   expect(index.findings.map(found => `${found.signature}: ${chanceInWords(found)}`)).toEqual([
-    'stale-read:lin-kv: one run does not tell how often it happens',
-    'node-died:lin-kv: one run does not tell how often it happens',
+    'stale-read:lin-kv: one run is too few to estimate a rate',
+    'node-died:lin-kv: one run is too few to estimate a rate',
   ]);
 });
 
@@ -62,7 +62,7 @@ test('a finding is new if it was first seen last night, after tests without it',
       { seen: 1, tested: 2 },
     ],
   });
-  expect(statusInWords(found)).toBe('seen last night for the first time, after 2.0 h (2 runs) without it');
+  expect(statusInWords(found)).toBe('first seen in the latest nightly run, after 2.0 h (2 runs) without it');
   expect(frequencyInWords(found)).toBe('1 of 4 runs in 4.0 h, 0.3 per hour');
 });
 
@@ -143,27 +143,27 @@ test('the terminal shows findings, runs that did not pass, and at the end what i
       new                  Stale reads on redis-sentinel
                            1 of 3 runs in 3.0 h, 0.3 per hour; 2026-11-22 01:00
                            probably in 6.1 to 79 % of such runs
-                           seen last night for the first time, after 2.0 h (2 runs) without it
+                           first seen in the latest nightly run, after 2.0 h (2 runs) without it
                            runs/2026-11-22T01:00-i
       not seen again       Acknowledged writes were lost on redis-sentinel
                            1 of 3 runs in 3.0 h, 0.3 per hour; 2026-11-19 23:00
-                           probably in 6.1 to 79 % of such runs; the first of them found it
+                           probably in 6.1 to 79 % of such runs; found in the first run
                            not seen since, in 2.0 h (2 runs)
                            runs/2026-11-19T23:00-b
       not seen again       Stale reads on toy with stale-read (planted)
                            1 of 2 runs in 2.0 h, 0.5 per hour; 2026-11-20 23:40
-                           probably in 9.5 to 91 % of such runs; the first of them found it
+                           probably in 9.5 to 91 % of such runs; found in the first run
                            not seen since, in 60 min (1 run)
                            runs/2026-11-20T23:40-f
 
-    not passed last night
+    not passed in the latest nightly run
       1✗                   redis-sentinel, lin-kv, pause-one: linearizable: no order explains the answers on key 7
-      1… 1✓                etcd, lin-kv, kill-one: no verdict.json: the run was killed, or still goes on
+      1… 1✓                etcd, lin-kv, kill-one: no verdict.json: the run was killed, or is still in progress
 
-    FAIL Last night, 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
+    FAIL Latest nightly run, 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
       ✗ new: Stale reads on redis-sentinel
       ? planted bug not found: toy with stale-read, lin-kv, none
-      ? not run last night, but the night before: zookeeper, lin-kv, none
+      ? in the previous nightly run but not in the latest: zookeeper, lin-kv, none
     "
   `);
 });
@@ -172,28 +172,28 @@ test('Markdown has the same facts, and foreign text cannot be markup', () => {
   expect(indexOf(week).markdown).toMatchInlineSnapshot(`
     "## FAIL: 10 runs in 3 nights, 9.0 h tested
 
-    ❌ Last night, 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
+    ❌ Latest nightly run, 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
 
-    In all: 3 fail (1 planted), 1 unfinished, 6 pass.
+    Total: 3 fail (1 planted), 1 unfinished, 6 pass.
 
     - ❌ new: Stale reads on redis-sentinel
     - ❔ planted bug not found: toy with stale-read, lin-kv, none
-    - ❔ not run last night, but the night before: zookeeper, lin-kv, none
+    - ❔ in the previous nightly run but not in the latest: zookeeper, lin-kv, none
 
     ### Findings
 
-    |  | finding | how often | seen |  |
+    |  | finding | frequency | seen |  |
     | --- | --- | --- | --- | --- |
-    | new | Stale reads on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour; probably in 6.1 to 79 % of such runs | 2026-11-22 01:00 | seen last night for the first time, after 2.0 h (2 runs) without it |
-    | not seen again | Acknowledged writes were lost on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour; probably in 6.1 to 79 % of such runs; the first of them found it | 2026-11-19 23:00 | not seen since, in 2.0 h (2 runs) |
-    | not seen again | Stale reads on toy with stale-read (planted) | 1 of 2 runs in 2.0 h, 0.5 per hour; probably in 9.5 to 91 % of such runs; the first of them found it | 2026-11-20 23:40 | not seen since, in 60 min (1 run) |
+    | new | Stale reads on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour; probably in 6.1 to 79 % of such runs | 2026-11-22 01:00 | first seen in the latest nightly run, after 2.0 h (2 runs) without it |
+    | not seen again | Acknowledged writes were lost on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour; probably in 6.1 to 79 % of such runs; found in the first run | 2026-11-19 23:00 | not seen since, in 2.0 h (2 runs) |
+    | not seen again | Stale reads on toy with stale-read (planted) | 1 of 2 runs in 2.0 h, 0.5 per hour; probably in 9.5 to 91 % of such runs; found in the first run | 2026-11-20 23:40 | not seen since, in 60 min (1 run) |
 
-    ### Not passed last night
+    ### Not passed in the latest nightly run
 
     | runs | system, workload, nemesis | reason |
     | --- | --- | --- |
     | 1✗ | redis-sentinel, lin-kv, pause-one | linearizable: no order explains the answers on key 7 |
-    | 1… 1✓ | etcd, lin-kv, kill-one | no verdict.json: the run was killed, or still goes on |
+    | 1… 1✓ | etcd, lin-kv, kill-one | no verdict.json: the run was killed, or is still in progress |
     "
   `);
   const { markdown } = indexOf([
@@ -222,7 +222,7 @@ test('control characters are shown and do not reach the terminal', () => {
 
 test('says how many nights since the last one had no runs', () => {
   const text = indexText(indexOf([told({ at: '2026-11-18T22:00' })]), { colour: false });
-  expect(text).toContain('Night of 18 Nov: 1 run, 1 pass. No runs in the 2 nights since then.');
+  expect(text).toContain('Nightly run of 18 Nov: 1 run, 1 pass. No runs in the 2 nights since then.');
 });
 
 test('a failure decides the verdict of the night unless its case expected it', () => {

@@ -55,7 +55,7 @@ export function unfinished(run: Told): ReadRun {
   return told({
     ...run,
     verdict: 'unfinished',
-    reasons: ['no verdict.json: the run was killed, or still goes on'],
+    reasons: ['no verdict.json: the run was killed, or is still in progress'],
     durationMs: null,
     faults: null,
     decidedCheckers: [],

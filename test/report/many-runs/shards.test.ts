@@ -36,9 +36,9 @@ test('shards of last night that did not come back, or not to their end, are name
   });
   expect([index.verdict, ...newsLines(index, []).map(({ text }) => text)]).toEqual([
     'unknown',
-    'shards 2 and 4 of 5 did not come back (seed a)',
-    'shard 3 of 5 did not get to the end (seed a)',
-    'shard 2 of 2 did not come back (seed noon)',
+    'shards 2 and 4 of 5 did not report results (seed a)',
+    'shard 3 of 5 did not finish (seed a)',
+    'shard 2 of 2 did not report results (seed noon)',
     'no shard had time for redis (seed short)',
   ]);
 });

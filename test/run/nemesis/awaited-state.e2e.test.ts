@@ -92,7 +92,7 @@ test.each(['new-primary', 'primary-alone'] as const)('%s is refused when the sys
   expect(() => stage([killWhen(state)])).toThrow(
     expect.objectContaining({
       code: 'FAULT_UNAVAILABLE',
-      message: `this system cannot tell the state ${state}, which the nemesis waits for (kill)`,
+      message: expect.stringMatching(`${state}.*kill`),
     }),
   );
 });

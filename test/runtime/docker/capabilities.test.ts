@@ -29,8 +29,8 @@ test('what is missing has a reason, and the overlay is named where it would help
     power:
       'it needs a Docker Engine on this machine, ordeal as root, and a store with a data folder on a volume of its own',
     upgrade: 'no other version is known: choose one with upgrade-to',
-    members: 'it is not known how a node leaves the store and joins it again',
-    backup: 'it is not known how the store is backed up, or where its data is',
+    members: 'the system does not define how a node leaves and rejoins the cluster',
+    backup: 'the system does not define a backup procedure or a data directory',
     clock: "the store's image has no libfaketime",
     'move-shards': 'the store has no shards, or ordeal cannot move them',
   };

@@ -9,7 +9,7 @@ const said = (...lines: readonly string[]) => openPorts({ run: async () => headi
 test('the ports of a node are told, without that of the engine', async () => {
   const own = [line('00000000:1F90'), line('0100007F:0050'), line('00000000000000000000000001000000:0050')];
   const others = [line('0B00007F:A1B2'), line('020011AC:9C40', '01')];
-  expect(await said(...own, ...others)).toBe('it listens on 8080, 80 (only for itself)');
+  expect(await said(...own, ...others)).toBe('it listens on 8080, 80 (loopback only)');
   expect(await said(line('0100007F:1F90'), line('00000000000000000000000000000000:1F90'))).toBe('it listens on 8080');
   expect(await said(...others)).toBe('it listens on no port');
 });

@@ -77,7 +77,7 @@ test('with secrets, a line without end reaches the log while it is written', asy
 test('a line that is not in UTF-8 is an error, and no line with other characters', async () => {
   expect(await outcomeOf('printf', '"\\xc3\\xa4\\xe2\\x80\\xa8"\\n"\\xff"\\n')).toEqual({
     lines: ['"ä\u2028"'],
-    error: 'what it answered is not text in UTF-8',
+    error: 'the response is not valid UTF-8',
   });
 });
 

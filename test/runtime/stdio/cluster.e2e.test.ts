@@ -172,14 +172,14 @@ describe('a node that does not start is reported:', () => {
     expect([error.code, error.exit, error.message]).toEqual([
       'NODE_NOT_READY',
       64,
-      'n1 is not ready: it did not answer init within 10000 ms: thinking',
+      'n1 is not ready: it did not respond to init within 10000 ms: thinking',
     ]);
   });
 
   test('it forgets the newline after its answer', async () => {
     const error = await startBroken('no-newline', 2_000);
     expect(error.message).toBe(
-      'n1 is not ready: it did not answer init within 2000 ms, but printed 23 bytes without a newline: it wrote nothing to stderr',
+      'n1 is not ready: it did not respond to init within 2000 ms, but printed 23 bytes without a newline: it wrote nothing to stderr',
     );
   });
 
@@ -196,7 +196,7 @@ describe('a node that does not start is reported:', () => {
     const error = await startBroken('refuses-init');
     expect(error.code).toBe('NODE_NOT_READY');
     expect(error.message).toContain(
-      'n1 is not ready: it answered init with {"type":"error","code":11,"text":"not today"',
+      'n1 is not ready: it responded to init with {"type":"error","code":11,"text":"not today"',
     );
   });
 
@@ -294,7 +294,7 @@ describe('requests of clients', () => {
     const client = cluster.endpoint();
     const given = client.rpc('n1', { type: 'forget' });
     await cluster.processes.kill('n1');
-    await expect(given).rejects.toThrow('n1 died before it answered');
+    await expect(given).rejects.toThrow('n1 died before it responded');
     await expect(given).rejects.not.toBeInstanceOf(NotDeliveredError);
   });
 
@@ -395,10 +395,10 @@ describe('a node', () => {
     client.rpc('n1', { type: 'print', text: '{"src":"n1"}' }).catch(() => undefined);
     await expect.poll(() => cluster.remarks().length, patience).toBe(4);
     expect(cluster.remarks().map(remark => remark.replace(/,"msg_id":\d+/, ''))).toEqual([
-      '3 messages of the nodes answered no request ("in_reply_to" must be its "msg_id"), such as {"type":"answer_ok","in_reply_to":"4"}',
-      '2 messages of n1 went to "c99", which does not exist, such as {"type":"hello"}',
-      '1 message of n1 went to "n9", which does not exist, such as {"type":"hello"}',
-      'n1 printed 12 bytes that are no message, because no newline followed',
+      '3 messages from the nodes matched no request ("in_reply_to" must be its "msg_id"), such as {"type":"answer_ok","in_reply_to":"4"}',
+      '2 messages from n1 went to "c99", which does not exist, such as {"type":"hello"}',
+      '1 message from n1 went to "n9", which does not exist, such as {"type":"hello"}',
+      'n1 printed 12 bytes without a trailing newline, so they were not read as a message',
     ]);
   });
 
@@ -409,12 +409,12 @@ describe('a node', () => {
       client.rpc('n1', { type: 'write-to', dest }).catch(() => undefined);
     await client.rpc('n1', { type: 'echo' });
     expect(cluster.remarks().map(remark => remark.replace(/, which does not exist.*/, ''))).toEqual([
-      '2 messages of n1 went to "g"',
-      expect.stringMatching(/^1 message of n1 went to "x{50,60}…$/),
-      '1 message of n1 went to "a"',
-      '1 message of n1 went to "b"',
-      '1 message of n1 went to "c"',
-      '3 more messages of the nodes reached nobody',
+      '2 messages from n1 went to "g"',
+      expect.stringMatching(/^1 message from n1 went to "x{50,60}…$/),
+      '1 message from n1 went to "a"',
+      '1 message from n1 went to "b"',
+      '1 message from n1 went to "c"',
+      '3 more messages from the nodes had no recipient',
     ]);
   });
 
@@ -428,7 +428,7 @@ describe('a node', () => {
       .catch(() => undefined);
     await expect
       .poll(() => cluster.remarks(), patience)
-      .toEqual([expect.stringMatching(/^1 message of n1 to lin-kv had more than 1000 levels and got no answer/)]);
+      .toEqual([expect.stringMatching(/^1 message from n1 to lin-kv had more than 1000 levels and got no response/)]);
   });
 
   test('may send a service a key of nearly 1000 levels', async () => {
@@ -495,7 +495,7 @@ describe('the processes of a node', () => {
     });
     const { pid } = await cluster.processes.inspect('n1');
     process.kill(pid as number, 'SIGKILL');
-    expect(await cluster.crashed).toContain('n1 was ended by SIGKILL');
+    expect(await cluster.crashed).toContain('n1 was terminated by SIGKILL');
     await expect.poll(() => processesWith(place.mark), patience).toEqual([]);
   });
 

@@ -18,9 +18,9 @@ export function amountDefect({ late, part, words, initial = 0 }: Question): Defe
   const most = Number(initial) + done + sum(open.filter(change => change > 0));
   if (late.output >= least && late.output <= most) return null;
   const range = least === most ? `exactly ${least}` : `at least ${least} and at most ${most}`;
-  const began = initial === 0 ? '' : `the counter began at ${Number(initial)}, `;
+  const began = initial === 0 ? '' : `the counter started at ${Number(initial)}, `;
   const text =
-    `${words.impossible(late)}${began}the changes that had been acknowledged before add up to ${done}, and ` +
+    `${words.impossible(late)}${began}the previously acknowledged changes add up to ${done}, and ` +
     `${open.length === 0 ? 'no other was' : `${showCount(open.length)} more may have been`} made by then; so the counter was ${range}.`;
   return {
     shape: late.output < least ? 'missing-amount' : 'excess-amount',

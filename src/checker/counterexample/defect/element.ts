@@ -39,13 +39,13 @@ function missing(question: Question, changes: ByElement): Defect | null {
   for (const [key, { adds, removals }] of changes) {
     const add = adds.find(one => one.outcome === 'ok' && one.return < late.call);
     if (!add || removals.length > 0 || shown.has(key) || !wouldShow(late, key)) continue;
-    const text = `${words.impossible(late)}${words.before(add, late)}, and nobody had asked to remove ${showValue(add.input)}.`;
+    const text = `${words.impossible(late)}${words.before(add, late)}, and no client had tried to remove ${showValue(add.input)}.`;
     return { shape: 'lost-element', violation: 'stale-read', text, operations: [add, late] };
   }
   for (const element of firstElements(question)) {
     const key = valueKey(element);
     if (changes.get(key)?.removals.length || shown.has(key) || !wouldShow(late, key)) continue;
-    const text = `${words.impossible(late)}${showValue(element)} was there at first, and nobody had asked to remove it.`;
+    const text = `${words.impossible(late)}${showValue(element)} was present initially, and no client had tried to remove it.`;
     return { shape: 'lost-element', violation: 'stale-read', text, operations: [late] };
   }
   return null;
@@ -58,14 +58,14 @@ function shownWrongly(question: Question, changes: ByElement): Defect | null {
     const { adds = [], removals = [], failed: [failed] = [] } = changes.get(valueKey(element)) ?? {};
     const last = latest(adds);
     if (!last && !first.has(valueKey(element))) {
-      const sentence = `nobody had added ${showValue(element)} by then`;
+      const sentence = `no client had added ${showValue(element)} by then`;
       return fromNowhere(question, { noun: 'element', sentence }, failed);
     }
     const added = last?.return ?? -Infinity;
     const removal = removals.find(one => one.outcome === 'ok' && one.return < late.call && one.call > added);
     if (!removal) continue;
     const why = last ? `: the last addition, ${words.named(last)}, had ended before that` : '';
-    const text = `${words.impossible(late)}${words.before(removal, late)}, and nobody added ${showValue(element)} again${why}.`;
+    const text = `${words.impossible(late)}${words.before(removal, late)}, and no client added ${showValue(element)} again${why}.`;
     const operations = last ? [last, removal, late] : [removal, late];
     return { shape: 'resurrected-element', violation: 'stale-read', text, operations };
   }

@@ -49,7 +49,7 @@ function tooOften(question: Question, shown: readonly unknown[], byEntry: ByEntr
         operations: [...appends.slice(0, fewCited), late],
       };
     }
-    return fromNowhere(question, { noun: 'entry', sentence: `nobody had appended ${entry} by then` }, all[0]);
+    return fromNowhere(question, { noun: 'entry', sentence: `no client had appended ${entry} by then` }, all[0]);
   }
   return null;
 }
@@ -64,7 +64,7 @@ function missing({ words, late }: Question, shown: readonly unknown[], byEntry: 
     if (!first || count >= certain.length) continue;
     const what =
       count === 0
-        ? `${words.before(first, late)}, and a log loses nothing`
+        ? `${words.before(first, late)}, and the log is append-only`
         : `${showValue(first.input)} had been appended ${times(certain.length)} before this read began (${enumerate(certain.map(words.named))}) and is shown ${times(count)}`;
     const operations = [...(count === 0 ? [first] : certain.slice(0, fewCited)), late];
     return { shape: 'lost-entry', violation: 'stale-read', text: `${words.impossible(late)}${what}.`, operations };
@@ -81,12 +81,12 @@ function otherRead({ words, late, suspects }: Question, shown: readonly unknown[
     const entries: readonly unknown[] = output.slice(0, shown.length);
     const differs = entries.findIndex((entry, index) => !sameValue(entry, shown[index]));
     if (differs !== -1) {
-      const text = `${words.told(other)}. ${words.told(late)}. Both cannot be: entry ${differs} is ${showValue(output[differs])} in the one and ${showValue(shown[differs])} in the other, and an entry never changes.`;
+      const text = `${words.told(other)}. ${words.told(late)}. These conflict: entry ${differs} is ${showValue(output[differs])} in one and ${showValue(shown[differs])} in the other, and an entry never changes.`;
       return { shape: 'split-log', violation: 'wrong-order', text, operations };
     }
     const [first, second] = other.return < late.call ? [other, late] : [late, other];
     if (first.return >= second.call || lengthOf(first) <= lengthOf(second)) continue;
-    const text = `${words.impossible(second)}${words.by(first)} had already been answered at ${ended(first)}, before this read began; it shows ${lengthOf(first)} ${lengthOf(first) === 1 ? 'entry' : 'entries'} and this one ${lengthOf(second)}, and a log never shrinks.`;
+    const text = `${words.impossible(second)}${words.by(first)} had already completed at ${ended(first)}, before this read began; it shows ${lengthOf(first)} ${lengthOf(first) === 1 ? 'entry' : 'entries'} and this one ${lengthOf(second)}, and a log never shrinks.`;
     return { shape: 'stale-read', violation: 'stale-read', text, operations };
   }
   return null;
@@ -101,7 +101,7 @@ function otherOffset({ words, late, suspects }: Question, shown: readonly unknow
   for (const append of suspects) {
     const offset = offsetOf(append);
     if (offset === null || offset >= shown.length || sameValue(shown[offset], append.input)) continue;
-    const text = `${words.impossible(late)}${words.by(append)} was told that it is entry ${offset}, but entry ${offset} of this read is ${showValue(shown[offset])}.`;
+    const text = `${words.impossible(late)}${words.by(append)} returned offset ${offset}, but entry ${offset} of this read is ${showValue(shown[offset])}.`;
     return { shape: 'wrong-offset', violation: 'wrong-order', text, operations: [append, late] };
   }
   return null;
@@ -133,7 +133,7 @@ function wrongOffset(question: Question, appends: readonly Operation[]): Defect 
     text: `${words.impossible(late)}${why}.`,
     operations: [...others, late],
   });
-  if (offset === null) return defect('wrong-offset', 'the offset of an entry is a whole number, 0 or more');
+  if (offset === null) return defect('wrong-offset', 'an offset must be a non-negative integer');
   const possible = appends.filter(mayHaveHappened);
   if (offset > firstElements(question).length + possible.length) {
     const most = possible.length === 0 ? 'no other append' : `at most ${countOf(possible.length, 'other append')}`;
@@ -147,7 +147,7 @@ function wrongOffset(question: Question, appends: readonly Operation[]): Defect 
   const others = suspects.filter(one => one !== late);
   const same = others.find(one => offsetOf(one) === offset);
   if (same) {
-    const text = `${words.told(late)}. ${words.told(same)}. Both were told that they are entry ${offset}, and only one of them can be.`;
+    const text = `${words.told(late)}. ${words.told(same)}. Both returned offset ${offset}, but offsets are unique.`;
     return { shape: 'duplicate-offset', violation: 'wrong-order', text, operations: [same, late] };
   }
   const ahead = others.find(one => one.return < late.call && (offsetOf(one) ?? -1) > offset);

@@ -25,7 +25,7 @@ function neverInserted(question: Question, item: unknown): Defect | null {
   const { late, part } = question;
   const insertions = part.filter(one => !removes(one) && sameValue(one.input, item) && one.call < late.return);
   if (insertions.some(mayHaveHappened)) return null;
-  const sentence = `nobody had put ${showValue(item)} in by then`;
+  const sentence = `no client had inserted ${showValue(item)} by then`;
   return fromNowhere(question, { noun: 'item', sentence }, insertions[0]);
 }
 
@@ -36,10 +36,10 @@ function removedTooOften({ late, part, words }: Question, item: unknown, atFirst
   const most = atFirst + insertions.length;
   if (removals.length <= most) return null;
   const others = removals.filter(one => one !== late).slice(0, most);
-  const sources = [...(atFirst > 0 ? [`${times(atFirst)} at first`] : []), ...insertions.map(words.named)];
+  const sources = [...(atFirst > 0 ? [`${times(atFirst)} initially`] : []), ...insertions.map(words.named)];
   const text =
-    `${words.impossible(late)}${showValue(item)} went in ${times(most)} ` +
-    `(${sources.join(', ')}) and came out ${times(removals.length)}: also by ${others.map(words.by).join(', ')}.`;
+    `${words.impossible(late)}${showValue(item)} was inserted ${times(most)} ` +
+    `(${sources.join(', ')}) and removed ${times(removals.length)}: also by ${others.map(words.by).join(', ')}.`;
   return { shape: 'duplicate-item', violation: 'duplicate', text, operations: [...insertions, ...others, late] };
 }
 
@@ -54,13 +54,13 @@ function falseEmpty(question: Question): Defect | null {
   const taken = new Set(out.map(({ output }) => valueKey(output)));
   const [left, ...others] = certain.filter(({ input }) => !taken.has(valueKey(input)));
   if (out.length === 0 && left) {
-    const text = `${words.impossible(late)}${words.before(left, late)}, and nothing had been taken out.`;
+    const text = `${words.impossible(late)}${words.before(left, late)}, and nothing had been removed.`;
     return { shape: 'false-empty', violation: 'stale-read', text, operations: [left, late] };
   }
   const unknown = out.filter(({ outcome }) => outcome === 'info');
-  const nobody = unknown.length > 0 ? 'nobody is known to have taken' : 'nobody took';
-  const example = left ? `; ${nobody} out what ${words.named(left)} had put in` : '';
-  const text = `${words.impossible(late)}${countOf(count, 'item')} had ${count > certain.length ? 'been there at first or ' : ''}gone in before this ${late.f} began, and at most ${out.length} came out by its end${example}.`;
+  const nobody = unknown.length > 0 ? 'no client is known to have removed' : 'no client removed';
+  const example = left ? `; ${nobody} what ${words.named(left)} had inserted` : '';
+  const text = `${words.impossible(late)}${countOf(count, 'item')} had ${count > certain.length ? 'been present initially or ' : ''}been inserted before this ${late.f} began, and at most ${out.length} had been removed when it completed${example}.`;
   // Each removal of unknown outcome may have taken an item, so it takes one more to show this.
   const operations = [...unknown, ...others.slice(0, unknown.length), ...(left ? [left] : []), late];
   return { shape: 'false-empty', violation: 'stale-read', text, operations };
@@ -82,7 +82,7 @@ function aheadOfFirst(question: Question): Defect | null {
   if (place === -1 || sameValue(inTurn[place], item)) return null;
   const push = pushed[place];
   const since = push ? `, and ${words.before(push, late)}` : '';
-  const text = `${words.impossible(late)}it began with ${showValue(first)}${since}; so ${showValue(inTurn[place])} had to come out first, and nobody had taken it out by then.`;
+  const text = `${words.impossible(late)}it began with ${showValue(first)}${since}; so ${showValue(inTurn[place])} had to be removed first, and no client had removed it by then.`;
   return { shape: 'out-of-order', violation: 'wrong-order', text, operations: [...(push ? [push] : []), late] };
 }
 
@@ -109,7 +109,7 @@ function outOfOrder(question: Question): Defect | null {
   const when = isQueue
     ? `${words.by(nearer)} had been acknowledged at ${ended(nearer)}, before ${words.by(edge)} began`
     : `${words.before(nearer, late)}, and it began only after ${words.by(edge)} had ended`;
-  const text = `${words.impossible(late)}${when}; so ${showValue(nearer.input)} had to come out first, and nobody had taken it out by then.`;
+  const text = `${words.impossible(late)}${when}; so ${showValue(nearer.input)} had to be removed first, and no client had removed it by then.`;
   return { shape: 'out-of-order', violation: 'wrong-order', text, operations: [nearer, edge, late] };
 }
 

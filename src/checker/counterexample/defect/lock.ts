@@ -16,8 +16,8 @@ function heldTwice({ late, part, words }: Question): Defect | null {
     const released = firstRelease(part, other);
     if (released && released.call < late.return) continue;
     const until = released
-      ? `did not ask to release it before ${moment(released.callTime, released.call)} (${words.named(released)})`
-      : 'never asked to release it';
+      ? `did not try to release it before ${moment(released.callTime, released.call)} (${words.named(released)})`
+      : 'never tried to release it';
     const text = `${words.impossible(late)}process ${place(other)} held it, by ${words.named(other)} at ${ended(other)}, and ${until}.`;
     const shape = other.process === late.process ? 'acquired-twice' : 'two-holders';
     return { shape, violation: 'two-holders', text, operations: [other, late, ...(released ? [released] : [])] };
@@ -34,8 +34,8 @@ function notHeld({ late, part, words }: Question): Defect | null {
   const [acquire, release] = [acquires.at(-1), releases.at(-1)];
   const why =
     acquire && release
-      ? `had released it by ${words.named(release)}, and had not asked for it since ${words.named(acquire)}`
-      : 'had not asked for it by then';
+      ? `had released it by ${words.named(release)}, and had not requested it since ${words.named(acquire)}`
+      : 'had not requested it by then';
   const text = `${words.impossible(late)}process ${place(late)} did not hold it; it ${why}.`;
   return {
     shape: 'released-unheld',

@@ -11,7 +11,7 @@ export function textDefect(question: Question): Defect | null {
   const { late, part, words, initial = '' } = question;
   if (late.f !== 'get') return null;
   if (typeof late.output !== 'string') {
-    const text = `${words.impossible(late)}what a get returns is a text, and ${showValue(initial)} where nothing had been put.`;
+    const text = `${words.impossible(late)}a get must return a string, or ${showValue(initial)} if nothing has been written.`;
     return { shape: 'not-a-text', violation: 'malformed-answer', text, operations: [late] };
   }
   const written = part.filter(one => one.f !== 'get' && mayHaveHappened(one) && one.call < late.return);
@@ -64,7 +64,7 @@ function failedSources({ late, part, initial = '' }: Question): readonly Operati
 function neverMade(question: Question): Defect | null {
   const failed = failedSources(question);
   if (failed?.length === 0) return null;
-  const sentence = 'nothing that had been put or appended by then makes that text';
+  const sentence = 'no combination of the puts and appends up to then produces that string';
   return fromNowhere(question, { noun: 'text', sentence }, failed?.[0]);
 }
 
@@ -95,8 +95,8 @@ function replaced({ late, words }: Question, written: readonly Operation[]): Def
   if (since.some(({ input }) => (grows ? String(late.output).startsWith(String(input)) : late.output === input)))
     return null;
   const beginnings = [...new Set(since.map(put => showValue(put.input)))];
-  const one = beginnings.length > fewNamed ? `one of ${beginnings.length} texts` : beginnings.join(' or ');
-  const text = `${words.impossible(late)}${words.before(newest, late)}, and from then on every text ${grows ? 'begins with' : 'is'} ${one}.`;
+  const one = beginnings.length > fewNamed ? `one of ${beginnings.length} strings` : beginnings.join(' or ');
+  const text = `${words.impossible(late)}${words.before(newest, late)}, and from then on every value ${grows ? 'begins with' : 'is'} ${one}.`;
   return { shape: 'stale-text', violation: 'stale-read', text, operations: [...since.slice(0, fewCited), late] };
 }
 
@@ -110,8 +110,8 @@ function unwritten(question: Question, written: readonly Operation[]): Defect | 
     const most = available.get(letter) ?? 0;
     if (count <= most) continue;
     const often =
-      most === 0 ? ', and in nothing' : ` ${countOf(count, 'time')}, and only ${countOf(most, 'time')} in all`;
-    const sentence = `${showValue(letter)} is in it${often} that ${initial === '' ? '' : 'was there at first or '}had been put or appended by then`;
+      most === 0 ? ', and in nothing' : ` ${countOf(count, 'time')}, and only ${countOf(most, 'time')} in total`;
+    const sentence = `${showValue(letter)} is in it${often} that ${initial === '' ? '' : 'was present initially or '}had been put or appended by then`;
     const needed = failedSources(question);
     // A failed write may also have the same text as one that took effect.
     const others = part.filter(

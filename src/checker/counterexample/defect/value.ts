@@ -23,12 +23,11 @@ function neverThere({ words, part, late, initial = null }: Question): Defect | n
   const text = `${words.impossible(late)}nothing had written ${showValue(value)} by then`;
   const failed = leaving.find(operation => !mayHaveHappened(operation) && operation.call < late.return);
   if (failed) {
-    const why = `${words.by(failed)} failed, so nobody may ever see what it would have written`;
+    const why = `${words.by(failed)} failed, so its value must never be visible`;
     return { shape: 'dirty-read', violation: 'dirty-read', text: `${text}; ${why}.`, operations: [failed, late] };
   }
   const [future] = possible;
-  if (!future)
-    return { shape: 'phantom-value', violation: 'phantom', text: `${text}, nor ever after.`, operations: [late] };
+  if (!future) return { shape: 'phantom-value', violation: 'phantom', text: `${text}, or later.`, operations: [late] };
   const when = `${words.by(future)} began only at ${moment(future.callTime, future.call)}`;
   return { shape: 'future-value', violation: 'phantom', text: `${text}; ${when}.`, operations: [late, future] };
 }
@@ -45,8 +44,8 @@ function takenTwice(question: Question): Defect | null {
     const { until, seenBy } = lastMoment(question, leaving, [late, other]);
     if (until >= Math.min(late.call, other.call)) continue;
     const text =
-      `${words.told(other)}. ${words.told(late)}. Both succeeded, and that is impossible: the first of them took ` +
-      `${showValue(value)} away, and nothing wrote it again. One of the two updates is lost.`;
+      `${words.told(other)}. ${words.told(late)}. Both succeeded, which is impossible: the first one replaced ` +
+      `${showValue(value)}, and nothing wrote it again. One of the two updates is lost.`;
     const operations = [...source(leaving), ...(seenBy ? [seenBy] : []), other, late];
     return { shape: 'lost-update', violation: 'lost-update', text, operations };
   }
@@ -68,14 +67,14 @@ function gone(question: Question): Defect | null {
     latest(replacing) ?? latest(proofs.filter(leaves)) ?? latest(proofs.filter(needsValue)) ?? latest(proofs);
   if (!proof) return null;
   if (isRefusedCas(proof) && !part.some(one => mayReplace(one, value, until, proof))) {
-    const text = `${words.told(proof)}, although ${showValue(value)} was there: ${words.by(late)} found it afterwards, and nothing had replaced it.`;
+    const text = `${words.told(proof)}, although ${showValue(value)} was the current value: ${words.by(late)} found it afterwards, and nothing had replaced it.`;
     return { shape: 'wrong-refusal', violation: 'wrong-refusal', text, operations: [...source(leaving), proof, late] };
   }
-  const before = leaves(proof) ? 'had been acknowledged' : 'had already been answered';
+  const before = leaves(proof) ? 'had been acknowledged' : 'had already completed';
   const [last] = source(leaving);
   const { named } = words;
   const whyNotAgain = !last
-    ? `${showValue(value)} is what was there at first.`
+    ? `${showValue(value)} is the initial value.`
     : seenBy
       ? `The only ${named(last)} had happened: ${named(seenBy)} had seen it before ${named(proof)} began.`
       : `The ${leaving.length === 1 ? 'only' : 'last'} operation that did, ${named(last)}, had ended at ${ended(last)}, before ${named(proof)} began.`;
@@ -101,7 +100,7 @@ function refusedInVain({ words: { told, by }, part, late, initial = null }: Ques
     one => leaves(one) && mayHaveHappened(one) && one.call < late.return && !sameValue(leftBy(one), value),
   );
   const defect = (why: string, operations: readonly Operation[]): Defect => {
-    const text = `${told(late)}, although ${showValue(value)} was there all the time. ${why}`;
+    const text = `${told(late)}, although ${showValue(value)} was the current value throughout. ${why}`;
     return { shape: 'wrong-refusal', violation: 'wrong-refusal', text, operations };
   };
   if (others.length === 0 && sameValue(value, initial)) return defect('Nothing had been written by then.', [late]);

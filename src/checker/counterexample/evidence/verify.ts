@@ -21,11 +21,12 @@ export interface Claim {
 /** Returns null when the evidence is right; else what is wrong with it. */
 export function evidenceFault(model: Model, core: Core, { evidence, recorded }: Claim): string | null {
   for (const operation of core.operations) {
-    if (!isWeaker(model, operation, recorded.get(operation.id))) return `#${operation.id} says more than was recorded`;
+    if (!isWeaker(model, operation, recorded.get(operation.id)))
+      return `#${operation.id} claims more than was recorded`;
   }
   for (const [index, partial] of evidence.partials.entries()) {
     const starts = core.starts.filter(start => partial.start === null || model.describe.state(start) === partial.start);
-    if (starts.length === 0) return `in order ${index}, no start is like that`;
+    if (starts.length === 0) return `in order ${index}, the initial state is invalid`;
     // When no start is named, the order must be right from each of them.
     const runs = partial.start === null ? starts.map(start => [start]) : [starts];
     for (const run of runs) {
@@ -35,7 +36,7 @@ export function evidenceFault(model: Model, core: Core, { evidence, recorded }: 
   }
   const refused = evidence.partials.flatMap(({ next }) => next.filter(one => one.refused !== null));
   const wrong = evidence.blocked.find(position => !refused.some(({ operation }) => operation === position));
-  return wrong === undefined ? null : `position ${wrong} is not blocked as told`;
+  return wrong === undefined ? null : `position ${wrong} is not blocked as claimed`;
 }
 
 function isWeaker(model: Model, used: Operation, recorded: Operation | undefined): boolean {
@@ -54,25 +55,26 @@ function replayFault(model: Model, { operations, precedence }: Core, { partial, 
   let states = starts;
   for (const { operation: position, state } of partial.steps) {
     const operation = operations[position];
-    if (!operation || !left.delete(operation)) return `position ${position} is there twice, or does not exist`;
-    if ([...left].some(other => precedes(precedence, other, operation))) return `#${operation.id} comes before it may`;
+    if (!operation || !left.delete(operation)) return `position ${position} is repeated or does not exist`;
+    if ([...left].some(other => precedes(precedence, other, operation))) return `#${operation.id} is ordered too early`;
     states = states
       .flatMap(before => model.step(before, operation))
       .filter(after => model.describe.state(after) === state);
-    if (states.length === 0) return `after #${operation.id} it is not so that ${state}`;
+    if (states.length === 0) return `after #${operation.id} it is not true that ${state}`;
   }
   const mayCome = operations.filter(one => left.has(one) && ![...left].some(other => precedes(precedence, other, one)));
   const next = partial.next.map(({ operation, refused }) => ({ operation: operations[operation], refused }));
   if (next.length !== mayCome.length || next.some(({ operation }, index) => operation !== mayCome[index])) {
-    return 'those that may come next are others';
+    return 'the candidates for the next step differ';
   }
-  if (next.some(({ operation, refused }) => operation?.outcome !== 'info' && refused === null)) return 'it can go on';
+  if (next.some(({ operation, refused }) => operation?.outcome !== 'info' && refused === null))
+    return 'the order can be extended';
   const isAsTold = (state: unknown): boolean =>
     next.every(
       ({ operation, refused }) => operation && (model.step(state, operation).length === 0) === (refused !== null),
     );
-  if (!states.some(isAsTold)) return 'what is refused is possible, or the other way round';
+  if (!states.some(isAsTold)) return 'an operation is misclassified as possible or impossible';
   return partial.explained === operations.filter(one => !left.has(one) && one.outcome !== 'info').length
     ? null
-    : 'it explains another number of answers';
+    : 'it explains a different number of responses';
 }

@@ -101,7 +101,7 @@ export class LiveCheck implements AsyncDisposable {
   private lose(reason: string): void {
     if (this.over) return;
     this.end();
-    this.options.onLimit(`the live check has stopped, and the run goes on without it: ${reason}`);
+    this.options.onLimit(`the live check has stopped, and the run continues without it: ${reason}`);
     void this.worker.terminate();
   }
 

@@ -174,7 +174,7 @@ export class LinearizabilityStream {
     const malformed = this.model.malformed?.(operation) ?? null;
     if (malformed !== null) return `operation #${operation.id} (${operation.f}) is malformed: ${malformed}`;
     return this.amounts > Number.MAX_SAFE_INTEGER
-      ? 'the amounts together pass 2^53, so their sums may not be exact'
+      ? 'the amounts add up to more than 2^53, so their sums may not be exact'
       : null;
   }
 

@@ -41,8 +41,8 @@ export function longestLists(transactions: Transactions, { writes, owners, refus
       const what = JSON.stringify(valueOf(transactions, element));
       const explanation =
         why === 'phantom'
-          ? `#${t} read ${what} from ${where}, and nobody ever appended that.`
-          : `#${t} read ${what} twice from ${where}, and it was appended once.`;
+          ? `#${t} read ${what} from ${where}, which was never appended.`
+          : `#${t} read ${what} twice from ${where}, but it was appended once.`;
       return { key: key[access]!, transactions: [t], explanation };
     });
   // Apart from the loop, whose variables would be slow if a closure saw them.
@@ -111,6 +111,6 @@ function disagreement(
     key: key[reads[0]]!,
     violation: isSwapped ? 'wrong-order' : isMissed ? 'stale-read' : 'wrong-answer',
     transactions: reads.map(access => owners[access]!),
-    explanation: `Entry ${at} of the list at key ${keyName(transactions, key[reads[0]]!)} was ${said.join(' and ')}, so neither list is the beginning of the other.`,
+    explanation: `Entry ${at} of the list at key ${keyName(transactions, key[reads[0]]!)} was ${said.join(' and ')}, so neither list is a prefix of the other.`,
   };
 }

@@ -27,7 +27,7 @@ export function checkOwnAccesses({ transactions, lists, committed, refusals }: G
       const [did, then] = [accessWords(transactions, one), accessWords(transactions, other)];
       const explanation = {
         'own-write-missed': `#${t} ${did}, and then ${then}, which lacks it.`,
-        'own-order': `#${t} ${did}, and then ${then}, but they are there in the other order.`,
+        'own-order': `#${t} ${did}, and then ${then}, but they appear in the opposite order.`,
         'future-read': `#${t} ${did}, and only then ${then}.`,
       };
       return { key: key[one]!, transactions: [t], explanation: explanation[why] };

@@ -113,7 +113,7 @@ class Judgement {
       else
         this.hard.set(
           level,
-          'nothing contradicts it, but the order in which the versions of a register followed each other is not known well enough; let more transactions read a key before they write it',
+          'no contradiction was found, but too little of the version order is known; let more transactions read a key before they write it',
         );
     } else if (!this.search(rules, precedence)) {
       this.hard.set(level, this.hardship());
@@ -122,7 +122,7 @@ class Judgement {
 
   private hardship(): string {
     const { count } = this.transactions;
-    const why = this.limits.isOver() ? 'the time was over; raise the budget,' : 'the search does not try every order;';
+    const why = this.limits.isOver() ? 'the time budget ran out; raise it,' : 'the search does not try every order;';
     return `no order was found that explains ${countOf(count, 'transaction')}, and no contradiction either: ${why} let more transactions read a key before they write it, or use fewer clients`;
   }
 

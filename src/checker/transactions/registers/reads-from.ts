@@ -77,11 +77,11 @@ interface Parts {
 }
 
 const words: Readonly<Record<ImpossibleRead, (parts: Parts) => string>> = {
-  phantom: ({ t, reads }) => `#${t} ${reads}, and nobody ever wrote that.`,
+  phantom: ({ t, reads }) => `#${t} ${reads}, which was never written.`,
   'own-write-missed': ({ t, reads, wrote }) => `#${t} ${wrote}, and then ${reads}.`,
   'future-read': ({ t, reads, wrote }) => `#${t} ${reads}, and only then ${wrote}.`,
   'dirty-read': ({ t, from, reads, wrote }) => `#${from} ${wrote} and was rolled back, but #${t} ${reads}.`,
-  'intermediate-read': ({ t, from, reads, wrote }) => `#${from} ${wrote} and replaced that itself, but #${t} ${reads}.`,
+  'intermediate-read': ({ t, from, reads, wrote }) => `#${from} ${wrote} and then overwrote it, but #${t} ${reads}.`,
 };
 
 function lastWrites({ count, first, kind, key, keys }: Transactions): Int32Array {

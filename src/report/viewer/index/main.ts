@@ -29,13 +29,13 @@ const shortcuts: readonly Shortcut<Context>[] = [
   { keys: ['4'], does: 'all runs', act: ({ state }) => state.set({ at: 'runs' }) },
   {
     keys: ['g'],
-    does: 'into the grid of results',
+    does: 'focus the results grid',
     act: () => document.querySelector<HTMLElement>('.cell[tabindex="0"]')?.focus(),
   },
-  { keys: ['←', '↑', '→', '↓'], does: 'to the next cell of the grid; Enter opens it' },
+  { keys: ['←', '↑', '→', '↓'], does: 'move between cells; Enter opens one' },
   { keys: ['/'], does: 'search the runs', act: () => document.querySelector<HTMLElement>('#filter-text')?.focus() },
   { keys: ['x'], does: 'clear all filters', act: ({ state }) => state.set(unfiltered) },
-  { keys: ['d'], does: 'dark or light colours', act: toggleTheme },
+  { keys: ['d'], does: 'toggle the dark theme', act: toggleTheme },
   { keys: ['Escape'], does: 'close the open run or cell', act: ({ state }) => state.set({ cell: '', run: '' }) },
 ];
 

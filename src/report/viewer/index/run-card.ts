@@ -50,7 +50,7 @@ function factsOf({ measures, durationMs, faults, setup }: IndexRun): string {
     ...(okPerSecond === null ? [] : [`${okPerSecond.toFixed(1)} ok/s`]),
     ...(p99Ms === null ? [] : [`p99 ${showMs(p99Ms)}`]),
     ...(faults === null ? [] : [`${faults.effective} of ${countOf(faults.begun, 'fault')} took effect`]),
-    ...(recoveryMs === null ? [] : [`at most ${showMs(recoveryMs)} without an ok after a fault`]),
+    ...(recoveryMs === null ? [] : [`slowest recovery: ${showMs(recoveryMs)}`]),
     ...(convergedMs === null ? [] : [`converged ${showMs(convergedMs)} after healing`]),
     ...(setup === '' ? [] : [`planned: ${setup}`]),
   ].join(' · ');

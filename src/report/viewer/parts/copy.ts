@@ -8,7 +8,7 @@ import { button, element } from './dom.ts';
 export function copyButton(label: string, text: string | (() => string)): HTMLButtonElement {
   const node = button(label, () => {
     void copy(typeof text === 'string' ? text : text()).then(worked => {
-      node.textContent = worked ? 'copied' : 'the browser refused to copy';
+      node.textContent = worked ? 'copied' : 'the browser denied clipboard access';
     });
   });
   return node;

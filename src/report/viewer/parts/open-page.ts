@@ -18,7 +18,7 @@ export function openPage<V extends { readonly at: string }>(
       document.documentElement.dataset['ready'] = 'yes';
     })
     .catch((error: unknown) => {
-      const words = `This page cannot be shown: ${error instanceof Error ? error.message : String(error)}`;
+      const words = `This report cannot be shown: ${error instanceof Error ? error.message : String(error)}`;
       main.replaceChildren(element('p', { class: 'broken', role: 'alert' }, words));
       document.documentElement.dataset['ready'] = 'broken';
     });

@@ -25,7 +25,7 @@ export const shortcuts: readonly Shortcut<Context>[] = [
     does: 'search the operations',
     act: () => document.querySelector<HTMLElement>('#filter-text')?.focus(),
   },
-  { keys: ['d'], does: 'dark or light colours', act: toggleTheme },
+  { keys: ['d'], does: 'toggle the dark theme', act: toggleTheme },
   { keys: ['Escape'], does: 'clear the selection', act: ({ state }) => state.set({ operation: null }) },
 ];
 

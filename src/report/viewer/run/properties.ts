@@ -18,7 +18,7 @@ export function properties({ report, state }: Context): HTMLElement | null {
     {
       id: 'properties',
       title: 'Properties',
-      hint: 'The assertions of the tests, and the test commands, over all runs of one call so far.',
+      hint: 'Assertions and test commands, across all runs of this invocation so far.',
       state,
     },
     dataTable('', ['property', 'result'], rows),

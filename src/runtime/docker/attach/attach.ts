@@ -25,8 +25,8 @@ import { findProject, type ProjectContainer } from './project.ts';
 
 type Options = Pick<AssemblyOptions, 'engine' | 'run' | 'nodes' | 'directory' | 'clock' | 'signal' | 'onProgress'>;
 
-const notOurs = 'the network of a running cluster is not made by ordeal';
-const limits = 'Docker could not set the limits back to exactly what they were';
+const notOurs = 'the network of a running cluster is not managed by ordeal';
+const limits = 'Docker cannot restore the original limits exactly';
 
 type Undoable = 'partition' | 'one-way' | 'reject' | 'cut-clients' | 'loss' | 'kill' | 'pause' | 'pause-clients';
 
@@ -48,9 +48,9 @@ const without: Readonly<Record<Exclude<Capability, Undoable>, string>> = {
   upgrade: 'the containers of a running cluster are not replaced',
   members: 'the data of a running cluster is not touched',
   backup: 'the data of a running cluster is not touched',
-  'move-shards': 'nobody could move the data back if ordeal were killed meanwhile',
+  'move-shards': 'the data could not be moved back if ordeal were killed meanwhile',
   clock: 'the clock of a running cluster is not touched',
-  exec: 'nobody could undo a command if ordeal were killed meanwhile',
+  exec: 'a command could not be undone if ordeal were killed meanwhile',
 };
 
 /** Throws `UNKNOWN_PROJECT`, `PROJECT_NOT_RUNNING`, `NODE_NOT_RUNNING`, `NO_COMMON_NETWORK`. */
@@ -105,9 +105,9 @@ function commonNetwork(nodes: readonly ProjectContainer[], project: string) {
 function nodeIn(containers: readonly ProjectContainer[], name: NodeName, project: string): ProjectContainer {
   const found = containers.find(each => each.name === name);
   if (found) return found;
-  throw new OrdealError(`${name} does not run in the compose project ${project}`, {
+  throw new OrdealError(`${name} is not running in the compose project ${project}`, {
     code: 'NODE_NOT_RUNNING',
-    hint: `its log tells why (docker compose -p ${project} logs ${name}); these run: ${containers.map(each => each.name).join(', ')}`,
+    hint: `see its log (docker compose -p ${project} logs ${name}); running: ${containers.map(each => each.name).join(', ')}`,
   });
 }
 
@@ -116,5 +116,5 @@ function cutsThatLeak(shared: readonly string[], direct: boolean): Readonly<Part
   const several = `the nodes share several networks (${shared.join(', ')}), and only one could be cut`;
   const links: readonly Capability[] = ['partition', 'one-way', 'reject', 'loss', 'cut-clients'];
   if (shared.length > 1) return Object.fromEntries(links.map(name => [name, several]));
-  return direct ? {} : { 'cut-clients': 'this machine does not reach the containers at their own addresses' };
+  return direct ? {} : { 'cut-clients': 'container addresses are not reachable from this machine' };
 }

@@ -59,7 +59,7 @@ export async function findProject(docker: Docker, project: string): Promise<read
   if (containers.some(({ isRunning }) => isRunning)) {
     return containers.toSorted((left, right) => inNumericOrder(left.name, right.name));
   }
-  throw new OrdealError(`the compose project ${project} has ${own.length} containers, but none of them runs`, {
+  throw new OrdealError(`the compose project ${project} has ${own.length} containers, but none is running`, {
     code: 'PROJECT_NOT_RUNNING',
     hint: `start it first: docker compose -p ${project} start`,
   });
@@ -94,6 +94,6 @@ function isAllowed(labels: Readonly<Record<string, string>>): boolean {
 function unknownProject(project: string, known: readonly string[]): OrdealError {
   return new OrdealError(`Docker has no container of a compose project "${project}"`, {
     code: 'UNKNOWN_PROJECT',
-    hint: known.length > 0 ? suggestion(project, known) : 'docker compose ls shows the projects that run',
+    hint: known.length > 0 ? suggestion(project, known) : 'docker compose ls lists the running projects',
   });
 }

@@ -46,9 +46,9 @@ export function dangerOf(volume: string): OrdealError | null {
   const { source, isReadOnly } = partsOf(volume);
   const isRoot = /^\/+$/.test(source) && !isReadOnly;
   if (!isRoot && !/\/(docker|containerd|podman)\.sock$/.test(source)) return null;
-  return new OrdealError(`a container that mounts ${source} would have power over this whole machine`, {
+  return new OrdealError(`a container that mounts ${source} would control the host`, {
     code: 'DANGEROUS_VOLUME',
-    hint: isRoot ? 'mount only the folders that it needs, or append :ro' : 'leave this volume out',
+    hint: isRoot ? 'mount only the folders that it needs, or append :ro' : 'remove this volume',
   });
 }
 

@@ -36,7 +36,7 @@ export async function giveFile(file: GivenFile, options: GiveOptions): Promise<R
   const give = async (container: Docker.Container): Promise<string | null> => {
     const { Image } = await container.inspect();
     const own = await docker.getImage(Image).inspect();
-    if (own.Architecture !== architecture) return `its image is made for ${own.Architecture}`;
+    if (own.Architecture !== architecture) return `its image is built for ${own.Architecture}`;
     if ((await statOf(container, file.path)) !== null) return `its image has a ${file.path} of its own`;
     try {
       await container.putArchive(packed, { path: posix.dirname(file.path) });

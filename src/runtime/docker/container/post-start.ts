@@ -42,7 +42,7 @@ export async function runPostStart({ clock, name, container, spec, signal }: Pos
       .finally(() => stream.destroy());
     const code = await exitCodeOf(exec, clock);
     if (code === 0) continue;
-    const how = code === null ? `did not end within ${deadlineMs / 1000} s` : `ended with exit code ${code}`;
+    const how = code === null ? `did not finish within ${deadlineMs / 1000} s` : `exited with code ${code}`;
     const words = Buffer.concat(printed).toString('utf8').trim();
     throw new OrdealError(`post_start of ${name}: ${command.join(' ')} ${how}: ${words}`, {
       code: 'POST_START_FAILED',

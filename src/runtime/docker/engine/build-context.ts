@@ -69,7 +69,7 @@ export function archiveOf({ directory, entries }: BuildContext): Readable {
         // A file may grow meanwhile.
         const file = createReadStream(join(directory, entry.name), { end: entry.size - 1 });
         await pipeline(file, tar.entry(entry));
-        if (file.bytesRead < entry.size) throw new Error(`${entry.name} has shrunk while it was sent`);
+        if (file.bytesRead < entry.size) throw new Error(`${entry.name} shrank while it was being sent`);
       } else tar.entry(entry, content ?? '');
     }
     tar.finalize();

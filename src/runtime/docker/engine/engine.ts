@@ -71,9 +71,9 @@ export function refusalOf(error: unknown): unknown {
 export function lossOf(error: unknown): OrdealError | null {
   const { code = '', syscall, message } = error as NodeJS.ErrnoException;
   if (syscall !== 'connect' && !/^(EPIPE|ECONNRESET|HPE_.*)$/.test(code)) return null;
-  return new OrdealError(`the Docker Engine does not answer any more: ${message}`, {
+  return new OrdealError(`the Docker Engine stopped responding: ${message}`, {
     code: 'DOCKER_LOST',
-    hint: 'when it does, ordeal doctor --clean cleans up after this run (until then, a fault may last), and ordeal report shows what was recorded',
+    hint: 'once it is back, ordeal doctor --clean cleans up after this run (until then, a fault may remain active), and ordeal report shows what was recorded',
     exit: exitCode.unavailable,
     cause: error,
   });

@@ -25,7 +25,7 @@ export async function handshake(location: EngineLocation, signal: AbortSignal): 
   const version = await ask<{ Version: string; ApiVersion: string }>(location.transport, '/version', signal);
   const [, major, minor] = /^(\d+)\.(\d+)$/.exec(`${version.ApiVersion}`)?.map(Number) ?? [];
   if (typeof version.Version !== 'string' || major === undefined || minor === undefined) {
-    throw new UnexpectedAnswer('its answer contains no version');
+    throw new UnexpectedAnswer('its response contains no version');
   }
   if (major < oldestApi.major || (major === oldestApi.major && minor < oldestApi.minor)) {
     throw new OrdealError(
@@ -35,7 +35,7 @@ export async function handshake(location: EngineLocation, signal: AbortSignal): 
   }
   const info = await ask<{ MemTotal: number }>(location.transport, '/info', signal);
   if (typeof info.MemTotal !== 'number') {
-    throw new UnexpectedAnswer('its answer does not describe its machine');
+    throw new UnexpectedAnswer('its response does not describe its machine');
   }
   return { version: version.Version, memoryBytes: info.MemTotal };
 }
@@ -50,12 +50,12 @@ async function ask<T>(transport: Transport, path: string, signal: AbortSignal): 
   const content = orElse((): unknown => JSON.parse(text), null);
   const message = (content as { message?: unknown } | null)?.message ?? text.trim();
   const said = typeof message === 'string' && message !== '' && !message.includes('<') ? `: ${firstLine(message)}` : '';
-  if (status >= 500) throw new UnexpectedAnswer(`it answers with HTTP ${status}${said}`);
+  if (status >= 500) throw new UnexpectedAnswer(`it responds with HTTP ${status}${said}`);
   if (status === 401 || status === 403) throw new UnexpectedAnswer(`it denies access with HTTP ${status}${said}`);
   if (status === 400 && /HTTPS/i.test(said)) throw new UnexpectedAnswer(needsTls);
-  if (status !== 200) throw new UnexpectedAnswer(`it is not a Docker Engine: it answers with HTTP ${status}${said}`);
+  if (status !== 200) throw new UnexpectedAnswer(`it is not a Docker Engine: it responds with HTTP ${status}${said}`);
   if (content === null || typeof content !== 'object') {
-    throw new UnexpectedAnswer('it is not a Docker Engine: its answer is not JSON');
+    throw new UnexpectedAnswer('it is not a Docker Engine: its response is not JSON');
   }
   return content;
 }
@@ -105,19 +105,19 @@ const known: Readonly<Record<string, Explanation>> = {
   ENOENT: { reason: 'the socket does not exist', hint: install },
   EACCES: noPermission,
   EPERM: noPermission,
-  ECONNREFUSED: { reason: 'nothing listens there', hint: install },
+  ECONNREFUSED: { reason: 'nothing is listening there', hint: install },
   ENOTSOCK: { reason: 'this file is not a socket', hint: checkAddress },
   ENOTFOUND: { reason: 'the host name is unknown', hint: checkAddress },
   EAI_AGAIN: { reason: 'the host name could not be resolved', hint: checkAddress },
   EHOSTUNREACH: { reason: 'there is no route to the host', hint: checkAddress },
   ENETUNREACH: { reason: 'there is no route to the network', hint: checkAddress },
-  ETIMEDOUT: { reason: 'the host does not answer', hint: checkAddress },
+  ETIMEDOUT: { reason: 'the host does not respond', hint: checkAddress },
 };
 
 function explain(error: unknown, transport: Transport): Explanation {
   const { code = '', message } = error as NodeJS.ErrnoException;
   if (error instanceof DeadlineError) {
-    return { reason: 'it accepts connections but does not answer', hint: `${checkAddress}; the engine may hang` };
+    return { reason: 'it accepts connections but does not respond', hint: `${checkAddress}; the engine may hang` };
   }
   if (error instanceof UnexpectedAnswer) {
     return { reason: message, hint: message === needsTls ? useTls : checkAddress };
@@ -127,7 +127,7 @@ function explain(error: unknown, transport: Transport): Explanation {
   if (code.startsWith('HPE_')) return { reason: 'the server there does not speak HTTP', hint: checkAddress };
   if (transport.kind === 'https') return explainTls(code, message);
   if (code === 'ECONNRESET' || code === 'EPIPE' || /socket hang up/.test(message)) {
-    const reason = 'it closed the connection without an answer';
+    const reason = 'it closed the connection without a response';
     return { reason, hint: transport.kind === 'http' ? useTls : install };
   }
   return { reason: firstLine(message || String(error)), hint: install };

@@ -52,7 +52,7 @@ export async function createRunNetwork(
     code: 'NO_SUBNET',
     hint: fixed
       ? `the compose file has addresses in ${fixed.subnet}; wait for other runs of it, or remove the network that uses them`
-      : 'docker network prune removes the networks that nobody uses',
+      : 'docker network prune removes unused networks',
     exit: exitCode.unavailable,
   });
 }

@@ -151,7 +151,7 @@ export function clockControl(find: Find): ClockControl {
       const printed = await buffer(await exec.start({}));
       const after = wallMs();
       const there = Number(/\d{13}/.exec(printed.toString('latin1'))?.[0]);
-      if (Number.isNaN(there)) throw new Error(`${node} does not tell its time`);
+      if (Number.isNaN(there)) throw new Error(`cannot read the clock of ${node}`);
       return Math.round(there - (before + after) / 2);
     },
   };

@@ -73,7 +73,7 @@ export function publishedIn({ Name, NetworkSettings }: Docker.ContainerInspectIn
   if (published) return Number(published.HostPort);
   throw new OrdealError(`the container ${Name.replace('/', '')} does not publish its port ${port}`, {
     code: 'PORT_NOT_PUBLISHED',
-    hint: 'publish it, because this machine does not reach the containers at their own addresses',
+    hint: 'publish it, because container addresses are not reachable from this machine',
   });
 }
 

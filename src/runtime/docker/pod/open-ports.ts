@@ -16,7 +16,7 @@ export async function openPorts(shell: Pick<HolderShell, 'run'>): Promise<string
     ports.set(number, (ports.get(number) ?? false) || !loopback.test(address));
   }
   if (ports.size === 0) return 'it listens on no port';
-  const words = [...ports].map(([port, isOpen]) => `${port}${isOpen ? '' : ' (only for itself)'}`);
+  const words = [...ports].map(([port, isOpen]) => `${port}${isOpen ? '' : ' (loopback only)'}`);
   return `it listens on ${words.join(', ')}`;
 }
 

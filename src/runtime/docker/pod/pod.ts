@@ -212,7 +212,7 @@ export class Pod implements Disposable {
         await log.ended();
         log.mark(`ended, exit code ${StatusCode}`);
         const advice =
-          StatusCode === 0 ? ' (a program that goes into the background ends its container; a job is no node)' : '';
+          StatusCode === 0 ? ' (a container stops when its program daemonises; a one-off job cannot be a node)' : '';
         const sentence = `${this.name} exited with code ${StatusCode}${advice}: ${log.lastWords()}`;
         const isOver = spec.mayEnd === true && StatusCode === 0;
         if (!this.killed && this.excuses.size === 0 && !isOver) onTrouble(sentence);
@@ -256,7 +256,7 @@ export class Pod implements Disposable {
     const late = `${this.name} is not ready after ${readyDeadlineMs / 1000} s: ${missing}; ${ports}; ${log.lastWords()}`;
     throw new OrdealError(life.end ?? late, {
       code: 'NODE_NOT_READY',
-      hint: 'its whole log is in the run directory; for a system that you describe, check the port, and ready: in its description',
+      hint: 'the full log is in the run directory; for a custom system, check the port and ready: in its description',
       place: { file: log.path },
     });
   }

@@ -84,5 +84,5 @@ async function onHost({ device, folder, holderPid }: MountedDisk, script: string
   );
   if (!result.failed) return result.stdout;
   const why = result.exitCode === killed ? `not done after ${withinMs / 1000} s` : result.stderr;
-  throw new Error(`its disk did not lose its power: ${why}`);
+  throw new Error(`power loss could not be simulated on its disk: ${why}`);
 }

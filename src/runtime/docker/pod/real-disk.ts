@@ -33,7 +33,7 @@ export async function createDevice(sizeBytes: number): Promise<string> {
     await execa('mkfs.ext4', ['-q', '-m', '0', file]);
     return (await execa('losetup', ['--find', '--show', file])).stdout.trim();
   } catch (error) {
-    throw new OrdealError(`no disk of its own could be made for a node: ${(error as ExecaError).shortMessage}`, {
+    throw new OrdealError(`cannot create a dedicated disk for a node: ${(error as ExecaError).shortMessage}`, {
       code: 'DISK_UNAVAILABLE',
       hint: 'it needs the programs of the packages e2fsprogs and util-linux, and a kernel with loop devices',
       exit: exitCode.unavailable,

@@ -95,7 +95,7 @@ export class Endpoints {
 
   private remove(name: string): void {
     for (const { reject } of this.open.get(name)?.pending.values() ?? []) {
-      reject(new Error(`${name} was closed before it got an answer`));
+      reject(new Error(`${name} was closed before it got a response`));
     }
     this.open.delete(name);
   }

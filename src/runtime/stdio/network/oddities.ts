@@ -25,7 +25,7 @@ export class Oddities {
     const others = sum(all.splice(mostShown).map(([, { count }]) => count));
     return [
       ...all.map(([what, { count, example }]) => `${countOf(count, 'message')} ${what}, such as ${example}`),
-      ...(others === 0 ? [] : [`${countOf(others, 'more message')} of the nodes reached nobody`]),
+      ...(others === 0 ? [] : [`${countOf(others, 'more message')} from the nodes had no recipient`]),
     ];
   }
 }

@@ -31,7 +31,7 @@ export function notStarted({ name, command }: Subject, cause: NodeJS.ErrnoExcept
 /** The node exited before it had answered `init`. */
 export function endedEarly(subject: Subject, ending: Ending): OrdealError {
   const opensSocket = /^(?=.*\/dev\/std(in|out)).*no such device or address/im.test(subject.log.tail(shownLines));
-  const byHand = `${ending.exitCode === 0 ? `${foregroundHint}; ` : ''}run it by hand: ${subject.command.join(' ')}`;
+  const byHand = `${ending.exitCode === 0 ? `${foregroundHint}; ` : ''}run it manually: ${subject.command.join(' ')}`;
   return new OrdealError(endedSentence(subject, ending, ' before it was ready'), {
     code: 'NODE_EXITED',
     hint: opensSocket ? socketsHint : byHand,
@@ -52,7 +52,7 @@ export function inBackground(subject: Subject, ending: Ending): OrdealError {
 export function notReady({ name, log }: Subject, what: string): OrdealError {
   return new OrdealError(`${name} is not ready: ${what}${lastLogLines(log)}`, {
     code: 'NODE_NOT_READY',
-    hint: 'a node answers init with {"type":"init_ok","in_reply_to":<msg_id>}, one line, and flushes its output',
+    hint: 'a node must respond to init with {"type":"init_ok","in_reply_to":<msg_id>} on one line, and flush its output',
     place: { file: log.path },
   });
 }

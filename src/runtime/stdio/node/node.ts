@@ -167,7 +167,7 @@ export class StdioNode {
     if (!(error instanceof DeadlineError))
       return notReady(this, error instanceof Error ? error.message : String(error));
     const printed = unended === 0 ? '' : `, but printed ${countOf(unended, 'byte')} without a newline`;
-    return notReady(this, `it did not answer init within ${this.options.readyDeadlineMs} ms${printed}`);
+    return notReady(this, `it did not respond to init within ${this.options.readyDeadlineMs} ms${printed}`);
   }
 
   private spawn(): NodeProcess {
@@ -221,13 +221,13 @@ export class StdioNode {
     else this.failStart(this.misuse ?? endedEarly(this, ending));
     if (wasReady && !child.killed) this.options.onTrouble(endedSentence(this, ending));
     this.log.mark(`${this.name} ${child.killed ? 'was killed' : describeEnding(ending)}`, 'end');
-    this.options.onGone(this.name, `${this.name} died before it answered`);
+    this.options.onGone(this.name, `${this.name} died before it responded`);
   }
 
   private async end(): Promise<void> {
     const ending = await this.child?.kill();
     if (!ending?.survivors) return;
-    throw new OrdealError(`${this.name} cannot be killed: a process of its group does not end`, {
+    throw new OrdealError(`${this.name} cannot be killed: a process of its group does not exit`, {
       code: 'NODE_SURVIVES',
       hint: `look for a process of the group ${this.child?.pid} that hangs in the kernel`,
       exit: exitCode.unavailable,

@@ -25,7 +25,7 @@ describe('a log', () => {
     expect(said('log', [append('a', 0, 0, 1), shows([], 2, 3)])).toMatchInlineSnapshot(`
       "
       lost-entry [0 1]
-      Process 1: read -> [] (#1, 0.020 s to 0.030 s). That is impossible: append "a" -> 0 (#0, by process 0) had been acknowledged at 0.010 s, before this read began, and a log loses nothing.
+      Process 1: read -> [] (#1, 0.020 s to 0.030 s). That is impossible: append "a" -> 0 (#0, by process 0) had been acknowledged at 0.010 s, before this read began, and the log is append-only.
       "
     `);
     const twice = [append('a', null, 0, 1), append('a', null, 2, 3), shows(['a'], 4, 5)];
@@ -41,14 +41,14 @@ describe('a log', () => {
     expect(said('log', [append('a', 0, 0, 1), shows(['a', 'b'], 2, 3)])).toMatchInlineSnapshot(`
       "
       phantom-entry [1]
-      Process 1: read -> ["a","b"] (#1, 0.020 s to 0.030 s). That is impossible: nobody had appended "b" by then.
+      Process 1: read -> ["a","b"] (#1, 0.020 s to 0.030 s). That is impossible: no client had appended "b" by then.
       "
     `);
     const failed: Written = { f: 'append', input: 'b', at: [0, 1], outcome: 'fail' };
     expect(said('log', [failed, shows(['b'], 2, 3)])).toMatchInlineSnapshot(`
       "
       dirty-entry [0 1]
-      Process 1: read -> ["b"] (#1, 0.020 s to 0.030 s). That is impossible: nobody had appended "b" by then; append "b" (#0, by process 0) failed.
+      Process 1: read -> ["b"] (#1, 0.020 s to 0.030 s). That is impossible: no client had appended "b" by then; append "b" (#0, by process 0) failed.
       "
     `);
     expect(said('log', [append('a', null, 0), shows(['a', 'a'], 2, 3)])).toMatchInlineSnapshot(`
@@ -64,13 +64,13 @@ describe('a log', () => {
     expect(said('log', [...both, shows(['a'], 2, 5), shows(['b'], 3, 4)])).toMatchInlineSnapshot(`
       "
       split-log [2 3]
-      Process 3: read -> ["b"] (#3, 0.030 s to 0.040 s). Process 2: read -> ["a"] (#2, 0.020 s to 0.050 s). Both cannot be: entry 0 is "b" in the one and "a" in the other, and an entry never changes.
+      Process 3: read -> ["b"] (#3, 0.030 s to 0.040 s). Process 2: read -> ["a"] (#2, 0.020 s to 0.050 s). These conflict: entry 0 is "b" in one and "a" in the other, and an entry never changes.
       "
     `);
     expect(said('log', [...both, shows(['a', 'b'], 2, 3), shows(['a'], 4, 5)])).toMatchInlineSnapshot(`
       "
       stale-read [2 3]
-      Process 3: read -> ["a"] (#3, 0.040 s to 0.050 s). That is impossible: read -> ["a","b"] (#2, by process 2) had already been answered at 0.030 s, before this read began; it shows 2 entries and this one 1, and a log never shrinks.
+      Process 3: read -> ["a"] (#3, 0.040 s to 0.050 s). That is impossible: read -> ["a","b"] (#2, by process 2) had already completed at 0.030 s, before this read began; it shows 2 entries and this one 1, and a log never shrinks.
       "
     `);
     expect(said('log', [append('a', null, 0), shows(['a'], 2, 3), shows([], 4, 5)])).toContain(
@@ -104,13 +104,13 @@ describe('a log', () => {
     expect(said('log', [append('a', 0, 0, 3), append('b', 0, 1, 2)])).toMatchInlineSnapshot(`
       "
       duplicate-offset [0 1]
-      Process 0: append "a" -> 0 (#0, 0.000 s to 0.030 s). Process 1: append "b" -> 0 (#1, 0.010 s to 0.020 s). Both were told that they are entry 0, and only one of them can be.
+      Process 0: append "a" -> 0 (#0, 0.000 s to 0.030 s). Process 1: append "b" -> 0 (#1, 0.010 s to 0.020 s). Both returned offset 0, but offsets are unique.
       "
     `);
     expect(said('log', [append('a', -1, 0, 3)])).toMatchInlineSnapshot(`
       "
       wrong-offset [0]
-      Process 0: append "a" -> -1 (#0, 0.000 s to 0.030 s). That is impossible: the offset of an entry is a whole number, 0 or more.
+      Process 0: append "a" -> -1 (#0, 0.000 s to 0.030 s). That is impossible: an offset must be a non-negative integer.
       "
     `);
     const others = [append('x', null, 0, 9), append('y', null, 1, 8)];
@@ -124,7 +124,7 @@ describe('a log', () => {
     expect(said('log', [append('a', 0, 0, 3), append('b', null, 1, 2), read])).toMatchInlineSnapshot(`
       "
       wrong-offset [0 2]
-      Process 2: read -> ["b","a"] (#2, 0.040 s to 0.050 s). That is impossible: append "a" -> 0 (#0, by process 0) was told that it is entry 0, but entry 0 of this read is "b".
+      Process 2: read -> ["b","a"] (#2, 0.040 s to 0.050 s). That is impossible: append "a" -> 0 (#0, by process 0) returned offset 0, but entry 0 of this read is "b".
       "
     `);
   });
@@ -138,14 +138,14 @@ describe('a queue and a stack', () => {
     expect(said('queue', [puts('enqueue', 7, 0, 1), takes('dequeue', null, 2, 3)])).toMatchInlineSnapshot(`
       "
       false-empty [0 1]
-      Process 1: dequeue -> null (#1, 0.020 s to 0.030 s). That is impossible: enqueue 7 (#0, by process 0) had been acknowledged at 0.010 s, before this dequeue began, and nothing had been taken out.
+      Process 1: dequeue -> null (#1, 0.020 s to 0.030 s). That is impossible: enqueue 7 (#0, by process 0) had been acknowledged at 0.010 s, before this dequeue began, and nothing had been removed.
       "
     `);
     const two = [puts('push', 7, 0, 1), puts('push', 8, 2, 3), takes('pop', 8, 4, 5), takes('pop', null, 6, 7)];
     expect(said('stack', two)).toMatchInlineSnapshot(`
       "
       false-empty [0 3]
-      Process 3: pop -> null (#3, 0.060 s to 0.070 s). That is impossible: 2 items had gone in before this pop began, and at most 1 came out by its end; nobody took out what push 7 (#0) had put in.
+      Process 3: pop -> null (#3, 0.060 s to 0.070 s). That is impossible: 2 items had been inserted before this pop began, and at most 1 had been removed when it completed; no client removed what push 7 (#0) had inserted.
       "
     `);
   });
@@ -155,14 +155,14 @@ describe('a queue and a stack', () => {
     expect(said('queue', [...enqueued, takes('dequeue', 8, 4, 5)])).toMatchInlineSnapshot(`
       "
       out-of-order [0 1 2]
-      Process 2: dequeue -> 8 (#2, 0.040 s to 0.050 s). That is impossible: enqueue 7 (#0, by process 0) had been acknowledged at 0.010 s, before enqueue 8 (#1, by process 1) began; so 7 had to come out first, and nobody had taken it out by then.
+      Process 2: dequeue -> 8 (#2, 0.040 s to 0.050 s). That is impossible: enqueue 7 (#0, by process 0) had been acknowledged at 0.010 s, before enqueue 8 (#1, by process 1) began; so 7 had to be removed first, and no client had removed it by then.
       "
     `);
     const pushed = [puts('push', 7, 0, 1), puts('push', 8, 2, 3)];
     expect(said('stack', [...pushed, takes('pop', 7, 4, 5)])).toMatchInlineSnapshot(`
       "
       out-of-order [0 1 2]
-      Process 2: pop -> 7 (#2, 0.040 s to 0.050 s). That is impossible: push 8 (#1, by process 1) had been acknowledged at 0.030 s, before this pop began, and it began only after push 7 (#0, by process 0) had ended; so 8 had to come out first, and nobody had taken it out by then.
+      Process 2: pop -> 7 (#2, 0.040 s to 0.050 s). That is impossible: push 8 (#1, by process 1) had been acknowledged at 0.030 s, before this pop began, and it began only after push 7 (#0, by process 0) had ended; so 8 had to be removed first, and no client had removed it by then.
       "
     `);
   });
@@ -177,13 +177,13 @@ describe('a bag', () => {
     expect(said('bag', [put(7, 0, 1), put(8, 2, 3), take(7, 4, 6), take(7, 5, 7)])).toMatchInlineSnapshot(`
       "
       duplicate-item [0 2 3]
-      Process 3: take -> 7 (#3, 0.050 s to 0.070 s). That is impossible: 7 went in once (put 7 (#0)) and came out 2 times: also by take -> 7 (#2, by process 2).
+      Process 3: take -> 7 (#3, 0.050 s to 0.070 s). That is impossible: 7 was inserted once (put 7 (#0)) and removed 2 times: also by take -> 7 (#2, by process 2).
       "
     `);
     expect(said('bag', [put(7, 0, 1), take(8, 2, 3)])).toMatchInlineSnapshot(`
       "
       phantom-item [1]
-      Process 1: take -> 8 (#1, 0.020 s to 0.030 s). That is impossible: nobody had put 8 in by then.
+      Process 1: take -> 8 (#1, 0.020 s to 0.030 s). That is impossible: no client had inserted 8 by then.
       "
     `);
   });
@@ -192,13 +192,13 @@ describe('a bag', () => {
     expect(said('bag', [put(7, 0, 1), take(null, 2, 3)])).toMatchInlineSnapshot(`
       "
       false-empty [0 1]
-      Process 1: take -> null (#1, 0.020 s to 0.030 s). That is impossible: put 7 (#0, by process 0) had been acknowledged at 0.010 s, before this take began, and nothing had been taken out.
+      Process 1: take -> null (#1, 0.020 s to 0.030 s). That is impossible: put 7 (#0, by process 0) had been acknowledged at 0.010 s, before this take began, and nothing had been removed.
       "
     `);
     expect(said('bag', [put(7, 0, 1), put(8, 2, 3), crashedTake(4), take(null, 5, 6)])).toMatchInlineSnapshot(`
       "
       false-empty [0 1 2 3]
-      Process 3: take -> null (#3, 0.050 s to 0.060 s). That is impossible: 2 items had gone in before this take began, and at most 1 came out by its end; nobody is known to have taken out what put 7 (#0) had put in.
+      Process 3: take -> null (#3, 0.050 s to 0.060 s). That is impossible: 2 items had been inserted before this take began, and at most 1 had been removed when it completed; no client is known to have removed what put 7 (#0) had inserted.
       "
     `);
     expect(said('bag', [put(7, 0, 1), put(8, 2, 3), put(9, 4, 5), take(8, 6, 7), take(7, 8, 9)])).toBe('valid');
@@ -212,14 +212,14 @@ describe('a lock', () => {
     expect(said('mutex', [lock('acquire', 0, 0, 1), lock('release', 1, 2, 3)])).toMatchInlineSnapshot(`
       "
       released-unheld [1]
-      Process 1: release (#1, 0.020 s to 0.030 s). That is impossible: process 1 did not hold it; it had not asked for it by then.
+      Process 1: release (#1, 0.020 s to 0.030 s). That is impossible: process 1 did not hold it; it had not requested it by then.
       "
     `);
     const twice = [lock('acquire', 0, 0, 1), lock('release', 0, 2, 3), lock('release', 0, 4, 5)];
     expect(said('mutex', twice)).toMatchInlineSnapshot(`
       "
       released-unheld [0 1 2]
-      Process 0: release (#2, 0.040 s to 0.050 s). That is impossible: process 0 did not hold it; it had released it by release (#1), and had not asked for it since acquire (#0).
+      Process 0: release (#2, 0.040 s to 0.050 s). That is impossible: process 0 did not hold it; it had released it by release (#1), and had not requested it since acquire (#0).
       "
     `);
   });
@@ -234,7 +234,7 @@ describe('a text', () => {
     expect(said('kv', [...puts, get('a', 6, 7)])).toMatchInlineSnapshot(`
       "
       stale-text [1 2 3]
-      Process 3: get -> "a" (#3, 0.060 s to 0.070 s). That is impossible: put "b" (#1, by process 1) had been acknowledged at 0.030 s, before this get began, and from then on every text is "b" or "c".
+      Process 3: get -> "a" (#3, 0.060 s to 0.070 s). That is impossible: put "b" (#1, by process 1) had been acknowledged at 0.030 s, before this get began, and from then on every value is "b" or "c".
       "
     `);
   });
@@ -243,7 +243,7 @@ describe('a text', () => {
     expect(said('kv', [get(null, 0, 1)])).toMatchInlineSnapshot(`
       "
       not-a-text [0]
-      Process 0: get -> null (#0, 0.000 s to 0.010 s). That is impossible: what a get returns is a text, and "" where nothing had been put.
+      Process 0: get -> null (#0, 0.000 s to 0.010 s). That is impossible: a get must return a string, or "" if nothing has been written.
       "
     `);
   });
@@ -252,7 +252,7 @@ describe('a text', () => {
     expect(said('kv', [text('append', 'a', 0), get('aa', 2, 3)])).toMatchInlineSnapshot(`
       "
       phantom-text [0 1]
-      Process 1: get -> "aa" (#1, 0.020 s to 0.030 s). That is impossible: "a" is in it 2 times, and only 1 time in all that had been put or appended by then.
+      Process 1: get -> "aa" (#1, 0.020 s to 0.030 s). That is impossible: "a" is in it 2 times, and only 1 time in total that had been put or appended by then.
       "
     `);
     expect(said('kv', [text('append', 'a', 0), get('x', 2, 3)])).toMatchInlineSnapshot(`
@@ -273,6 +273,6 @@ describe('a counter', () => {
 
   test('cites the changes that it adds up, or says how many are left out', () => {
     expect(afterAdding(2)).toContain('missing-amount [0 1 2]');
-    expect(afterAdding(30)).toContain('exactly 30. 7 more operations are needed to show this, and are left out.');
+    expect(afterAdding(30)).toContain('exactly 30. 7 more operations are needed to show this, and are omitted.');
   });
 });

@@ -241,7 +241,7 @@ describe('the longest order as a table', () => {
     ];
     expect(tableOf('mutex', list)).toMatchInlineSnapshot(`
       "
-      longest valid order of the counterexample, from the state that suits it best:
+      longest valid order of the counterexample, from the most favourable state:
         start        the lock is free
         #2 acquire   the lock is held by process 1
       ✗ #3 acquire   invalid: the lock is held by process 1
@@ -255,7 +255,7 @@ describe('the longest order as a table', () => {
       { f: 'add', input: 2, at: [0, 1] },
       { f: 'read', output: [2], at: [4, 5] },
     ];
-    expect(tableOf('set', list)).toContain('#2 contains 1 -> false (part of its answer)');
+    expect(tableOf('set', list)).toContain('#2 contains 1 -> false (part of its response)');
   });
 
   test('marks operations that may take effect at any time', () => {
@@ -336,20 +336,20 @@ describe('the replay of the evidence', () => {
       ...rest,
       steps: steps.map(step => ({ ...step, state: 'the value is 9' })),
     }));
-    expect(faultOf(lie)).toBe('in order 0, after #0 it is not so that the value is 9');
+    expect(faultOf(lie)).toBe('in order 0, after #0 it is not true that the value is 9');
     expect(faultOf(withPartial(partial => ({ ...partial, explained: 4 })))).toBe(
-      'in order 0, it explains another number of answers',
+      'in order 0, it explains a different number of responses',
     );
     expect(faultOf(withPartial(partial => ({ ...partial, start: 'the value is 9' })))).toBe(
-      'in order 0, no start is like that',
+      'in order 0, the initial state is invalid',
     );
   });
 
   test('refuses an order against time, or with an operation that comes twice', () => {
     const late = withPartial(({ steps, ...rest }) => ({ ...rest, steps: steps.slice(1) }));
-    expect(faultOf(late)).toBe('in order 0, #1 comes before it may');
+    expect(faultOf(late)).toBe('in order 0, #1 is ordered too early');
     const twice = withPartial(({ steps, ...rest }) => ({ ...rest, steps: [...steps, ...steps.slice(0, 1)] }));
-    expect(faultOf(twice)).toBe('in order 0, position 0 is there twice, or does not exist');
+    expect(faultOf(twice)).toBe('in order 0, position 0 is repeated or does not exist');
   });
 
   test('refuses a false refusal, and one that is missing', () => {
@@ -359,26 +359,26 @@ describe('the replay of the evidence', () => {
       steps: steps.slice(0, -1),
       next: [{ operation: 2, refused: 'so I say' }],
     }));
-    expect(faultOf(short)).toBe('in order 0, what is refused is possible, or the other way round');
+    expect(faultOf(short)).toBe('in order 0, an operation is misclassified as possible or impossible');
     const quiet = withPartial(partial => ({ ...partial, next: partial.next.slice(1) }));
-    expect(faultOf(quiet)).toBe('in order 0, those that may come next are others');
+    expect(faultOf(quiet)).toBe('in order 0, the candidates for the next step differ');
     const open = withPartial(({ next, ...rest }) => ({ ...rest, next: next.map(one => ({ ...one, refused: null })) }));
-    expect(faultOf(open)).toBe('in order 0, it can go on');
+    expect(faultOf(open)).toBe('in order 0, the order can be extended');
   });
 
   test('refuses an operation that is not blocked', () => {
     const lie = { ...truth, blocked: [0] };
-    expect(faultOf(lie)).toBe('position 0 is not blocked as told');
+    expect(faultOf(lie)).toBe('position 0 is not blocked as claimed');
   });
 
   test('refuses an operation that claims more than was recorded', () => {
     const later = new Map(recorded).set(4, { ...(operations[4] as Operation), call: 2 });
-    expect(evidenceFault(model, core, { evidence: truth, recorded: later })).toBe('#4 says more than was recorded');
+    expect(evidenceFault(model, core, { evidence: truth, recorded: later })).toBe('#4 claims more than was recorded');
   });
 
   test('refuses an operation that failed', () => {
     const failed = new Map(recorded).set(0, { ...(operations[0] as Operation), outcome: 'fail' });
-    expect(evidenceFault(model, core, { evidence: truth, recorded: failed })).toBe('#0 says more than was recorded');
+    expect(evidenceFault(model, core, { evidence: truth, recorded: failed })).toBe('#0 claims more than was recorded');
   });
 
   test('refuses every other order of the steps', () => {

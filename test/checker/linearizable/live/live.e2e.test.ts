@@ -108,9 +108,9 @@ describe('the live check', () => {
   });
 
   test.each([
-    ['throws', 'the live check has stopped, and the run goes on without it: state is not a function'],
-    ['exits', 'the live check has stopped, and the run goes on without it: its thread ended unexpectedly'],
-    ['leaks', 'the live check has stopped, and the run goes on without it: it needed more than 32 MB'],
+    ['throws', 'the live check has stopped, and the run continues without it: state is not a function'],
+    ['exits', 'the live check has stopped, and the run continues without it: its thread ended unexpectedly'],
+    ['leaks', 'the live check has stopped, and the run continues without it: it needed more than 32 MB'],
   ])('stops with a reason, and does not disturb the run, when its worker %s', async (model, sentence) => {
     const { live, alarms, limits, word } = listen({ model, entry: faulty, memoryMb: 32 });
     await using _ = live;
@@ -133,7 +133,7 @@ describe('the live check', () => {
       live.add(encodeEvent(stale[0]!));
       await Promise.resolve();
     }
-    expect(limits).toEqual(['the live check has stopped, and the run goes on without it: it could not keep up']);
+    expect(limits).toEqual(['the live check has stopped, and the run continues without it: it could not keep up']);
   });
 
   test('reports nothing once it is disposed', async () => {

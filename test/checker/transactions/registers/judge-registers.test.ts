@@ -49,5 +49,5 @@ test('a greater budget is advised only when the time was over', () => {
     detail:
       'no order was found that explains 4 transactions, and no contradiction either: the search does not try every order; let more transactions read a key before they write it, or use fewer clients',
   });
-  expect(within(0)).toMatchObject({ detail: expect.stringContaining('the time was over; raise the budget') });
+  expect(within(0)).toMatchObject({ detail: expect.stringContaining('the time budget ran out; raise it') });
 });

@@ -13,7 +13,7 @@ const subject = { f: 'read', key: 'x', agreedAt: null, answers: ['1', '2'], diff
 const none: Divergence = { nodes: ['n1', 'n2'], points: [], agreedAt: 5e9, subjects: [], leftOut: 0 };
 
 test.each<[string, Partial<Divergence>, string]>([
-  ['never differed', {}, 'All replicas agreed from healing on.'],
+  ['never differed', {}, 'All replicas have agreed since healing.'],
   [
     'converged later',
     { agreedAt: 6.3e9, subjects: [{ ...subject, agreedAt: 6.3e9 }], leftOut: 2 },
@@ -31,7 +31,7 @@ test.each<[string, Partial<Divergence>, string]>([
 
 test('nodes without an answer are named', () => {
   expect(silentSentence({ ...none, points: [{ time: 1, distances: [0, null] }] })).toBe(
-    'No answer from n2, so nothing is known about their state.',
+    'No response from n2, so their state is unknown.',
   );
   expect(silentSentence({ ...none, points: [{ time: 1, distances: [0, 3] }] })).toBeNull();
 });

@@ -6,8 +6,8 @@ import { differenceWords, elementsOf } from '../../../../src/report/viewer/run/c
 
 test.each([
   ['[1,2,3]', '[1,2,3,4,9]', 'lacks 4 and 9'],
-  ['[1,2,3,4]', '[1,2]', 'has 3 and 4 in addition'],
-  ['[1,1,2]', '[1,2,2]', 'lacks 2; has 1 in addition'],
+  ['[1,2,3,4]', '[1,2]', 'also has 3 and 4'],
+  ['[1,1,2]', '[1,2,2]', 'lacks 2; also has 1'],
   ['[2,1]', '[1,2]', 'the same elements in another order'],
   ['[]', '[1,2,3,4,5,6,7]', 'lacks 1, 2, 3, 4, 5 and 2 more'],
   ['[1]', '7', ''],

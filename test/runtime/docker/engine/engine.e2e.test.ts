@@ -277,13 +277,13 @@ describe('an engine that cannot be used is reported with the reason and what to 
     const unixHead = head.replace('tcp', 'unix');
     expect(await failure(path)).toBe(`${unixHead}the socket does not exist${install}`);
     writeFileSync(path, '');
-    expect(await failure(path)).toMatch(/: (nothing listens there|this file is not a socket)\n/);
+    expect(await failure(path)).toMatch(/: (nothing is listening there|this file is not a socket)\n/);
   });
 
   test('nothing listens', async () => {
-    expect(await failure(at('127.0.0.1:1'))).toBe(`${head}nothing listens there${install}`);
+    expect(await failure(at('127.0.0.1:1'))).toBe(`${head}nothing is listening there${install}`);
     vi.stubEnv('DOCKER_HOST', 'tcp://localhost:1');
-    expect(await failure('localhost:1')).toBe(`${head}nothing listens there${install}`);
+    expect(await failure('localhost:1')).toBe(`${head}nothing is listening there${install}`);
   });
 
   test('this user has no permission', () => {
@@ -309,7 +309,7 @@ describe('an engine that cannot be used is reported with the reason and what to 
       ),
     );
     expect(await failure(address, fake)).toBe(
-      `${head}it accepts connections but does not answer${check}; the engine may hang`,
+      `${head}it accepts connections but does not respond${check}; the engine may hang`,
     );
     await end;
   });
@@ -323,17 +323,17 @@ describe('an engine that cannot be used is reported with the reason and what to 
       ),
     );
     expect(await failure(address, fake)).toBe(
-      `${head}it accepts connections but does not answer${check}; the engine may hang`,
+      `${head}it accepts connections but does not respond${check}; the engine may hang`,
     );
   });
 
   test.each([
-    ['closes the connection', '', `it closed the connection without an answer${tls}`],
+    ['closes the connection', '', `it closed the connection without a response${tls}`],
     ['speaks another protocol', 'SSH-2.0-OpenSSH_9.2\r\n', `the server there does not speak HTTP${check}`],
     [
       'breaks off its answer',
       'HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{',
-      `it closed the connection without an answer${tls}`,
+      `it closed the connection without a response${tls}`,
     ],
   ])('it %s', async (_, words, expected) => {
     const address = at(await listen(createServer(socket => socket.once('data', () => socket.end(words)))));
@@ -341,16 +341,16 @@ describe('an engine that cannot be used is reported with the reason and what to 
   });
 
   test.each([
-    [404, '{"message":"page not found"}', 'it is not a Docker Engine: it answers with HTTP 404: page not found'],
-    [404, '<html>Not Found</html>', 'it is not a Docker Engine: it answers with HTTP 404'],
-    [301, '', 'it is not a Docker Engine: it answers with HTTP 301'],
-    [200, '<html>Welcome to nginx!</html>', 'it is not a Docker Engine: its answer is not JSON'],
-    [200, '{"hello":"world"}', 'its answer contains no version'],
-    [200, '{"Version":"1","ApiVersion":7}', 'its answer contains no version'],
-    [200, '[]', 'its answer contains no version'],
-    [200, '"1.41"', 'it is not a Docker Engine: its answer is not JSON'],
-    [500, '{"message":"the disk is full\\nmore"}', 'it answers with HTTP 500: the disk is full'],
-    [503, '', 'it answers with HTTP 503'],
+    [404, '{"message":"page not found"}', 'it is not a Docker Engine: it responds with HTTP 404: page not found'],
+    [404, '<html>Not Found</html>', 'it is not a Docker Engine: it responds with HTTP 404'],
+    [301, '', 'it is not a Docker Engine: it responds with HTTP 301'],
+    [200, '<html>Welcome to nginx!</html>', 'it is not a Docker Engine: its response is not JSON'],
+    [200, '{"hello":"world"}', 'its response contains no version'],
+    [200, '{"Version":"1","ApiVersion":7}', 'its response contains no version'],
+    [200, '[]', 'its response contains no version'],
+    [200, '"1.41"', 'it is not a Docker Engine: its response is not JSON'],
+    [500, '{"message":"the disk is full\\nmore"}', 'it responds with HTTP 500: the disk is full'],
+    [503, '', 'it responds with HTTP 503'],
     [403, '{"message":"no plugin allows it"}', 'it denies access with HTTP 403: no plugin allows it'],
   ])('it answers %i %s', async (status, body, expected) => {
     expect(await failure(at(await answering(body, status)))).toBe(head + expected + check);
@@ -427,7 +427,7 @@ describe('an engine that cannot be used is reported with the reason and what to 
     await expect.poll(() => existsSync(pidFile), { timeout: 20_000 }).toBe(true);
     const pid = Number(readFileSync(pidFile, 'utf8'));
     await fake.advance(5_000);
-    expect(await failed).toContain('no Docker Engine at ssh://ADDRESS: it accepts connections but does not answer');
+    expect(await failed).toContain('no Docker Engine at ssh://ADDRESS: it accepts connections but does not respond');
     await expect.poll(() => runs(pid), { timeout: 20_000 }).toBe(false);
   });
 

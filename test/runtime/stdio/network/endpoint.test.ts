@@ -92,8 +92,8 @@ describe('an endpoint of a client', () => {
     const client = endpoints.create();
     const fromDead = client.rpc('n1', { type: 'a' });
     const fromOther = client.rpc('n2', { type: 'b' });
-    endpoints.abandon('n1', 'n1 died before it answered');
-    await expect(fromDead).rejects.toThrow('n1 died before it answered');
+    endpoints.abandon('n1', 'n1 died before it responded');
+    await expect(fromDead).rejects.toThrow('n1 died before it responded');
     await expect(fromDead).rejects.not.toBeInstanceOf(NotDeliveredError);
     answer('c1', 2);
     expect(await fromOther).toMatchObject({ type: 'ok' });
@@ -104,7 +104,7 @@ describe('an endpoint of a client', () => {
     const client = endpoints.create();
     const given = client.rpc('n1', { type: 'a' });
     client[Symbol.dispose]();
-    await expect(given).rejects.toThrow('c1 was closed before it got an answer');
+    await expect(given).rejects.toThrow('c1 was closed before it got a response');
     await expect(client.rpc('n1', { type: 'b' })).rejects.toThrow('c1 is closed');
   });
 });

@@ -34,7 +34,11 @@ export function banner(context: Context): HTMLElement {
     // A nightly job that does not run reports no error.
     missing === 0
       ? null
-      : element('p', { class: 'complaint' }, `No runs in the ${countOf(missing, 'night')} between then and this page.`),
+      : element(
+          'p',
+          { class: 'complaint' },
+          `No runs in the ${countOf(missing, 'night')} between then and this report.`,
+        ),
     news.length === 0
       ? null
       : element('ul', { class: 'news plain-list' }, ...news.map(line => newsItem(line, context))),
@@ -87,8 +91,8 @@ function facts({ combinations, nights, madeAt, ordeal }: IndexData): string {
   const last = nights.at(-1) ?? undated;
   return [
     `${countOf(combinations.length, 'combination')} of system, workload and nemesis`,
-    ...(last === undated ? [] : [`last night: ${last} 12:00 to ${nextDay(last)} 12:00 UTC`]),
-    `made ${showStart({ startedAt: madeAt })} by ordeal ${ordeal}`,
-    ...(combinations.some(({ planted }) => planted) ? ['planted: the system has a bug on purpose'] : []),
+    ...(last === undated ? [] : [`latest nightly run: ${last} 12:00 to ${nextDay(last)} 12:00 UTC`]),
+    `generated ${showStart({ startedAt: madeAt })} by ordeal ${ordeal}`,
+    ...(combinations.some(({ planted }) => planted) ? ['planted: the system has a deliberate bug'] : []),
   ].join(' · ');
 }

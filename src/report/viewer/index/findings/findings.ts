@@ -23,8 +23,8 @@ import { reportLink } from '../run-card.ts';
 import { findingName } from '../shown.ts';
 
 const hint =
-  'Each defect has one row: what is new comes first, then the gravest. "How often" counts only runs that could have found it: same system, workload and ' +
-  'nemesis, the run tested something, and it and the checker came to a result. In the strip of nights, filled means seen, hollow ' +
+  'One row per finding: new ones first, then by severity. "Frequency" counts only runs that could have found it: same system, workload and ' +
+  'nemesis, with a conclusive result. In the nightly strip, filled means seen, hollow ' +
   'means tested but not seen, and a dot means not tested.';
 
 const rowsAtFirst = 12;
@@ -34,7 +34,7 @@ export function findings({ data, state }: Context): HTMLElement | null {
   const rows = data.findings.map(finding => findingRow(finding, { data, state }));
   const linked = rows.findIndex(({ id }) => id === state.view.at);
   const shown = Math.max(rowsAtFirst, linked + 1);
-  const table = dataTable('findings', ['', 'what and where', 'how often', 'by night'], rows.slice(0, shown));
+  const table = dataTable('findings', ['', 'finding', 'frequency', 'by night'], rows.slice(0, shown));
   const more = showMoreButton(table, rows.slice(shown), { noun: 'finding', rowOf: row => row });
   more?.classList.add('show-more', 'screen-only');
   return frame({ id: 'findings', title: 'Findings', hint, state }, element('div', { class: 'scroll-x' }, table), more);

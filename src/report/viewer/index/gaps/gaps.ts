@@ -12,8 +12,8 @@ import { dataTable, rowHeading, tableRow } from '../../parts/table.ts';
 import type { Context } from '../panel.ts';
 
 const hint =
-  'In how many runs each fault took effect, under each workload. Click "never" for a command that tries it. A system need not ' +
-  'survive every fault: first read what it promises. A fault that began while no leader was known counts for neither role.';
+  'Number of runs in which each fault took effect, by workload. Click "never" for a command that tries it. A system need not ' +
+  'survive every fault: check its guarantees first. A fault that began while no leader was known counts for neither role.';
 
 export function gaps({ data, state }: Context): HTMLElement | null {
   if (data.tested.length === 0) return null;

@@ -19,7 +19,7 @@ import { verdictMarksOf } from '../verdict-mark.ts';
 import { bindArrowKeys } from './arrow-keys.ts';
 
 const hint =
-  'How many runs came to each verdict, the gravest first. A dot means that there was no run. Click a cell to see its runs.';
+  'Number of runs per verdict, most severe first. A dot means that there was no run. Click a cell to see its runs.';
 
 export function grid(context: Context): HTMLElement {
   const { state } = context;
@@ -28,7 +28,7 @@ export function grid(context: Context): HTMLElement {
     const shown = context.shown();
     const { scrollLeft } = scroller;
     const focused = document.activeElement?.getAttribute('data-cell');
-    fill(scroller, shown.length === 0 ? element('p', {}, 'No run passes the filters.') : gridTable(context));
+    fill(scroller, shown.length === 0 ? element('p', {}, 'No runs match the filters.') : gridTable(context));
     scroller.scrollLeft = scrollLeft;
     buttonOf(scroller, focused)?.focus();
   });

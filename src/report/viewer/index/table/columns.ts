@@ -57,11 +57,14 @@ export const columns: readonly Column[] = [
   measured('operations', 'operations', showCount),
   measured('okPerSecond', 'ok/s', value => value.toFixed(1)),
   measured('p99Ms', 'p99', showMs),
-  { ...measured('recoveryMs', 'recovery', showMs), title: 'the longest time without an ok after a fault had ended' },
+  {
+    ...measured('recoveryMs', 'recovery', showMs),
+    title: 'longest time without a successful operation after a fault ended',
+  },
   { ...measured('convergedMs', 'convergence', showMs), title: 'from healing until all replicas converged' },
   {
     name: 'faults',
-    title: 'faults that took effect, and all that began',
+    title: 'faults that took effect / faults injected',
     isNumber: true,
     cell: ({ faults }) => (faults === null ? '' : `${faults.effective}/${faults.begun}`),
     key: ({ faults }) => faults?.effective ?? null,

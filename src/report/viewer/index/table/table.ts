@@ -11,7 +11,7 @@ import { runCard } from '../run-card.ts';
 import { filters } from '../state.ts';
 import { type Column, columns } from './columns.ts';
 
-const hint = 'Click a heading to sort, the triangle to see a run in full, and the seed to open its report.';
+const hint = 'Click a heading to sort, the triangle to expand a run, and the seed to open its report.';
 
 const rowsAtFirst = 100;
 
@@ -65,7 +65,7 @@ function rowsOf(run: IndexRun, { data, state }: Context): readonly HTMLElement[]
   const open = button(isOpen ? '▾' : '▸', () => state.set({ run: isOpen ? '' : run.path }), {
     class: 'open-run screen-only',
     'aria-expanded': String(isOpen),
-    'aria-label': 'the run in full',
+    'aria-label': 'run details',
     'data-focus': `run ${run.path}`,
   });
   const cells = columns.map(({ isNumber, cell }) =>

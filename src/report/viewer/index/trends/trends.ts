@@ -15,7 +15,7 @@ import { chart } from './chart.ts';
 
 const hint =
   'A dot is a run, a cross a failed run, and a ring a run without a clear verdict; click it to open its report. The line connects ' +
-  'the medians of the nights, and the number is the median of last night. Every chart begins at 0 and has a scale of its own.';
+  'the nightly medians, and the number is the latest median. Each chart starts at 0 and has its own scale.';
 
 export function trends(context: Context): HTMLElement | null {
   const { data, state } = context;

@@ -76,13 +76,13 @@ function resultCell(agreedAt: number | null, phase: FinalPhase): HTMLElement {
 
 /** `read of x`, `own copy of x` */
 function subjectWords({ f, key }: Subject): string {
-  const what = f === 'replica' ? 'own copy' : showForeign(f, 40);
+  const what = f === 'replica' ? 'local copy' : showForeign(f, 40);
   return key === null ? what : `${what} of ${showForeign(String(key), 60)}`;
 }
 
 /** A node that was not asked at the end of a set of copies is not blamed for its silence. */
 function silentCell(isMissed: boolean): HTMLElement {
-  return element('td', { class: isMissed ? 'lacking' : 'faint', title: 'no answer' }, isMissed ? 'no answer' : '–');
+  return element('td', { class: isMissed ? 'lacking' : 'faint', title: 'no response' }, isMissed ? 'no response' : '–');
 }
 
 function setCell(answer: string, lack: Lack | null): HTMLElement {

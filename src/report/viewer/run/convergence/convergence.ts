@@ -10,8 +10,8 @@ import { distanceChart } from './distance-chart.ts';
 import { convergenceSentence, finalPhaseOf, silentSentence } from './final-phase.ts';
 
 const hint =
-  'After healing, every node is asked about every subject: the value of a key, or its own copy of the data. A line shows on ' +
-  'how many subjects a node differs from most nodes, which may be the wrong ones. Of reads and own copy, the greater number counts.';
+  "After healing, every subject (the value of a key, or a node's local copy of the data) is read from every node. Each line shows on " +
+  'how many subjects a node differs from the majority, which may itself be wrong. The larger of the counts for reads and local copies is shown.';
 
 export function convergence({ report, state }: Context): HTMLElement | null {
   const { divergence, phases } = report.data;

@@ -70,7 +70,7 @@ function readoutWords({ divergence: { nodes, points }, phase }: Chart, at: numbe
   if (point === undefined) return prompt;
   const parts = nodes.map((name, node) => {
     const distance = point.distances[node] ?? null;
-    const words = distance === null ? 'has not answered' : distance === 0 ? 'agrees' : `differs on ${distance}`;
+    const words = distance === null ? 'has not responded' : distance === 0 ? 'agrees' : `differs on ${distance}`;
     return `${showForeign(name, 20)} ${words}`;
   });
   return `At ${showTime(point.time, phase.hasTimes)}: ${parts.join(', ')}.`;

@@ -28,7 +28,7 @@ export function finalPhaseOf(
     const phase = phases.find(other => other.name === name);
     if (phase !== undefined) return { from: phase.time, to, since, hasTimes };
   }
-  return { from: points[0]?.time ?? 0, to, since: 'the first answer', hasTimes };
+  return { from: points[0]?.time ?? 0, to, since: 'the first response', hasTimes };
 }
 
 /** How long after the beginning of the phase: `1.20 s`. Without times, `12 events`. */
@@ -38,7 +38,7 @@ export function showSince({ from, hasTimes }: FinalPhase, time: number): string 
 
 export function convergenceSentence({ subjects, agreedAt, leftOut }: Divergence, phase: FinalPhase): string {
   if (agreedAt === null) return 'The replicas did not converge: at the end of the run they still differ.';
-  if (subjects.length + leftOut === 0) return `All replicas agreed from ${phase.since} on.`;
+  if (subjects.length + leftOut === 0) return `All replicas have agreed since ${phase.since}.`;
   return `All replicas converged ${showSince(phase, agreedAt)} after ${phase.since}.`;
 }
 
@@ -46,5 +46,5 @@ export function convergenceSentence({ subjects, agreedAt, leftOut }: Divergence,
 export function silentSentence({ nodes, points }: Divergence): string | null {
   const last = points.at(-1);
   const silent = nodes.filter((_, at) => last !== undefined && (last.distances[at] ?? null) === null);
-  return silent.length === 0 ? null : `No answer from ${silent.join(', ')}, so nothing is known about their state.`;
+  return silent.length === 0 ? null : `No response from ${silent.join(', ')}, so their state is unknown.`;
 }

@@ -26,7 +26,7 @@ export function differenceWords(own: string, usual: string | null): string {
   if (lacking.length === 0 && extra.length === 0) return 'the same elements in another order';
   return [
     ...(lacking.length === 0 ? [] : [`lacks ${enumerate(lacking)}`]),
-    ...(extra.length === 0 ? [] : [`has ${enumerate(extra)} in addition`]),
+    ...(extra.length === 0 ? [] : [`also has ${enumerate(extra)}`]),
   ].join('; ');
 }
 

@@ -76,8 +76,7 @@ function axisToggle(state: State): { readonly element: HTMLElement; readonly upd
 }
 
 const weakenedHint =
-  'A dashed bar is allowed more than was recorded: its operation may take effect outside the time in which it ran, or never. ' +
+  'A dashed bar has relaxed constraints: its operation may take effect outside its recorded interval, or never. ' +
   'Even then there is no valid order.';
 
-const processOrderHint =
-  'Only the order of each process counts here, not the time: an operation may take effect outside its bar.';
+const processOrderHint = 'Only process order counts here, not real time: an operation may take effect outside its bar.';

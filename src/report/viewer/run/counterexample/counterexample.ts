@@ -19,15 +19,15 @@ export function counterexample(context: Context): HTMLElement | null {
   if (undecided.length === 0) return null;
   const hadNoData = report.data.results.every(result => result.validity !== 'unknown' || result.reason === 'no-data');
   const words = report.data.results.some(({ properties = [] }) => properties.length > 0)
-    ? { title: 'Not everything was tested', hint: 'What never happened was not tested, so this is not a pass.' }
+    ? { title: 'Not everything was tested', hint: 'Some required events never occurred, so this is not a pass.' }
     : hadNoData
       ? {
           title: 'Nothing was tested',
-          hint: 'These checkers found nothing that they could judge, so this is not a pass.',
+          hint: 'These checkers had nothing to check, so this is not a pass.',
         }
       : {
           title: 'Undecided',
-          hint: 'To judge a history, a checker searches for an order of its operations that explains every answer. That can take very long.',
+          hint: 'The checker searches for an order of operations that is consistent with every response. This search can take a long time.',
         };
   return frame({ id: 'undecided', state, ...words }, ...undecided);
 }

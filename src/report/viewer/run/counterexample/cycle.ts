@@ -25,7 +25,7 @@ export function cyclePicture({ report }: Context, cycle: readonly Dependency[]):
   ]);
   return element(
     'div',
-    { class: 'cycle', role: 'group', 'aria-label': 'transactions that depend on each other in a circle' },
+    { class: 'cycle', role: 'group', 'aria-label': 'dependency cycle between transactions' },
     ...steps,
   );
 }

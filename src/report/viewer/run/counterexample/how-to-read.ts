@@ -10,7 +10,7 @@ export function howToRead(hasOrders: boolean): HTMLElement {
   return element(
     'details',
     { class: 'how' },
-    element('summary', {}, 'How to read this picture'),
+    element('summary', {}, 'How to read this diagram'),
     element('ol', {}, ...(hasOrders ? [...bars, ...orders] : bars).map(words => element('li', {}, words))),
     legend('picture-legend', [
       [mark(bar('bar ok')), 'succeeded'],
@@ -18,21 +18,21 @@ export function howToRead(hasOrders: boolean): HTMLElement {
       [mark(openBar()), 'outcome unknown'],
       hasOrders && [mark(bar('bar ok weakened')), 'may take effect at other times, too'],
       hasOrders && [mark(stepMark({ ...middle, number: 1 })), 'a step of the order'],
-      hasOrders && [mark(crossMark(middle)), 'no valid position: its answer does not fit the state'],
+      hasOrders && [mark(crossMark(middle)), 'no valid position: its response does not match the state'],
       [mark(shade('shade')), 'a fault'],
-      [mark(shade('shade no-effect')), 'a fault without an effect'],
+      [mark(shade('shade no-effect')), 'a fault with no effect'],
     ]),
   );
 }
 
 const bars: readonly string[] = [
-  'Each bar is an operation. It begins when a client invoked it and ends when the client received the answer.',
+  'Each bar is an operation. It begins when a client invoked it and ends when the client received the response.',
   'The operation took effect at one moment in between, which cannot be observed. If one bar ends before another begins, the first operation certainly took effect first.',
 ];
 
 const orders: readonly string[] = [
-  'If the store behaves like a single copy of the data, a moment can be chosen in each bar so that every answer is right when the operations are read from left to right. The numbers are such a choice, and the band below shows the state after each step.',
-  'Here no choice is right for all operations. The order shown is valid up to the bar with the cross, whose answer does not fit the state at that point.',
+  'If the store behaves like a single copy of the data, a moment can be chosen in each bar so that every response is correct when the operations are read from left to right. The numbers are such a choice, and the band below shows the state after each step.',
+  'Here no choice works for all operations. The order shown is valid up to the bar with the cross, whose response does not match the state at that point.',
 ];
 
 const middle = { x: 22, y: 11 };

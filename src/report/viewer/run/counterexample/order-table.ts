@@ -37,7 +37,7 @@ export function orderTable(evidence: Evidence, order: PartialLinearization, step
   );
   return dataTable(
     '',
-    ['', 'operation', 'state after it'],
+    ['', 'operation', 'resulting state'],
     [
       row(step === 0 ? 'current' : '', '·', 'start', showWords(startOf(evidence, order))),
       earlierSteps > 0 ? row('', '', `… ${countOf(earlierSteps, 'earlier step')} not shown`, '…') : null,

@@ -36,7 +36,12 @@ export function orderWalk(evidence: Evidence, state: State): OrderWalk {
   };
   const which = element('span', { class: 'which', 'aria-live': 'polite' });
   const stands = element('p', { class: 'stands', 'aria-live': 'polite' });
-  const place = element('div', { class: 'steps', tabindex: 0, role: 'group', 'aria-label': 'steps, go with ← and →' });
+  const place = element('div', {
+    class: 'steps',
+    tabindex: 0,
+    role: 'group',
+    'aria-label': 'steps; navigate with ← and →',
+  });
   onKeys(place, { ArrowLeft: -1, ArrowRight: 1 }, walk);
   const update = (): void => {
     const { index, order, step } = current();

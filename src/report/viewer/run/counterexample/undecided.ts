@@ -11,8 +11,8 @@ const reasons = {
   states: 'found too many possible states',
   memory: 'ran out of memory',
   crash: 'crashed',
-  'no-data': 'found nothing to judge',
-  unclear: 'cannot tell from these answers',
+  'no-data': 'found nothing to check',
+  unclear: 'cannot decide from these responses',
 } as const;
 
 export function undecidedCheckers(results: readonly CheckResult[]): readonly HTMLElement[] {
@@ -26,7 +26,7 @@ export function undecidedCheckers(results: readonly CheckResult[]): readonly HTM
           'p',
           {},
           element('strong', {}, checker),
-          ` ${properties.length > 0 ? 'has not seen everything happen that should' : reasons[reason]}.`,
+          ` ${properties.length > 0 ? 'did not observe all required events' : reasons[reason]}.`,
         ),
         element('p', {}, showForeign(detail, 2000)),
         statPairs(stats),

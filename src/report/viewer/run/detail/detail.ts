@@ -23,7 +23,7 @@ export function detail(context: Context): null {
   };
   const buttons = [
     link,
-    button('show in lanes', showInLanes, { title: 'moves the visible time to the operation' }),
+    button('show in lanes', showInLanes, { title: 'moves the visible range to the operation' }),
     length,
     button('close', () => state.set({ operation: null }), { title: 'Escape' }),
   ];

@@ -15,7 +15,7 @@ import type { Span } from '../state.ts';
 
 const rowsAtFirst = 5;
 
-const hint = 'Errors that differ only in numbers, as of nodes or ports, are one row, with * where they differ.';
+const hint = 'Errors that differ only in numbers, such as nodes or ports, share a row, with * where they differ.';
 
 export function errors(context: Context): HTMLElement | null {
   const groups = context.report.data.diagnosis.errors;

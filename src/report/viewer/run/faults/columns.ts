@@ -83,8 +83,8 @@ function measured(faults: readonly ReportFault[]): readonly Column[] {
           ),
         ])
       : column('ok/s during', ({ during }) => [showRate(during)]),
-    column('answered', ({ during }) => (during.answered === null ? null : [showPercent(during.answered)])),
-    column('longest without ok, during', ({ longestGap }) => [showDuration(longestGap)]),
+    column('availability', ({ during }) => (during.answered === null ? null : [showPercent(during.answered)])),
+    column('longest outage during', ({ longestGap }) => [showDuration(longestGap)]),
     column(
       'first ok after',
       ({ firstOk }) => firstOk && [firstOk.came ? showDuration(firstOk.time) : `none in ${showDuration(firstOk.time)}`],
@@ -107,7 +107,7 @@ function recoveredWords(
   { before, after, recovered }: FaultEffect,
   { isLast }: { readonly isLast: boolean },
 ): readonly string[] | null {
-  if (recovered !== null) return [recovered === 0 ? 'at once' : showDuration(recovered)];
+  if (recovered !== null) return [recovered === 0 ? 'immediately' : showDuration(recovered)];
   if (!before || !after || before.okPerSecond === 0) return null;
   return [isLast ? 'not before the clients stopped' : 'not before the next fault'];
 }

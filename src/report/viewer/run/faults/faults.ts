@@ -33,7 +33,7 @@ export function faults({ report, state }: Context): HTMLElement | null {
     {
       id: 'faults',
       title: 'Faults',
-      hint: 'Whether each fault took effect, and what the clients noticed. A fault without an effect has tested nothing.',
+      hint: 'Whether each fault took effect, and its impact on clients. A fault with no effect tests nothing.',
       state,
     },
     element('p', { class: 'faults-sum' }, summary(data)),
@@ -42,7 +42,7 @@ export function faults({ report, state }: Context): HTMLElement | null {
   );
 }
 
-/** `9 of 10 faults took effect; 1 was not measured. The longest time without an ok was 2.10 s, from 12.300 s on, during fault 3.` */
+/** `9 of 10 faults took effect; 1 was not measured. Longest outage: 2.10 s (start: 12.300 s; during fault 3).` */
 function summary(data: ReportData): string {
   const { faults: all, hasTimes } = data;
   const effective = all.filter(({ tookEffect }) => tookEffect === true).length;
@@ -59,15 +59,15 @@ function standstills({ availability: { longestGap, recovery }, faults: all }: Re
   const longest = longestGap === null ? 0 : longestGap.to - longestGap.from;
   const after =
     recovery &&
-    `${showDuration(recovery.time)}, from ${showTime(recovery.from, true)} on, after fault ${recovery.fault.id} was lifted at ${showTime(recovery.healed, true)}`;
-  if (recovery && recovery.time >= longest) return [`The longest time without an ok was ${after}.`];
+    `${showDuration(recovery.time)} (start: ${showTime(recovery.from, true)}; fault ${recovery.fault.id} ended at ${showTime(recovery.healed, true)})`;
+  if (recovery && recovery.time >= longest) return [`Longest outage: ${after}.`];
   if (longestGap === null || longest === 0) return [];
   const { from, to } = longestGap;
   const during = all.filter(({ beginTime, endTime }) => beginTime < to && (endTime ?? Infinity) > from);
   const place = during.length === 0 ? 'without a fault' : `during ${faultNumbers(during)}`;
   return [
-    `The longest time without an ok was ${showDuration(longest)}, from ${showTime(from, true)} on, ${place}.`,
-    ...(after ? [`Counting only the time just after faults, it was ${after}.`] : []),
+    `Longest outage: ${showDuration(longest)} (start: ${showTime(from, true)}; ${place}).`,
+    ...(after ? [`Slowest recovery: ${after}.`] : []),
   ];
 }
 

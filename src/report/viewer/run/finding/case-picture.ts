@@ -19,7 +19,7 @@ const longestWords = 24;
 function roleAt(roles: ReportData['roles'], node: string, index: number): string {
   const role = roles.findLast(one => one.node === node && one.index < index);
   if (!role?.leads) return '';
-  return role.term === null ? 'leads' : `leads, term ${role.term}`;
+  return role.term === null ? 'leads' : `leader, term ${role.term}`;
 }
 
 /** Of a long list only the remark matters: `lacks 7`. In a transaction, more may follow the list. */

@@ -35,7 +35,7 @@ function measured({ results, staleness, availability }: ReportData): readonly st
   return [
     ...(stale > 0 && age ? [`${countOf(stale, 'stale read')}, up to ${showDuration(age.max)} old`] : []),
     ...(results.some(({ isMeasure }) => isMeasure)
-      ? [`${showPercent(availability.answered)} of ${showCount(operationCount)} operations answered`]
+      ? [`availability: ${showPercent(availability.answered)} of ${showCount(operationCount)} operations`]
       : []),
   ];
 }

@@ -98,6 +98,6 @@ export async function pngOf(image: SVGSVGElement): Promise<Blob> {
   [canvas.width, canvas.height] = [2 * width, 2 * height];
   canvas.getContext('2d')?.drawImage(drawing, 0, 0, canvas.width, canvas.height);
   return new Promise((resolve, reject) => {
-    canvas.toBlob(blob => (blob ? resolve(blob) : reject(new Error('the browser could not make an image'))));
+    canvas.toBlob(blob => (blob ? resolve(blob) : reject(new Error('the browser could not create an image'))));
   });
 }

@@ -31,7 +31,7 @@ export function otherCases(context: Context): HTMLElement | null {
     );
   });
   const list = element('ul', { class: 'plain-list' }, ...groups);
-  return element('nav', { class: 'others', 'aria-label': 'everything that was found' }, list);
+  return element('nav', { class: 'others', 'aria-label': 'all findings' }, list);
 }
 
 /** Shows a case, and beside it the proof for the same key. */

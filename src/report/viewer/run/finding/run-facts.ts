@@ -15,8 +15,10 @@ export function runFacts(data: ReportData): readonly string[] {
     [title, ...faults, ...images, `ordeal ${ordeal}`].join(' · '),
     size(data),
     ...[...notes, ...(run?.facts.notes ?? [])].map(note => `Note: ${note}`),
-    ...(leftOut.values > 0 ? [`${countOf(leftOut.values, 'long value')} cut; the history has them in full.`] : []),
-    ...(leftOut.anomalies > 0 ? [`Further anomalies that are not on this page: ${showCount(leftOut.anomalies)}.`] : []),
+    ...(leftOut.values > 0
+      ? [`${countOf(leftOut.values, 'long value')} truncated; the history has them in full.`]
+      : []),
+    ...(leftOut.anomalies > 0 ? [`Anomalies omitted from this report: ${showCount(leftOut.anomalies)}.`] : []),
   ];
 }
 

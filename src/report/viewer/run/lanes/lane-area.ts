@@ -30,7 +30,7 @@ export function laneArea(context: Context): readonly HTMLElement[] {
   const canvas: Canvas = timeCanvas({
     context,
     height: firstHeight,
-    label: 'Operations over time, a row for each key, process or node. Arrow keys go from one operation to the next.',
+    label: 'Operations over time, one row per key, process or node. Arrow keys go from one operation to the next.',
     draw: paint => draw(paint),
     onPoint: point => pointer.onPoint(point),
     onClick: point => pointer.onClick(point),

@@ -19,14 +19,14 @@ export function laneStatus(report: Report, view: View, { packing, shown }: Layou
     ...(isSelectedHidden ? [`the selected #${selected} is one of them`] : []),
     ...(drawn.merged ? ['operations narrower than a pixel are merged: zoom in to tell them apart'] : []),
     ...(packing.crowded > 0
-      ? [`${countOf(packing.crowded, 'bar')} cut short, because more operations overlapped than a row can show`]
+      ? [`${countOf(packing.crowded, 'bar')} truncated, because more operations overlapped than a row can show`]
       : []),
   ].join('; ');
 }
 
 /** Rows are not counted as keys or nodes, because one of them may hold the operations that have none. */
 function rowWords(rows: number, { firstRow, lastRow, isWhole }: Drawn): string {
-  if (rows === 0) return 'no operation passes the filter';
+  if (rows === 0) return 'no operations match the filter';
   if (rows === 1) return '1 row';
   return isWhole || lastRow - firstRow + 1 === rows
     ? `all ${showCount(rows)} rows`

@@ -32,7 +32,7 @@ export function lanes(context: Context): HTMLElement | null {
     element(
       'div',
       { class: 'lane-controls flow' },
-      element('label', {}, 'a row for each', boundField(state, 'group', groups)),
+      element('label', {}, 'one row per', boundField(state, 'group', groups)),
       filterBar(context, 'lanes', ['f', 'key', 'outcome']),
       anomaliesOf(report).length === 0
         ? null

@@ -43,7 +43,7 @@ export function latencyDistribution({ report, state }: Context): HTMLElement | n
       'p',
       { class: 'controls' },
       element('label', {}, 'by ', by),
-      element('label', {}, onlyVisible, ' only the visible time'),
+      element('label', {}, onlyVisible, ' visible range only'),
     ),
     table.element,
     summary,

@@ -19,10 +19,10 @@ const mostLines = 500;
 export function logs(context: Context): HTMLElement | null {
   const { report, state } = context;
   if (report.data.logs.every(({ lines }) => lines.length === 0)) return null;
-  const text = element('input', { type: 'search', id: 'logs-text', placeholder: 'text in a line' });
+  const text = element('input', { type: 'search', id: 'logs-text', placeholder: 'search the logs' });
   const layout = select('logs-layout', [
     { value: 'merged', label: 'one column' },
-    { value: 'columns', label: 'a column for each node' },
+    { value: 'columns', label: 'one column per node' },
   ]);
   const summary = element('p', { class: 'aside', 'aria-live': 'polite' });
   const box = element('div', { class: 'scroll-box', tabindex: 0, role: 'region', 'aria-label': 'node logs' });
@@ -30,7 +30,7 @@ export function logs(context: Context): HTMLElement | null {
     {
       id: 'logs',
       title: 'Node logs',
-      hint: 'The lines of all nodes in the visible time. A line without a timestamp stays below the line that it follows in its file.',
+      hint: 'Log lines of all nodes in the visible range. A line without a timestamp stays below the line that it follows in its file.',
       state,
     },
     element(
@@ -71,14 +71,14 @@ function summaryWords(
   const { hasTimes } = report.data;
   const containing = text === '' ? '' : ` containing “${showForeign(text, 60)}”`;
   if (matching === 0) {
-    if (nearest === null) return [text === '' ? 'No line in the visible time.' : `No line${containing} in any log.`];
+    if (nearest === null) return [text === '' ? 'No lines in the visible range.' : `No lines${containing} in any log.`];
     return [
-      `No line${containing} in the visible time. The nearest is at ${showTime(nearest.time, hasTimes)}: `,
+      `No lines${containing} in the visible range. The nearest is at ${showTime(nearest.time, hasTimes)}: `,
       button('go there', () => state.set(centredOn(nearest.time, state.view))),
     ];
   }
   const count = text === '' ? countOf(matching, 'line') : `${showCount(matching)} of ${countOf(inTime, 'line')}`;
-  const all = `${count} in the visible time${text === '' ? '' : ` ${matching === 1 ? 'contains' : 'contain'} “${showForeign(text, 60)}”`}`;
+  const all = `${count} in the visible range${text === '' ? '' : ` ${matching === 1 ? 'contains' : 'contain'} “${showForeign(text, 60)}”`}`;
   const [first, last] = [shown[0], shown.at(-1)];
   if (shown.length >= matching || !first || !last) return [`${all}.`];
   const range = `${showTime(first.time, hasTimes)} to ${showTime(last.time, hasTimes)}`;

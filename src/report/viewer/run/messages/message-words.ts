@@ -35,8 +35,8 @@ export function messageSentence(facts: MessageFacts, hasTimes: boolean): string 
 
 function fateWords({ fate, sent, arrived }: MessageFacts): string {
   if (fate === 'lost') return 'lost';
-  if (fate === 'on its way') return 'still on its way at the end of the run';
-  return arrived === sent ? 'arrived at once' : `arrived after ${showDuration(arrived - sent)}`;
+  if (fate === 'on its way') return 'still in flight at the end of the run';
+  return arrived === sent ? 'arrived immediately' : `arrived after ${showDuration(arrived - sent)}`;
 }
 
 export function messageDetail(facts: MessageFacts, hasTimes: boolean): readonly (HTMLElement | null)[] {

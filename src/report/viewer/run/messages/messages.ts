@@ -25,7 +25,7 @@ const mostArrows = 300;
 
 const hint =
   'Time runs down, to scale. An arrow leaves its sender when the message was sent and ends where and when it arrived. A broken ' +
-  'red arrow with a ✗ was lost; a dashed one that fades was still on its way at the end of the run.';
+  'red arrow with a ✗ was lost; a dashed one that fades was still in flight at the end of the run.';
 
 export function messages(context: Context): HTMLElement | null {
   const { report, state } = context;
@@ -98,11 +98,11 @@ function summaryWords(
     if (hidden > 0) return [`Nothing to draw.${filtered}${missing}`];
     const nearest = nearestTo(report.messages.sent, (from + to) / 2);
     return [
-      `No message in the visible time.${missing} The nearest was sent at ${showTime(nearest, hasTimes)}: `,
+      `No messages in the visible range.${missing} The nearest was sent at ${showTime(nearest, hasTimes)}: `,
       button('go there', () => state.set(centredOn(nearest, state.view))),
     ];
   }
-  const total = `${countOf(drawn.total, 'message')} in the visible time`;
+  const total = `${countOf(drawn.total, 'message')} in the visible range`;
   if (drawn.shown.length === drawn.total) return [`${total}.${filtered}${missing}`];
   const range = `${showTime(drawn.from, hasTimes)} to ${showTime(drawn.to, hasTimes)}`;
   const around = showForeign(focus.words);

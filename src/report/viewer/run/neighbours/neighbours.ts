@@ -20,8 +20,8 @@ export function neighbours(context: Context): HTMLElement | null {
   const section = frame(
     {
       id: 'neighbours',
-      title: 'Operations around it',
-      hint: 'What else was asked of the same key shortly before and after. Only the order of events is to scale.',
+      title: 'Nearby operations',
+      hint: 'Other operations on the same key shortly before and after. Only the order of events is to scale.',
       state,
     },
     place,

@@ -55,7 +55,7 @@ const createField: Readonly<Record<Field, (context: Context, name: string) => HT
     element('input', {
       id: 'filter-text',
       type: 'search',
-      placeholder: 'words in a row',
+      placeholder: 'search terms',
       title:
         'Every word must occur in the function, key, node, input, output, outcome or error; #17 finds operation 17.',
     }),

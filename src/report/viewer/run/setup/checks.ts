@@ -22,7 +22,7 @@ export function coverageBlock({ functions, finalReads, notes, vacuousReasons }: 
   const finals =
     finalReads.asked === 0
       ? 'No final reads.'
-      : `${showCount(finalReads.answered)} of ${countOf(finalReads.asked, 'final read')} answered.`;
+      : `${showCount(finalReads.answered)} of ${countOf(finalReads.asked, 'final read')} succeeded.`;
   return block(
     'Calls',
     rows.length === 0 ? null : dataTable('', headings, rows),

@@ -62,7 +62,7 @@ export function scheduleBlock(plan: Plan, { faults, run }: ReportData): HTMLElem
   return block(
     'Scheduled faults',
     element('div', { class: 'wide' }, dataTable('schedule', headings, rows)),
-    element('p', { class: 'aside' }, 'Times count from the beginning of the main phase.'),
+    element('p', { class: 'aside' }, 'Times are relative to the start of the main phase.'),
   );
 }
 

@@ -18,15 +18,15 @@ import type { Context } from '../panel.ts';
 const mostListed = 10;
 
 const hint =
-  'The age of an answer counts from the first acknowledgement of something newer to the invocation of the read. It is a lower ' +
-  'bound: the answer was at least that old.';
+  'Staleness is measured from the first acknowledgement of a newer value to the invocation of the read. It is a lower ' +
+  'bound: the value was at least that old.';
 
 export function staleness(context: Context): HTMLElement | null {
   const found = context.report.data.staleness;
   if (found === null || found.reads === 0) return null;
   const { age } = found;
   const heading = { id: 'staleness', title: 'Stale reads', state: context.state };
-  const answer = element('p', { class: 'answer' }, sentence(found));
+  const answer = element('p', { class: 'response' }, sentence(found));
   if (age === null) return frame(heading, answer);
   const byAge = element('div', {}, element('h3', {}, 'By age'), ageHistogram(found.histogram), quantiles(age));
   const byNode = element('div', {}, element('h3', {}, 'By node'), nodeTable(found));
@@ -42,7 +42,7 @@ function sentence({ of, reads, stale, age }: Staleness): string {
       ? `None of ${all} ${lacked}.`
       : `${showCount(stale)} of ${all} ${lacked}, up to ${showDuration(age.max)} before.`;
   }
-  if (age === null) return `Among ${all}, the order of the writes alone shows no stale one. That is a lower bound.`;
+  if (age === null) return `Write order alone shows no stale reads among ${all}. This is a lower bound.`;
   return `${showCount(stale)} of ${all} ${stale === 1 ? 'was' : 'were'} stale, by up to ${showDuration(age.max)}.`;
 }
 
@@ -80,7 +80,7 @@ function oldest(context: Context, { oldest: list, stale }: Staleness): HTMLEleme
   return element(
     'div',
     {},
-    element('h3', {}, stale === 1 ? 'The stale read' : 'The oldest answers'),
+    element('h3', {}, stale === 1 ? 'The stale read' : 'The stalest reads'),
     element('ol', { class: 'oldest' }, ...items),
     rest > 0 ? element('p', { class: 'aside' }, `${countOf(rest, 'more stale read')} not listed.`) : null,
   );

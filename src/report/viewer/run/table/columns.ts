@@ -53,7 +53,7 @@ export const columns: readonly Column[] = [
   {
     name: 'latency',
     title: 'time from invocation to completion',
-    text: (report, id) => latencyText(report, id) ?? 'never ended',
+    text: (report, id) => latencyText(report, id) ?? 'never completed',
     isNumber: true,
     order: 'latency',
   },

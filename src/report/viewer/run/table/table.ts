@@ -72,7 +72,7 @@ export function table(context: Context): HTMLElement | null {
       'div',
       { class: 'table-line flow' },
       count,
-      element('label', { class: 'flow' }, onlyVisible, 'only the visible time'),
+      element('label', { class: 'flow' }, onlyVisible, 'visible range only'),
       copying,
     ),
     grid.element,

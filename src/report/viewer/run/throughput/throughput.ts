@@ -32,7 +32,7 @@ export function throughput(context: Context): HTMLElement | null {
   const canvas = timeCanvas({
     context,
     height: 170,
-    label: 'operations that ended per second: ok, fail and info',
+    label: 'operations completed per second: ok, fail and info',
     draw: paint => {
       const ends = endTimes(operations);
       const { scale } = paint;
@@ -54,7 +54,7 @@ export function throughput(context: Context): HTMLElement | null {
     {
       id: 'throughput',
       title: 'Throughput',
-      hint: 'Operations that ended per second. ok: it happened; fail: it did not happen; info: the outcome is unknown.',
+      hint: 'Operations completed per second. ok: it happened; fail: it did not happen; info: the outcome is unknown.',
       state,
     },
     element('div', { class: 'chart-words flow' }, legend('chart-legend', entries), status),

@@ -91,7 +91,7 @@ export class OverlayNetwork implements Network {
     worker.on('message', (message: HubMessage) => this.hear(message));
     this.lost = new Promise(resolve => {
       worker.on('error', (error: Error) => {
-        this.end = `the thread of the overlay network broke: ${error.message}`;
+        this.end = `the overlay network thread failed: ${error.message}`;
       });
       worker.on('exit', () => {
         this.end ??= this.closing ? 'the overlay network is closed' : 'the thread of the overlay network has ended';
@@ -155,7 +155,7 @@ export class OverlayNetwork implements Network {
       this.waiting.set(request.id, { resolve, reject });
       this.worker.postMessage(request, []);
     });
-    const what = `the overlay network, asked for ${question}`;
+    const what = `the ${question} request to the overlay network`;
     return withDeadline({ clock: this.options.clock, deadlineMs: answerDeadlineMs, what }, () => answer);
   }
 

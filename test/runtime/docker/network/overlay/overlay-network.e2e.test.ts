@@ -126,7 +126,7 @@ describe('a broken hub thread', () => {
     OverlayNetwork.start({ ...options, clock, entry, members, gateway: how });
 
   test.each([
-    ['breaks', 'the thread of the overlay network broke: no luck any more'],
+    ['breaks', 'the overlay network thread failed: no luck any more'],
     ['ends', 'the thread of the overlay network has ended'],
   ])('because it %s is told of, and nobody waits for it', async (how, sentence) => {
     await using network = await start(how);
