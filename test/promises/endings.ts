@@ -6,7 +6,7 @@ import type { Workplace } from './ordeal.ts';
 
 export type Running = ReturnType<Workplace['start']>;
 
-/** What the harness prints when a phase begins. */
+/** What the harness prints when a phase begins. The line of a fault needs `--verbose`. */
 const phases = {
   starting: 'start: starting the nodes',
   'under a fault': 'fault #1 begins',

@@ -1,6 +1,6 @@
 /**
- * Shows the progress of a run from its events: a live panel on a terminal; elsewhere a plain line for each phase, for each
- * fault, and every 15 seconds.
+ * Shows the progress of a run from its events: a live panel on a terminal; elsewhere a plain line for each phase, one
+ * summary of the faults, and an occasional count of operations.
  */
 import { formatDurationMs } from '../../base/duration.ts';
 import type { ProcessId } from '../../base/names.ts';
@@ -12,6 +12,7 @@ import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { SessionOptions } from '../../session/session.ts';
 import { createPanel } from '../panel.ts';
+import { faultLog } from './fault-log.ts';
 
 /** The callbacks that `runAndJudge` takes. A notice stays on the screen when the panel goes. */
 export interface Progress extends Required<Pick<SessionOptions, 'onEvent' | 'onProgress' | 'onNotice'>> {
@@ -24,6 +25,8 @@ export interface ProgressOptions {
   readonly stream: NodeJS.WriteStream;
   /** Whether only notices are shown. */
   readonly quiet: boolean;
+  /** Whether each fault gets a line when it begins and when it ends. */
+  readonly verbose: boolean;
 }
 
 export function progressFor(options: ProgressOptions): Progress {
@@ -33,26 +36,33 @@ export function progressFor(options: ProgressOptions): Progress {
   return { onEvent: ignore, onProgress: ignore, onNotice: text => void stream.write(`${text}\n`), close: ignore };
 }
 
-const plainIntervalMs = 15_000;
+const verboseIntervalMs = 15_000;
+/** The upper bound stays below the 10 minutes after which some CI services kill a silent job. */
+const heartbeatMs = { least: 30_000, most: 300_000 };
 const panelIntervalMs = 120;
 
-function plainLines({ plan, clock, stream }: ProgressOptions): Progress {
+function plainLines({ plan, clock, stream, verbose }: ProgressOptions): Progress {
   const tally = emptyTally();
   const write = (text: string) => stream.write(`[${seconds(clock.now())}] ${text}\n`);
-  const stop = every(clock, plainIntervalMs, () => write(operationsLine(tally, plan)));
+  const faults = faultLog({ verbose, write });
+  const intervalMs = Math.min(heartbeatMs.most, Math.max(heartbeatMs.least, plan.timeLimitMs / 3));
+  const stop = every(clock, verbose ? verboseIntervalMs : intervalMs, () => write(operationsLine(tally, plan)));
   return {
     onEvent(event) {
       count(tally, event);
-      const text = milestone(event, plan);
-      if (text) write(text);
+      faults.onEvent(event);
+      if (event.type === 'phase') write(phaseLine(event.name, plan));
     },
     onProgress: write,
     onNotice: write,
-    close: stop,
+    close() {
+      stop();
+      faults.summarise();
+    },
   };
 }
 
-function livePanel({ plan, clock, stream }: ProgressOptions): Progress {
+function livePanel({ plan, clock, stream, verbose }: ProgressOptions): Progress {
   const tally = emptyTally();
   const panel = createPanel(stream);
   const draw = () => panel(panelLines({ tally, plan, time: clock.now(), width: stream.columns || 80 }).join('\n'));
@@ -61,11 +71,12 @@ function livePanel({ plan, clock, stream }: ProgressOptions): Progress {
     stream.write(`${styled('dim', `[${seconds(clock.now())}]`, { stream })} ${text}\n`);
     draw();
   };
+  const faults = faultLog({ verbose, write: above });
   const stop = every(clock, panelIntervalMs, draw);
   return {
     onEvent(event) {
       count(tally, event);
-      if (event.type === 'fault' && event.phase === 'end') above(milestone(event, plan) ?? '');
+      faults.onEvent(event);
     },
     onProgress(line) {
       tally.phase = line;
@@ -74,6 +85,7 @@ function livePanel({ plan, clock, stream }: ProgressOptions): Progress {
     onNotice: above,
     close() {
       stop();
+      faults.summarise();
       panel.clear();
       panel.done();
     },
@@ -95,37 +107,29 @@ function panelLines(view: { tally: Tally; plan: Plan; time: number; width: numbe
   ];
 }
 
-/** The line for a phase or a fault; null for an operation. */
-function milestone(event: HistoryEvent, { attach, workload }: Plan): string | null {
-  if (event.type === 'phase') {
-    const own = attach !== undefined ? attachedWords : workload === ownTestsWorkload ? ownTestsWords : {};
-    return { ...phaseWords, ...own }[event.name];
-  }
-  if (event.type !== 'fault') return null;
-  const { fault } = event;
-  if (event.phase === 'begin') return `fault #${fault.id} begins: ${describeFault(fault)}`;
-  const effect = fault.tookEffect ? 'took effect' : 'took NO effect';
-  return `fault #${fault.id} ended: ${describeFault(fault)}; it ${effect}: ${fault.evidence ?? 'no evidence'}`;
+function phaseLine(name: keyof typeof phaseWords, { attach, workload }: Plan): string {
+  const own = attach !== undefined ? attachedWords : workload === ownTestsWorkload ? ownTestsWords : {};
+  return { ...phaseWords, ...own }[name];
 }
 
 const phaseWords = {
   start: 'start: starting the nodes',
-  warmup: 'warm-up: does the client understand the store?',
-  main: 'main: clients work while faults come and go',
+  warmup: 'warm-up: testing the client against the store',
+  main: 'main: running the workload',
   heal: 'heal: undoing every fault',
   settle: 'settle: letting the replicas catch up',
-  'final-reads': 'final reads: asking every node what it holds',
-  liveness: 'liveness: does the store still accept writes?',
+  'final-reads': 'final reads: reading from every node',
+  liveness: 'liveness: checking that the store accepts writes',
   stop: 'stop: stopping the nodes',
 } as const;
 
 /** For nodes that were there before the run. */
-const attachedWords = { start: 'start: joining the nodes', stop: 'stop: leaving the nodes as they were' } as const;
+const attachedWords = { start: 'start: attaching to the nodes', stop: 'stop: detaching from the nodes' } as const;
 
 const ownTestsWords = {
-  warmup: 'first: a command of the tests prepares them',
-  main: 'main: the tests run while faults come and go',
-  settle: 'end: the tests say whether everything is right again',
+  warmup: 'first: running the setup command',
+  main: 'main: running the tests',
+  settle: 'end: running the final test commands',
 } as const;
 
 function count(tally: Tally, event: HistoryEvent): void {
@@ -158,10 +162,10 @@ function operationsLine(tally: Tally, { workload }: Plan): string {
   const hasOwnTests = workload === ownTestsWorkload;
   // Many systems have no test commands, and a row of zeros would look like a standstill.
   if (hasOwnTests && tally.invoked === 0) {
-    return tally.mainBegan === null ? 'the tests have not begun' : 'the system runs its own tests';
+    return tally.mainBegan === null ? 'the tests have not started' : 'the system is running its own tests';
   }
   if (tally.phase === 'start') return 'the nodes are not ready yet';
-  return `${tally.invoked} ${hasOwnTests ? 'test commands' : 'operations'}: ${ok} ok, ${fail} failed, ${info} unknown, ${tally.invoked - ok - fail - info} open`;
+  return `${tally.invoked} ${hasOwnTests ? 'test commands' : 'operations'}: ${ok} ok, ${fail} failed, ${info} unknown, ${tally.invoked - ok - fail - info} pending`;
 }
 
 type Tally = ReturnType<typeof emptyTally>;

@@ -60,11 +60,11 @@ async function planRounds(file: RunFile, runs: number): Promise<Rounds> {
 }
 
 async function runShown(planned: PlannedRun, context: WorkContext & Parameters<CasesOptions['run']>[1]) {
-  const { out, bail, signal, quiet, expect } = context;
+  const { out, bail, signal, quiet, verbose, expect } = context;
   // The time in a history begins with its run.
   const clock = systemClock();
   if (!quiet) process.stderr.write(`${wrap(planLine(planned.plan), textWidth()).join('\n  ')}\n`);
-  const progress = progressFor({ plan: planned.plan, clock, stream: process.stderr, quiet });
+  const progress = progressFor({ plan: planned.plan, clock, stream: process.stderr, quiet, verbose });
   context.onShown(progress.onProgress);
   try {
     return await attemptRun(planned, { out, bail, clock, signal, expect, ...progress });
@@ -78,8 +78,8 @@ function closingText(outcomes: readonly CaseOutcome[], rounds: Rounds, { out, si
     '',
     casesTable(outcomes),
     ...(rounds.length > 1 ? ['', successRates(outcomes)] : []),
-    ...(signal.aborted ? [`interrupted: ${outcomes.length} of ${rounds.flat().length} cases were begun`] : []),
-    `all runs on one page: ${ordealCommand('report', shownPath(out))}`,
+    ...(signal.aborted ? [`interrupted: ${outcomes.length} of ${rounds.flat().length} cases were started`] : []),
+    `report of all runs: ${ordealCommand('report', shownPath(out))}`,
     '',
   ].join('\n');
 }

@@ -51,6 +51,7 @@ export interface RunFlags extends WorkFlags {
   readonly bail?: boolean;
   readonly out: string;
   readonly quiet?: boolean;
+  readonly verbose?: boolean;
   readonly json?: boolean;
   readonly reporter?: readonly string[];
   readonly retryErrors?: number;
@@ -62,7 +63,17 @@ export async function runSession(
   flags: RunFlags,
   onOutcome?: (outcome: CaseOutcome) => void,
 ): Promise<ExitCode> {
-  const { explain: _, bail = false, out, quiet = false, json, reporter = [], retryErrors = 0, ...others } = flags;
+  const {
+    explain: _,
+    bail = false,
+    out,
+    quiet = false,
+    verbose = false,
+    json,
+    reporter = [],
+    retryErrors = 0,
+    ...others
+  } = flags;
   const asked = chosenReporters(json ? ['json', ...reporter] : reporter);
   const startedAt = wallTime();
   const { works, isSingle, seed } = await planWork(target, others).catch((thrown: unknown) => {
@@ -82,12 +93,12 @@ export async function runSession(
   if (flags.dryRun) return exitCode.pass;
 
   let show: (sentence: string) => void = () => undefined;
-  using interrupt = onInterrupt(() => show('interrupted: any faults are undone, and what was recorded is judged'));
+  using interrupt = onInterrupt(() => show('interrupted: undoing faults and checking the partial history'));
   const { signal } = interrupt;
   const clock = systemClock();
   using time = signalAfter(clock, flags.for);
   const context: WorkContext = {
-    ...{ out, bail, quiet, signal, stream, jobs: flags.jobs, retries: retryErrors },
+    ...{ out, bail, quiet, verbose, signal, stream, jobs: flags.jobs, retries: retryErrors },
     timeIsUp: AbortSignal.any([time.signal, signal]),
     leftMs: () => (flags.for === undefined ? undefined : flags.for - clock.now() / nanosPerMs),
     onShown: notice => {
@@ -126,7 +137,7 @@ async function planWork(target: string | undefined, flags: WorkFlags): Promise<P
   const hasEpisodes = episodes !== undefined || forMs !== undefined;
   const [needless] = [shard && 'shard', learn && 'learn', regressions === undefined && jobs && 'jobs'].filter(Boolean);
   if (!hasEpisodes && needless) {
-    throw conflict(`--${needless} is for episodes, and there are none`, 'add --episodes 200, or --for 1h');
+    throw conflict(`--${needless} applies only to episodes`, 'add --episodes 200, or --for 1h');
   }
   const file = await readRequest(target, { over: requestIn(choices), profile, names });
   const main = hasEpisodes ? await episodesOf(file, flags) : await roundsOf(file, runs);
@@ -146,6 +157,6 @@ function planText({ name, planned, sameHistoryAs, request }: ShownPlan, { explai
     ...(explain && request ? [originsTable(originsOf(request, planned))] : []),
     ...(dryRun ? [planLine(planned.plan), sameHistoryAs === null ? scheduleTable(planned.plan) : ''] : []),
   ];
-  const again = sameHistoryAs === null ? '' : ` (judges the history of ${sameHistoryAs} again)`;
+  const again = sameHistoryAs === null ? '' : ` (rechecks the history of ${sameHistoryAs})`;
   return parts.length === 0 ? '' : `${name}${again}\n${parts.filter(Boolean).join('\n')}\n\n`;
 }

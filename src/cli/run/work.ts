@@ -23,6 +23,7 @@ export interface ShownPlan extends PlannedCase {
 
 export interface WorkContext extends Required<Omit<PoolOptions, 'meter' | 'clock' | 'onNotice'>> {
   readonly quiet: boolean;
+  readonly verbose: boolean;
   /** For results. Progress goes to standard error. */
   readonly stream: NodeJS.WriteStream;
   /** Aborted when the time of `--for` has passed. */
