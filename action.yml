@@ -1,19 +1,19 @@
 name: Ordeal
-description: Breaks the network and the nodes of a distributed store, and judges what its clients saw.
+description: Injects network and node faults into a distributed store, and checks its history for consistency violations.
 branding: {icon: zap, color: red}
 inputs:
   run:
     description: What follows "ordeal run" - a configuration or a built-in system, and flags.
     default: ordeal.yaml
   report:
-    description: A folder with the runs of shards. They are merged and judged, and nothing is run.
+    description: A folder with the runs of shards. They are merged into one verdict, and nothing is run.
     default: ''
   artifact:
     description: Name of the artifact with the reports of all runs. Each run of a matrix needs its own.
     default: ordeal
 outputs:
   result:
-    description: Path of the result of the call as JSON (docs/result.schema.json).
+    description: Path of the result as JSON (docs/result.schema.json).
     value: ${{ steps.paths.outputs.result }}
 runs:
   using: composite

@@ -1,5 +1,5 @@
 hypothesis: >
-  A link that comes and goes costs time, but no acknowledged write. Each cut is long enough for doubts about the leader,
+  A flapping link causes delays, but loses no acknowledged write. Each cut is long enough for doubts about the leader,
   and may be over before the next one is elected.
 steps:
   - wait: 400ms..1s

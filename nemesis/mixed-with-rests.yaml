@@ -1,7 +1,7 @@
 hypothesis: >
-  The system survives the loss of any one node, if it has time to repair its copies before the next. A node is cut off,
-  one is paused and one is killed, with a rest after each. The last rest is the longest, because a slow restart
-  shortens it.
+  The system survives the loss of any one node, if it has time to repair its copies before the next. A node is isolated,
+  one is paused and one is killed, with a rest after each. The last rest is the longest, because a slow restart shortens
+  it.
 overlap: false
 steps:
   - wait: 400ms..800ms

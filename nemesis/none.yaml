@@ -1,3 +1,3 @@
 hypothesis: >
-  Without faults every answer is right, and all replicas agree. A system that fails here needs no fault to fail.
+  Without faults every response is correct, and all replicas agree. A system that fails here needs no fault to fail.
 steps: []

@@ -1,6 +1,6 @@
 hypothesis: >
-  When no node has reached another for a moment, as while a switch restarts, all agree again afterwards. Meanwhile the leader has
-  written to its own log what nobody else has heard of, and they need time to sort that out.
+  The cluster converges after a brief total partition, such as a switch restart. Meanwhile the leader has written to its
+  own log what nobody else has heard of, and they need time to sort that out.
 steps:
   - wait: 500ms..1s
   - {fault: partition, shape: all, for: 1500ms..2s}

@@ -1,5 +1,5 @@
 hypothesis: >
-  An isolated follower must not answer reads from its own copy, and must not depose the leader when it returns with a
+  An isolated follower must not serve reads from its local copy, and must not depose the leader when it returns with a
   higher term. Like partition-one, but never hits the leader.
 steps:
   - wait: 400ms..1s

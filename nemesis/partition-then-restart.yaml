@@ -1,6 +1,6 @@
 hypothesis: >
-  No acknowledged write is lost when a node was cut off for so long that everybody noticed. Some clusters get stuck when the two sides
-  meet, so everything is restarted afterwards, as an operator would do.
+  No acknowledged write is lost when a node is isolated long enough for all others to notice. Some clusters get stuck
+  when the two sides meet, so everything is restarted afterwards, as an operator would do.
 steps:
   - wait: 500ms..1s
   - {fault: partition, shape: isolate, target: one, for: 7s..8s}

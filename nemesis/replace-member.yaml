@@ -1,5 +1,5 @@
 hypothesis: >
-  Members can be replaced while the cluster works. One leaves for good, and comes back without data as a new member, which learns
+  Members can be replaced under load. One leaves permanently, and comes back without data as a new member, which learns
   everything from the others.
 steps:
   - wait: 500ms..1s

@@ -1,5 +1,5 @@
 hypothesis: >
-  A node that is too slow is not dead. Its heartbeats and answers are late, and its decisions must still be valid when
+  A node that is too slow is not dead. Its heartbeats and responses are late, and its decisions must still be valid when
   they take effect, not only when it began to make them.
 steps:
   - wait: 400ms..1s

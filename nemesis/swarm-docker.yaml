@@ -1,6 +1,6 @@
 hypothesis: >
-  No combination of faults in containers makes the system wrong. Like swarm, but with the faults that every store in
-  Docker can have: cut links, also in one direction only, and processes that are killed, terminated or paused.
+  No combination of faults in containers causes a violation. Like swarm, but with the faults that every store in Docker
+  can have: cut links, also in one direction only, and processes that are killed, terminated or paused.
 swarm: {choose: 2..5, gap: 300ms..1s, at-once: 2}
 faults:
   - {fault: partition, shape: random-halves, for: 1s..3s}

@@ -1,6 +1,6 @@
 hypothesis: >
-  No order of faults makes the system wrong. Each run mixes faults of processes and of the network, aimed at the leader
-  or at another node. In episodes, it is for bugs that need two or three of them in the right order.
+  No order of faults causes a violation. Each run mixes faults of processes and of the network, aimed at the leader or
+  at another node. In episodes, it is for bugs that need two or three of them in the right order.
 swarm: {choose: 3..9, gap: 100ms..800ms, at-once: 2}
 faults:
   - {fault: partition, shape: isolate, target: primaries, for: 500ms..2500ms}

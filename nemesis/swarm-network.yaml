@@ -1,6 +1,6 @@
 hypothesis: >
-  No combination of network faults makes the system wrong. Like swarm, but without faults of processes: links are cut,
-  also in one direction only, and messages are lost, delayed, duplicated and reordered.
+  No combination of network faults causes a violation. Like swarm, but without faults of processes: links are cut, also
+  in one direction only, and messages are lost, delayed, duplicated and reordered.
 swarm: {choose: 2..5, gap: 300ms..1s, at-once: 2}
 faults:
   - {fault: partition, shape: random-halves, for: 1s..2500ms}

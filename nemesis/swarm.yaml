@@ -1,6 +1,6 @@
 hypothesis: >
-  No combination of faults makes the system wrong. Each run takes a few of these faults and repeats them, two at a
-  time. What one run leaves out can reveal what it would have hidden.
+  No combination of faults causes a violation. Each run takes a few of these faults and repeats them, two at a time.
+  What one run omits can reveal what it would have hidden.
 swarm: {choose: 2..4, gap: 300ms..1s, at-once: 2}
 faults:
   - {fault: partition, shape: random-halves, for: 1s..2500ms}

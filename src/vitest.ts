@@ -58,7 +58,9 @@ expect.extend({
     const checkers = asked.filter(each => typeof each === 'string');
     const others = asked.filter(each => typeof each !== 'string');
     if (checkers.length === 0 || others.some((other, at) => at > 0 || Object.keys({ ...other }).join() !== 'model'))
-      throw new TypeError('name a checker (npx ordeal list checkers), or several, and perhaps a { model } after them');
+      throw new TypeError(
+        'name a checker (npx ordeal list checkers), or several, and optionally a { model } after them',
+      );
     return result(recorded, { checkers, model: others[0]?.model }, this.isNot);
   },
 });

@@ -18,7 +18,7 @@ export function recordingFile(path: string): (transaction: RecordedTransaction) 
       write();
     } catch (error) {
       isWritable = false;
-      warnOnce(`no more transactions are recorded, because of the file: ${(error as Error).message}`);
+      warnOnce(`recording stopped, because the file cannot be written: ${(error as Error).message}`);
       // Another process may have removed it, and there is none unless `ordeal record` has started this one.
       safely(() => unlinkSync(sealOf(path)));
     }

@@ -116,7 +116,7 @@ export async function noticeSignals(): Promise<void> {
 export class DeadlineError extends Error {
   override readonly name = 'DeadlineError';
   constructor(what: string, deadlineMs: number) {
-    super(`${what}: no answer within ${deadlineMs} ms`);
+    super(`${what}: no response within ${deadlineMs} ms`);
   }
 }
 

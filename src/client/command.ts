@@ -40,10 +40,10 @@ export async function commandClient(options: CommandClientOptions): Promise<Clie
   let hasEnded = false;
   try {
     pipe.write(JSON.stringify({ ...hello, type: 'hello', ordeal: version }));
-    const limit = { clock, deadlineMs: readyDeadlineMs, what: 'the client program was asked hello' };
+    const limit = { clock, deadlineMs: readyDeadlineMs, what: 'hello to the client program' };
     const first = await withDeadline(limit, () => lines.next());
     hasEnded = first.done === true;
-    const refusal = first.done === true ? 'the client program ended before it was ready' : notReady(first.value);
+    const refusal = first.done === true ? 'the client program exited before it was ready' : notReady(first.value);
     if (refusal !== null) throw new Error(refusal);
   } catch (error) {
     const story = await lastStory(pipe, hasEnded);
@@ -66,7 +66,7 @@ function notReady(line: string): string | null {
   const said = parseJsonObject(line);
   if (said?.['type'] === 'ready') return null;
   if (said?.['type'] === 'fail' && typeof said['error'] === 'string') return said['error'];
-  return `the client program answered hello with ${showValue(hide(line).trim(), longestLine)}, not with {"type":"ready"}`;
+  return `the client program responded to hello with ${showValue(hide(line).trim(), longestLine)}, not with {"type":"ready"}`;
 }
 
 interface OpenOperation {
@@ -94,7 +94,7 @@ class CommandClient implements Client {
 
   // Ignores the signal: a caller that aborts it also closes the client, which ends the operation.
   async invoke({ f, key, value }: Invocation): Promise<Completion> {
-    if (this.over !== null) throw new CodedFailure({ error: `not asked: ${this.over}`, errorCode: 'client-ended' });
+    if (this.over !== null) throw new CodedFailure({ error: `not sent: ${this.over}`, errorCode: 'client-ended' });
     const id = ++this.serial;
     return await new Promise<Completion>(end => {
       this.open = { id, end };
@@ -122,14 +122,14 @@ class CommandClient implements Client {
       this.finish({ error: `the client program ended${await lastStory(this.pipe, true)}`, errorCode: 'client-ended' });
     } catch (error) {
       const errorCode = error instanceof UnreadableLineError ? 'malformed-response' : 'client-ended';
-      this.finish({ error: `the client program cannot be heard: ${(error as Error).message}`, errorCode });
+      this.finish({ error: `cannot read the client's output: ${(error as Error).message}`, errorCode });
     }
   }
 
   private hear(line: string): void {
     if (this.over !== null) return;
     this.heard = line.trim();
-    const answer = this.open === null ? 'nothing was asked' : answerTo(this.open.id, line);
+    const answer = this.open === null ? 'no request was pending' : answerTo(this.open.id, line);
     if (typeof answer === 'string') {
       this.finish(noAnswer(showValue(hide(line).trim(), longestLine), answer));
       return;
@@ -153,9 +153,9 @@ function answerTo(id: number, line: string): Completion | string {
   const said = parseJsonObject(line);
   if (said === null) return 'not a JSON object';
   const { type, error } = said;
-  if (!outcomes.has(type)) return 'its "type" is none of ok, fail, info';
+  if (!outcomes.has(type)) return 'its "type" is not one of ok, fail, info';
   if (said['id'] !== id) return `its "id" is not ${id}`;
-  if (error !== undefined && typeof error !== 'string') return 'its "error" is not text';
+  if (error !== undefined && typeof error !== 'string') return 'its "error" is not a string';
   const errorCode = knownErrorCode(said['errorCode']);
   return {
     type: type as Completion['type'],

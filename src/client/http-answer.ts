@@ -76,9 +76,9 @@ export function isHttpRead(f: string): boolean {
 
 const doubts = {
   'error-in-body':
-    'the answer reports an error, or just speaks of a timeout (declare with json or body which answers are ok)',
-  'error-instead-of-value': 'the answer has an error in place of its value',
-  'doubtful-not-found': 'an answer that speaks of a timeout does not prove that the key is missing',
+    'the response reports an error or mentions a timeout (use json or body to declare which responses are ok)',
+  'error-instead-of-value': 'the response has an error instead of a value',
+  'doubtful-not-found': 'a response that mentions a timeout does not prove that the key is missing',
 } as const;
 
 export interface Reading {
@@ -112,7 +112,7 @@ export function completionOf(
     return { type: 'ok', value: empty, ...(answer.status === 404 ? {} : { error: said }) };
   }
   if (matched.outcome !== 'ok' && isTimeout) {
-    const error = `after a timeout nobody knows whether it took effect, whatever the configuration says: ${said}`;
+    const error = `the outcome after a timeout is unknown, regardless of the configuration: ${said}`;
     return { type: 'info', error };
   }
   const reported = !looksAtBody(matched) && reportsError(json());

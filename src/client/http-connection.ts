@@ -126,11 +126,11 @@ async function readBody(response: IncomingMessage): Promise<string> {
   let bytes = 0;
   for await (const chunk of response) {
     bytes += (chunk as Buffer).length;
-    if (bytes > mostBodyBytes) throw new Error(`the answer is longer than ${mostBodyBytes} bytes`);
+    if (bytes > mostBodyBytes) throw new Error(`the response is longer than ${mostBodyBytes} bytes`);
     chunks.push(chunk as Buffer);
   }
   const body = Buffer.concat(chunks).toString();
   const excess = jsonExcess(body);
-  if (excess !== null) throw new Error(`the answer ${excess}`);
+  if (excess !== null) throw new Error(`the response ${excess}`);
   return body;
 }

@@ -27,7 +27,7 @@ export function encrypted(socket: Socket, { ca, insecure = false }: TlsSpec): Pr
     });
     secure.once('secureConnect', () => resolve(secure));
     secure.on('error', error => {
-      const hint = secure.authorizationError ? '; tls: {ca: FILE} names whom to trust' : '';
+      const hint = secure.authorizationError ? '; tls: {ca: FILE} sets the trusted CA' : '';
       reject(new Error(`${error.message}${hint}`, { cause: error }));
     });
     secure.once('close', () => reject(new Error('closed before it was encrypted')));

@@ -86,7 +86,7 @@ export class Reader {
   take(length: number): Buffer {
     const start = this.at;
     this.at += Math.max(0, length);
-    if (this.at > this.buffer.length) throw new ProtocolError('an answer that ends too early');
+    if (this.at > this.buffer.length) throw new ProtocolError('a truncated response');
     return this.buffer.subarray(start, this.at);
   }
 }

@@ -93,8 +93,8 @@ function mayBeKept(history: History, { kind }: Anomaly): Doubt | null {
   const silent = silentNodes(history, answers);
   if (answers.length === 0 || silent.length === 0) return null;
   return {
-    title: 'Acknowledged writes are missing on the replicas that answered',
-    sentences: [`${enumerate(silent)} never answered a final read, and may still have it.`],
+    title: 'Acknowledged writes are missing on the replicas that responded',
+    sentences: [`${enumerate(silent)} never responded to a final read, and may still have it.`],
   };
 }
 

@@ -35,7 +35,7 @@ export function errorGroups({ operations, header }: History): readonly ErrorGrou
     groups.set(name, group);
     return group;
   };
-  const silent = emptyGroup('no answer, and no error');
+  const silent = emptyGroup('no response, and no error');
   const failed = emptyGroup('failed, and no error was recorded');
   for (let id = 0; id < outcome.length; id++) {
     if (outcome[id] === outcomeCodes.ok || isRefused(columns, id)) continue;

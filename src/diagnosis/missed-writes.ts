@@ -62,7 +62,7 @@ function missingInTheEnd(steps: readonly KeyStep[], first: readonly KeyStep[]): 
     const put = first.length + steps.filter(step => isAcknowledged(step, call)).length;
     const taken = steps.filter(step => taking.has(step.f) && (!isAnswer(step) || (step.value ?? null) !== null)).length;
     if ((last.value ?? null) !== null || put <= taken) return null;
-    return `The last ${last.f} (#${id}) found nothing, although of ${countOf(put, 'item')} at most ${taken} ever came out.`;
+    return `The last ${last.f} (#${id}) found nothing, although of ${countOf(put, 'item')} at most ${taken} had been removed.`;
   }
   if (steps.some(step => isWrite(step) && !adding.has(step.f))) return null;
   const removals = groupBy(
@@ -78,7 +78,7 @@ function missingInTheEnd(steps: readonly KeyStep[], first: readonly KeyStep[]): 
   );
   if (!missing) return null;
   const what = first.includes(missing)
-    ? `${showValue(missing.value)}, which was there at first`
+    ? `${showValue(missing.value)}, which was present initially`
     : `${missing.f} ${showValue(missing.value)} (#${missing.operation.id}), which had been acknowledged`;
   return `The last read (#${id}) lacks ${what}.`;
 }
@@ -168,9 +168,9 @@ function displaced(steps: readonly KeyStep[]): Loss | null {
   const holders = lasts.map(holder);
   const gone = new Map(lacked.filter(one => !holders.some(holds => holds(one))).map(one => [valueKey(one.value), one]));
   const loss = (write: KeyStep, place: number, shownBy?: Operation): Loss => {
-    const had = shownBy ? `#${shownBy.id} read it as entry ${place}` : `It was told that it is entry ${place}`;
+    const had = shownBy ? `#${shownBy.id} read it as entry ${place}` : `It returned offset ${place}`;
     const instead = `the last read (#${last.operation.id}) has ${showValue(entries[place])} in its place`;
-    const proof = `${had}, but ${instead}: the list went on without ${showValue(write.value)}.`;
+    const proof = `${had}, but ${instead}: the list continued without ${showValue(write.value)}.`;
     return { write, all: [write], reads: [last.operation], shownBy, proof };
   };
   for (const { operation, value } of gone.size === 0 ? [] : plainReads(steps)) {

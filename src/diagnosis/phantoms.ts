@@ -47,8 +47,8 @@ function phantomCase(read: Operation, element: unknown): FoundCase {
     violation: 'phantom',
     key: read.key,
     sentences: [
-      `${node(read)} answered a read${where} (#${read.id}) ${at(read)} with ${showValue(element)} among the elements.`,
-      `Nobody had asked to add ${showValue(element)} by then.`,
+      `${node(read)} responded to a read${where} (#${read.id}) ${at(read)} with ${showValue(element)} among the elements.`,
+      `No client had tried to add ${showValue(element)} by then.`,
     ],
     expected: null,
     actual: null,

@@ -52,13 +52,13 @@ export function rivalLeaders(
   const leaders = [...leads].flatMap(([name, isLeader]) => (isLeader ? [name] : []));
   if (leaders.length < 2) return [];
   return [
-    `Before that fault ended, ${enumerate(leaders)} ${leaders.length === 2 ? 'both' : 'all'} believed that they led.`,
+    `Before that fault ended, ${enumerate(leaders)} ${leaders.length === 2 ? 'both' : 'all'} claimed to be the leader.`,
   ];
 }
 
 /** What is said of a stale read unless a later one has what it lacked. */
 export function notFoundLater(what = 'what was missing'): string {
-  return `The history does not show whether ${what} is lost or was only late.`;
+  return `The history does not show whether ${what} was lost or only delayed.`;
 }
 
 /** Where two values differ that look the same when they are cut; nothing if there are none. */
@@ -73,7 +73,7 @@ export function hiddenDifference(operations: readonly Operation[]): readonly str
       let same = 0;
       while (text[same] === other.text[same]) same++;
       const [first, second] = [other.text, text].map(one => `…${cut(one.slice(same - 8), 32)}`);
-      return [`The values begin alike, and differ further on: #${other.id} has ${first}, and #${id} has ${second}.`];
+      return [`The values share a prefix and then differ: #${other.id} has ${first}, and #${id} has ${second}.`];
     }
   }
   return [];

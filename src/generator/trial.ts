@@ -41,7 +41,7 @@ export function accepted(invocation: Invocation): Trial {
   return {
     invocation,
     fits: ({ type, value }) => type === 'ok' && !isRefusal(f, value),
-    otherwise: `${f} is never answered with ok`,
+    otherwise: `${f} never returns ok`,
   };
 }
 
@@ -51,7 +51,7 @@ export function plain(invocation: Invocation, model: Model): Trial {
   return {
     invocation,
     fits: ({ type, value: output }) => type !== 'ok' || !isOverlooked(model, { f, input, output }),
-    otherwise: `${f} is answered with a value, which says nothing to the model ${model.name}`,
+    otherwise: `${f} returns a value, which the model ${model.name} cannot interpret`,
   };
 }
 
@@ -78,7 +78,7 @@ export function notFound({ f, key }: { readonly f: string; readonly key: Key }):
   return {
     invocation: { f, key, value: null },
     fits: isNothing,
-    otherwise: `nobody has written the key ${key}, but ${f} never returns null for it`,
+    otherwise: `the key ${key} was never written, but ${f} never returns null for it`,
   };
 }
 
@@ -87,7 +87,7 @@ export function untouched({ f, key }: { readonly f: string; readonly key: Key })
   return {
     ...notFound({ f, key }),
     otherwise: `the store is not empty: the key ${key} has a value before the run has written anything`,
-    hint: 'remove what earlier use has left in the folders, volumes or image of the store',
+    hint: 'remove leftover data from the folders, volumes or image of the store',
   };
 }
 
@@ -100,6 +100,6 @@ export function refused(invocation: Invocation): Trial {
   return {
     invocation,
     fits: ({ type, value }) => type !== 'ok' || isRefusal(invocation.f, value),
-    otherwise: `${invocation.f} is answered with ok, although the key does not have the value that it expects`,
+    otherwise: `${invocation.f} returns ok, although the key does not have the expected value`,
   };
 }

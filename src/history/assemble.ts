@@ -180,6 +180,6 @@ export class HistoryAssembly {
 
 function againstTheRules(message: string): Malformed {
   const hint =
-    'a process does one operation at a time; after "info" it goes on under a new number, as the operation may still happen';
+    'a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen';
   return new Malformed(message, { key: 'process', hint });
 }

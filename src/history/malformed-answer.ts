@@ -9,11 +9,11 @@ import type { CodedError } from './error-code.ts';
 type Expected = Readonly<Record<'node' | 'type', string>>;
 
 export function answerOfOtherType({ node, type }: Expected, given: unknown): CodedError {
-  return { error: `${node} answered with ${showValue(given)} instead of "${type}"`, errorCode: 'malformed-response' };
+  return { error: `${node} responded with ${showValue(given)} instead of "${type}"`, errorCode: 'malformed-response' };
 }
 
 export function malformedAnswer({ node, type }: Expected, why: string): CodedError {
-  return { error: `malformed ${type} of ${node}: ${why}`, errorCode: 'malformed-response' };
+  return { error: `malformed ${type} from ${node}: ${why}`, errorCode: 'malformed-response' };
 }
 
 /** The error of an operation that reads a value in order to change it, and fails because no client can have written that. */
@@ -23,13 +23,13 @@ export function damagedValue(value: unknown): CodedError {
   // JSON would show Infinity as null.
   const shown = typeof part === 'number' ? part : showValue(part);
   return {
-    error: `the store holds a damaged value: ${odd.length > 0 ? 'a list with ' : ''}${shown}`,
+    error: `the store holds a corrupt value: ${odd.length > 0 ? 'a list with ' : ''}${shown}`,
     errorCode: 'corrupt-value',
   };
 }
 
 export function notBase64(value: unknown): CodedError {
-  return { error: `the value is not text in base64: ${showValue(value)}`, errorCode: 'malformed-response' };
+  return { error: `the value is not a base64 string: ${showValue(value)}`, errorCode: 'malformed-response' };
 }
 
 /** An answer over HTTP that is declared as `ok`, and lacks what it should have. */

@@ -18,7 +18,7 @@ export class ProcessLedger {
   invoke(process: ProcessId): number | string {
     const before = this.open.get(process);
     if (before !== undefined) return `process ${process} invokes while its operation #${before} is still open`;
-    if (this.isRetired(process)) return `process ${process} is used again after an operation of it ended "info"`;
+    if (this.isRetired(process)) return `process ${process} is used again after one of its operations ended "info"`;
     const id = this.operations++;
     this.open.set(process, id);
     return id;
@@ -28,7 +28,7 @@ export class ProcessLedger {
   opened(process: ProcessId): number | string {
     const id = this.open.get(process);
     if (id !== undefined) return id;
-    if (this.isRetired(process)) return `process ${process} completes again after an operation of it ended "info"`;
+    if (this.isRetired(process)) return `process ${process} completes again after one of its operations ended "info"`;
     return `process ${process} completes, but has no open invocation`;
   }
 

@@ -144,7 +144,7 @@ function measuresOf({ application, header }: History): readonly string[] {
 function notesOnKeys({ header, operations }: History): readonly string[] {
   const { keys } = columnsOf(operations);
   return isForeign(header) && keys.length > 1 && keys.includes(null)
-    ? ['some operations have a key and others have none; a model such as register judges those without by themselves']
+    ? ['some operations have a key and others have none; a model such as register checks the keyless ones separately']
     : [];
 }
 
@@ -176,11 +176,11 @@ function chosenCheckers(
   if (application && model === null && asked === null) return ['application'];
   const ofWorkload = allWorkloads.find(({ name }) => name === header.workload)?.checkers ?? [];
   if (ofWorkload.length === 0 && model === null && asked === null) {
-    throw new OrdealError('the history does not say how to judge it: its workload is not one of ours', {
+    throw new OrdealError('the history does not specify how to check it: its workload is not built in', {
       code: 'NOTHING_TO_JUDGE',
       hint: isForeign(header)
         ? 'name a model (--model cas-register) or a checker (--checker set)'
-        : `name the model (--model) and the checkers (--checker) of ${header.workload}${header.model === null ? '' : `; the history calls its model ${header.model}`}. Those of your own are given to judge(), in code`,
+        : `name the model (--model) and the checkers (--checker) of ${header.workload}${header.model === null ? '' : `; the history calls its model ${header.model}`}. Pass custom ones to judge() in code`,
       place: { file },
     });
   }
@@ -190,7 +190,7 @@ function chosenCheckers(
 }
 
 function initialForNobody({ file }: JudgeTask): OrdealError {
-  return new OrdealError('an initial value was given, but no checker judges by a model', {
+  return new OrdealError('an initial value was given, but no checker uses a model', {
     code: 'NO_MODEL',
     hint: 'name one with --model (ordeal list models)',
     place: { file },
@@ -242,7 +242,7 @@ const memoryErrors = /^(Array buffer allocation failed|(Map|Set) maximum size ex
 export function failureOf(error: unknown): Loss {
   const message = error instanceof Error ? error.message : String(error);
   if (error instanceof RangeError && memoryErrors.test(message)) {
-    return { reason: 'memory', detail: `it needed more memory than there is: ${message}` };
+    return { reason: 'memory', detail: `it ran out of memory: ${message}` };
   }
   return {
     reason: 'crash',

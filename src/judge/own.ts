@@ -33,7 +33,7 @@ export function checkersAmong(own: readonly Importable[], { mayReplace = true } 
       all.findIndex(({ name }) => name === one.name) < at || (!mayReplace && isOwn(one) && isBuiltIn(one.name)),
   );
   if (second)
-    throw conflict(`two checkers are called ${second.name}`, 'give yours a name of its own (ordeal list checkers)');
+    throw conflict(`two checkers are called ${second.name}`, 'give yours a unique name (ordeal list checkers)');
   return all;
 }
 

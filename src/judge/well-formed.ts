@@ -19,7 +19,7 @@ const anomaly = z.object(
     operations: z.array(z.int('the id of an operation').min(0), 'a list of ids'),
     title: text.optional(),
     subject: text.optional(),
-    violation: z.enum(known, 'one that ordeal knows, or be left out').optional(),
+    violation: z.enum(known, 'one that ordeal knows, or be omitted').optional(),
   },
   'an object',
 );

@@ -76,7 +76,7 @@ function runWorker(
     });
     const end = (): void => void worker.terminate();
     let refusal: OrdealError | null = null;
-    let loss: Loss | null = crash('its thread ended without a word');
+    let loss: Loss | null = crash('its thread exited without a result');
     let isLate = false;
     let stopWatch = (): void => undefined;
     worker.on('message', (message: WorkerMessage) => {
@@ -89,7 +89,7 @@ function runWorker(
       // The result was on its way when the thread was ended, so the next checker did nothing wrong.
       if (isLate) loss = null;
       stopWatch = clock.schedule(waitMs, () => {
-        const detail = `no verdict within ${formatDurationMs(waitMs)}, so it was ended; give it more time with --budget`;
+        const detail = `no verdict within ${formatDurationMs(waitMs)}, so it was stopped; give it more time with --budget`;
         [loss, isLate] = [{ reason: 'timeout', detail }, true];
         end();
       });
@@ -121,7 +121,7 @@ function lossOfHistory({ reason, detail }: Loss, { file, memoryMb }: { file: str
   if (reason !== 'memory') return new Error(`the worker that read ${file} was lost: ${detail}`);
   return new OrdealError(`the history needs more than ${memoryMb} MB of memory`, {
     code: 'HISTORY_TOO_LARGE',
-    hint: 'record a shorter run, or judge it on a machine with more memory',
+    hint: 'record a shorter run, or check it on a machine with more memory',
     place: { file },
     exit: exitCode.unknown,
   });

@@ -80,7 +80,9 @@ export class OwnTestsRun {
     const [other] = ofKind(tests.commands, planned === 'finally' ? 'eventually' : 'finally');
     const isOnlyRun = otherRuns?.moreToCome === false && otherRuns.earlier.length === 0;
     if (other && kind === planned && isOnlyRun) {
-      this.notes.push(`${other.name} did not run, because a run has one of the two kinds of ends; --runs 2 has both`);
+      this.notes.push(
+        `${other.name} did not run, because a run uses either eventually_ or finally_ commands; --runs 2 covers both`,
+      );
     }
     const command = kind && drawCommand(random.fork('last'), ofKind(tests.commands, kind));
     if (!command) return;

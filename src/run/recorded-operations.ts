@@ -63,7 +63,7 @@ function requireClocks({ events }: RecordedOperations, { faults }: History): voi
   if (affected === undefined) return;
   throw new OrdealError(`a fault has changed the clock of ${affected}, so its operations have no order`, {
     code: 'NO_ORDER',
-    hint: 'spare the containers that record operations, or run without clock faults',
+    hint: 'exclude the containers that record operations from faults, or run without clock faults',
   });
 }
 

@@ -26,6 +26,6 @@ export async function neverSettled(healed: Stage): Promise<readonly string[]> {
   const missing = await settle(healed, secondChance * healed.plan.convergenceDeadlineMs);
   if (missing === null) return [];
   return [
-    `the nodes did not work together again after healing: ${missing}. See their logs; if they only need longer, raise --converge-within`,
+    `the cluster did not recover after healing: ${missing}. See their logs; if they only need longer, raise --converge-within`,
   ];
 }

@@ -63,7 +63,7 @@ export class Clients {
     };
     if (host.isDown) return end({ type: 'fail', error: 'the node is down' });
     timeline.at(timeline.nowMs + patienceMs, () =>
-      end({ type: 'info', error: 'no answer within a second', errorCode: 'timeout' }),
+      end({ type: 'info', error: 'no response within a second', errorCode: 'timeout' }),
     );
     host.request(invocation, end);
   }

@@ -48,12 +48,12 @@ export interface PlannedFault {
 export const simulatedFaults = {
   partition: 'messages between these nodes and the others are lost',
   'one-way': 'messages to these nodes are lost, and those from them arrive',
-  kill: 'the nodes crash within 50 ms, perhaps in the middle of what they send or write, and start again when the fault ends',
-  pause: 'the nodes stand still',
-  loss: 'of the messages from and to these nodes, 30 % are lost',
+  kill: 'the nodes crash within 50 ms, possibly during a send or write, and restart when the fault ends',
+  pause: 'the nodes are paused',
+  loss: '30 % of the messages from and to these nodes are lost',
   delay: 'messages from and to these nodes are 50 to 150 ms late',
-  duplicate: 'of the messages from and to these nodes, 30 % arrive twice',
-  reorder: 'of the messages from and to these nodes, 30 % are overtaken by later ones',
+  duplicate: '30 % of the messages from and to these nodes are duplicated',
+  reorder: '30 % of the messages from and to these nodes are reordered',
   clock: 'the wall clocks of these nodes are a second fast',
 } as const;
 

@@ -51,7 +51,7 @@ export async function readFinally(cluster: Cluster, clients: Clients, reads: rea
   if (clients.succeeded > before) return;
   throw new OrdealError(`no read has succeeded since everything was healed ${deadlineMs / 1000} s ago`, {
     code: 'NOTHING_ANSWERED',
-    hint: 'if the nodes did not refuse: a simulated node may wait only for what its machine gives it: not for a timer of its own, a file or a socket',
+    hint: 'unless the nodes rejected the reads: a simulated node may await only its simulated machine, not real timers, files or sockets',
   });
 }
 

@@ -106,7 +106,7 @@ export class Host {
       const { life } = this;
       const completion = await node.request(copyOf(operation) as Invocation);
       if (this.life !== life) return;
-      requireCompletion(completion, () => `the answer of ${this.options.id} to ${operation.f}`);
+      requireCompletion(completion, () => `the response of ${this.options.id} to ${operation.f}`);
       this.unanswered.delete(answer);
       answer(copyOf(completion) as Completion);
     });
@@ -198,21 +198,21 @@ function requireJson(value: unknown, what: () => string): void {
   if (hindrance === null) return;
   throw new OrdealError(`${what()} is not JSON: ${hindrance.trim().replace(/^is /, 'it is ')}`, {
     code: 'NOT_JSON',
-    hint: 'send, store and answer what JSON can hold: null instead of undefined, [...map] instead of a Map, a text for a huge number',
+    hint: 'send, store and return only JSON values: null instead of undefined, [...map] instead of a Map, a string for a huge number',
   });
 }
 
 function noSuchPeer(id: NodeName, to: NodeName, peers: readonly NodeName[]): OrdealError {
   return new OrdealError(`${id} sends a message to ${JSON.stringify(to)}, which is not one of its peers`, {
     code: 'NO_SUCH_PEER',
-    hint: `its peers are ${peers.join(', ')}; what a node tells itself needs no message`,
+    hint: `its peers are ${peers.join(', ')}; a node cannot send to itself`,
   });
 }
 
 function requireCompletion(answer: Completion | undefined, what: () => string): void {
   const hasType = answer && ['ok', 'fail', 'info'].includes(answer.type);
   if (hasType && typeof (answer.error ?? '') === 'string') return requireJson(answer.value ?? null, what);
-  throw new OrdealError(`${what()} has ${hasType ? 'an error that is no text' : 'no type ok, fail or info'}`, {
+  throw new OrdealError(`${what()} has ${hasType ? 'an error that is not a string' : 'no type ok, fail or info'}`, {
     code: 'NOT_AN_ANSWER',
     hint: "return {type: 'ok'}, {type: 'ok', value} for a read, or {type: 'fail', error: 'why'}",
   });

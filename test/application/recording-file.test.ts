@@ -34,6 +34,6 @@ test('a file that cannot be written gives one warning and no error', async () =>
   write(transaction);
   await new Promise(resolve => process.nextTick(resolve));
   expect(warnings).toEqual([
-    expect.stringMatching(/^ordeal: no more transactions are recorded, because of the file: E/),
+    expect.stringMatching(/^ordeal: recording stopped, because the file cannot be written: E/),
   ]);
 });

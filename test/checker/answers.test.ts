@@ -111,7 +111,7 @@ describe('an answer', () => {
     expect(verdict('log', ['append', 5, 0], ['append', 7, 7])).toBe('invalid');
     expect(verdict('log', ['append', 'a', 'OK'])).toMatch(/^UNSUPPORTED_OPERATION: .* not "OK"$/);
     expect(verdict('mutex', ['acquire', null, 17])).toBe(
-      'UNSUPPORTED_OPERATION: acquire (#0) returned 17, which says nothing to the model mutex',
+      'UNSUPPORTED_OPERATION: acquire (#0) returned 17, which the model mutex cannot interpret',
     );
   });
 });

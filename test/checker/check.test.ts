@@ -94,13 +94,13 @@ describe('the entry point for programs', () => {
   test('refuses events that cannot have happened in this order, and operations that the model does not know', () => {
     expect(() => check([ok(0)], register)).toThrow('event 0: process 0 completes');
     expect(() => check([invoke(0, 'write', 1), invoke(0, 'read')], register)).toThrow('event 1: process 0');
-    expect(() => check([invoke(0, 'pop'), ok(0)], register)).toThrow('does not know the operation "pop"');
+    expect(() => check([invoke(0, 'pop'), ok(0)], register)).toThrow('does not support the operation "pop"');
   });
 
   test('refuses events that the types forbid, as JavaScript does not', () => {
     const checked = (event: object) => () => check([event as SimpleEvent], register);
     const read = { process: 0, type: 'invoke', f: 'read' };
-    expect(checked({ ...read, process: 'a' })).toThrow('event 0: "process" must be a whole number from 0');
+    expect(checked({ ...read, process: 'a' })).toThrow('event 0: "process" must be an integer from 0');
     expect(checked({ ...read, type: 'call' })).toThrow('event 0: "type" is "call", which is unknown');
     expect(checked({ ...read, key: ['x'] })).toThrow('event 0: "key" must be a string, a number or null');
   });

@@ -56,7 +56,9 @@ describe('ordeal convert', () => {
 
   test('keeps a truncated history truncated', async () => {
     const out = await convert(edn.slice(0, -30), { to: 'jsonl' });
-    expect(readHistory(out).truncated).toBe('no closing line: the run was killed or is still going; 5 events read');
+    expect(readHistory(out).truncated).toBe(
+      'no closing line: the run was killed or is still in progress; 5 events read',
+    );
   });
 
   test('obeys the flags', async () => {

@@ -30,8 +30,8 @@ describe('hello', () => {
 
   test.each([
     ['says why it cannot', '{"type":"fail","error":"no such node"}', 'no such node'],
-    ['says something else', 'starting up...', 'answered hello with "starting up..."'],
-    ['says something else in JSON', '{"type":"ok"}', 'answered hello with "{\\"type\\":\\"ok\\"}"'],
+    ['says something else', 'starting up...', 'responded to hello with "starting up..."'],
+    ['says something else in JSON', '{"type":"ok"}', 'responded to hello with "{\\"type\\":\\"ok\\"}"'],
   ])('a process that %s is rejected, and ended', async (_, line, error) => {
     const pipe = new ScriptedPipe((_message, self) => self.say(line));
     await expect(connected(pipe)).rejects.toThrow(error);
@@ -40,14 +40,14 @@ describe('hello', () => {
 
   test('fails when the process exits', async () => {
     const pipe = new ScriptedPipe((_message, self) => self.end());
-    await expect(connected(pipe)).rejects.toThrow('the client program ended before it was ready');
+    await expect(connected(pipe)).rejects.toThrow('the client program exited before it was ready');
   });
 
   test('fails at the deadline when the process does not answer, and the process is stopped', async () => {
     const pipe = new ScriptedPipe(() => undefined);
     const clock = new FakeClock();
     const client = commandClient({ pipe, hello, clock, readyDeadlineMs: 700 });
-    await expect(clock.run(client)).rejects.toThrow('the client program was asked hello: no answer within 700 ms');
+    await expect(clock.run(client)).rejects.toThrow('hello to the client program: no response within 700 ms');
     expect(pipe.disposed).toBe(true);
   });
 });
@@ -78,10 +78,10 @@ describe('an operation', () => {
     ['NaN', '{"type":"ok","id":1,"value":NaN}', 'NaN}": not a JSON object'],
     ['a list', '[1]', 'the client said "[1]": not a JSON object'],
     ['an empty line', '', 'the client said "": not a JSON object'],
-    ['another type', '{"type":"done","id":1}', 'its "type" is none of ok, fail, info'],
+    ['another type', '{"type":"done","id":1}', 'its "type" is not one of ok, fail, info'],
     ['another id', '{"type":"ok","id":2}', 'its "id" is not 1'],
     ['no id', '{"type":"fail"}', 'its "id" is not 1'],
-    ['an error that is no text', '{"type":"fail","id":1,"error":5}', 'its "error" is not text'],
+    ['an error that is not a string', '{"type":"fail","id":1,"error":5}', 'its "error" is not a string'],
     ['a long line', 'x'.repeat(500), `"${'x'.repeat(198)}…: not a JSON object`],
   ])(
     'is info when it is answered with %s; then nothing more is asked, and the run does not pass',
@@ -133,7 +133,7 @@ describe('an operation', () => {
     await using other = await connected(unheard);
     expect(await invoke(other, add)).toEqual({
       type: 'info',
-      error: 'the client program cannot be heard: EIO',
+      error: "cannot read the client's output: EIO",
       errorCode: 'client-ended',
     });
   });
@@ -144,14 +144,14 @@ describe('an operation', () => {
     gone.end();
     await settled();
     await expect(invoke(client, add)).rejects.toThrow(
-      new CodedFailure({ error: 'not asked: the client program ended', errorCode: 'client-ended' }),
+      new CodedFailure({ error: 'not sent: the client program ended', errorCode: 'client-ended' }),
     );
 
     const talkative = answering(() => undefined);
     await using other = await connected(talkative);
     talkative.say('hi');
     await settled();
-    const reason = 'not asked: the client said "hi": nothing was asked';
+    const reason = 'not sent: the client said "hi": no request was pending';
     await expect(invoke(other, add)).rejects.toThrow(new DefiniteError(reason));
     expect([gone, talkative].map(({ written }) => written.length)).toEqual([1, 1]);
   });

@@ -223,12 +223,12 @@ describe.each([
   test('a create that is missing, or that overwrites, is found before a run that needs it', async () => {
     const hint = expect.stringContaining('client.functions.create');
     await expect(selfTest(casCounter, withoutCreate)).rejects.toMatchObject({
-      message: expect.stringContaining('a cas from null, which is never answered with ok'),
+      message: expect.stringContaining('a cas from null, which never returns ok'),
       hint,
     });
     const overwriting = `${withoutCreate}\n    create:${/write:(.*)/.exec(withoutCreate)?.[1]}`;
     await expect(selfTest(casCounter, overwriting)).rejects.toMatchObject({
-      message: expect.stringContaining('cas is answered with ok, although'),
+      message: expect.stringContaining('cas returns ok, although'),
       hint,
     });
   });

@@ -517,10 +517,10 @@ describe('outcomes', () => {
     const endings = ['tw==', '101', 101, [['MQ=='], ['tw==']]].map(ending);
     for (const { errorCode } of endings) expect(errorCode).toBe('malformed-response');
     expect(endings.map(({ error }) => error)).toEqual([
-      'the value is not text in base64: "tw=="',
-      'the value is not text in base64: "101"',
-      'the value is not text in base64: 101',
-      'the value is not text in base64: "tw=="',
+      'the value is not a base64 string: "tw=="',
+      'the value is not a base64 string: "101"',
+      'the value is not a base64 string: 101',
+      'the value is not a base64 string: "tw=="',
     ]);
   });
 

@@ -254,10 +254,10 @@ describe('a reply is info, with the reason, when it', () => {
     const write = { workload: 'lin-kv', f: 'write', key: 'x', value: 1 };
     const replies: Body[] = [{ type: 'read_ok', value: 1 }, {}, { type: 7 }, { type: 'write' }];
     expect(await Promise.all(replies.map(reply => outcome({ ...write, reply })))).toEqual([
-      'info: n1 answered with "read_ok" instead of "write_ok"',
-      'info: n1 answered with nothing instead of "write_ok"',
-      'info: n1 answered with 7 instead of "write_ok"',
-      'info: n1 answered with "write" instead of "write_ok"',
+      'info: n1 responded with "read_ok" instead of "write_ok"',
+      'info: n1 responded with nothing instead of "write_ok"',
+      'info: n1 responded with 7 instead of "write_ok"',
+      'info: n1 responded with "write" instead of "write_ok"',
     ]);
   });
 
@@ -284,20 +284,20 @@ describe('a reply is info, with the reason, when it', () => {
       { workload: 'lww-map', f: 'get', key: 'x', reply: { type: 'get_ok' } },
     ];
     expect(await Promise.all(cases.map(outcome))).toEqual([
-      'info: malformed read_ok of n1: it has no "value"',
-      'info: malformed echo_ok of n1: it has no "echo"',
-      'info: malformed generate_ok of n1: it has no "id"',
-      'info: malformed read_ok of n1: its "messages" is not an array',
-      'info: malformed read_ok of n1: its "value" is not an array',
-      'info: malformed read_ok of n1: "value" is not a number',
-      'info: malformed read_ok of n1: "value" is too large to be held exactly',
-      'info: malformed send_ok of n1: "offset" is not an integer',
-      'info: malformed poll_ok of n1: its "msgs" is not an object',
-      'info: malformed poll_ok of n1: its messages of "k" are not an array',
-      'info: malformed poll_ok of n1: among its messages of "k" is one that is not [offset, message]',
-      'info: malformed poll_ok of n1: an offset among the messages of "k" is not an integer',
-      'info: malformed list_committed_offsets_ok of n1: the offset of "k" is not an integer',
-      'info: malformed get_ok of n1: it has no "value"',
+      'info: malformed read_ok from n1: it has no "value"',
+      'info: malformed echo_ok from n1: it has no "echo"',
+      'info: malformed generate_ok from n1: it has no "id"',
+      'info: malformed read_ok from n1: its "messages" is not an array',
+      'info: malformed read_ok from n1: its "value" is not an array',
+      'info: malformed read_ok from n1: "value" is not a number',
+      'info: malformed read_ok from n1: "value" is too large to be represented exactly',
+      'info: malformed send_ok from n1: "offset" is not an integer',
+      'info: malformed poll_ok from n1: its "msgs" is not an object',
+      'info: malformed poll_ok from n1: its messages of "k" are not an array',
+      'info: malformed poll_ok from n1: among its messages of "k" is one that is not [offset, message]',
+      'info: malformed poll_ok from n1: an offset among the messages of "k" is not an integer',
+      'info: malformed list_committed_offsets_ok from n1: the offset of "k" is not an integer',
+      'info: malformed get_ok from n1: it has no "value"',
     ]);
   });
 });

@@ -67,7 +67,7 @@ async function answerWith(tls: string): Promise<unknown> {
     return [ready, ...answers];
   } catch (error) {
     expect(ready).toBe(
-      `https://127.0.0.1:${port}/ does not answer yet: could not connect: ${(error as Error).message}`,
+      `https://127.0.0.1:${port}/ does not respond yet: could not connect: ${(error as Error).message}`,
     );
     return (error as Error).message;
   }

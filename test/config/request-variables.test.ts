@@ -58,7 +58,7 @@ async function askedIfReady({ described: { ready } }: DescribedChoice): Promise<
   await using server = createServer((message, response) => response.end(void (path = message.url ?? '')));
   const endpoint = await endpointOf(server);
   const context = { endpoint: () => endpoint, clock: systemClock() } as unknown as NodeContext<unknown>;
-  expect(await isReady({ ...ready, status: [204] }, context)).toContain(`${path} answers with status 200`);
+  expect(await isReady({ ...ready, status: [204] }, context)).toContain(`${path} responds with status 200`);
   return path;
 }
 
@@ -83,7 +83,7 @@ describe.each(['Zq9"a\'\\ &=+%41#/{key}{kye}$x${y}$$ü😀Zq9', '{Zq9Zq9}'])('th
     ['by name in a query', { path: `/?p=${name}` }, ({ path }) => inQuery(path)],
     ['by name in JSON', { body: { p: name } }, ({ body }) => inJson(body)],
     ['by name in a text', { body: name }, ({ body }) => body],
-    ['by name in a text of JSON', { headers: json, body: `{"p":"${name}"}` }, ({ body }) => inJson(body)],
+    ['by name in a string of JSON', { headers: json, body: `{"p":"${name}"}` }, ({ body }) => inJson(body)],
     ['by name in a form', { headers: form, body: `p=${name}&v={value}` }, ({ body }) => inQuery(body)],
     [
       'by name where the type is a variable',
@@ -98,7 +98,7 @@ describe.each(['Zq9"a\'\\ &=+%41#/{key}{kye}$x${y}$$ü😀Zq9', '{Zq9Zq9}'])('th
     ['by value in a query', { path: `/?p=${encoded}` }, ({ path }) => inQuery(path)],
     ['by value in JSON', { body: { p: password } }, ({ body }) => inJson(body)],
     [
-      'by value in a text of JSON',
+      'by value in a string of JSON',
       { headers: json, body: JSON.stringify({ p: password }) },
       ({ body }) => inJson(body),
     ],

@@ -128,7 +128,7 @@ test('transactions that keep to no level do not even keep to the weakest', () =>
 test('values that look the same when they are cut are shown where they differ', () => {
   const [one, other] = ['1', '2'].map(end => `"${'a'.repeat(70)}${end}"`);
   expect(worst('kv', [`put x ${one}`, `put x ${other}`, `get x -> ${one}`]).sentences).toContain(
-    'The values begin alike, and differ further on: #1 has …aaaaaaaa2", and #2 has …aaaaaaaa1".',
+    'The values share a prefix and then differ: #1 has …aaaaaaaa2", and #2 has …aaaaaaaa1".',
   );
 });
 
@@ -158,16 +158,16 @@ test('an element is not called lost while a replica that may have it is silent; 
   const lines = ['n2 add - 1', 'phase final-reads', 'read -> []'];
   expect(findingsIn(lines, [set])).toMatchObject([
     {
-      title: 'Acknowledged writes are missing on the replicas that answered',
+      title: 'Acknowledged writes are missing on the replicas that responded',
       signature: 'lost-write:g-set',
-      cases: [{ sentences: [expect.any(String), 'n2 never answered a final read, and may still have it.'] }],
+      cases: [{ sentences: [expect.any(String), 'n2 never responded to a final read, and may still have it.'] }],
     },
   ]);
 });
 
 test('an operation that failed is not counted as one without an answer', () => {
   const { errors } = diagnose(history('p0 invoke write x 1\np0 info\np1 invoke read x\np1 fail'), []);
-  expect(errors.map(({ text }) => text)).toEqual(['no answer, and no error', 'failed, and no error was recorded']);
+  expect(errors.map(({ text }) => text)).toEqual(['no response, and no error', 'failed, and no error was recorded']);
 });
 
 test('keys are counted only if all of them are known', () => {

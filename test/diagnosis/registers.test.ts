@@ -74,7 +74,7 @@ test('a value that only the smaller side of a partition returned may be kept all
     n3 returned 1 for key x at 0.009 s.
     n3 had already acknowledged write 2 on key x at 0.004 s.
     When the read began, 1 had been out of date for 0.004 s: it was replaced during fault #1 (partition n1,n2|n3).
-    The history does not show whether what was missing is lost or was only late."
+    The history does not show whether what was missing was lost or only delayed."
   `);
 });
 
@@ -257,7 +257,7 @@ test('a write that overlapped a compare-and-set came after it when that still fo
     n1 had already acknowledged write 3 on key x at 0.005 s.
     When the read began, 2 had been out of date for 0.002 s: it was replaced during fault #1 (partition n1,n2|n3).
     cas 1 to 2 (#1) still found 1, so 2 came before 3.
-    The history does not show whether what was missing is lost or was only late."
+    The history does not show whether what was missing was lost or only delayed."
   `);
   expect(told(`${race('n1')} ${ran('p1@n1', 'cas x [2,4]')}`)).toMatchInlineSnapshot(`
     "lost-update

@@ -37,7 +37,7 @@ test('a value that is read before it is written is blamed on that read', () => {
 
 test('a compare-and-set is not called a read', () => {
   expect(worst('cas-register', 'cas [5,6]')).toEqual({
-    title: 'A compare-and-set found something that nobody had written',
+    title: 'A compare-and-set saw a value that was never written',
     sentences: [
       'process 1 acknowledged cas 5 to 6 on key x at 0.001 s, so it had found 5.',
       'Nothing had ever written 5 there.',
@@ -50,7 +50,7 @@ test('an entry in whose place a log has another one is lost', () => {
     title: lost,
     sentences: [
       'process 2 acknowledged append 2 (#1) on key x at 0.003 s.',
-      '#2 read it as entry 1, but the last read (#4) has 3 in its place: the list went on without 2.',
+      '#2 read it as entry 1, but the last read (#4) has 3 in its place: the list continued without 2.',
     ],
   });
 });
@@ -66,14 +66,14 @@ test('a read that was only late does not hide a write that the last read lacks',
     sentences: [
       expect.any(String),
       'The last read (#4) lacks add 2 (#3), which had been acknowledged.',
-      'The history does not show whether that is lost or was only late.',
+      'The history does not show whether that was lost or only delayed.',
     ],
   });
 });
 
 test('of an element that is still there, it is the removal that may be lost', () => {
   expect(worst('set', 'add 1; remove 1; read -> [1]').sentences?.at(-1)).toBe(
-    'The history does not show whether the removal is lost or was only late.',
+    'The history does not show whether the removal was lost or only delayed.',
   );
 });
 
@@ -186,7 +186,7 @@ test.each([
 
 test('an element that was there at first and never came back is named, although another one was only late', () => {
   expect(worst('set', 'read -> []; read -> [8]', [8, 9]).sentences).toContain(
-    'The last read (#1) lacks 9, which was there at first.',
+    'The last read (#1) lacks 9, which was present initially.',
   );
 });
 

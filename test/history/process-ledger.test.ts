@@ -24,9 +24,9 @@ describe('the ledger of processes', () => {
             } else if (!retired.has(process)) {
               expect(given).toBe(operations);
               open.set(process, operations++);
-            } else expect(given).toBe(`process ${process} is used again after an operation of it ended "info"`);
+            } else expect(given).toBe(`process ${process} is used again after one of its operations ended "info"`);
           } else {
-            const again = `process ${process} completes again after an operation of it ended "info"`;
+            const again = `process ${process} completes again after one of its operations ended "info"`;
             const none = `process ${process} completes, but has no open invocation`;
             expect(ledger.opened(process)).toBe(before ?? (retired.has(process) ? again : none));
             if (before === undefined) continue;

@@ -115,7 +115,7 @@ describe('a judgement', () => {
       const file = recorded(new Story('mine', ['n1'], model).run('n1', 'read', { output: 0 }));
       expect(await errorOf(judge({ file }))).toMatchObject({
         code: 'NOTHING_TO_JUDGE',
-        hint: `name the model (--model) and the checkers (--checker) of mine; the history calls its model ${model}. Those of your own are given to judge(), in code`,
+        hint: `name the model (--model) and the checkers (--checker) of mine; the history calls its model ${model}. Pass custom ones to judge() in code`,
       });
       for (const request of [{ consistency: 'sequential' }, { checkers: ['linearizable'] }])
         expect(await errorOf(judge({ file, ...request }))).toMatchObject({
@@ -217,7 +217,7 @@ describe('a checker that breaks', () => {
         [{ operations: [-1] }, 'operations[0] must be the id of an operation'],
         [{ key: undefined }, 'key must be a key or null'],
         [{ title: null }, 'in the result of check(), anomalies[0].title must be a text'],
-        [{ violation: 'too-big' }, 'violation must be one that ordeal knows, or be left out'],
+        [{ violation: 'too-big' }, 'violation must be one that ordeal knows, or be omitted'],
       ] as const
     ).map(([wrong, sentence]): [() => unknown, string] => [
       () => ({

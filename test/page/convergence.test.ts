@@ -72,7 +72,7 @@ test('says that the replicas still differ, and lists the answers of each node', 
   expect(await rows.nth(0).innerText()).toMatch(
     /read of x\s+40 elements\s+40 elements\s+lacks 7 and 9; also has 40 and 41\s+40 elements\s+still differs/,
   );
-  expect(await rows.nth(1).innerText()).toMatch(/local copy of y\s+1\s+no answer\s+1\s+still differs/);
+  expect(await rows.nth(1).innerText()).toMatch(/local copy of y\s+1\s+no response\s+1\s+still differs/);
   expect(await rows.nth(2).innerText()).toMatch(
     /read of grow\s+\[1\]\s+lacks 1 element of other nodes: 2\s+\[1,2\]\s+\[1\]\s+lacks 1 element of other nodes: 2\s+still differs/,
   );

@@ -36,8 +36,8 @@ test('the longest time without an ok is that of the verdict, also if it lasts lo
   expect(longestGap && longestGap.to - longestGap.from).toBe(2.55e9);
   await using opened = await openReport(report);
   expect(await opened.page.textContent('.faults-sum')).toBe(
-    '2 of 2 faults took effect. Longest outage: 2.55 s (start: 1.490 s; during faults 1 and 2. ' +
-      'Slowest recovery: 540 ms (start: 3.500 s; fault 2 ended at 3.500 s.',
+    '2 of 2 faults took effect. Longest outage: 2.55 s (start: 1.490 s; during faults 1 and 2). ' +
+      'Slowest recovery: 540 ms (start: 3.500 s; fault 2 ended at 3.500 s).',
   );
 });
 
@@ -61,7 +61,7 @@ test('has no columns in which nothing is known', async () => {
     'time',
     'effect',
     'ok/s during',
-    'answered',
+    'availability',
     'longest outage during',
     'first ok after',
   ]);

@@ -31,7 +31,7 @@ describe('bad input', () => {
     ],
     ['a time without a unit', ['run', '--timeout', '15'], 64, '500ms, 15s, 2m'],
     ['a latency of hours', ['run', '--latency', 'constant:1000h'], 64, 'at most 10s'],
-    ['text instead of a number', ['run', '--rate', 'fast'], 64, 'whole number'],
+    ['text instead of a number', ['run', '--rate', 'fast'], 64, 'an integer'],
     ['an unknown key in a nemesis', ['run', '--nemesis', 'my.yaml'], 64, 'my.yaml:5:5'],
     ['a missing nemesis', ['run', '--nemesis', 'gone.yaml'], 64, 'gone.yaml'],
     ['a missing plan', ['run', '--plan', 'gone.json'], 64, 'gone.json'],

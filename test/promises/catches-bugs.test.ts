@@ -25,7 +25,7 @@ describe.concurrent('planted bugs', () => {
         expect(anomalies.length).toBeGreaterThan(0);
         expect(anomalies[0]?.operations.length, stdout).toBeLessThanOrEqual(8);
         expect(stdout).toMatch(/^FAIL [A-Z]/m);
-        expect(stdout).toContain('rerun: npx ordeal run --plan');
+        expect(stdout).toContain('rerun:  npx ordeal run --plan');
         return;
       }
     },

@@ -58,10 +58,10 @@ test('a client that takes a lost connection for a fail is shown with the exchang
       .split('\n')
       .slice(0, 5),
   ).toEqual([
-    'after a request whose connection is cut comes info: cas was answered with fail, but the store has done it',
+    'it reports info if the connection drops during a request: cas returned fail, but the operation took effect',
     '    ordeal  {"type":"invoke","id":2,"f":"cas","key":N,"value":[N,N]}',
     '    store   POST /kv/N {"from": N, "to": N} -> 204',
-    '    store   has answered; the connection is cut before that arrives',
+    '    store   has responded; the connection drops before the response arrives',
     '    client  {"type": "fail", "error": …, "id": 2}',
   ]);
 });

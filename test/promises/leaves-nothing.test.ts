@@ -72,7 +72,7 @@ describe('a run that is ended early', () => {
     },
   );
 
-  test.concurrent.for(['judging', 'writing the report'])(
+  test.concurrent.for(['checking the history', 'writing the report'])(
     'Ctrl-C while it is %s: the run keeps its verdict, no other begins, and the exit code is 130',
     async (step, { expect: own }) => {
       using workplace = new Workplace();

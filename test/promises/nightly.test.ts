@@ -18,7 +18,7 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
   const flags = ['toy', '--bug', 'stale-read', '--nodes', '3', '--seed', 'a', '--regressions', 'kept'];
   const night = await workplace.ordeal('run', ...flags, '--episodes', '2', '--learn');
   expect(night.exit, night.stdout + night.stderr).toBe(1);
-  const run = present(/shrink: npx ordeal minimise (\S+)/.exec(night.stdout)?.[1]);
+  const run = present(/shrink: +npx ordeal minimise (\S+)/.exec(night.stdout)?.[1]);
 
   const gate = await workplace.ordeal(
     'run',

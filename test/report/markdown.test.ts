@@ -15,7 +15,7 @@ test('the summary has the same facts as the terminal', () => {
     n3 returned 1 for key x at 2.110 s.
     n1 had already acknowledged write 2 on key x at 2.040 s.
     When the read began, 1 had been out of date for 0.060 s: it was replaced during fault \\#1 (partition n1).
-    The history does not show whether what was missing is lost or was only late.
+    The history does not show whether what was missing was lost or only delayed.
 
     \`\`\`text
     expected: 2 (write 2 #1, acknowledged at 2.040 s)

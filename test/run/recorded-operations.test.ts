@@ -98,7 +98,7 @@ test.each([
   [
     'a number that JSON cannot hold',
     model + at(1, write(2 ** 60)),
-    'too large to be held exactly (/o/ordeal.jsonl in a',
+    'too large to be represented exactly (/o/ordeal.jsonl in a',
   ],
   [
     'another unit of time',

@@ -82,7 +82,7 @@ describe('a run', () => {
 
   test.each([
     [2_000, undefined],
-    [Infinity, [expect.stringContaining('the nodes did not work together again after healing: n2 has no replica.')]],
+    [Infinity, [expect.stringContaining('the cluster did not recover after healing: n2 has no replica.')]],
   ])('whose nodes work together after %d ms is not ready only if they never do', async (afterMs, notReady) => {
     const clock = new FakeClock();
     const inner = externalSystem({
@@ -186,7 +186,7 @@ describe('a run', () => {
       },
     };
     await expect(clock.run(run({ ...options(plan), clock, system: slow }))).rejects.toThrow(
-      'no answer within 30000 ms',
+      'no response within 30000 ms',
     );
     await clock.advance(20_000);
     expect(log).toEqual(['opened', 'closed']);

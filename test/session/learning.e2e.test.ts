@@ -60,7 +60,7 @@ test('an episode shows what happened to its nodes, errors, kinds of log lines an
     { type: 'role', node: 'n1', leads: true },
     fault(1, 'pause'),
     fault(2, 'partition'),
-    { type: 'info', process: 1, error: 'no answer within 1000 ms' },
+    { type: 'info', process: 1, error: 'no response within 1000 ms' },
   ];
   write(directory.history, ...events.map((event, index) => ({ index, time: index, ...event })));
   appendFileSync(
@@ -76,7 +76,7 @@ test('an episode shows what happened to its nodes, errors, kinds of log lines an
     'node: leads, pause',
     'partition of 1 with the leader during pause of 1 with the leader',
     'node: pause, partition',
-    'info: no answer within # ms',
+    'info: no response within # ms',
     'log: # follows # in term #',
     'log: # restarts',
     'log: # follows # in term #, then # restarts',

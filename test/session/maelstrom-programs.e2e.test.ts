@@ -40,8 +40,8 @@ describe('correct programs pass under partitions', () => {
 
 describe('a node that makes one mistake is told which', () => {
   const mistakes = {
-    type: 'n0 answered with "echo" instead of "echo_ok"',
-    field: 'malformed echo_ok of n0: it has no "echo"',
+    type: 'n0 responded with "echo" instead of "echo_ok"',
+    field: 'malformed echo_ok from n0: it has no "echo"',
     in_reply_to:
       'messages from the nodes matched no request ("in_reply_to" must be its "msg_id"), such as {"type":"echo_ok"',
     newline: 'n0 printed ',

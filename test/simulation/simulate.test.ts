@@ -219,17 +219,17 @@ test.each([
   [
     'waits for the real event loop',
     () => ({ request: async () => await new Promise<Completion>(() => undefined) }),
-    /^no read has succeeded since everything was healed 10 s ago\n\nif the nodes did not refuse: a simulated node may wait only for what its machine gives it/,
+    /^no read has succeeded since everything was healed 10 s ago\n\nunless the nodes rejected the reads: a simulated node may await only its simulated machine,/,
   ],
   [
     'sends what is not JSON',
     (machine: Machine) => ({ request: () => (machine.send('n2', { seen: new Map() }), { type: 'ok' as const }) }),
-    /^the message from n1 to n2 is not JSON: \.seen is a Map, not a plain object\n\nsend, store and answer what JSON can hold/,
+    /^the message from n1 to n2 is not JSON: \.seen is a Map, not a plain object\n\nsend, store and return only JSON values/,
   ],
   [
     'answers what is not JSON',
     () => ({ request: () => ({ type: 'ok' as const, value: new Set([1]) }) }),
-    /^the answer of n1 to read is not JSON: it is a Set, not a plain object/,
+    /^the response of n1 to read is not JSON: it is a Set, not a plain object/,
   ],
   [
     'sends to nobody',
@@ -258,11 +258,11 @@ test('a fault that is misspelt is refused, because it would do nothing', async (
 
 test.each([
   ['no type ok, fail or info', { ok: true }],
-  ['an error that is no text', { type: 'fail', error: 11 }],
+  ['an error that is not a string', { type: 'fail', error: 11 }],
 ])('an answer with %s is refused with the node and the operation', async (what, answer) => {
   const start = (): SimulatedNode => ({ request: () => answer as never, receive: () => undefined });
   await expect(simulate(episode({ operations: [write(0, 'n1', 1)] }), start)).rejects.toThrow(
-    `the answer of n1 to write has ${what}`,
+    `the response of n1 to write has ${what}`,
   );
 });
 

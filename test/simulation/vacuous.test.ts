@@ -48,7 +48,7 @@ test('an episode is not left out because a node gives no response to its final r
     return { ...node, request: (...asked) => (machine.id === 'n2' ? { type: 'info' } : node.request(...asked)) };
   };
   const { errorInstance } = await check({ start });
-  expect((errorInstance as Error).message).toContain('n2 never answered a final dequeue');
+  expect((errorInstance as Error).message).toContain('n2 never responded to a final dequeue');
 });
 
 test.each<[string, Data, ClientRequest, ClientRequest]>([
@@ -85,7 +85,7 @@ test('a healthy queue passes, although a dequeue without an answer may have take
   const property = fc.property(fc.boolean(), isChecked => {
     if (isChecked) expect(history).toPassCheckers('at-least-once');
   });
-  expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('without an answer may have');
+  expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('without a response may have');
   fc.assert(property, { numRuns: 10, examples: [[true]] });
 });
 
@@ -115,5 +115,5 @@ test('reads that succeed beside changes that are refused do not show that nothin
     { seed: 1, nodes: 1, operations, faults: [], finalReads: [dequeue], liveness: 'waived' },
     refusing,
   );
-  expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('nothing was written with success');
+  expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('no write succeeded');
 });

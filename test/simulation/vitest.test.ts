@@ -44,7 +44,7 @@ test('a failure says what happened, as ordeal check does', () => {
 
     process 1 returned null at event 3.
     process 0 had already acknowledged write 1 at event 1.
-    The history does not show whether what was missing is lost or was only late.
+    The history does not show whether what was missing was lost or only delayed.
 
     expected: 1 (write 1 #0, acknowledged at event 1)
     got:      null (#1 on process 1)
@@ -75,9 +75,9 @@ test('only a history that is wrong fulfils the opposite, not one that shows noth
 test('an operation that the model does not know is an error that says what it knows', () => {
   const events: readonly SimpleEvent[] = [{ process: 0, type: 'invoke', f: 'put', value: 1 }];
   expect(messageOf(() => expect(events).toBeLinearizable('register'))).toMatchInlineSnapshot(`
-    "the model register does not know the operation "put" (#0)
+    "the model register does not support the operation "put" (#0)
 
-    it knows read and write; choose another one with --model (ordeal list models)"
+    it supports read and write; choose another model with --model (ordeal list models)"
   `);
 });
 
@@ -104,8 +104,8 @@ test('other checkers are asked for by their names', () => {
   expect(messageOf(() => expect(events).toPassCheckers('set', 'convergence'))).toMatchInlineSnapshot(`
     "Too little was tested
 
-    → set: no final read was answered, so lost elements cannot be found; end the history with a read
-      that begins after the last change
+    → set: no final read succeeded, so lost elements cannot be found; end the history with a read that
+      begins after the last change
     → convergence: no final read was attempted"
   `);
 });

@@ -30,20 +30,22 @@ test('every read must see the same total, also one that sees no transfer at all'
     '2 reads of all accounts after 1 transfer, and the total is always 0',
   ]);
   expect(judged(transfer + read('[-5,0,0]') + read('[-5,"5",0]'))).toEqual([
-    '1 wrong total and 1 malformed answer',
+    '1 wrong total and 1 malformed response',
     'n2 (#1) returned the balances [-5,0,0]. They add up to -5, although every transfer leaves the total at 0.',
-    'n2 (#2) returned the balances [-5,"5",0], which is no list of numbers.',
+    'n2 (#2) returned the balances [-5,"5",0], which is not a list of numbers.',
   ]);
 });
 
 test('without a transfer, nothing was tested', () => {
-  expect(judged('p0@n1 invoke read - [0]\np0 ok [0]')).toEqual(['no transfer succeeded, or nobody read the accounts']);
+  expect(judged('p0@n1 invoke read - [0]\np0 ok [0]')).toEqual([
+    'no transfer succeeded, or the accounts were never read',
+  ]);
 });
 
 test('a read must return every account that it names', () => {
   expect(judged(`${transfer}p1@n2 invoke read - [0,1]\np1 ok []`)).toEqual([
-    '1 malformed answer',
-    'n2 (#1) returned the balances [], although it was asked for 2 accounts.',
+    '1 malformed response',
+    'n2 (#1) returned the balances [], although the request was for 2 accounts.',
   ]);
 });
 
@@ -61,7 +63,7 @@ test('the bank of another tool keeps its total, in a list or by account', () => 
     '#2 returned the balances [], although #1 had found 2 accounts.',
     'the accounts were read only once, so there is no total to compare with',
   ]);
-  expect(() => told([0.5, 0.5])).toThrow('read (#1) was answered [0.5,0.5], which the checker bank cannot add up');
+  expect(() => told([0.5, 0.5])).toThrow('read (#1) returned [0.5,0.5], which the checker bank cannot add up');
   expect(() => told([Number.MAX_SAFE_INTEGER, 1])).toThrow('which the checker bank cannot add up');
 });
 
@@ -78,7 +80,7 @@ test('huge transfers are judged as long as the sums of each account are exact, a
       defaultBudget,
     );
   expect(judge(3e15).validity).toBe('invalid');
-  expect(() => judge(6e15)).toThrow('together pass 2^53');
+  expect(() => judge(6e15)).toThrow('2^53');
 });
 
 /** A step is `final`, a transfer with its outcome, or a node with the balances that it returns. */
@@ -167,8 +169,8 @@ test.each([
 test('an impossible balance is shown with the transfers of its account, or with their number', () => {
   const told = (count: number) => bankOf(`${'ok [0,1,1]; '.repeat(count)}info [1,0,2]; final; n1 [0,0]; n2 [0,0]`);
   expect(explanations(bank, told(3).history())).toEqual([
-    'In the end, n1 (#4) and n2 (#5) say that account 0 holds 0. That cannot be: what was acknowledged (3 transfers) leaves it at -3, ' +
-      'and what is of unknown outcome (1 transfer) cannot make up the difference.',
+    'In the end, n1 (#4) and n2 (#5) say that account 0 holds 0. That is impossible: what was acknowledged (3 transfers) leaves it at -3, ' +
+      'and operations with an unknown outcome (1 transfer) cannot make up the difference.',
   ]);
   expect(bank.check(told(30).history(), defaultBudget)).toMatchObject({
     anomalies: [{ operations: [31, 32], explanation: expect.stringMatching(/ 31 more operations are needed/) }],

@@ -30,8 +30,8 @@ describe('cas-counter', () => {
   test('so is a number that is smaller than one that was returned before; a final read that is smaller is an old number', () => {
     const story = increments('lost', 'lost', 'lost', 1, 5, 2).phase('final-reads').run('n1', 'read', { output: 4 });
     expect(explanations(casCounter, story.history())).toEqual([
-      'n3 (#5) answered increment with 2, although an increment had returned 5 before that was asked: by n2 (#4).',
-      'n1 (#6) answered read with 4, although an increment had returned 5 before that was asked: by n2 (#4).',
+      'n3 (#5) responded to increment with 2, although an increment had returned 5 before that request: by n2 (#4).',
+      'n1 (#6) responded to read with 4, although an increment had returned 5 before that request: by n2 (#4).',
     ]);
   });
 
@@ -40,8 +40,8 @@ describe('cas-counter', () => {
     const again = seen().run('n1', 'increment', { output: 2 });
     const gone = seen().phase('final-reads').run('n1', 'read', { output: 1 });
     expect([again, gone].flatMap(story => explanations(casCounter, story.history()))).toEqual([
-      'n1 (#3) answered increment with 2, although a read had returned 2 before that was asked: by n3 (#2).',
-      'n1 (#3) answered read with 1, although a read had returned 2 before that was asked: by n3 (#2).',
+      'n1 (#3) responded to increment with 2, although a read had returned 2 before that request: by n3 (#2).',
+      'n1 (#3) responded to read with 1, although a read had returned 2 before that request: by n3 (#2).',
     ]);
   });
 
@@ -55,12 +55,12 @@ describe('cas-counter', () => {
   test('a number is too great when fewer increments can have taken effect', () => {
     const story = increments(1).run('n1', 'increment', { outcome: 'fail' }).run('n2', 'read', { output: 2 });
     expect(explanations(casCounter, story.run('n3', 'increment', { output: 9 }).history())).toEqual([
-      'n2 (#2) answered read with 2, although the counter begins at 0, and only 1 increment can have taken effect by then.',
-      'n3 (#3) answered increment with 9, although the counter begins at 0, and only 2 increments can have taken effect by then.',
+      'n2 (#2) responded to read with 2, although the counter begins at 0, and only 1 increment can have taken effect by then.',
+      'n3 (#3) responded to increment with 9, although the counter begins at 0, and only 2 increments can have taken effect by then.',
     ]);
     expect(() =>
       shortVerdict(casCounter, increments().run('n1', 'increment', { input: 5, output: 5 }).history()),
-    ).toThrow('the counter was asked to grow by 5 (#0), and not by one');
+    ).toThrow('the counter was incremented by 5 (#0), not by one');
   });
 
   test('an answer without a number is reported, and without increments the result is unknown', () => {
@@ -71,7 +71,7 @@ describe('cas-counter', () => {
 
 test('an increment returns a whole number from 1 on, and a read one from 0 on', () => {
   expect(explanations(casCounter, increments(0, 1).history())).toEqual([
-    'n1 (#0) answered increment with 0, which is not a whole number from 1 on: the counter begins at 0, and an increment returns the new number.',
+    'n1 (#0) responded to increment with 0, which is not an integer of at least 1: the counter starts at 0, and an increment returns the new value.',
   ]);
   const stories = [increments(-5), increments(1, 1.5), increments().run('n1', 'read', { output: -1 })];
   for (const story of stories) expect(shortVerdict(casCounter, story.history())).toBe('malformed-answer');

@@ -33,7 +33,7 @@ describe('final reads', () => {
           kind: 'impossible-total',
           signature: 'counter:impossible-total:below',
           explanation:
-            'The final read of n1 (#2) is 3. That cannot be: what was acknowledged (2 additions) comes to 7, and no other can have happened.',
+            'The final read of n1 (#2) is 3. That is impossible: what was acknowledged (2 additions) comes to 7, and no other can have happened.',
           operations: [2, 0, 1],
         },
       ],
@@ -43,16 +43,16 @@ describe('final reads', () => {
   test('each addition of unknown outcome may count or not', () => {
     for (const value of [1, 4, 5, 8]) expect(shortVerdict(counter, ending(added([1], [3, 4]), value))).toBe('valid');
     expect(explanations(counter, ending(added([1], [3, 4]), 6))).toEqual([
-      'The final read of n1 (#3) is 6. That cannot be: what was acknowledged (1 addition) comes to 1, ' +
-        'and what is of unknown outcome (2 additions) can only add any selection of 3 and 4.',
-      'n1 (#3) answered a read with 6, but no selection of the 3 additions that had begun by then adds up to that.',
+      'The final read of n1 (#3) is 6. That is impossible: what was acknowledged (1 addition) comes to 1, ' +
+        'and operations with an unknown outcome (2 additions) can only add any subset of 3 and 4.',
+      'n1 (#3) responded to a read with 6, but no subset of the 3 additions that had begun by then adds up to that.',
     ]);
     expect(explanations(counter, ending(added([1], [3]), 0))).toEqual([
-      'The final read of n1 (#2) is 0. That cannot be: what was acknowledged (1 addition) comes to 1, ' +
-        'and what is of unknown outcome (1 addition) can only add 0 or 3.',
+      'The final read of n1 (#2) is 0. That is impossible: what was acknowledged (1 addition) comes to 1, ' +
+        'and operations with an unknown outcome (1 addition) can only add 0 or 3.',
     ]);
     expect(explanations(counter, ending(added([1], [3, 3, 3, 3, 3, 3]), 20)).at(0)).toContain(
-      'what is of unknown outcome (6 additions) can only add something from 0 to 18.',
+      'operations with an unknown outcome (6 additions) can only add something from 0 to 18.',
     );
   });
 
@@ -95,7 +95,7 @@ describe('final reads', () => {
 
   test('without a final read the result is unknown', () => {
     expect(explanations(counter, added([1]).ofNodesAsked())).toEqual([
-      'no final read was answered, so lost additions cannot be found',
+      'no final read succeeded, so lost additions cannot be found',
     ]);
   });
 });
@@ -111,20 +111,20 @@ describe('earlier reads', () => {
   test('are never out of the range of the additions that had begun', () => {
     const early = new Story('g-counter').run('n1', 'read', { output: 3 }).run('n1', 'add', { input: 3 });
     expect(explanations(counter, ending(early, 3))).toEqual([
-      'n1 (#0) answered a read with 3, but nothing had been added by then.',
+      'n1 (#0) responded to a read with 3, but nothing had been added by then.',
     ]);
     expect(shortVerdict(counter, ending(added([1]).run('n2', 'read', { output: -1 }), 1))).toBe('impossible-read');
   });
 
   test('are a multiple of the common divisor of all additions', () => {
     expect(explanations(counter, ending(added([4, 6]).run('n2', 'read', { output: 7 }), 10))).toEqual([
-      'n2 (#2) answered a read with 7, but no selection of the 2 additions that had begun by then adds up to that.',
+      'n2 (#2) responded to a read with 7, but no subset of the 2 additions that had begun by then adds up to that.',
     ]);
   });
 
   test('an answer that is not a number is reported', () => {
     expect(explanations(counter, ending(added([1]).run('n2', 'read', { output: [1] }), 1))).toEqual([
-      'n2 (#1) answered a read with [1], which is not a number.',
+      'n2 (#1) responded to a read with [1], which is not a number.',
     ]);
   });
 
@@ -136,7 +136,7 @@ describe('earlier reads', () => {
   test('a history of another workload is refused', () => {
     const story = new Story('g-set').run('n1', 'add', { input: 'x' });
     expect(() => shortVerdict(counter, story.ofNodesAsked())).toThrow(
-      'the counter was asked to add "x" (#0), which is not a number',
+      'the amount to add is "x" (#0), which is not a number',
     );
   });
 });

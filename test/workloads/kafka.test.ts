@@ -77,7 +77,7 @@ describe('a correct log', () => {
 
   test('without an answered poll the result is unknown', () => {
     expect(explanations(kafka, threeSent().history())).toEqual([
-      'no poll was answered, so the contents of the logs are unknown',
+      'no poll succeeded, so the contents of the logs are unknown',
     ]);
   });
 });
@@ -94,7 +94,7 @@ describe('messages that are missing', () => {
           signature: 'kafka:lost-write',
           explanation:
             'send a "y" (#1) was acknowledged by n2 at 0.300 s with offset 4. ' +
-            'n2 (#3) was asked for the log a from offset 0 on and answered up to 5, without 4; no poll ever returned it.',
+            'n2 (#3) was polled for the log a from offset 0 and returned messages up to 5, without 4; no poll ever returned it.',
           operations: [1, 3, 2],
         },
       ],
@@ -106,7 +106,7 @@ describe('messages that are missing', () => {
       .poll('n1', 0, three)
       .poll('n2', 0, [three[0] as [number, string], three[2] as [number, string]]);
     expect(explanations(kafka, logs.history())).toEqual([
-      'The log a holds "y" at offset 4: so n2 (#1), and n1 (#3) returned it. n2 (#4) was asked for the log a from offset 0 on and answered up to 5, but skipped it.',
+      'The log a holds "y" at offset 4: so n2 (#1), and n1 (#3) returned it. n2 (#4) was polled for the log a from offset 0 and returned messages up to 5, but skipped it.',
     ]);
   });
 
@@ -117,7 +117,7 @@ describe('messages that are missing', () => {
       .send('y', 4, { node: 'n2' })
       .poll('n2', 4, three.slice(1));
     expect(explanations(kafka, logs.history())).toEqual([
-      'The log a holds "y" at offset 4: so n2 (#2), and n2 (#3) returned it. n2 (#1) was asked for the log a from offset 0 on and answered up to 5, ' +
+      'The log a holds "y" at offset 4: so n2 (#2), and n2 (#3) returned it. n2 (#1) was polled for the log a from offset 0 and returned messages up to 5, ' +
         'but skipped it. A consumer never returns to an offset that it has read past, so a log may only grow at its end.',
     ]);
   });
@@ -166,7 +166,7 @@ describe('messages that are missing', () => {
   test('a store may limit the size of its answers, so only an empty one shows the end', () => {
     const cut = () => threeSent().phase('final-reads').poll('n1', 0, three.slice(0, 2));
     expect(explanations(kafka, cut().history())).toEqual([
-      'the final polls end before 1 acknowledged message, but were not continued until nothing came, so a loss is not certain',
+      'the final polls end before 1 acknowledged message, but were not continued until one was empty, so a loss is not certain',
     ]);
     expect(shortVerdict(kafka, cut().poll('n1', 5, three.slice(2)).poll('n1', 6, []).ofNodesAsked())).toBe('valid');
     expect(shortVerdict(kafka, cut().poll('n1', 5, []).ofNodesAsked())).toBe('unseen-message');
@@ -260,8 +260,8 @@ describe('offsets', () => {
       [0, 'x'],
     ]);
     expect(explanations(kafka, logs.history())).toEqual([
-      'n1 (#3) answered a poll of the log a with offset 5 and then 4.',
-      'n1 (#3) was asked for the log a from offset 1 on and answered with offset 0.',
+      'n1 (#3) responded to a poll of the log a with offset 5 and then 4.',
+      'n1 (#3) was polled for the log a from offset 1 and returned offset 0.',
     ]);
   });
 
@@ -284,9 +284,9 @@ describe('messages that appear', () => {
       .send('failed', null, { outcome: 'fail', error: 'busy' })
       .poll('n2', 2, [[2, 'failed']]);
     expect(explanations(kafka, logs.history())).toEqual([
-      'n1 (#0) answered a poll of the log a with "never", which was never sent there.',
-      'n1 (#0) answered a poll of the log a with "late", but it was not sent before send a "late" (#1), which began later.',
-      'n2 (#3) answered a poll of the log a with "failed", but send a "failed" (#2) failed (busy): it certainly did not take effect.',
+      'n1 (#0) responded to a poll of the log a with "never", which was never sent there.',
+      'n1 (#0) responded to a poll of the log a with "late", but it was not sent before send a "late" (#1), which began later.',
+      'n2 (#3) responded to a poll of the log a with "failed", but send a "failed" (#2) failed (busy): it certainly did not take effect.',
     ]);
   });
 
@@ -303,9 +303,9 @@ describe('messages that appear', () => {
       .run('n3', 'poll', { input: { a: 0 }, output: { b: [] } });
     expect(explanations(kafka, logs.history())).toEqual([
       'n1 (#0) acknowledged a send with "first", which is not an offset.',
-      'n1 (#1) answered a poll with [], which names no logs.',
-      'n2 (#2) answered a poll of a with something else than pairs of offset and message.',
-      'n3 (#3) answered a poll with the log b, which was not asked for.',
+      'n1 (#1) responded to a poll with [], which names no logs.',
+      'n2 (#2) responded to a poll of a with something other than pairs of offset and message.',
+      'n3 (#3) responded to a poll with the log b, which was not requested.',
     ]);
   });
 
@@ -322,11 +322,11 @@ describe('committed offsets', () => {
     expect(shortVerdict(kafka, logs().commit(4).list('n2', 4).commit(5).list('n3', 5).holding())).toBe('valid');
     expect(explanations(kafka, logs().commit(4).list('n2', 0).history())).toEqual([
       'commit_offsets {"a":4} (#4) was acknowledged by n1 at 0.900 s, so offset 4 of the log a is committed. ' +
-        'n2 (#5), asked later, lists 0, and nobody has asked for less since.',
+        'n2 (#5), queried later, lists 0, and no client has committed a lower offset since.',
     ]);
     expect(explanations(kafka, logs().commit(4).list('n2', null).history())).toEqual([
       'commit_offsets {"a":4} (#4) was acknowledged by n1 at 0.900 s, so offset 4 of the log a is committed. ' +
-        'n2 (#5), asked later, does not list the log, and nobody has asked for less since.',
+        'n2 (#5), queried later, does not list the log, and no client has committed a lower offset since.',
     ]);
   });
 
@@ -358,15 +358,15 @@ describe('committed offsets', () => {
   test('no greater offset is listed than was asked for, except the next one', () => {
     expect(shortVerdict(kafka, logs().list('n1', 0).commit(4).list('n1', 5).holding())).toBe('valid');
     expect(explanations(kafka, logs().list('n1', 1).commit(4).list('n1', 6).history())).toEqual([
-      'n1 (#4) lists 1 as the committed offset of the log a, but nobody had asked to commit anything.',
-      'n1 (#6) lists 6 as the committed offset of the log a, but the greatest offset asked for by then is 4.',
+      'n1 (#4) lists 1 as the committed offset of the log a, but no commit had been requested.',
+      'n1 (#6) lists 6 as the committed offset of the log a, but the greatest offset requested by then is 4.',
     ]);
   });
 
   test('a malformed answer is reported', () => {
     const story = logs().run('n1', 'list_committed_offsets', { input: ['a'], output: { a: 'all' } });
     expect(explanations(kafka, story.history())).toEqual([
-      'n1 (#4) listed committed offsets as {"a":"all"}, which are no offsets by log.',
+      'n1 (#4) listed committed offsets as {"a":"all"}, which is not a map from log to offset.',
     ]);
   });
 });
@@ -378,7 +378,7 @@ test('without phases, the polls after the last send are the final ones', () => {
     'unseen-message',
   ]);
   expect(explanations(kafka, sent().send('y', 1).foreign())).toEqual([
-    'no final poll of the log a was answered, so lost messages cannot be found; end the history with a poll that begins after the last change',
+    'no final poll of the log a succeeded, so lost messages cannot be found; end the history with a poll that begins after the last change',
   ]);
 });
 

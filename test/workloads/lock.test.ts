@@ -25,7 +25,7 @@ describe('locks', () => {
   test('one holder after the other, with tokens that grow', () => {
     expect(verdictOf(lock, told([1, 1], [1, 'release'], [2, 5], [2, 'release'], [1, 6]))).toMatchObject({
       validity: 'valid',
-      summary: '1 lock, held 3 times by one client at a time, with tokens that grow',
+      summary: '1 lock, held 3 times by one client at a time, with increasing tokens',
     });
   });
 

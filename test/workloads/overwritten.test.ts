@@ -53,8 +53,8 @@ describe('a value that a node knew and has overwritten', () => {
           key: 'x',
           signature: 'overwritten:resurrected',
           explanation:
-            'n2 (#1) answered get x with 5, so n2 knew it. Then remove x (#2) was acknowledged by n2 at 0.500 s, so the value is gone. ' +
-            'But n2 (#3), which began later, answered get x with 5 again.',
+            'n2 (#1) responded to get x with 5, so n2 knew it. Then remove x (#2) was acknowledged by n2 at 0.500 s, so the value is gone. ' +
+            'But n2 (#3), which began later, responded to get x with 5 again.',
           operations: [0, 1, 2, 3],
         },
       ],
@@ -65,7 +65,7 @@ describe('a value that a node knew and has overwritten', () => {
     const story = new Register().put('n1', 1).put('n1', 2).phase('final-reads');
     expect(explanations(overwritten, story.get('n1', 1).history())).toEqual([
       'put x 1 (#0) was acknowledged by n1 at 0.100 s. Then put x 2 (#1) was acknowledged by n1 at 0.300 s, so the newer value counts. ' +
-        'But n1 (#2), which began later, answered get x with 1 again.',
+        'But n1 (#2), which began later, responded to get x with 1 again.',
     ]);
   });
 
@@ -172,13 +172,13 @@ describe('values that appear', () => {
   test('a phantom was never put, was put later, or its put failed', () => {
     const story = new Register().get('n1', 7).get('n1', 8).put('n2', 8).put('n3', 9, { outcome: 'fail' }).get('n2', 9);
     expect(explanations(overwritten, story.history())).toEqual([
-      'n1 (#0) answered get x with 7, which was never put there.',
-      'n1 (#1) answered get x with 8, but it was not put before put x 8 (#2), which began later.',
-      'n2 (#4) answered get x with 9, but put x 9 (#3) failed: it certainly did not take effect.',
+      'n1 (#0) responded to get x with 7, which was never put there.',
+      'n1 (#1) responded to get x with 8, but it was not put before put x 8 (#2), which began later.',
+      'n2 (#4) responded to get x with 9, but put x 9 (#3) failed: it certainly did not take effect.',
     ]);
   });
 
   test('without an answered get the result is unknown', () => {
-    expect(explanations(overwritten, new Register().put('n1', 1).history())).toEqual(['no get was answered']);
+    expect(explanations(overwritten, new Register().put('n1', 1).history())).toEqual(['no get succeeded']);
   });
 });

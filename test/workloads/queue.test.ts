@@ -23,7 +23,7 @@ describe('at-least-once', () => {
   test('an acknowledged message that never comes out is lost; one without a confirmation may be', () => {
     const told = story().run('n1', 'enqueue', { input: 1 }).run('n1', 'enqueue', { input: 2, outcome: 'info' });
     expect(explanations(atLeastOnce, drained(told))).toEqual([
-      'enqueue 1 (#0) was acknowledged by n1 at 0.100 s, but no dequeue ever returned it, and in the end the queue was empty: nothing was left after the answers of n1 (#2) and n2 (#3).',
+      'enqueue 1 (#0) was acknowledged by n1 at 0.100 s, but no dequeue ever returned it, and in the end the queue was empty: nothing was left after the responses of n1 (#2) and n2 (#3).',
     ]);
   });
 
@@ -31,8 +31,8 @@ describe('at-least-once', () => {
     const told = story().run('n1', 'enqueue', { input: 1, outcome: 'fail', error: 'returned: 312 NO_ROUTE' });
     told.run('n2', 'dequeue', { output: 1 }).run('n2', 'dequeue', { output: 7 });
     expect(explanations(atLeastOnce, drained(told))).toEqual([
-      'n2 (#1) answered a dequeue with 1, but enqueue 1 (#0) failed (returned: 312 NO_ROUTE): it certainly did not take effect.',
-      'n2 (#2) answered a dequeue with 7, which was never enqueued.',
+      'n2 (#1) responded to a dequeue with 1, but enqueue 1 (#0) failed (returned: 312 NO_ROUTE): it certainly did not take effect.',
+      'n2 (#2) responded to a dequeue with 7, which was never enqueued.',
     ]);
   });
 
@@ -42,7 +42,7 @@ describe('at-least-once', () => {
       'the queue was not drained, so it is not known which messages were lost',
     ]);
     expect(explanations(atLeastOnce, told().phase('final-reads').run('n1', 'dequeue').history())).toEqual([
-      'n2 never answered a final dequeue, so it is not known which messages were lost',
+      'n2 never responded to a final dequeue, so it is not known which messages were lost',
     ]);
     const full = told().run('n1', 'enqueue', { input: 2 }).phase('final-reads').run('n1', 'dequeue');
     expect(explanations(atLeastOnce, full.run('n2', 'dequeue', { output: 2 }).history())).toEqual([
@@ -57,7 +57,7 @@ describe('at-least-once', () => {
       return drained(all);
     };
     expect(explanations(atLeastOnce, told(1))).toEqual([
-      '1 acknowledged message never came out, but 1 dequeue without an answer may have taken messages',
+      '1 acknowledged message went undelivered, but 1 dequeue without a response may have taken messages',
     ]);
     expect(verdictOf(atLeastOnce, told(1, 2)).summary).toBe('1 lost message');
   });
@@ -65,7 +65,7 @@ describe('at-least-once', () => {
   test('a message that was acknowledged twice must come out twice', () => {
     const told = story().run('n1', 'enqueue', { input: 1 }).run('n1', 'enqueue', { input: 1 });
     expect(explanations(atLeastOnce, drained(told.run('n1', 'dequeue', { output: 1 })))).toEqual([
-      'enqueue 1 was acknowledged 2 times, but it came out only once, and in the end the queue was empty: nothing was left after the answers of n1 (#3) and n2 (#4).',
+      'enqueue 1 was acknowledged 2 times, but it was dequeued only once, and in the end the queue was empty: nothing was left after the responses of n1 (#3) and n2 (#4).',
     ]);
   });
 
@@ -86,7 +86,7 @@ describe('at-least-once', () => {
       'unknown no-data',
     ]);
     expect(() => shortVerdict(atLeastOnce, told().run('n1', 'drain', { output: 'done' }).foreign())).toThrow(
-      'drain (#2) was answered "done", which is not a list',
+      'drain (#2) returned "done", which is not a list',
     );
   });
 

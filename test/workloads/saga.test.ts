@@ -23,7 +23,7 @@ describe('saga', () => {
   });
 
   test('it must not end half done, whoever was told of it', () => {
-    const sentence = 'In the end, n1 (#1) has carried out saga 1, and n2 (#2) has not.';
+    const sentence = 'In the end, n1 (#1) has executed saga 1, and n2 (#2) has not.';
     expect(explanations(saga, ending([1], []))).toEqual([sentence]);
     expect(explanations(saga, ending([1], [-1]))).toEqual([sentence.replace('has not', 'has undone it')]);
     const unknown = new Story('saga', ['n1', 'n2']).run('n1', 'start', { input: 1, outcome: 'info' });
@@ -43,7 +43,7 @@ describe('saga', () => {
 
   test('a step must not be carried out or undone twice', () => {
     expect(explanations(saga, ending([1], [1, 1]))).toEqual([
-      'n2 (#2) says that it carried out its step 2 times for saga 1.',
+      'n2 (#2) says that it executed its step 2 times for saga 1.',
     ]);
     expect(explanations(saga, ending([-1, -1], [-1]))).toEqual([
       'n1 (#1) says that it undid its step 2 times for saga 1.',
@@ -55,7 +55,7 @@ describe('saga', () => {
 
   test('an acknowledged saga is lost when no service knows it; one without an answer may be', () => {
     expect(explanations(saga, ending([], []))).toEqual([
-      'start 1 (#0) was acknowledged by n1 at 0.100 s, but in the end no service has carried it out or undone it: not n1 (#1) and n2 (#2).',
+      'start 1 (#0) was acknowledged by n1 at 0.100 s, but in the end no service has executed or undone it: not n1 (#1) and n2 (#2).',
     ]);
     const unknown = new Story('saga', ['n1']).run('n1', 'start', { input: 1, outcome: 'info' });
     expect(shortVerdict(saga, unknown.phase('final-reads').run('n1', 'read', { output: [] }).history())).toBe(
@@ -83,17 +83,17 @@ describe('saga', () => {
           .history(),
       ),
     ).toEqual([
-      'n1 (#1) lists a step of saga 2, which nobody had started.',
+      'n1 (#1) lists a step of saga 2, which was never started.',
       'n1 (#1) lists a step of saga 1, but start 1 (#0) failed (status 503): it certainly did not take effect.',
     ]);
   });
 
   test('without the answer of every service nobody knows how the sagas ended', () => {
     expect(explanations(saga, ending([]))).toEqual([
-      'n2 never answered a final read, so it is not known how the sagas ended',
+      'n2 never responded to a final read, so it is not known how the sagas ended',
     ]);
     expect(explanations(saga, ending([1], 'none'))).toEqual([
-      'n2 (#2) answered a read with "none", which is not a list of numbers.',
+      'n2 (#2) responded to a read with "none", which is not a list of numbers.',
     ]);
   });
 });

@@ -46,7 +46,7 @@ describe('acknowledged elements', () => {
     story.phase('final-reads').run('n1', 'read', { output: [] });
     expect(verdictOf(set, story.ofNodesAsked())).toMatchObject({
       validity: 'unknown',
-      detail: 'nothing was written with success, so nothing could be lost',
+      detail: 'no write succeeded, so nothing could be lost',
     });
     expect(verdictOf(set, story.foreign()).validity).toBe('unknown');
   });
@@ -116,7 +116,7 @@ describe('acknowledged elements', () => {
     expect(shortVerdict(set, story([]))).toBe('unknown no-data');
     expect(shortVerdict(set, story([1, 2]))).toBe('unknown no-data');
     expect(explanations(set, story([3]))).toEqual([
-      'n1 (#3) answered a read with 3 among the elements, but add 3 (#2) failed (no leader): it certainly did not take effect.',
+      'n1 (#3) responded to a read with 3 among the elements, but add 3 (#2) failed (no leader): it certainly did not take effect.',
     ]);
   });
 
@@ -136,7 +136,7 @@ describe('acknowledged elements', () => {
     expect(verdictOf(set, story.ofNodesAsked())).toMatchObject({
       validity: 'unknown',
       reason: 'no-data',
-      detail: 'no final read was answered, so lost elements cannot be found',
+      detail: 'no final read succeeded, so lost elements cannot be found',
     });
   });
 
@@ -150,14 +150,14 @@ describe('elements that appear', () => {
   test('one that was never added is a phantom, also in earlier reads', () => {
     const story = new Story('g-set').run('n1', 'read', { output: [9] });
     expect(explanations(set, story.ofNodesAsked())).toEqual([
-      'n1 (#0) answered a read with 9 among the elements, which was never added.',
+      'n1 (#0) responded to a read with 9 among the elements, which was never added.',
     ]);
   });
 
   test('one that was only added later is a phantom', () => {
     const story = new Story('g-set').run('n1', 'read', { output: [9] }).run('n2', 'add', { input: 9 });
     expect(explanations(set, story.ofNodesAsked())).toEqual([
-      'n1 (#0) answered a read with 9 among the elements, but it was not added before add 9 (#1), which began later.',
+      'n1 (#0) responded to a read with 9 among the elements, but it was not added before add 9 (#1), which began later.',
     ]);
   });
 
@@ -191,7 +191,7 @@ describe('elements that appear', () => {
 describe('duplicates', () => {
   test('an element twice in one answer is reported', () => {
     expect(explanations(set, ending([1, 2, 1], [1, 2], [1, 2]).ofNodesAsked())).toEqual([
-      'n1 (#2) answered a read with a list that holds 1 2 times.',
+      'n1 (#2) responded to a read with a list that holds 1 2 times.',
     ]);
   });
 
@@ -210,7 +210,7 @@ describe('duplicates', () => {
   test('an answer that is not a list is reported, and otherwise ignored', () => {
     const story = ending([1, 2]).run('n2', 'read', { output: 'busy' });
     expect(explanations(set, story.ofNodesAsked())).toEqual([
-      'n2 (#3) answered a read with "busy", which is not a list.',
+      'n2 (#3) responded to a read with "busy", which is not a list.',
     ]);
   });
 });
@@ -224,7 +224,7 @@ describe('elements that vanish', () => {
       .phase('final-reads');
     story.run('n1', 'read', { output: [] }).run('n2', 'read', { output: [] });
     expect(explanations(set, story.ofNodesAsked())).toEqual([
-      'n2 (#1) answered a read with 1 among the elements, so it had been added. ' +
+      'n2 (#1) responded to a read with 1 among the elements, so it had been added. ' +
         'Nothing is ever removed, and no node can have forgotten it since, but no final read has it: not that of n1 (#2) and n2 (#3).',
     ]);
   });
@@ -274,7 +274,7 @@ describe('elements that vanish', () => {
 
   test('a node must return a message in every read after the first one that has it', () => {
     expect(explanations(set, andEnd(broadcast().run('n2', 'read', { output: [] })))).toEqual([
-      'n2 (#1) answered a read with 1 among the elements; its later answer (#2) lacks it. ' +
+      'n2 (#1) responded to a read with 1 among the elements; its later response (#2) lacks it. ' +
         'Nothing is ever removed, and n2 cannot have forgotten it.',
     ]);
   });
@@ -316,7 +316,7 @@ describe('in the history of another tool', () => {
       .run('n1', 'read', { output: [1] })
       .run('n1', 'add', { input: 3, outcome: 'info' });
     expect(explanations(set, story.foreign())).toEqual([
-      'no final read was answered, so lost elements cannot be found; end the history with a read that begins after the last change',
+      'no final read succeeded, so lost elements cannot be found; end the history with a read that begins after the last change',
     ]);
   });
 });

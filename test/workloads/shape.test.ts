@@ -30,7 +30,7 @@ test.each([...ofOneKey.map(([name, f]) => [name, f] as const), ...others])(
   (name, f) => {
     const story = new Story('mine').run('n1', 'clear').run('n1', f, { input: 1 });
     expect(() => shortVerdict(checkerByName(name), story.history())).toThrow(
-      `the checker ${name} does not know the operation "clear" (#0)`,
+      `the checker ${name} does not support the operation "clear" (#0)`,
     );
   },
 );
@@ -38,7 +38,7 @@ test.each([...ofOneKey.map(([name, f]) => [name, f] as const), ...others])(
 test.each(ofOneKey)('%s refuses to take two keys for one', (name, change, look) => {
   const story = new Story('mine').run('n1', change, { key: 'a', input: 1 }).run('n1', look, { key: 'b' });
   expect(() => shortVerdict(checkerByName(name), story.history())).toThrow(
-    new RegExp(`^the checker ${name} judges one key, but #. has the key . and #. has the key .$`),
+    new RegExp(`^the checker ${name} checks one key, but #. has the key . and #. has the key .$`),
   );
 });
 
@@ -69,7 +69,7 @@ test.each([
 test('a set does not take removing for its way of adding', () => {
   const story = new Story('mine').run('n1', 'remove', { input: 1 }).run('n1', 'read', { output: [] });
   expect(() => shortVerdict(checkerByName('set'), story.foreign())).toThrow(
-    'the checker set does not know the operation "remove" (#0)',
+    'the checker set does not support the operation "remove" (#0)',
   );
 });
 
@@ -82,8 +82,6 @@ test.each([
   ['overwritten', 'put', 'get', { key: 'a' }],
 ])('%s does not pass the history of another tool in which nothing was written', (name, change, look, told) => {
   const story = new Story('mine').run('n1', change, { key: 'a', input: 1, outcome: 'fail' }).run('n1', look, told);
-  expect(explanations(checkerByName(name), story.foreign())).toEqual([
-    'nothing was written with success, so nothing could be lost',
-  ]);
+  expect(explanations(checkerByName(name), story.foreign())).toEqual(['no write succeeded, so nothing could be lost']);
   expect(shortVerdict(checkerByName(name), { ...story.foreign(), truncated: 'cut off' })).toBe('unknown no-data');
 });

@@ -41,7 +41,7 @@ describe('unique ids', () => {
   test('an answer without an id is reported, an unknown outcome is not', () => {
     const story = new Story('unique-ids').run('n1', 'generate', { output: null }).run('n1', 'generate', { output: 1 });
     story.run('n2', 'generate', { outcome: 'info' });
-    expect(explanations(uniqueIds, story.history())).toEqual(['n1 (#0) answered generate without an id.']);
+    expect(explanations(uniqueIds, story.history())).toEqual(['n1 (#0) responded to generate without an id.']);
   });
 
   test('without ids the result is unknown', () => {
@@ -54,7 +54,7 @@ describe('echo', () => {
     const story = new Story('echo').run('n1', 'echo', { input: { a: [1], b: 2 }, output: { b: 2, a: [1] } });
     expect(verdictOf(echo, story.history())).toMatchObject({
       validity: 'valid',
-      summary: '1 answer, each the value that was sent',
+      summary: '1 response, each the value that was sent',
     });
   });
 
@@ -64,8 +64,8 @@ describe('echo', () => {
       .run('n2', 'echo', { input: 'hello' })
       .run('n3', 'echo', { input: 'hello', outcome: 'info' });
     expect(explanations(echo, story.history())).toEqual([
-      'n1 (#0) was asked to echo "hello" and answered "hallo".',
-      'n2 (#1) was asked to echo "hello" and answered nothing.',
+      'n1 (#0) was sent "hello" to echo and returned "hallo".',
+      'n2 (#1) was sent "hello" to echo and returned nothing.',
     ]);
   });
 

@@ -24,7 +24,7 @@ test('an element is stable at the last read that lacks it; the time counts from 
 test('an element is seen everywhere only if the last read of each node has it', () => {
   const story = new Story('g-set').run('n1', 'add', { input: 1 }).run('n1', 'add', { input: 2 });
   story.run('n1', 'read', { output: [1] }).run('n2', 'read', { output: [1, 2] });
-  expect(verdictOf(stableLatency, story.history()).summary).toMatch(/^1 element seen on the nodes that answered /);
+  expect(verdictOf(stableLatency, story.history()).summary).toMatch(/^1 element seen on the nodes that responded /);
   story.run('n3', 'read', { output: [1, 2] });
   expect(verdictOf(stableLatency, story.history()).summary).toMatch(/^1 element seen everywhere /);
 });

@@ -65,7 +65,7 @@ export class Session {
     // In a pipeline, other statements are under way.
     if (this.client.pipeline || !mayAsk || (this.naming === namings && !this.hasNewNames(plan))) return null;
     this.naming = namings;
-    return this.learn().catch((error: Error) => warnOnce(`the statements are not seen: ${error.message}`));
+    return this.learn().catch((error: Error) => warnOnce(`statements cannot be recorded: ${error.message}`));
   }
 
   private async learn(): Promise<void> {

@@ -63,7 +63,7 @@ function check(history: History): CheckResult {
       `a lost update: ${placeOf(overwrite.write.statement)} may have overwritten ${placeOf(overwrite.lost.statement)}, which ${placeOf(overwrite.read.statement)} did not see`;
   if (question === undefined || result.validity === 'unknown') return result;
   if (result.validity === 'invalid') return { ...result, remainder: 'unknown' };
-  const detail = `nobody can say whether this was ${question} (${seen})`;
+  const detail = `cannot determine whether this was ${question} (${seen})`;
   return { ...result, validity: 'unknown', reason: 'unclear', detail, summary: detail };
 }
 

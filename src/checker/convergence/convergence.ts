@@ -92,7 +92,7 @@ function check(history: History): CheckResult {
       followers.length > 0
         ? `only ${enumerate(nodes)} serves reads, so no reads of ${enumerate(followers)} were compared`
         : nodes.length === 1
-          ? 'the only replica answered'
+          ? 'the only replica responded'
           : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
       ...notes,
     ].join('; '),

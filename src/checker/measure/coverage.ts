@@ -156,7 +156,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
       ...(isExcused ? [] : lacks),
       ...(plannedFaults > 0 && faults.begun === 0 ? [noneBegan(plannedFaults, skippedFaults)] : []),
       ...(expected.finalReads && finalReads.asked === 0 ? ['there were no final reads'] : []),
-      ...(noFinal ? [`none of ${countOf(finalReads.asked, 'final read')} was answered`] : []),
+      ...(noFinal ? [`none of ${countOf(finalReads.asked, 'final read')} succeeded`] : []),
       // Final reads fail for the same reason as all others.
       ...(noFinal && fallen.length === 0 ? frequentError(finals) : []),
     ],

@@ -130,10 +130,10 @@ export function isJudged(model: Model, operation: Operation): boolean {
 function requireKnown(model: Model, known: ReadonlySet<string>, operation: Operation): void {
   if (!known.has(operation.f)) {
     throw new UnsupportedOperation(
-      `the model ${model.name} does not know the operation "${operation.f}" (#${operation.id})`,
+      `the model ${model.name} does not support the operation "${operation.f}" (#${operation.id})`,
       {
         event: operation.call,
-        hint: `it knows ${enumerate(model.functions)}; choose another one with --model (ordeal list models)`,
+        hint: `it supports ${enumerate(model.functions)}; choose another model with --model (ordeal list models)`,
       },
     );
   }
@@ -145,7 +145,7 @@ function requireKnown(model: Model, known: ReadonlySet<string>, operation: Opera
   }
   if (operation.outcome !== 'ok' || !isOverlooked(model, operation)) return;
   const answered = `${operation.f} (#${operation.id}) returned ${showValue(operation.output)}`;
-  throw new UnsupportedOperation(`${answered}, which says nothing to the model ${model.name}`, {
+  throw new UnsupportedOperation(`${answered}, which the model ${model.name} cannot interpret`, {
     event: operation.return,
     hint,
   });

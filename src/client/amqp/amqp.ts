@@ -12,7 +12,7 @@ const settings = z.strictObject({
   queue: z
     .enum(['quorum', 'classic'])
     .default('quorum')
-    .describe('quorum: replicated by Raft; classic: in one node, or mirrored where a policy says so'),
+    .describe('quorum: replicated by Raft; classic: on one node, or mirrored by policy'),
 });
 
 /** Any type but `quorum` is a classic queue. A system may know further ones. */
@@ -21,7 +21,7 @@ export type QueueSettings = { readonly queue: string };
 export const amqpProtocol = {
   name: 'amqp',
   alike: ['rabbitmq', 'lavinmq', 'qpid'],
-  summary: 'RabbitMQ and others, by AMQP 0-9-1; with confirmations and acknowledgements',
+  summary: 'RabbitMQ and other AMQP 0-9-1 brokers, with publisher confirms and acknowledgements',
   settings,
   workloads: () => ['queue'],
   ports: [amqpPort],

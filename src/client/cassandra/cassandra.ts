@@ -14,13 +14,13 @@ const settings = z.strictObject({
   consistency: z
     .enum(['serial', 'quorum', 'one'])
     .default('serial')
-    .describe('of reads and writes: lightweight transactions by Paxos, or plain writes of which the last one wins'),
+    .describe('consistency of reads and writes: lightweight transactions (Paxos), or plain last-write-wins writes'),
 });
 type Settings = z.output<typeof settings>;
 
 export const cassandraProtocol = {
   name: 'cassandra',
-  summary: 'Cassandra, by its native protocol (CQL)',
+  summary: 'Cassandra, over its native protocol (CQL)',
   settings,
   workloads: ({ consistency }) => Object.keys(operations).filter(name => consistency === 'serial' || name !== 'lin-kv'),
   ports: [cassandraPort],

@@ -43,7 +43,7 @@ export const operations: Operations<CassandraClientOptions> = {
       // Where there is no value, the condition holds for null.
       const values = [JSON.stringify(to), String(key), from === null ? null : JSON.stringify(from)];
       const isDone = await change(connection, { statement: update, condition: 'IF value = ?', values, level });
-      return isDone ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the value is another' };
+      return isDone ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the current value differs' };
     },
   },
   'rw-kv': registers,

@@ -52,6 +52,6 @@ export async function openConnection(options: ConnectOptions): Promise<Cassandra
     const startup = Buffer.concat([int16(1), text('CQL_VERSION'), text('3.0.0')]);
     const { opcode } = await connection.ask({ opcode: opcodes.startup, body: startup });
     if (opcode === opcodes.ready) return connection;
-    throw new Error(opcode === opcodes.authenticate ? 'the node asks for a password' : 'the node accepts no clients');
+    throw new Error(opcode === opcodes.authenticate ? 'the node requires a password' : 'the node accepts no clients');
   });
 }

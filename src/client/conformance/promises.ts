@@ -28,18 +28,18 @@ interface ClientPromise {
 
 const promises: readonly ClientPromise[] = [
   {
-    promise: 'it says ready within 5 s',
+    promise: 'it reports ready within 5 s',
     session: ({ unready, breach }) => (unready !== null && breach ? undefined : unready),
   },
   {
-    promise: 'standard output has nothing but answers',
+    promise: 'standard output contains only responses',
     session({ unready, breach }) {
       if (breach?.kind === 'not an answer') return breach.reason;
       return unready === null ? null : undefined;
     },
   },
   {
-    promise: 'each operation is answered once, with its id',
+    promise: 'each operation gets one response, with its id',
     session({ attempts, breach }) {
       if (attempts.length === 0 || breach?.kind === 'not an answer') return undefined;
       if (breach) return breach.reason;
@@ -48,21 +48,21 @@ const promises: readonly ClientPromise[] = [
     },
   },
   {
-    promise: 'it asks the store at the endpoints in hello',
+    promise: 'it connects to the endpoints given in hello',
     attempt: attempt =>
       isCalm(attempt) && attempt.completion.type === 'ok'
         ? unless(attempt.sent, attempt, 'nothing was sent there')
         : undefined,
   },
   {
-    promise: 'write and cas are ok while nothing is wrong',
+    promise: 'write and cas succeed without faults',
     attempt: attempt =>
       isCalm(attempt) && isChange(attempt) && !isRefused(attempt.invocation, attempt.before)
         ? unless(fits(attempt), attempt)
         : undefined,
   },
   {
-    promise: 'a read returns what is there, and null for a missing key',
+    promise: 'a read returns the stored value, and null for a missing key',
     attempt: attempt =>
       !isChange(attempt) && (isCalm(attempt) || attempt.completion.type === 'ok')
         ? unless(fits(attempt), attempt, `the key holds ${showValue(attempt.before)}`)
@@ -75,50 +75,50 @@ const promises: readonly ClientPromise[] = [
     unproven: 'the workload has no cas',
   },
   {
-    promise: 'ok comes only after an answer of the store',
+    promise: 'it reports ok only after the store has responded',
     attempt: attempt =>
       ['late', 'cut', 'nobody'].includes(attempt.trouble)
-        ? unless(attempt.answered || attempt.completion.type !== 'ok', attempt, 'the store had not answered')
+        ? unless(attempt.answered || attempt.completion.type !== 'ok', attempt, 'the store had not responded')
         : undefined,
   },
   {
-    promise: 'ok comes only when the store has done it',
+    promise: 'it reports ok only if the operation took effect',
     attempt: attempt =>
       attempt.applied === null
         ? undefined
-        : unless(attempt.applied || attempt.completion.type !== 'ok', attempt, 'the store has not done it'),
-    unproven: 'what the store holds could not be read',
+        : unless(attempt.applied || attempt.completion.type !== 'ok', attempt, 'the operation did not take effect'),
+    unproven: 'the state of the store could not be read',
   },
   {
-    promise: 'fail comes only when the store has not done it',
+    promise: 'it reports fail only if the operation did not take effect',
     attempt: attempt =>
       attempt.trouble !== 'cut' && attempt.applied !== null && (attempt.applied || attempt.completion.type === 'fail')
-        ? unless(!attempt.applied || attempt.completion.type !== 'fail', attempt, 'the store has done it')
+        ? unless(!attempt.applied || attempt.completion.type !== 'fail', attempt, 'the operation took effect')
         : undefined,
-    unproven: 'what the store holds could not be read',
+    unproven: 'the state of the store could not be read',
   },
   {
-    promise: 'after a request whose connection is cut comes info',
+    promise: 'it reports info if the connection drops during a request',
     attempt: attempt =>
       attempt.trouble === 'cut' && attempt.applied === true
-        ? unless(attempt.completion.type !== 'fail', attempt, 'the store has done it')
+        ? unless(attempt.completion.type !== 'fail', attempt, 'the operation took effect')
         : undefined,
-    unproven: 'the connection was cut before the store had done what the program asked',
+    unproven: 'the connection dropped before the store had executed the request',
   },
   {
-    promise: 'no request is repeated',
+    promise: 'no request is retried',
     attempt: ({ repeated }) => (repeated === null ? undefined : repeated ? 'its value was sent again' : null),
     unproven: 'the requests cannot be read, because they do not contain the values as text',
   },
   {
     promise: 'it exits when its input ends',
-    session: ({ exited }) => (exited === null ? undefined : exited ? null : 'it went on, and was killed'),
+    session: ({ exited }) => (exited === null ? undefined : exited ? null : 'it kept running and was killed'),
   },
 ];
 
 /** The promises in the order in which a person should mend them. */
 export function judgeProgram(sessions: readonly Session[]): readonly Judgement[] {
-  return promises.map(({ promise, session, attempt, unproven = 'no trial could show it' }) => {
+  return promises.map(({ promise, session, attempt, unproven = 'no trial exercised this' }) => {
     const seen = sessions.flatMap(each => [
       ...(session ? [{ objection: session(each), lines: each.breach ? each.lines.slice(-shownLines) : [] }] : []),
       ...(attempt ? judged(each).map(one => ({ objection: attempt(one), lines: one.lines })) : []),
@@ -148,5 +148,5 @@ function isChange({ invocation }: Attempt): boolean {
 function unless(isKept: boolean, { invocation, completion }: Attempt, but?: string): string | null {
   if (isKept) return null;
   const value = completion.value === undefined ? '' : ` with the value ${showValue(completion.value)}`;
-  return `${invocation.f} was answered with ${completion.type}${value}${but === undefined ? '' : `, but ${but}`}`;
+  return `${invocation.f} returned ${completion.type}${value}${but === undefined ? '' : `, but ${but}`}`;
 }

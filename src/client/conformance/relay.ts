@@ -110,11 +110,11 @@ export class Relay implements Disposable {
       deliver();
     } else if (this.fate === 'cut') {
       this.fate = 'arrives';
-      this.note('has answered; the connection is cut before that arrives');
+      this.note('has responded; the connection drops before the response arrives');
       this.cut();
     } else {
       if (this.held.length === 0) {
-        this.note(`has answered; that is held back for ${lateMs} ms`);
+        this.note(`has responded; the response is delayed by ${lateMs} ms`);
         this.cancel = this.clock.schedule(lateMs, () => this.release());
       }
       this.held.push(deliver);
@@ -124,7 +124,7 @@ export class Relay implements Disposable {
   private release(): void {
     this.fate = 'arrives';
     this.answered = true;
-    this.note('its answer arrives');
+    this.note('its response arrives');
     for (const deliver of this.held.splice(0)) deliver();
   }
 

@@ -34,7 +34,7 @@ export const operations: Operations<ConsulClientOptions> = {
       if (JSON.stringify(held.value) !== JSON.stringify(from))
         return { type: 'fail', value: 'refused', error: `the value is ${JSON.stringify(held.value)}` };
       const isDone = await put(options.connection, `${register(key)}?cas=${held.index}`, JSON.stringify(to));
-      return isDone ? { type: 'ok' } : { type: 'fail', error: 'somebody has written since the value was read' };
+      return isDone ? { type: 'ok' } : { type: 'fail', error: 'another client has written since the value was read' };
     },
   },
   'g-set': {

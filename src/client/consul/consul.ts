@@ -16,13 +16,13 @@ const settings = z.strictObject({
     .enum(['consistent', 'default', 'stale'])
     .default('consistent')
     .describe(
-      'who answers a read: the leader, once a majority confirms that it leads; the leader at once; any server from its own copy',
+      'how reads are served: by the leader after a quorum check, by the leader without one, or by any server from its local copy',
     ),
 });
 
 export const consulProtocol = {
   name: 'consul',
-  summary: "Consul's key-value store, by HTTP",
+  summary: "Consul's key-value store, over HTTP",
   settings,
   workloads: () => Object.keys(operations),
   ports: [consulPort],
@@ -49,7 +49,7 @@ type Stats = Readonly<Record<string, Readonly<Record<string, string>> | undefine
 async function stats(context: NodeContext<unknown>): Promise<Stats> {
   const { status, body } = await getOnce(portOf(context, consulPort), '/v1/agent/self');
   const found = parseJsonObject(body)?.['Stats'];
-  if (status !== 200 || !found) throw new Error(`${context.node} answers with HTTP ${status}: ${body.slice(0, 100)}`);
+  if (status !== 200 || !found) throw new Error(`${context.node} responds with HTTP ${status}: ${body.slice(0, 100)}`);
   return found as Stats;
 }
 

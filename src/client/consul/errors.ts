@@ -13,7 +13,7 @@ import type { HttpAnswer } from '../http-connection.ts';
 const consulErrors: readonly KnownError<string>[] = [
   {
     code: 'No cluster leader',
-    meaning: 'nobody was asked, or who was asked does not lead',
+    meaning: 'the request was not forwarded, or its recipient is not the leader',
     definite: true,
     source: 'agent/consul/rpc.go: forward, canRetry',
   },
@@ -30,7 +30,7 @@ const consulErrors: readonly KnownError<string>[] = [
     source: 'api.go: ApplyLog',
   },
   { code: 'leadership lost while committing log', meaning: 'the next leader may commit it', definite: false },
-  { code: 'EOF', meaning: 'the leader has closed the connection without an answer', definite: false },
+  { code: 'EOF', meaning: 'the leader closed the connection without a response', definite: false },
 ];
 
 /** A `DefiniteError` only if the table promises it. */

@@ -35,7 +35,7 @@ export const operations: Operations<EtcdClientOptions> = {
           ? { key, target: 'CREATE', result: 'EQUAL', create_revision: '0' }
           : { key, target: 'VALUE', result: 'EQUAL', value: base64(JSON.stringify(from)) };
       const done = await putIf(connection, compare, { key, value: base64(JSON.stringify(to)) });
-      return done ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the value is another' };
+      return done ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the current value differs' };
     },
   },
   'g-set': {

@@ -90,6 +90,7 @@ function errorIn({ body }: HttpAnswer): { readonly code: number | null; readonly
   const code = inner?.['code'] ?? inner?.['grpc_code'];
   return {
     code: typeof code === 'number' ? code : null,
-    text: typeof said === 'string' ? said.replace(/^etcdserver: /, '') : body.trim().slice(0, 200) || 'an empty answer',
+    text:
+      typeof said === 'string' ? said.replace(/^etcdserver: /, '') : body.trim().slice(0, 200) || 'an empty response',
   };
 }

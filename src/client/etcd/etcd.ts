@@ -23,17 +23,15 @@ const settings = z.strictObject({
   reads: z
     .enum(['linearizable', 'serializable'])
     .default('linearizable')
-    .describe('how lin-kv and g-set read: through the leader, or from the copy of the member that is asked'),
+    .describe('how lin-kv and g-set read: through the leader, or from the local copy of the contacted member'),
   adds: z
     .enum(['plain', 'guarded'])
     .default('plain')
-    .describe(
-      'how g-set writes: as it is, or after a comparison of 5,000 other keys, for which etcd needs milliseconds',
-    ),
+    .describe('how g-set writes: directly, or after a comparison of 5,000 other keys, which takes etcd milliseconds'),
   lock: z
     .enum(['unfenced', 'fenced'])
     .default('unfenced')
-    .describe('how locked-set writes: as it is, or only if the lock is still held'),
+    .describe('how locked-set writes: unconditionally, or only if the lock is still held'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -44,7 +42,7 @@ const lockedTimeoutMs = 10_000;
 
 export const etcdProtocol = {
   name: 'etcd',
-  summary: 'etcd 3, by its JSON gateway',
+  summary: 'etcd 3, over its JSON gateway',
   settings,
   workloads: () => Object.keys(prefixes),
   ports: [etcdPort],

@@ -20,6 +20,6 @@ export async function call(
   const answer = await connection.exchange(request, signal);
   if (answer.status !== 200) throw refusal(answer);
   const reply = parseJsonObject(answer.body);
-  if (!reply?.['header']) throw new Error(`an answer that cannot be read: ${answer.body.trim().slice(0, 200)}`);
+  if (!reply?.['header']) throw new Error(`unreadable response: ${answer.body.trim().slice(0, 200)}`);
   return reply;
 }

@@ -21,7 +21,7 @@ export const operations: Operations<Connected & { readonly connection: HttpConne
     read: async ({ connection }, { key }) => ({ type: 'ok', value: await contentOf(connection, key) }),
     async write({ connection }, { key, value }) {
       const isDone = await put(connection, { path: pathOf(key), headers: {}, body: JSON.stringify(value) });
-      return isDone ? { type: 'ok' } : { type: 'fail', error: 'somebody has created the file since it was looked for' };
+      return isDone ? { type: 'ok' } : { type: 'fail', error: 'another client created the file after the lookup' };
     },
     async cas({ connection }, { key, value }) {
       const [from, to] = value as readonly [unknown, unknown];

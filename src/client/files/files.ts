@@ -11,7 +11,7 @@ export const agentPort = 7117;
 
 export const filesProtocol = {
   name: 'files',
-  summary: 'any mounted file system, by a small agent in each node',
+  summary: 'any mounted file system, through a small agent on each node',
   settings: z.strictObject({}),
   workloads: () => Object.keys(operations),
   ports: [agentPort],

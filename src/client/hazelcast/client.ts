@@ -40,7 +40,7 @@ export const operations: Operations<HazelcastClientOptions> = {
       const [from, to] = value as readonly [unknown, unknown];
       const register = await find(options, key);
       const done = await answered(register.replace(from === null ? null : JSON.stringify(from), JSON.stringify(to)));
-      return done ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the value is another' };
+      return done ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the current value differs' };
     },
   },
   lock: locks,

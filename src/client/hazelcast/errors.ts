@@ -13,7 +13,7 @@ import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
 export const failures: readonly KnownError<string>[] = [
   {
     code: 'NotLeaderError',
-    meaning: 'no member that was asked leads the CP group',
+    meaning: 'no contacted member is the leader of the CP group',
     definite: true,
     source: 'NotLeaderException, RaftInvocation.notifyThrowable',
   },
@@ -41,17 +41,17 @@ export const failures: readonly KnownError<string>[] = [
     meaning: 'the CP group takes nothing now; an earlier attempt may have',
     definite: false,
   },
-  { code: 'IndeterminateOperationStateError', meaning: 'the member or its backups did not answer', definite: false },
+  { code: 'IndeterminateOperationStateError', meaning: 'the member or its backups did not respond', definite: false },
   { code: 'MemberLeftError', meaning: 'the member that had the operation has left the cluster', definite: false },
-  { code: 'TargetNotMemberError', meaning: 'the owner of the data is no member any more', definite: false },
+  { code: 'TargetNotMemberError', meaning: 'the owner of the data is no longer a member', definite: false },
   {
     code: 'OperationTimeoutError',
-    meaning: 'no answer in time, or an error that may be worth another try',
+    meaning: 'a timeout, or a retryable error',
     definite: false,
   },
   {
     code: 'TargetDisconnectedError',
-    meaning: 'the connection was lost while the answer was waited for',
+    meaning: 'the connection was lost while waiting for the response',
     definite: false,
   },
   { code: 'ClientNotActiveError', meaning: 'the connection was lost, and so the driver has ended', definite: false },

@@ -15,7 +15,7 @@ const settings = z.strictObject({
     .enum(['cp', 'map'])
     .default('cp')
     .describe(
-      'where the data is: in the CP subsystem, which needs a majority, or in a map, which every side of a partition changes',
+      'where data is stored: in the CP subsystem, which needs a majority, or in a map, which every side of a partition can modify',
     ),
 });
 type Settings = z.output<typeof settings>;

@@ -16,7 +16,7 @@ export const unsupportedCompression = 76;
 
 const kafkaErrors: readonly KnownError<number>[] = [
   { code: 1, meaning: 'the log has no such offset', definite: false },
-  { code: 2, meaning: 'the message is damaged', definite: true, source: 'UnifiedLog.append' },
+  { code: 2, meaning: 'the message is corrupt', definite: true, source: 'UnifiedLog.append' },
   { code: 3, meaning: 'the broker knows no such topic or partition', definite: false },
   { code: 5, meaning: 'the partition has no leader', definite: false },
   { code: 6, meaning: 'the broker does not lead the partition', definite: false },

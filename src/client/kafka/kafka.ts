@@ -15,11 +15,15 @@ const settings = z.strictObject({
   acks: z
     .enum(['all', 'leader'])
     .default('all')
-    .describe('who has a message when it is acknowledged: all replicas that are in sync, or the leader alone'),
+    .describe(
+      'which replicas must have a message before it is acknowledged: all in-sync replicas, or the leader alone',
+    ),
   'min-isr': z
     .enum(['1', '2', '3'])
     .default('2')
-    .describe('with fewer replicas in sync, a partition refuses messages with acks=all (min.insync.replicas)'),
+    .describe(
+      'minimum number of in-sync replicas for a partition to accept messages with acks=all (min.insync.replicas)',
+    ),
   'unclean-election': z
     .enum(['off', 'on'])
     .default('off')
@@ -40,7 +44,7 @@ export const kafkaProtocol = {
     const own = await openConnection(portOf(context, kafkaPort));
     const brokers = new Brokers(own, async address => {
       const node = nodeKnownAs(context, address);
-      if (node === null) throw new Error(`a broker says that its address is ${address}, which is no node's`);
+      if (node === null) throw new Error(`a broker advertises the address ${address}, which belongs to no node`);
       return await openConnection(portOf({ ...context, node }, kafkaPort));
     });
     return connectedClient({ connection: brokers, workload, acks: chosen.acks }, operations);

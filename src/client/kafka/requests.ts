@@ -169,7 +169,7 @@ export function ofPartitions<T>(
   });
   const found = new Map(topics.flat());
   for (const partition of asked) {
-    if (!found.has(partition)) throw new Error(`the answer says nothing of partition ${partition}`);
+    if (!found.has(partition)) throw new Error(`the response omits partition ${partition}`);
   }
   return found;
 }

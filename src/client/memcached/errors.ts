@@ -13,13 +13,13 @@ import { isDefiniteIn, type KnownError } from '../client.ts';
 export const refusals: readonly KnownError<string>[] = [
   {
     code: 'EXISTS',
-    meaning: 'another client has written since the token was given out',
+    meaning: 'another client has written since the token was issued',
     definite: true,
     source: 'doc/protocol.txt',
   },
   {
     code: 'NOT_STORED',
-    meaning: 'there is a value, and add needs that there is none',
+    meaning: 'add requires that the key does not exist',
     definite: true,
     source: 'doc/protocol.txt',
   },

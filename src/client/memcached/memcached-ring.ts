@@ -14,19 +14,19 @@ const settings = z.strictObject({
     .enum(['off', 'on'])
     .default('off')
     .describe(
-      'on: a client takes a silent server out of its ring for 2 s; off: the keys of that server fail meanwhile',
+      'on: a client ejects an unresponsive server from its ring for 2 s; off: the keys of that server fail meanwhile',
     ),
   members: z
     .enum(['fixed', 'changing'])
     .default('fixed')
-    .describe('changing: every 4 s, the clients are told to do without another server for 2 s'),
+    .describe('changing: every 4 s, the clients drop a different server from the ring for 2 s'),
 });
 
 export const memcachedRingProtocol = {
   ...memcachedProtocol,
   name: 'memcached-ring',
   alike: [],
-  summary: 'several memcached servers, among which the clients divide the keys (ketama)',
+  summary: 'several memcached servers with client-side sharding (ketama)',
   settings,
   // So that a client that was left without an answer soon learns that the server is silent.
   operationTimeoutMs: () => 500,

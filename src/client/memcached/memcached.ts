@@ -10,7 +10,7 @@ export const memcachedPort = 11_211;
 
 export const memcachedProtocol = {
   name: 'memcached',
-  summary: 'memcached, by its text protocol; a cas reads the token first',
+  summary: 'memcached, over its text protocol; a cas reads the token first',
   settings: z.strictObject({}),
   workloads: () => ['lin-kv'],
   ports: [memcachedPort],

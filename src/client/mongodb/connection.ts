@@ -61,7 +61,7 @@ function messageReader(): (piece: Buffer) => readonly Buffer[] {
     while (rest.length >= headerBytes) {
       const length = rest.readInt32LE();
       if (length < bodyAt || length > longestMessage || rest.readInt32LE(headerBytes - 4) !== opMsg)
-        throw new ProtocolError('this is not an answer of MongoDB');
+        throw new ProtocolError('this is not a MongoDB response');
       if (rest.length < length) break;
       bodies.push(rest.subarray(bodyAt, length));
       rest = rest.subarray(length);

@@ -19,7 +19,7 @@ const mongodbErrors: readonly KnownError<number>[] = [
   },
   {
     code: 13_435,
-    meaning: 'the node is a secondary, and only the primary may answer',
+    meaning: 'the node is a secondary, and only the primary may respond',
     definite: true,
     source: 'ExecCommandDatabase::_initiateCommand',
   },
@@ -34,7 +34,7 @@ const mongodbErrors: readonly KnownError<number>[] = [
   // These interrupt a command wherever it is.
   { code: 11_600, meaning: 'the node stops', definite: false },
   { code: 11_602, meaning: 'the node is no longer the primary', definite: false },
-  { code: 50, meaning: 'the time for the command is over', definite: false },
+  { code: 50, meaning: 'the command timed out', definite: false },
 ];
 
 /** Null when the command was carried out as it was asked for. */

@@ -15,12 +15,12 @@ const settings = z.strictObject({
   'write-concern': z
     .enum(['majority', '1'])
     .default('majority')
-    .describe('who has a write when it is acknowledged: a majority of the nodes, or the primary alone'),
+    .describe('which nodes must have a write before it is acknowledged: a majority of the nodes, or the primary alone'),
   'read-concern': z
     .enum(['linearizable', 'majority', 'local'])
     .default('linearizable')
     .describe(
-      'what the primary reads: its own state, once a majority confirms that it leads; what a majority has; its own state at once',
+      'what the primary reads: its own state after a quorum check, majority-committed state, or its own state without a check',
     ),
 });
 type Settings = z.output<typeof settings>;
@@ -28,7 +28,7 @@ type Settings = z.output<typeof settings>;
 export const mongodbProtocol = {
   name: 'mongodb',
   alike: ['mongo', 'ferretdb'],
-  summary: 'MongoDB and others that speak its protocol, by commands for single documents',
+  summary: 'MongoDB and compatible stores, using single-document commands',
   settings,
   workloads: () => Object.keys(operations),
   ports: [mongodbPort],
@@ -51,7 +51,7 @@ async function connectToPrimary(context: NodeContext<Settings>): Promise<Greeted
   own[Symbol.dispose]();
   if (typeof primary !== 'string') throw new Error(`${context.node} knows no primary`);
   const node = nodeKnownAs(context, primary.replace(/:\d+$/, ''));
-  if (node === null) throw new Error(`${context.node} says that the primary is ${primary}, which is no node`);
+  if (node === null) throw new Error(`${context.node} says that the primary is ${primary}, which is not a node`);
   return await openConnection(portOf({ ...context, node }, mongodbPort));
 }
 

@@ -42,7 +42,7 @@ const mysqlErrors: readonly KnownError<number>[] = [
   },
   {
     code: 1205,
-    meaning: 'a lock was not free in time',
+    meaning: 'lock wait timeout',
     definite: true,
     source: 'row0mysql.cc: row_mysql_handle_errors',
   },

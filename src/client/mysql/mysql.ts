@@ -15,9 +15,7 @@ const settings = z.strictObject({
   isolation: z
     .enum(['serializable', 'repeatable-read', 'read-committed', 'read-uncommitted'])
     .default('serializable')
-    .describe(
-      'the isolation level of all transactions; repeatable-read is what the store does unless it is told otherwise',
-    ),
+    .describe("the isolation level of all transactions; repeatable-read is the store's default"),
   ...sqlSettings,
 });
 type Settings = z.output<typeof settings>;
@@ -44,7 +42,7 @@ const promised: Readonly<Record<Settings['isolation'], string>> = {
 export const mysqlProtocol = {
   name: 'mysql',
   alike: ['mariadb', 'percona'],
-  summary: "MySQL, MariaDB and others that speak their protocol: transactions at the store's own isolation levels",
+  summary: "MySQL, MariaDB and compatible stores: transactions at the store's own isolation levels",
   settings,
   workloads: () => sqlWorkloads,
   promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],

@@ -80,7 +80,7 @@ export async function ask(connection: NatsConnection, api: string, question: Jso
 async function lookUp(connection: NatsConnection, subject: string): Promise<Held> {
   try {
     const { message } = await ask(connection, `STREAM.MSG.GET.${streams['lin-kv'].name}`, { last_by_subj: subject });
-    if (!isJsonObject(message)) throw new Error('the answer contains no message');
+    if (!isJsonObject(message)) throw new Error('the response contains no message');
     // An empty message has no data.
     const { data } = message;
     const text = typeof data === 'string' ? Buffer.from(data, 'base64').toString() : '';
@@ -98,7 +98,7 @@ async function lookUpAnywhere(connection: NatsConnection, subject: string): Prom
   const { name } = streams['lin-kv'];
   const { status, body } = await connection.ask({ subject: `$JS.API.DIRECT.GET.${name}.${subject}`, body: '' });
   if (status === notFound) return { value: null, sequence: 0 };
-  if (status !== null) throw new DefiniteError(`no answer from the stream: status ${status}`);
+  if (status !== null) throw new DefiniteError(`no response from the stream: status ${status}`);
   return { value: parsed(body), sequence: 0 };
 }
 

@@ -17,7 +17,7 @@ export const writeInFlight = 10_164;
 const jetStreamErrors: readonly KnownError<number>[] = [
   {
     code: wrongLastSequence,
-    meaning: 'somebody has written since the value was read',
+    meaning: 'another client has written since the value was read',
     definite: true,
     source: 'stream.go: processJetStreamMsgWithBatch',
   },
@@ -27,7 +27,7 @@ const jetStreamErrors: readonly KnownError<number>[] = [
     definite: true,
     source: 'jetstream_batching.go: checkMsgHeadersPreClusteredProposal',
   },
-  { code: 10_008, meaning: 'there is no leader at the moment, or it does not answer the member', definite: false },
+  { code: 10_008, meaning: 'there is no leader at the moment, or it does not respond to the member', definite: false },
   { code: 10_077, meaning: 'a replica could not write to its disk', definite: false },
 ];
 
@@ -35,9 +35,9 @@ const noResponders = 503;
 
 /** The object that JetStream answered with. Throws a `DefiniteError` only if the table promises it. */
 export function answerIn({ status, body }: NatsReply): JsonObject {
-  if (status === noResponders) throw new DefiniteError('no responders: nobody has received the request');
+  if (status === noResponders) throw new DefiniteError('no responders: the request was not delivered');
   const answer = parseJsonObject(body);
-  if (!answer) throw new Error(`an answer that cannot be read: ${status ?? ''} ${body.slice(0, 200)}`);
+  if (!answer) throw new Error(`unreadable response: ${status ?? ''} ${body.slice(0, 200)}`);
   const { error } = answer;
   if (!isJsonObject(error)) return answer;
   throw refusal(Number(error['err_code']), String(error['description']));

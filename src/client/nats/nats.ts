@@ -20,10 +20,7 @@ const settings = z.strictObject({
     .describe(
       'how lin-kv reads: from the leader of the stream, and confirmed by a majority; from the leader alone; from any replica',
     ),
-  replicas: z
-    .enum(['3', '1'])
-    .default('3')
-    .describe('how many servers have a copy of the stream, if there are so many'),
+  replicas: z.enum(['3', '1']).default('3').describe('number of stream replicas, limited to the number of servers'),
 });
 export type NatsSettings = z.output<typeof settings>;
 

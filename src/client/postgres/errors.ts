@@ -24,7 +24,7 @@ const refusals = [
   { code: '28', meaning: 'the user is not known' },
   { code: '3D', meaning: 'there is no such database' },
   { code: '3F', meaning: 'there is no such schema' },
-  { code: '40001', meaning: 'others have changed what the transaction relies on' },
+  { code: '40001', meaning: 'serialization failure' },
   { code: '40002', meaning: 'a constraint that is checked at the end forbids it' },
   { code: '40P01', meaning: 'a deadlock, of which this transaction was the victim' },
   { code: '42', meaning: 'the statement is wrong, or the user may not do this' },

@@ -15,9 +15,7 @@ const settings = z.strictObject({
   isolation: z
     .enum(['serializable', 'repeatable-read', 'read-committed'])
     .default('serializable')
-    .describe(
-      'the isolation level of all transactions; read-committed is what PostgreSQL does unless it is told otherwise',
-    ),
+    .describe("the isolation level of all transactions; read-committed is PostgreSQL's default"),
   ...sqlSettings,
 });
 type Settings = z.output<typeof settings>;
@@ -41,7 +39,7 @@ const promised: Readonly<Record<Settings['isolation'], string>> = {
 
 export const postgresProtocol = {
   name: 'postgres',
-  summary: "PostgreSQL and others that speak its protocol: transactions at the store's own isolation levels",
+  summary: "PostgreSQL and compatible stores: transactions at the store's own isolation levels",
   settings,
   workloads: () => sqlWorkloads,
   promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],

@@ -60,7 +60,7 @@ export const redisErrors: readonly KnownError<string>[] = [
   { code: 'NOPERM', meaning: 'the user may not do this', definite: true, source: 'processCommand' },
   { code: 'DENIED', meaning: 'protected mode refuses other machines', definite: true, source: 'clientAcceptHandler' },
   { code: 'UNBLOCKED', meaning: 'the node became a replica while the command was blocked', definite: false },
-  { code: 'IOERR', meaning: 'the other side of a migration did not answer', definite: false },
+  { code: 'IOERR', meaning: 'the other side of a migration did not respond', definite: false },
 ];
 
 /** The texts of `ERR` that are definite all the same. Sources: `processCommand`, `acceptCommonHandler`. */

@@ -27,7 +27,7 @@ export function askOnce(options: ConnectOptions, ...words: readonly string[]): P
 export async function serverReady(node: NodeName, options: ConnectOptions): Promise<string | null> {
   const reply = await askOnce(options, 'PING');
   if (reply === 'PONG') return null;
-  return isErrorReply(reply) ? `${node}: ${reply.error}` : `${node} answered PING with ${JSON.stringify(reply)}`;
+  return isErrorReply(reply) ? `${node}: ${reply.error}` : `${node} responded to PING with ${JSON.stringify(reply)}`;
 }
 
 /** A server leads when it calls itself `master`: after a failover there may be two. */

@@ -19,7 +19,7 @@ const settings = z.strictObject({
 export const redisClusterProtocol = {
   name: 'redis-cluster',
   alike: ['valkey-cluster'],
-  summary: 'Redis Cluster, at the node that has the key',
+  summary: 'Redis Cluster, routing each request to the node that owns the key',
   settings,
   workloads: () => ['lin-kv', 'g-set', 'sharded-set'],
   ports: redisProtocol.ports,

@@ -19,7 +19,7 @@ const settings = z.strictObject({
   reads: z
     .enum(['primary', 'replica'])
     .default('primary')
-    .describe('which node answers reads: the primary, or the node of the client, even if it is a replica'),
+    .describe('which node serves reads: the primary, or the node of the client, even if it is a replica'),
   wait: replicaCount.describe(
     'how many replicas must confirm each write (WAIT); with fewer, the write is info, not ok',
   ),
@@ -30,7 +30,7 @@ export const redisSentinelProtocol = {
   ...redisProtocol,
   name: 'redis-sentinel',
   alike: ['valkey-sentinel'],
-  summary: 'Redis, at the primary that the sentinels name',
+  summary: 'Redis, connecting to the primary that the sentinels report',
   settings,
   ports: [redisPort, sentinelPort],
   connect,

@@ -14,7 +14,7 @@ export const redisPort = 6379;
 export const redisProtocol = {
   name: 'redis',
   alike: ['valkey', 'keydb', 'dragonfly'],
-  summary: 'Redis, by its own protocol (RESP)',
+  summary: 'Redis, over RESP',
   settings: z.strictObject({}),
   workloads: () => workloads,
   ports: [redisPort],

@@ -115,7 +115,7 @@ export class ReplyParser {
 
   private bulk(begin: number, end: number): string {
     if (this.rest[end] !== letter('\r') || this.rest[end + 1] !== letter('\n')) {
-      throw new ProtocolError('not RESP2: a bulk text is longer than announced');
+      throw new ProtocolError('not RESP2: a bulk string is longer than announced');
     }
     this.bulkLength = null;
     return this.rest.toString('utf8', begin, end);

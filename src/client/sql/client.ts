@@ -59,7 +59,7 @@ const operations: Operations<Numbered> = {
       // A missing row reads as null. Rows are never deleted, so once the insert finds one, the update decides.
       if (from === 'null' && (await insertText(options, { key: key ?? '', text: to }))) return { type: 'ok' };
       const isReplaced = await replaceText(options, { key: key ?? '', from, to });
-      return isReplaced ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the value is another' };
+      return isReplaced ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the current value differs' };
     },
   },
   'rw-kv': registers,

@@ -6,7 +6,7 @@ import { keepSecret } from '../../base/secrets/secrets.ts';
 
 const passwordVariable = 'ORDEAL_PASSWORD';
 
-const number = z.string().regex(/^\d{1,5}$/, 'must be a whole number, such as 10');
+const number = z.string().regex(/^\d{1,5}$/, 'must be an integer, such as 10');
 
 export const sqlSettings = {
   lock: z
@@ -15,8 +15,8 @@ export const sqlSettings = {
     .describe('what a transaction does to the rows that it reads; for-update: it locks them (SELECT ... FOR UPDATE)'),
   pause: number
     .default('3')
-    .describe('how many milliseconds a transaction waits at most after each access, so that others come in between'),
-  rollbacks: number.default('5').describe('how many of a hundred transactions are rolled back on purpose at the end'),
+    .describe('maximum delay in milliseconds after each access, so that transactions interleave'),
+  rollbacks: number.default('5').describe('percentage of transactions that are deliberately rolled back'),
   user: z
     .string()
     .default('')
@@ -26,7 +26,7 @@ export const sqlSettings = {
   database: z
     .string()
     .default('')
-    .describe('an existing database, in which the tables are created; empty: the usual one'),
+    .describe('an existing database, in which the tables are created; empty: the default database'),
 };
 export type SqlSettings = z.output<z.ZodObject<typeof sqlSettings>>;
 

@@ -18,7 +18,7 @@ const settings = z.strictObject({
     .enum(['rename', 'in-place'])
     .default('rename')
     .describe('rename: a file is written under another name first; in-place: it is empty until it is written'),
-  user: z.string().min(1).default('root').describe('who the clients say they are; needs to write to /ordeal'),
+  user: z.string().min(1).default('root').describe('the user name of the clients; needs write access to /ordeal'),
 });
 
 export const webHdfsProtocol = {

@@ -125,7 +125,7 @@ export class Session implements AsyncDisposable {
           this.awaited = null;
           yield { error, body };
         } else if (this.closing && xid === 0) this.end('closed by us');
-        else this.end(`the server answered request ${xid}, for which nobody waits`);
+        else this.end(`the server responded to request ${xid}, which is not pending`);
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;

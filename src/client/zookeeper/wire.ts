@@ -51,7 +51,7 @@ export function connectRequest(sessionTimeoutMs: number): Buffer {
 /** Reads a text. Null is written as the length -1. */
 export function textIn(reader: Reader): string | null {
   const length = reader.int32();
-  if (length < -1) throw new ProtocolError(`a text of ${length} bytes`);
+  if (length < -1) throw new ProtocolError(`a string of ${length} bytes`);
   return length === -1 ? null : reader.take(length).toString();
 }
 

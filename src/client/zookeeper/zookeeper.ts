@@ -27,7 +27,7 @@ export const zooKeeperPort = 2181;
 
 export const zooKeeperProtocol = {
   name: 'zookeeper',
-  summary: 'ZooKeeper, by a session with one member',
+  summary: 'ZooKeeper, through a session with one member',
   settings,
   workloads: () => Object.keys(operations),
   ports: [zooKeeperPort],
@@ -54,7 +54,7 @@ export function askMember(context: NodeContext<unknown>): Promise<string> {
   return connectTo({ ...portOf(context, zooKeeperPort), deadlineMs: probeMs }, async socket => {
     socket.write('srvr');
     const answer = (await buffer(socket)).toString();
-    if (answer === '') throw new Error('closed the connection without an answer');
+    if (answer === '') throw new Error('closed the connection without a response');
     return answer;
   });
 }

@@ -75,7 +75,7 @@ const mostWeighed = 50;
 /** In seconds. A fault that was active says more than any length of time. */
 const weightOfFault = 1e6;
 
-const foundByCas = 'A compare-and-set found something that nobody had written';
+const foundByCas = 'A compare-and-set saw a value that was never written';
 
 /**
  * Takes the clue that says most: one that leaves no doubt, that a fault explains, and with the longest time between promise and answer.

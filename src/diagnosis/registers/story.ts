@@ -238,7 +238,7 @@ function orderOf({ race, version }: Clue): readonly string[] {
 
 /** `write 45 #351, acknowledged at 5.494 s` */
 function sourceOf(promise: Operation): string {
-  const answered = promise.f === 'read' ? 'answered' : 'acknowledged';
+  const answered = promise.f === 'read' ? 'served' : 'acknowledged';
   return `${describeValueOperation(promise)} #${promise.id}, ${answered} ${at(promise)}`;
 }
 

@@ -6,7 +6,7 @@ import { drivers } from './drivers.ts';
 
 export const ownTests: Workload = {
   name: ownTestsWorkload,
-  summary: 'the tests that the system brings along',
+  summary: "the system's own tests",
   functions: [assertionsFunction],
   answers: 'other',
   model: null,

@@ -70,7 +70,7 @@ class Scanner {
   private value(depth: number): void {
     const next = this.peek();
     if ((next === '{' || next === '[') && depth > maximumDepth) {
-      this.refuse(this.offset, `lists and objects are nested in more than ${maximumDepth} levels`);
+      this.refuse(this.offset, `lists and objects are nested deeper than ${maximumDepth} levels`);
     }
     if (next === '{') this.object(depth);
     else if (next === '[') this.array(depth);
@@ -87,7 +87,7 @@ class Scanner {
       if (this.peek() !== '"') this.fail('a name in double quotes');
       const begin = this.offset;
       const name: string = JSON.parse(this.string());
-      if (names.has(name)) this.refuse(begin, `the member ${JSON.stringify(name)} is a duplicate`);
+      if (names.has(name)) this.refuse(begin, `duplicate field ${JSON.stringify(name)}`);
       names.add(name);
       this.expect(':');
       this.peek();
@@ -125,10 +125,13 @@ class Scanner {
     if (token === null) this.fail('a number');
     if (this.mayRound) return;
     if (Math.abs(Number(token)) > Number.MAX_SAFE_INTEGER) {
-      this.refuse(begin, `the number ${token} is too large to be held exactly; write it as text, in quotes`);
+      this.refuse(begin, `the number ${token} is too large to be represented exactly; write it as a quoted string`);
     }
     if (losesDigits(token)) {
-      this.refuse(begin, `the number ${token} has too many digits to be held exactly; write it as text, in quotes`);
+      this.refuse(
+        begin,
+        `the number ${token} has too many digits to be represented exactly; write it as a quoted string`,
+      );
     }
   }
 

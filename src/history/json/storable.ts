@@ -30,7 +30,7 @@ export function jsonHindrance(value: unknown, path: string, depth = 0): string |
 
 function numberHindrance(value: number, path: string): string | null {
   if (!Number.isFinite(value)) return `${path} is ${value}`;
-  return Math.abs(value) <= Number.MAX_SAFE_INTEGER ? null : `${path} is ${value}, too large to be held exactly`;
+  return Math.abs(value) <= Number.MAX_SAFE_INTEGER ? null : `${path} is ${value}, too large to be represented exactly`;
 }
 
 function arrayHindrance(value: readonly unknown[], path: string, depth: number): string | null {
@@ -43,7 +43,7 @@ function arrayHindrance(value: readonly unknown[], path: string, depth: number):
 }
 
 function objectHindrance(value: object, path: string, depth: number): string | null {
-  if (!isPlain(value)) return `${path} is a ${value.constructor?.name || 'object of a class'}, not a plain object`;
+  if (!isPlain(value)) return `${path} is a ${value.constructor?.name || 'class instance'}, not a plain object`;
   if ('toJSON' in value) return `${path} has a method toJSON`;
   for (const [name, member] of Object.entries(value)) {
     const hindrance = jsonHindrance(member, '', depth + 1);

@@ -65,7 +65,7 @@ export function recordedOperations(
       if (line.trim() === '' || index === lines.length - 1) continue;
       try {
         const raw = parseJsonObject(line);
-        if (raw === null) throw new Malformed('the line is no JSON object');
+        if (raw === null) throw new Malformed('the line is not a JSON object');
         if ('model' in raw) {
           models.add(new Members(raw).string('model'));
           continue;

@@ -29,7 +29,7 @@ export function readApplication(file: string, blocks: Iterable<Block>): History 
       lines.feed(block);
       while (lines.next()) {
         const object = lines.object();
-        if (object === null) truncated = 'the last line was cut in the middle and left out';
+        if (object === null) truncated = 'the last line is truncated and was skipped';
         else if (object['transaction'] !== 1)
           throw new Malformed('this is not a transaction that this version can read', {
             hint: Number(object['transaction']) > 1 ? upgradeHint : undefined,

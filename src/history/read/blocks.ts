@@ -119,7 +119,7 @@ function unreadable(path: string, cause: unknown): OrdealError {
   const reasons: Record<string, string> = {
     ENOENT: 'there is no such file',
     EISDIR: 'it is a directory',
-    EACCES: 'it may not be read',
+    EACCES: 'permission denied',
   };
   return new OrdealError(`the history cannot be read: ${reasons[code ?? ''] ?? message}`, {
     code: 'CANNOT_READ_HISTORY',

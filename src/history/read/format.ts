@@ -10,7 +10,7 @@ import { isJepsenLogLine } from './foreign/jepsen-log.ts';
 
 /** The summaries are shown in the help. */
 export const formats = [
-  { name: 'jsonl', summary: "a JSON object a line: ours, or another tool's" },
+  { name: 'jsonl', summary: 'one JSON object per line, from ordeal or another tool' },
   { name: 'edn', summary: "Jepsen's history.edn: operations as maps, in lines or in one list" },
   { name: 'jepsen-log', summary: 'operations as Jepsen logs them: jepsen.log, history.txt, its etcd logs' },
   { name: 'porcupine', summary: "Porcupine's key-value test data: EDN with a :key" },
@@ -39,7 +39,7 @@ export function guessFormat(head: Buffer): FormatName | null {
 }
 
 export function cannotGuess(file: string): OrdealError {
-  return new OrdealError('the format of the history cannot be recognised from how it begins', {
+  return new OrdealError('the format of the history could not be detected', {
     code: 'UNKNOWN_FORMAT',
     hint: `it is none of these: ${formats.map(({ name, summary }) => `${name} (${summary})`).join('; ')}. Name the format with --format`,
     place: { file },

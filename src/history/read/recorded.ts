@@ -51,7 +51,7 @@ class RecordedHistory {
 
   history(): History {
     const hint = 'the run was killed before it began, or the file is not a history';
-    if (this.header === null) throw new Malformed('the first line is cut in the middle', { hint });
+    if (this.header === null) throw new Malformed('the first line is truncated', { hint });
     const lines = new LineNumbers();
     // The header is before the first event.
     lines.add(0, 2);
@@ -87,7 +87,7 @@ class RecordedHistory {
       this.header = line.header;
     } else if (line.event.index !== this.events) {
       const message = `"index" must be ${this.events}, one more than before, not ${line.event.index}`;
-      throw new Malformed(message, { key: 'index', hint: 'lines are missing, or in another order' });
+      throw new Malformed(message, { key: 'index', hint: 'lines are missing, or out of order' });
     } else {
       this.assembly.add(line.event);
       this.events++;
@@ -98,8 +98,8 @@ class RecordedHistory {
   private missing(): string | null {
     const read = `${countOf(this.events, 'event')} read`;
     if (this.trailer === null) {
-      const cut = this.isCut ? ', the last line was cut in the middle and left out' : '';
-      return `no closing line: the run was killed or is still going; ${read}${cut}`;
+      const cut = this.isCut ? ', the last line is truncated and was skipped' : '';
+      return `no closing line: the run was killed or is still in progress; ${read}${cut}`;
     }
     if (this.trailer.events !== this.events) {
       return `the closing line counts ${countOf(this.trailer.events, 'event')}: the file was changed after it was recorded; ${read}`;

@@ -33,10 +33,10 @@ export function unpack(path: string, packed: Buffer, maxOutputLength = bufferLim
         hint: `a plain history may have any size: ${throughPipe}`,
       });
     }
-    throw new OrdealError(`the compressed file is damaged: ${message}`, {
+    throw new OrdealError(`the compressed file is corrupt: ${message}`, {
       ...details,
       code: 'MALFORMED_HISTORY',
-      hint: code === 'Z_BUF_ERROR' ? `copy it again, or judge what is left of it: ${throughPipe}` : null,
+      hint: code === 'Z_BUF_ERROR' ? `copy it again, or check what is left of it: ${throughPipe}` : null,
     });
   }
 }

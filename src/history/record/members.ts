@@ -24,7 +24,7 @@ export class Members {
   only(known: readonly string[]): void {
     for (const name in this.raw) {
       if (known.includes(name)) continue;
-      this.fail(name, `the member ${JSON.stringify(name)} is unknown`, suggestion(name, known));
+      this.fail(name, `unknown field ${JSON.stringify(name)}`, suggestion(name, known));
     }
   }
 
@@ -52,7 +52,7 @@ export class Members {
     const value = this.raw[name];
     if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= most) return value;
     const upTo = most === Number.MAX_SAFE_INTEGER ? '' : ` to ${most}`;
-    return this.mustBe(name, `a whole number from 0${upTo}`);
+    return this.mustBe(name, `an integer from 0${upTo}`);
   }
 
   time(): number {
@@ -96,7 +96,7 @@ export class Members {
     throw new Malformed(message, {
       key: this.prefix + name,
       ...at,
-      hint: `is ${JSON.stringify(near)} a typing error?`,
+      hint: `is ${JSON.stringify(near)} a typo?`,
     });
   }
 

@@ -117,7 +117,7 @@ export class Recorder implements AsyncDisposable {
     const value = draft.value ?? null;
     // This is done for every operation, so messages are put together only when they are needed.
     if (!(Number.isInteger(process) && process >= 0 && process <= maximumProcess))
-      throw new AssertionError(`${process} is no process number`);
+      throw new AssertionError(`${process} is not a process number`);
     assert(typeof f === 'string' && f !== '', 'an invocation names its function');
     assert(node === null || typeof node === 'string', 'a node is a name or null');
     this.assertUsable();

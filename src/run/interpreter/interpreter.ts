@@ -251,10 +251,14 @@ class Interpretation {
       if (now < operation.deadline) {
         this.nextDeadline = soonest(this.nextDeadline, operation.deadline);
       } else if (operation.sent) {
-        this.end(operation, { type: 'info', error: `timeout: no answer within ${timeoutMs} ms`, errorCode: 'timeout' });
+        this.end(operation, {
+          type: 'info',
+          error: `timeout: no response within ${timeoutMs} ms`,
+          errorCode: 'timeout',
+        });
         operation.context.abort(new DeadlineError(operation.invocation.f, timeoutMs));
       } else {
-        this.end(operation, notConnected(`no answer within ${timeoutMs} ms`));
+        this.end(operation, notConnected(`no response within ${timeoutMs} ms`));
       }
     }
   }

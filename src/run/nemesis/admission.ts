@@ -117,7 +117,7 @@ export class Admission {
     // Nothing is awaited from here on, so that two faults never choose the same node.
     const { time, signal } = this.options;
     if (signal.aborted) return overBefore;
-    if (this.isQuiet) return 'a test had asked for time without faults';
+    if (this.isQuiet) return 'a test had requested a fault-free period';
     if (time.nowMs() > latestMs) return 'half of its time had passed before it could begin';
     const other = inTheWay({ planned, holds: kind.holds }, [...this.active.values()]);
     if (other) return `${nameOf(other.planned, other.nodes)} was not over yet`;

@@ -165,7 +165,7 @@ async function startAgain(node: NodeName, options: HealOptions, { errors, notRea
     return after.status === 'running';
   } catch (error) {
     const sentences = isNotReady(error) ? notReady : errors;
-    sentences.push(`${node} could not be started again: ${(error as Error).message}`);
+    sentences.push(`${node} could not be restarted: ${(error as Error).message}`);
     return false;
   }
 }

@@ -9,16 +9,16 @@ import { describeSystem, type Plan } from '../plan.ts';
 /** Known before the first fault. */
 export function leaderNote(plan: Plan, { role }: Pick<OpenSystem, 'role'>): string[] {
   if (role || !plan.schedule.some(({ target }) => asksPrimaries(target))) return [];
-  const hint = 'described' in plan.system ? ' (primary: in its description can say it)' : '';
+  const hint = 'described' in plan.system ? ' (set primary: in its description)' : '';
   return [
-    `${describeSystem(plan)} cannot tell which node leads, so the seed chose the nodes for faults of the leader${hint}`,
+    `${describeSystem(plan)} cannot report its leader, so the targets of leader faults were chosen by the seed${hint}`,
   ];
 }
 
 /** Known at the end, of a system that can tell: `hasLed` says whether any node ever said that it leads. */
 export function noLeaderNote({ schedule }: Pick<Plan, 'schedule'>, hasLed: boolean): string[] {
   if (hasLed || !schedule.some(({ target }) => asksPrimaries(target))) return [];
-  return ['no node ever said that it leads, so the seed chose the nodes for faults of the leader'];
+  return ['no node ever reported being the leader, so the targets of leader faults were chosen by the seed'];
 }
 
 /** `3 of 5 faults were skipped: fault #1 (kill n2) was not over yet (2); no write had succeeded yet` */

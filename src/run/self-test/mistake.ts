@@ -20,7 +20,7 @@ const longestText = 400;
 export function mistakeIn({ trial, attempt, before }: Missed): OrdealError {
   const { isNonsense, invocation, completion, transcript } = attempt;
   const isOfClient = isNonsense || trial.hint === undefined;
-  const what = isNonsense ? 'it breaks the protocol of client programs' : trial.otherwise;
+  const what = isNonsense ? 'it violates the client protocol' : trial.otherwise;
   const related = before?.invocation.key === invocation.key ? [before, attempt] : [attempt];
   const program = transcript?.program ?? '';
   // These errors already say what became of the program.
@@ -45,7 +45,7 @@ function shown({ node, invocation: { f, key, value }, completion, transcript }: 
   const isQuoted = answer === null || taken.includes(answer);
   return [
     `${node} <- ${cut(request, longestText)}`,
-    `${node} -> ${cut(isQuoted ? taken : `${answer}, taken as ${taken}`, longestText)}`,
+    `${node} -> ${cut(isQuoted ? taken : `${answer}, interpreted as ${taken}`, longestText)}`,
   ];
 }
 
@@ -56,8 +56,7 @@ function inWords({ type, value, error }: Completion): string {
 
 function hintFor({ invocation, completion: { type, value }, transcript, isLate, isNonsense }: Attempt): string {
   const { f, value: input } = invocation;
-  if (transcript === null)
-    return 'correct the client; if the store only needs longer, say with ready: when it can be used';
+  if (transcript === null) return 'fix the client; if the store only needs longer to start, configure ready:';
   if (f === 'cas' && Array.isArray(input) && input[0] === null && !isLate && !isNonsense) {
     const where =
       transcript.program === undefined ? 'declare or correct client.functions.create' : 'correct the client program';
@@ -65,13 +64,13 @@ function hintFor({ invocation, completion: { type, value }, transcript, isLate, 
   }
   if (transcript.program !== undefined) {
     return isLate
-      ? 'an answer is one line of JSON on standard output, flushed at once; one that takes long needs a longer timeout'
-      : 'correct the client program by docs/client-protocol.md; ordeal client tries most of its rules';
+      ? 'a response is one line of JSON on standard output, flushed immediately; slow responses need a longer timeout'
+      : 'fix the client program (see docs/client-protocol.md); ordeal client tests most of the protocol';
   }
   const functions = `client.functions.${f}`;
   if (type === 'ok' && value === '') return `${functions} needs not-found: {body: '^$'} before ok`;
   if (type === 'ok' && typeof value === 'string') {
-    return `${functions} returns text; value: {body: '(\\d+)'} takes the first number out of the body`;
+    return `${functions} returns a string; value: {body: '(\\d+)'} takes the first number out of the body`;
   }
-  return 'correct the requests in client.functions, or what their answers mean';
+  return 'correct the requests in client.functions, or how their responses are classified';
 }

@@ -104,13 +104,13 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
 }
 
 /** In place of the name of a node. */
-const nobody = '(nobody listens)';
+const nobody = '(nothing is listening)';
 
 /** A client that says `ok` when no node has heard it would do so whenever a node is down. */
 async function firstInvented(test: SelfTest, asker: Asker): Promise<Missed | null> {
   for (const [f, [trial]] of groupBy(test.trials(0), ({ invocation }) => invocation.f)) {
     const attempt = await asker.ask(nobody, present(trial).invocation);
-    const otherwise = `${f} is answered with ok when the store cannot be reached`;
+    const otherwise = `${f} returns ok when the store cannot be reached`;
     if (attempt.completion.type === 'ok') return { trial: { ...present(trial), otherwise }, attempt, before: null };
     // It has noticed while it was connecting.
     if (attempt.transcript === null) return null;
@@ -137,7 +137,7 @@ async function findUnaware(question: Omit<Question, 'until'>): Promise<Attempt |
 function notShared(trial: Trial, writer: NodeName, alone: NodeName): Trial {
   return {
     ...trial,
-    otherwise: `the nodes do not work together: ${alone} never learns what was written on ${writer}, although nothing is broken`,
+    otherwise: `the nodes do not replicate: ${alone} never sees what was written on ${writer}, although no fault is active`,
     hint: 'tell each node where the others are; if they only need longer, raise --converge-within',
   };
 }

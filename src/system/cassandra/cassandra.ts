@@ -7,8 +7,7 @@ import type { DockerDescription, NodeSpec, PodContext } from '../docker/descript
 
 export const cassandra = {
   ...cassandraProtocol,
-  summary:
-    'Cassandra 5.0: equal nodes, with lightweight transactions by Paxos or with plain writes of which the last one wins',
+  summary: 'Cassandra 5.0: leaderless, with lightweight transactions (Paxos) or plain last-write-wins writes',
   expected: {
     keeps: 'every write, and linearizable reads, by lightweight transactions',
     breaks: { finds: 'lost elements', workload: 'append', nemesis: 'none', settings: { consistency: 'quorum' } },

@@ -8,7 +8,7 @@ import type { DockerDescription, NodeSpec, PodContext } from '../docker/descript
 import { chosenImage, imageSetting } from '../docker/version.ts';
 
 const settings = consulProtocol.settings.extend({
-  image: imageSetting({ program: 'consul', example: 'hashicorp/consul:1.20', builtIn: 'Consul 1.7 of conda-forge' }),
+  image: imageSetting({ program: 'consul', example: 'hashicorp/consul:1.20', builtIn: 'Consul 1.7 from conda-forge' }),
 });
 type Settings = z.output<typeof settings>;
 

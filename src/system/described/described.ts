@@ -159,7 +159,7 @@ function protocolClient(
   const [first] = ports;
   return {
     ...spoken,
-    summary: `described by you, with the client of ${system}`,
+    summary: `a custom system, with the ${system} client`,
     ports: protocol.ports.map(translated),
     defaults: chosen => defaultsOf(described, protocol.workloads(chosen)),
     workloads: chosen => (described.workloads.length > 0 ? described.workloads : protocol.workloads(chosen)),
@@ -202,7 +202,7 @@ function ownClient(client: OwnClient, described: DescribedSystem): Talking {
   const { ready, workloads } = described;
   const http = client.type === 'http' ? client.http : undefined;
   return {
-    summary: `described by you, ${client.type === 'http' ? 'over HTTP' : `with the client ${client.command.join(' ')}`}`,
+    summary: `a custom system, ${client.type === 'http' ? 'over HTTP' : `with the client ${client.command.join(' ')}`}`,
     settings: z.object({}),
     ports: http ? [http.port] : [],
     defaults: () => defaultsOf(described),

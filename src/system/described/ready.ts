@@ -32,7 +32,7 @@ export async function isReady(
   const address = `${options.endpoint.host}:${options.endpoint.port}`;
   if (ready.type === 'tcp') {
     const listening = connectTo(options, socket => void socket.destroy()).then(() => null);
-    return await listening.catch((error: Error) => `nothing listens on ${address} yet: ${error.message}`);
+    return await listening.catch((error: Error) => `nothing is listening on ${address} yet: ${error.message}`);
   }
   const tls = http?.port === ready.port ? http.tls : undefined;
   const path = filledText(ready.path, ready.variables ?? {}, encodeURIComponent);
@@ -40,8 +40,8 @@ export async function isReady(
   try {
     const { status } = await getOnce({ ...options, tls }, path);
     if (ready.status.length === 0 || ready.status.includes(status)) return null;
-    return `${url} answers with status ${status}, not ${ready.status.join(' or ')}`;
+    return `${url} responds with status ${status}, not ${ready.status.join(' or ')}`;
   } catch (error) {
-    return `${url} does not answer yet: ${(error as Error).message}`;
+    return `${url} does not respond yet: ${(error as Error).message}`;
   }
 }

@@ -95,7 +95,7 @@ export interface PodContext<S> {
 }
 
 /** For `pod` to throw when the store cannot have so many nodes. */
-export function unsupportedNodes(message: string, hint = 'leave --nodes out'): OrdealError {
+export function unsupportedNodes(message: string, hint = 'omit --nodes'): OrdealError {
   return new OrdealError(message, { code: 'UNSUPPORTED_NODES', hint });
 }
 
@@ -106,7 +106,7 @@ export function requireSingleNode(
 ): void {
   if (nodes.length === 1) return;
   throw unsupportedNodes(
-    `${name} is a single server, and ${nodes.length} nodes were asked for`,
-    `leave --nodes out, or use ${cluster}`,
+    `${name} is a single server, but ${nodes.length} nodes were requested`,
+    `omit --nodes, or use ${cluster}`,
   );
 }

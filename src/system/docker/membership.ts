@@ -71,7 +71,7 @@ export function memberControl({ membership, cluster, context, pods }: MemberOpti
     };
     const answer = await repeatUntil({ clock, withinMs, everyMs }, askAll, last => last?.status === 'fulfilled');
     if (answer?.status === 'fulfilled') return answer.value;
-    throw answer?.reason ?? new Error(`no other node can be asked about ${about}`);
+    throw answer?.reason ?? new Error(`no other node can be queried about ${about}`);
   }
   return {
     has: node => ask(node, of => membership.has(of, podOf(node).node)),

@@ -28,7 +28,7 @@ export async function setUp(
 ): Promise<void> {
   for (const command of setup) {
     onProgress?.(`setup: ${hide(command)}`);
-    const limit = { clock, signal, deadlineMs: commandMs + killMs, what: 'a command of setup' };
+    const limit = { clock, signal, deadlineMs: commandMs + killMs, what: 'a setup command' };
     const result = await withDeadline(limit, () => commands.run(node, command, commandMs));
     if (result.code === 0) continue;
     const isDead = (await processes.inspect(node)).status === 'dead';
@@ -36,7 +36,7 @@ export async function setUp(
     throw new OrdealError(hide(`setup: \`${command}\` ${what}`), {
       code: 'SETUP_FAILED',
       hint: isDead
-        ? `its log says why: nodes/${node}.log in the run directory`
+        ? `see its log: nodes/${node}.log in the run directory`
         : `it ran in the container of ${node}, by sh -c, when all nodes were ready`,
       exit: exitCode.usage,
     });

@@ -35,12 +35,12 @@ export function goSettings(product: string): Record<'version' | 'upgrade-to', z.
       .string()
       .regex(/^(image|\d+\.\d+\.\d+(-[\w.]+)?)$/, 'must be a version: X.Y.Z')
       .default(imageVersion)
-      .describe(`${imageVersion}: what the image has; ${compiled}`),
+      .describe(`${imageVersion}: the version in the image; ${compiled}`),
     'upgrade-to': z
       .string()
       .min(1)
       .default(noUpgrade)
-      .describe(`what rolling-upgrade changes the nodes to: ${compiled}; or an image`),
+      .describe(`the target of rolling-upgrade: ${compiled}; or an image`),
   };
 }
 

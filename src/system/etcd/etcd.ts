@@ -115,7 +115,7 @@ async function formed(context: ClusterContext<Settings>): Promise<string | null>
 async function ready(context: NodeContext<Settings>): Promise<string | null> {
   const { status, body } = await health(context);
   return parseJsonObject(body)?.['health'] === undefined
-    ? `${context.node} answers with HTTP ${status}: ${body.slice(0, 100)}`
+    ? `${context.node} responds with HTTP ${status}: ${body.slice(0, 100)}`
     : null;
 }
 

@@ -32,7 +32,7 @@ func main() {
 export const ferretdb = {
   ...mongodbProtocol,
   name: 'ferretdb',
-  summary: "FerretDB 1.24, a single server: MongoDB's protocol before SQLite",
+  summary: "FerretDB 1.24, a single server: MongoDB's protocol on top of SQLite",
   expected: {
     keeps: 'every document that was inserted, when it is killed',
     breaks: { finds: 'lost additions', workload: 'g-counter', nemesis: 'none' },

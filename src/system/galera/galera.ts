@@ -21,7 +21,7 @@ export const galera = {
   name: 'galera',
   summary: 'MariaDB 10.11 with Galera: every node accepts writes, and all agree on their order',
   expected: {
-    keeps: 'every element of a set, when a node is cut off',
+    keeps: 'every element of a set, when a node is isolated',
     breaks: { finds: 'stale reads', workload: 'lin-kv', nemesis: 'none', settings: { 'sync-wait': 'off' } },
   },
   settings,

@@ -13,15 +13,15 @@ const settings = z.strictObject({
   'quorum-type': z
     .enum(['auto', 'none'])
     .default('auto')
-    .describe('whether a mount needs a majority of the bricks, or goes on with any that it reaches'),
+    .describe('whether a mount needs a majority of the bricks, or continues with any that it reaches'),
   'favorite-child-policy': z
     .enum(['majority', 'none'])
     .default('majority')
-    .describe('which copy of a file in split brain wins; none is how GlusterFS comes: an operator has to choose'),
+    .describe('which copy of a file in split brain wins; none is the GlusterFS default: an operator has to choose'),
   caches: z
     .enum(['off', 'on'])
     .default('off')
-    .describe('on is how GlusterFS comes: a mount answers reads from its caches, or from the brick of its own node'),
+    .describe('on is the GlusterFS default: a mount serves reads from its caches, or from the brick of its own node'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -33,9 +33,9 @@ export const glusterfs = {
   name: 'glusterfs',
   summary: 'GlusterFS 10: a file system with a copy on every node, mounted by FUSE',
   expected: {
-    keeps: 'linearizable files, while one node at a time is cut off, killed or paused, with time to heal in between',
+    keeps: 'linearizable files, while one node at a time is isolated, killed or paused, with time to heal in between',
     breaks: {
-      finds: 'files in split brain, which nobody can read',
+      finds: 'unreadable split-brain files',
       settings: { 'quorum-type': 'none', 'favorite-child-policy': 'none' },
       nemesis: 'partition-one',
     },

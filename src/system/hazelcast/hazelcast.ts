@@ -15,7 +15,7 @@ export const hazelcast = {
   ...hazelcastProtocol,
   summary: 'Hazelcast 5.3: data in memory, in maps or in the CP subsystem, which is replicated by Raft',
   expected: {
-    keeps: 'linearizable values in the CP subsystem, while one node at a time is cut off or paused',
+    keeps: 'linearizable values in the CP subsystem, while one node at a time is isolated or paused',
     breaks: { finds: 'lost increments', workload: 'cas-counter', settings: { data: 'map' }, nemesis: 'partition-one' },
   },
   // A member that is cut off is given up after 4 s.

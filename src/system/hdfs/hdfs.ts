@@ -12,7 +12,7 @@ const settings = webHdfsProtocol.settings.extend({
   sync: z
     .enum(['never', 'on-close'])
     .default('never')
-    .describe('when a DataNode syncs a block to its disk: never, as is usual, or before the file is closed'),
+    .describe('when a DataNode syncs a block to its disk: never (the HDFS default), or before the file is closed'),
 });
 type Settings = z.output<typeof settings>;
 

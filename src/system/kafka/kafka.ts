@@ -17,12 +17,12 @@ const settings = kafkaProtocol.settings.extend({
   controllers: z
     .enum(['combined', 'dedicated'])
     .default('combined')
-    .describe('who chooses the leaders: the nodes themselves, or a container of its own, which no fault touches'),
+    .describe('where the controllers run: on the nodes, or in a dedicated container that faults do not affect'),
   version: z.enum([builtIn, newest]).default(builtIn).describe('the version of Kafka, from Maven Central'),
   'upgrade-to': z
     .enum([noUpgrade, newest])
     .default(noUpgrade)
-    .describe('the version of Kafka to which rolling-upgrade changes the nodes'),
+    .describe('the Kafka version that rolling-upgrade installs'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -30,7 +30,7 @@ export const kafka = {
   ...kafkaProtocol,
   summary: 'Kafka 3.9: logs, each with a leader and followers',
   expected: {
-    keeps: 'every message that all replicas in sync have confirmed',
+    keeps: 'every message that all in-sync replicas have confirmed',
     breaks: {
       finds: 'lost elements',
       workload: 'g-set',

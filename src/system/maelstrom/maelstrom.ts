@@ -118,5 +118,6 @@ function commandOf(options: MaelstromSystemOptions, open: OpenOptions, node: Nod
 async function sendTopology(topology: object, rpc: (body: Body) => Promise<Body>): Promise<void> {
   const reply = await rpc({ type: 'topology', topology });
   const isUnknown = reply.type === 'error' && errorOfCode(reply['code']).name === 'not-supported';
-  if (reply.type !== 'topology_ok' && !isUnknown) throw new Error(`it answered topology with ${JSON.stringify(reply)}`);
+  if (reply.type !== 'topology_ok' && !isUnknown)
+    throw new Error(`it responded to topology with ${JSON.stringify(reply)}`);
 }

@@ -12,7 +12,7 @@ const betweenServers = ['partition', 'loss', 'delay', 'duplicate', 'reorder', 'c
 
 export const memcachedRing = {
   ...memcachedRingProtocol,
-  summary: 'several memcached servers, among which the clients divide the keys by consistent hashing',
+  summary: 'several memcached servers, sharded on the client by consistent hashing',
   expected: {
     keeps: 'linearizable reads and writes, until a server is killed or leaves the ring',
     breaks: { finds: 'lost writes', nemesis: 'pause-one', settings: { eject: 'on' } },

@@ -10,7 +10,7 @@ import { type DockerDescription, type NodeSpec, requireSingleNode } from '../doc
 export const imageSetting = z
   .string()
   .default('')
-  .describe('an image to use, such as memcached:1.6; empty: memcached of Debian, built locally');
+  .describe('an image to use, such as memcached:1.6; empty: memcached from Debian, built locally');
 
 const settings = memcachedProtocol.settings.extend({ image: imageSetting });
 

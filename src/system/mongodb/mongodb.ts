@@ -9,7 +9,7 @@ import type { DockerDescription, NodeSpec, PodContext } from '../docker/descript
 import { chosenImage, imageSetting } from '../docker/version.ts';
 
 const settings = mongodbProtocol.settings.extend({
-  image: imageSetting({ program: 'mongod', example: 'mongo:8', builtIn: 'MongoDB 8.3 of conda-forge' }),
+  image: imageSetting({ program: 'mongod', example: 'mongo:8', builtIn: 'MongoDB 8.3 from conda-forge' }),
 });
 type Settings = z.output<typeof settings>;
 

@@ -29,6 +29,6 @@ export async function monitored(context: NodeContext<unknown>, path: string): Pr
   const { status, body } = await getOnce(portOf(context, monitoringPort), path);
   const answer = parseJsonObject(body);
   if (status !== 200 || !answer)
-    throw new Error(`${context.node} answers ${path} with ${status}: ${body.slice(0, 100)}`);
+    throw new Error(`${context.node} responds to ${path} with ${status}: ${body.slice(0, 100)}`);
   return answer;
 }

@@ -16,7 +16,7 @@ const settings = natsProtocol.settings.extend({
   sync: z
     .enum(['interval', 'always'])
     .default('interval')
-    .describe('when messages are synced to the disk: now and then, or before each answer (needs NATS 2.10)'),
+    .describe('when messages are synced to the disk: periodically, or before each response (needs NATS 2.10)'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -24,7 +24,7 @@ export const nats = {
   ...natsProtocol,
   summary: 'NATS 2.9 with JetStream: streams and key-value buckets, replicated by Raft',
   expected: {
-    keeps: 'acknowledged messages, when nodes are cut off for a moment',
+    keeps: 'acknowledged messages, when nodes are briefly isolated',
     breaks: { finds: 'lost updates', workload: 'lin-kv', settings: { reads: 'leader' }, nemesis: 'none' },
   },
   // Of the bucket, the built-in version loses updates.

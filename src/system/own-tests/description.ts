@@ -28,7 +28,7 @@ export function ownTestsDescription(
   };
   return {
     name,
-    summary: 'tested by what it brings along',
+    summary: 'tested by its own tests',
     settings: z.object({}),
     ports: [],
     hasOwnTests: true,

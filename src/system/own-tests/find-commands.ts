@@ -54,7 +54,7 @@ export async function findCommands(containers: readonly NodeName[], { list, rand
   if (ofKind(commands, 'parallel_driver', 'serial_driver', 'singleton_driver', 'anytime').length > 0) {
     return { name, commands };
   }
-  throw invalid(`${templatesFolder}/${name} has nothing to run between the begin and the end`, 'add a driver');
+  throw invalid(`${templatesFolder}/${name} has nothing to run between the first and final commands`, 'add a driver');
 }
 
 function invalid(message: string, hint: string): OrdealError {

@@ -169,7 +169,7 @@ export class RunningTests implements OwnTests, AsyncDisposable {
     });
     logCommand(this.runDirectory, { name, container, time, code, output });
     if (code === 0) return { type: 'ok' };
-    if (code === null) return { type: 'info', error: killed.aborted ? 'killed, because its time was over' : 'killed' };
+    if (code === null) return { type: 'info', error: killed.aborted ? 'killed after its time limit' : 'killed' };
     const [last = ''] = output.trimEnd().split('\n').slice(-1);
     return { type: 'fail', ...exitedWith(code, last) };
   }

@@ -20,7 +20,7 @@ const settings = z.strictObject({
     .enum(['logged', 'forgotten'])
     .default('logged')
     .describe(
-      'logged: the coordinator writes down that it commits a transaction before it tells the servers; forgotten: it does not, and rolls back whatever it finds prepared later',
+      'logged: the coordinator logs its commit decision before it tells the servers; forgotten: it does not, and rolls back whatever it finds prepared later',
     ),
   reads: z
     .enum(['locked', 'unlocked'])
@@ -32,7 +32,7 @@ const settings = z.strictObject({
     .string()
     .regex(/^\d{1,4}$/, 'must be a number of milliseconds, such as 200')
     .default('200')
-    .describe('how many milliseconds lie between the commits of the servers, so that faults hit in between'),
+    .describe('delay in milliseconds between the commits of the servers, so that faults can hit in between'),
 });
 type Settings = z.output<typeof settings>;
 

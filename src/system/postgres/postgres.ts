@@ -13,20 +13,20 @@ import { imageSetting } from '../docker/version.ts';
 import { server } from './server.ts';
 
 const settings = postgresProtocol.settings.extend({
-  standby: z.enum(['off', 'on']).default('off').describe('on: a second node follows the first one, and answers reads'),
+  standby: z.enum(['off', 'on']).default('off').describe('on: a second node follows the first one, and serves reads'),
   'synchronous-commit': z
     .enum(['on', 'off'])
     .default('on')
     .describe('whether a transaction is in the log on disk before it is acknowledged (synchronous_commit)'),
-  image: imageSetting({ program: 'postgres', example: 'postgres:18', builtIn: 'PostgreSQL of Debian' }),
+  image: imageSetting({ program: 'postgres', example: 'postgres:18', builtIn: 'PostgreSQL from Debian' }),
 });
 type Settings = z.output<typeof settings>;
 
 export const postgres = {
   ...postgresProtocol,
-  summary: 'PostgreSQL 15, a single server or with a standby that answers reads',
+  summary: 'PostgreSQL 15, a single server or with a standby that serves reads',
   expected: {
-    keeps: 'the isolation that it promises, and every transaction that it has acknowledged',
+    keeps: 'the isolation that it guarantees, and every transaction that it has acknowledged',
     breaks: {
       finds: 'lost elements',
       workload: 'g-set',
@@ -65,7 +65,7 @@ function pod({
   if (standby === 'on' && lock !== 'none') {
     throw new OrdealError('a standby cannot lock rows', {
       code: 'BAD_SETTING',
-      hint: 'leave out standby=on or lock=for-update',
+      hint: 'omit standby=on or lock=for-update',
     });
   }
   return server({

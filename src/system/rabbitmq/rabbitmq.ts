@@ -24,18 +24,18 @@ const settings = z.strictObject({
   partitions: z
     .enum(['pause_minority', 'autoheal', 'ignore'])
     .default('pause_minority')
-    .describe('what nodes do that are cut off: wait for the others, drop the changes of one side, or nothing'),
+    .describe('what partitioned nodes do: wait for the others, drop the changes of one side, or nothing'),
   image: imageSetting({ program: 'rabbitmq-server', example: 'rabbitmq:4.1', builtIn: 'RabbitMQ 3.10 of Debian' }),
   version: z
     .enum([imageVersion, ...versions])
     .default(imageVersion)
-    .describe(`${imageVersion}: what the image has; or this version of RabbitMQ, as conda-forge builds it`),
+    .describe(`${imageVersion}: the version in the image; or this version of RabbitMQ, as conda-forge builds it`),
   'upgrade-to': z
     .string()
     .min(1)
     .refine(to => versions.includes(to) || !anyVersion.test(to), `must be ${versions.join(', ')}, or an image`)
     .default(noUpgrade)
-    .describe(`what rolling-upgrade changes the nodes to: ${versions.join(', ')}, or an image`),
+    .describe(`the target of rolling-upgrade: ${versions.join(', ')}, or an image`),
 });
 type Settings = z.output<typeof settings>;
 
@@ -47,7 +47,7 @@ export const rabbitmq = {
   name: 'rabbitmq',
   summary: 'RabbitMQ 3.10, a cluster with one queue',
   expected: {
-    keeps: 'every message that a quorum queue has confirmed, when a node is cut off',
+    keeps: 'every message that a quorum queue has confirmed, when a node is isolated',
     breaks: {
       finds: 'lost messages',
       settings: { queue: 'mirrored', partitions: 'autoheal' },

@@ -24,7 +24,7 @@ const nodesFile = '/ordeal/nodes.conf';
 
 export const redisCluster = {
   ...redisClusterProtocol,
-  summary: 'Redis Cluster: primaries among which the keys are divided, and move',
+  summary: 'Redis Cluster: keys sharded across primaries, with slot migration',
   expected: {
     keeps: 'every write, also while keys move from node to node',
     breaks: { finds: 'lost writes', nemesis: 'move-shards', settings: { reshard: 'slots-only' } },
@@ -35,7 +35,7 @@ export const redisCluster = {
     if (nodes.length < leastNodes) {
       throw unsupportedNodes(
         `redis-cluster needs at least ${leastNodes} nodes, not ${nodes.length}`,
-        'with fewer, no majority is left when one of them is cut off',
+        'with fewer, no majority is left when one of them is isolated',
       );
     }
     const directives = [

@@ -21,13 +21,13 @@ import { startSentinel } from './start-sentinel.ts';
 
 const settings = redisSentinelProtocol.settings.extend({
   'min-replicas': replicaCount.describe(
-    'a primary with fewer replicas than this refuses writes (min-replicas-to-write)',
+    'a primary with fewer replicas than this rejects writes (min-replicas-to-write)',
   ),
   'down-after': z
     .string()
     .regex(/^\d{2,6}$/, 'must be a number of milliseconds, such as 5000')
     .default('1000')
-    .describe('after how many milliseconds without an answer a primary is replaced (down-after-milliseconds)'),
+    .describe('milliseconds without a response before a primary is replaced (down-after-milliseconds)'),
   persistence: persistenceSetting,
   image: imageSetting,
 });
@@ -66,7 +66,7 @@ function pod(context: PodContext<Settings>): NodeSpec {
   if (first === undefined || nodes.length < leastNodes) {
     throw unsupportedNodes(
       `redis-sentinel needs at least ${leastNodes} nodes, not ${nodes.length}`,
-      'with fewer, there is no majority of sentinels when one of them is cut off',
+      'with fewer, there is no majority of sentinels when one of them is isolated',
     );
   }
   const isFirst = node.name === first.name;

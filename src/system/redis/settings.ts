@@ -9,7 +9,7 @@ import type { ImageSpec } from '../../runtime/docker/spec.ts';
 export const imageSetting = z
   .string()
   .default('')
-  .describe('an image to use, such as redis:7; empty: Redis of Debian, built locally');
+  .describe('an image to use, such as redis:7; empty: Redis from Debian, built locally');
 
 export const persistenceSetting = z
   .enum(['aof-always', 'aof-everysec', 'snapshot', 'none'])

@@ -17,7 +17,7 @@ const settings = z.strictObject({
   consumer: z
     .enum(['idempotent', 'naive'])
     .default('idempotent')
-    .describe('what the stock service does with an order that it knows already: nothing, or all of it once more'),
+    .describe('how the stock service handles a duplicate order: ignores it, or executes it again'),
   publish: z
     .enum(['outbox', 'once'])
     .default('outbox')
@@ -50,7 +50,7 @@ export const services = {
   name: 'services',
   summary: 'two services that synchronise over REST and RabbitMQ: one accepts orders, one keeps the stock',
   expected: {
-    keeps: 'every order: it is carried out once, or cancelled, whatever is killed or cut off',
+    keeps: 'every order: it is executed once, or cancelled, whatever is killed or isolated',
     breaks: { finds: 'repeated steps', nemesis: 'kill-one', settings: { consumer: 'naive' } },
   },
   settings,
@@ -68,7 +68,7 @@ export const services = {
   async ready(context) {
     if (isBroker(context)) return await amqpProtocol.ready(context);
     const { status } = await getOnce(portOf(context, port), '/orders');
-    return status === 200 ? null : `it answers with status ${status}`;
+    return status === 200 ? null : `it responds with status ${status}`;
   },
   async connect(context) {
     return await httpClient(client, portOf(isBroker(context) ? atFirstNode(context) : context, port));

@@ -16,7 +16,7 @@ import { listOrder } from './checker.ts';
 export const append: BuiltInWorkload = {
   ...addsToSet,
   name: 'append',
-  summary: 'a list that is read, and written back with one more element; an element is lost when an update is',
+  summary: 'read-modify-write appends to a list; a lost update loses an element',
   through: {
     'lin-kv': byWriting((held, list) => ({ f: 'cas', key, value: [held, list] })),
     'rw-kv': byWriting((_, list) => ({ f: 'write', key, value: list })),

@@ -92,9 +92,9 @@ export function unaccounted(ledger: Ledger, snapshots: readonly Snapshot[]): Fla
     const rest =
       own(open).length === 0
         ? 'no other can have happened'
-        : `what is of unknown outcome (${countOf(own(open).length, 'transfer')}) cannot make up the difference`;
+        : `operations with an unknown outcome (${countOf(own(open).length, 'transfer')}) cannot make up the difference`;
     const explanation =
-      `${say} account ${showKey(account)} holds ${balance}. That cannot be: ` +
+      `${say} account ${showKey(account)} holds ${balance}. That is impossible: ` +
       `what was acknowledged (${countOf(own(certain).length, 'transfer')}) leaves it at ${balance - difference}, and ${rest}.`;
     return citing(ledger, own(begun), { explanation, operations });
   }

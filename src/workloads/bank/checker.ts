@@ -69,14 +69,14 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const isAsAtFirst = ({ output }: Operation): boolean =>
     beginsEmpty ? isEmpty(output) : sameValue(output, statements[0]?.read.output);
   const gaps = [
-    (reads === 0 || changed === 0) && 'no transfer succeeded, or nobody read the accounts',
+    (reads === 0 || changed === 0) && 'no transfer succeeded, or the accounts were never read',
     reads === 1 &&
       !isClosed &&
       !(beginsEmpty && ledger) &&
       'the accounts were read only once, so there is no total to compare with',
     last.every(isAsAtFirst) &&
       !(transfers && cancelOut(transfers, used)) &&
-      'the last read shows the same balances as at first, so the transfers may be lost; end the history with a read that is up to date',
+      'the last read shows the initial balances, so the transfers may be lost; end the history with a read that is up to date',
     last.some(({ id }) => !sound.some(read => read.id === id)) &&
       'a final read has a wrong total, so lost transfers cannot be found',
   ];

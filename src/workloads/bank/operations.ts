@@ -16,7 +16,7 @@ export const operationTypes: OperationTypes = {
     shows: 'all',
     isSingleKey: true,
     malformed: ({ output }) =>
-      balancesIn(output) ? null : `returned the balances ${showValue(output)}, which is no list of numbers`,
+      balancesIn(output) ? null : `returned the balances ${showValue(output)}, which is not a list of numbers`,
   },
 };
 
@@ -58,7 +58,7 @@ export function parseTransfers(operations: readonly Operation[]): readonly Trans
   const [huge] = [...amounts].find(([, own]) => !addsExactly(own)) ?? [];
   if (huge === undefined) return transfers;
   throw new UnsupportedOperation(
-    `the transfers of account ${showKey(huge)} together pass 2^53, so their sums are not exact`,
+    `the transfers of account ${showKey(huge)} add up to more than 2^53, so their sums are not exact`,
     {
       event: present(transfers.findLast(({ from, to }) => from === huge || to === huge)).operation.call,
       hint: 'transfer smaller amounts',

@@ -67,13 +67,10 @@ export function firstRight(statements: readonly Statement[], { operations }: His
 }
 
 function unreadable({ id, output, return: event }: Operation): UnsupportedOperation {
-  return new UnsupportedOperation(
-    `read (#${id}) was answered ${showValue(output)}, which the checker bank cannot add up`,
-    {
-      event,
-      hint: 'record the balances as whole numbers, together below 2^53: [50, 50], or {"a": 50, "b": 50}',
-    },
-  );
+  return new UnsupportedOperation(`read (#${id}) returned ${showValue(output)}, which the checker bank cannot add up`, {
+    event,
+    hint: 'record the balances as integers with a sum below 2^53: [50, 50], or {"a": 50, "b": 50}',
+  });
 }
 
 /** A read returns the accounts that it names. Where it names none, accounts may come and go, unless a total of 0 would hide that all went. */
@@ -83,7 +80,9 @@ function otherAccounts({ read, accounts }: Statement, first: Statement | null): 
     const { output } = read;
     const omitted = isJsonObject(output) && read.input.map(accountName).find(name => !Object.hasOwn(output, name));
     if (omitted && accounts === asked) return withBalances(read, `, without account ${showKey(omitted)}.`);
-    return accounts === asked ? null : withBalances(read, `, although it was asked for ${countOf(asked, 'account')}.`);
+    return accounts === asked
+      ? null
+      : withBalances(read, `, although the request was for ${countOf(asked, 'account')}.`);
   }
   if (first === null || first.total !== 0 || accounts >= first.accounts) return null;
   return withBalances(read, `, although ${atNode(first.read)} had found ${countOf(first.accounts, 'account')}.`, first);

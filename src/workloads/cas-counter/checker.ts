@@ -34,7 +34,7 @@ const kinds = {
 export const casCounter: Checker = workloadChecker({
   name: 'cas-counter',
   summary:
-    'every increment of a counter returns a greater number than all before, and none that it cannot have reached',
+    'every increment returns a number that is greater than all earlier ones and that the counter can have reached',
   kinds,
   operations: operationTypes,
   check,
@@ -90,7 +90,7 @@ function attemptsAmong(increments: readonly Operation[]): readonly Operation[] {
   const other = attempts.find(({ input }) => (input ?? 1) !== 1);
   if (other === undefined) return attempts;
   throw new UnsupportedOperation(
-    `the counter was asked to grow by ${showValue(other.input)} (#${other.id}), and not by one`,
+    `the counter was incremented by ${showValue(other.input)} (#${other.id}), not by one`,
     {
       event: other.call,
       hint: 'the checker cas-counter takes increments without an argument',
@@ -120,7 +120,7 @@ function lost(increment: Given, ends: readonly Operation[]): Flaw {
 
 function excess(operation: Given, most: number): Flaw {
   const why = `the counter begins at 0, and only ${countOf(most, 'increment')} can have taken effect by then`;
-  return wrongAnswer(operation, `answered ${operation.f} with ${operation.output}, although ${why}`);
+  return wrongAnswer(operation, `responded to ${operation.f} with ${operation.output}, although ${why}`);
 }
 
 function twice(first: Given, second: Given): Flaw {
@@ -132,7 +132,7 @@ function twice(first: Given, second: Given): Flaw {
 
 function older(before: Given, operation: Given): Flaw {
   const explanation =
-    `${atNode(operation)} answered ${operation.f} with ${operation.output}, ` +
-    `although ${before.f === 'read' ? 'a read' : 'an increment'} had returned ${before.output} before that was asked: by ${atNode(before)}.`;
+    `${atNode(operation)} responded to ${operation.f} with ${operation.output}, ` +
+    `although ${before.f === 'read' ? 'a read' : 'an increment'} had returned ${before.output} before that request: by ${atNode(before)}.`;
   return { explanation, operations: [before.id, operation.id] };
 }

@@ -23,7 +23,7 @@ function malformed(operation: Operation): string | null {
   if (givesCount(operation)) return null;
   const { f, output } = operation;
   const wanted = isGiven(operation)
-    ? `a whole number from ${leastOf(operation)} on: the counter begins at 0, and an increment returns the new number`
+    ? `an integer of at least ${leastOf(operation)}: the counter starts at 0, and an increment returns the new value`
     : 'a number';
-  return `answered ${f} with ${showValue(output)}, which is not ${wanted}`;
+  return `responded to ${f} with ${showValue(output)}, which is not ${wanted}`;
 }

@@ -28,7 +28,7 @@ export function findSkipped(
   const cited = begun.slice(-citedIncrements);
   flaws.add('skipped-number', () => ({
     explanation:
-      `${atNode(response)} answered ${response.f} with ${response.output}. That leaves ${countOf(gaps(response), 'number')} that no increment ` +
+      `${atNode(response)} responded to ${response.f} with ${response.output}. That leaves ${countOf(gaps(response), 'number')} that no increment ` +
       `returned, but ${countOf(countBelow(unknownCalls, response.return), 'increment')} of unknown outcome had begun.${leftOut(begun.length - cited.length)}`,
     operations: [...cited.map(({ id }) => id), response.id],
   }));

@@ -10,11 +10,11 @@ import type { History } from '../../history/history.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { operationTypes } from './operations.ts';
 
-const kinds = { 'wrong-echo': { noun: 'wrong answer', violation: 'wrong-answer' } } as const;
+const kinds = { 'wrong-echo': { noun: 'wrong response', violation: 'wrong-answer' } } as const;
 
 export const echo: Checker = workloadChecker({
   name: 'echo',
-  summary: 'every answer is the value that was sent',
+  summary: 'every response is the value that was sent',
   kinds,
   operations: operationTypes,
   check,
@@ -28,12 +28,12 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     const { input, output } = operation;
     if (canonicalJson(input ?? null) === canonicalJson(output ?? null)) continue;
     flaws.add('wrong-echo', () =>
-      wrongAnswer(operation, `was asked to echo ${showValue(input)} and answered ${showValue(output)}`),
+      wrongAnswer(operation, `was sent ${showValue(input)} to echo and returned ${showValue(output)}`),
     );
   }
   return {
     stats: { answers },
-    summary: `${countOf(answers, 'answer')}, each the value that was sent`,
-    missing: answers === 0 ? 'no echo was answered' : null,
+    summary: `${countOf(answers, 'response')}, each the value that was sent`,
+    missing: answers === 0 ? 'no echo succeeded' : null,
   };
 }

@@ -8,7 +8,7 @@ import { probe } from './probe.ts';
 
 export const echo: BuiltInWorkload = {
   name: 'echo',
-  summary: 'sends texts; every answer must be the text that was sent',
+  summary: 'sends strings; every response must be the string that was sent',
   functions: ['echo'],
   unconditionalWrite: 'echo',
   readFunctions: [],

@@ -70,7 +70,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>, budget: Budge
   const unproven =
     finals.length > 0
       ? (nothingWritten(acknowledged) ?? behind(lagging))
-      : withAdvice(history, 'no final read was answered, so lost additions cannot be found');
+      : withAdvice(history, 'no final read succeeded, so lost additions cannot be found');
   return {
     stats: {
       additions: acknowledged,
@@ -86,10 +86,10 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>, budget: Budge
 function additionOf(operation: Operation): Addition {
   if (typeof operation.input === 'number') return operation as Addition;
   throw new UnsupportedOperation(
-    `the counter was asked to add ${showValue(operation.input)} (#${operation.id}), which is not a number`,
+    `the amount to add is ${showValue(operation.input)} (#${operation.id}), which is not a number`,
     {
       event: operation.call,
-      hint: 'is the history one of a set? judge it with the checker "set"',
+      hint: 'if this is a history of a set, use the checker "set"',
     },
   );
 }
@@ -123,10 +123,10 @@ function beyond(read: Operation<unknown, number>, asked: readonly Addition[], li
     asked.length === 0
       ? 'nothing had been added by then'
       : limits.least <= value && value <= limits.greatest
-        ? `no selection of ${words} adds up to that`
+        ? `no subset of ${words} adds up to that`
         : `${words} can only add up to a total from ${limits.least} to ${limits.greatest}`;
   return {
-    explanation: `${atNode(read)} answered a read with ${value}, but ${possible}.${uncited(asked)}`,
+    explanation: `${atNode(read)} responded to a read with ${value}, but ${possible}.${uncited(asked)}`,
     operations: [read.id, ...cited(asked)],
   };
 }
@@ -192,11 +192,11 @@ function impossible({ value, possible: { certain, open, base, sums }, reads }: G
   const rest =
     open.length === 0
       ? 'and no other can have happened'
-      : `and what is of unknown outcome (${countOf(open.length, 'addition')}) can only add ${selection(open, sums)}`;
+      : `and operations with an unknown outcome (${countOf(open.length, 'addition')}) can only add ${selection(open, sums)}`;
   const where = value < base + sums.least ? 'below' : value > base + sums.greatest ? 'above' : 'between';
   return {
     explanation:
-      `The ${finalReads(reads)} ${reads.length === 1 ? 'is' : 'are'} ${value}. That cannot be: ` +
+      `The ${finalReads(reads)} ${reads.length === 1 ? 'is' : 'are'} ${value}. That is impossible: ` +
       `what was acknowledged (${countOf(certain.length, 'addition')}) comes to ${base}, ${rest}.${uncited([...certain, ...open])}`,
     operations: [...reads.map(({ id }) => id), ...cited([...certain, ...open])],
     variant: where,
@@ -217,5 +217,5 @@ function selection(open: readonly Addition[], sums: SubsetSums): string {
   if (open.length > 5) return `something from ${sums.least} to ${sums.greatest}`;
   const deltas = deltasOf(open).map(String);
   if (deltas.length === 1) return `0 or ${deltas[0]}`;
-  return `any selection of ${enumerate(deltas)}`;
+  return `any subset of ${enumerate(deltas)}`;
 }

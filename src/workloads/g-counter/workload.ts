@@ -26,7 +26,7 @@ export const countingSelfTest: SelfTest = {
 
 export const gCounter: BuiltInWorkload = {
   name: 'g-counter',
-  summary: 'a counter that only grows; every acknowledged delta must count exactly once',
+  summary: 'a grow-only counter; every acknowledged delta must count exactly once',
   functions: ['add', 'read'],
   unconditionalWrite: 'add',
   readFunctions: ['read'],

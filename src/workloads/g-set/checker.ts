@@ -77,7 +77,7 @@ function laggingReads(history: History, { reads, elements }: SetObservations): r
   });
 }
 
-export const noFinalRead = 'no final read was answered, so lost elements cannot be found';
+export const noFinalRead = 'no final read succeeded, so lost elements cannot be found';
 
 /** Finds what is wrong with an answer whatever the store has lost. */
 export function findWrongAnswers(seen: SetObservations, flaws: SetFlaws): void {
@@ -102,7 +102,7 @@ function findPhantoms(seen: SetObservations, flaws: SetFlaws): void {
       if (element.addition !== null && element.addition.call < operation.return) continue;
       reported.add(id);
       const { value, addition, failed } = element;
-      const did = `answered a read with ${showValue(value)} among the elements`;
+      const did = `responded to a read with ${showValue(value)} among the elements`;
       addPhantom(flaws, 'phantom-element', { read: operation, did, written: 'added', write: addition, failed });
     }
   }
@@ -122,7 +122,7 @@ function findDuplicates(seen: SetObservations, flaws: SetFlaws): void {
       if (seen.areMessages && times <= element.attempts) continue;
       reported.add(id);
       flaws.add('duplicated-element', () => ({
-        explanation: `${atNode(operation)} answered a read with a list that holds ${showValue(element.value)} ${times} times.`,
+        explanation: `${atNode(operation)} responded to a read with a list that holds ${showValue(element.value)} ${times} times.`,
         operations: [operation.id, ...(element.addition === null ? [] : [element.addition.id])],
       }));
     }
@@ -187,7 +187,7 @@ function vanished(element: SetElement, sighting: Operation, missing: readonly Se
   const where = enumerate(missing.map(read => atNode(read.operation)));
   return {
     explanation:
-      `${atNode(sighting)} answered a read with ${showValue(element.value)} among the elements, so it had been added. ` +
+      `${atNode(sighting)} responded to a read with ${showValue(element.value)} among the elements, so it had been added. ` +
       `Nothing is ever removed, and no node can have forgotten it since, but no final read has it: not that of ${where}.`,
     operations: [...addition, sighting.id, ...missing.map(read => read.operation.id)],
     variant: 'final',

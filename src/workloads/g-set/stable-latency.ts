@@ -21,7 +21,7 @@ import { observeSet, type SetObservations } from './observations.ts';
 
 export const stableLatency: Checker = {
   name: 'stable-latency',
-  summary: 'reports how long it takes until an element is in every read; never judges',
+  summary: 'measures how long an element takes to appear in every read; informational only',
   check,
 };
 
@@ -40,7 +40,7 @@ function check(history: History): CheckResult {
     summary:
       times.length === 0
         ? 'no element was seen everywhere'
-        : `${countOf(times.length, 'element')} seen ${isAnySilent ? 'on the nodes that answered' : 'everywhere'} after ${words.join(', ')}`,
+        : `${countOf(times.length, 'element')} seen ${isAnySilent ? 'on the nodes that responded' : 'everywhere'} after ${words.join(', ')}`,
     stats: {
       elements: times.length,
       ...Object.fromEntries(Object.entries(parts).map(([name, time]) => [`${name}Ms`, inMs(time)])),

@@ -34,8 +34,8 @@ export function findVanished(history: History, seen: SetObservations, flaws: Fla
         reported.add(id);
         flaws.add('vanished-element', () => ({
           explanation:
-            `${atNode(before)} answered a read with ${showValue(element.value)} among the elements; ` +
-            `its later answer (#${after.id}) lacks it. Nothing is ever removed, and ${node} cannot have forgotten it.`,
+            `${atNode(before)} responded to a read with ${showValue(element.value)} among the elements; ` +
+            `its later response (#${after.id}) lacks it. Nothing is ever removed, and ${node} cannot have forgotten it.`,
           operations: [...(element.addition === null ? [] : [element.addition.id]), before.id, after.id],
           variant: 'at-node',
         }));

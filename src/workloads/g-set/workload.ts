@@ -10,7 +10,7 @@ import { stableLatency } from './stable-latency.ts';
 export const gSet: BuiltInWorkload = {
   ...addsToSet,
   name: 'g-set',
-  summary: 'a set that only grows; no acknowledged element may be lost',
+  summary: 'a grow-only set; no acknowledged element may be lost',
   modelOnRequest: set,
   checkers: ['set', 'convergence', 'stable-latency'],
   selfTest: growingSelfTest('add'),

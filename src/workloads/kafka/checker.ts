@@ -78,6 +78,6 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
       `${countOf(sends, 'acknowledged message')} in ${countOf(logs.length, 'log')}, ` +
       `none lost or moved in ${countOf(polls, 'poll')}`,
     missing:
-      polls === 0 ? 'no poll was answered, so the contents of the logs are unknown' : (open ?? nothingWritten(sends)),
+      polls === 0 ? 'no poll succeeded, so the contents of the logs are unknown' : (open ?? nothingWritten(sends)),
   };
 }

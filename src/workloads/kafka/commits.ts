@@ -123,9 +123,8 @@ function lostCommit(commits: LogCommits, asked: { readonly list: Operation; read
 }
 
 function phantom({ list, key, listed }: Listed, greatest: number): Flaw {
-  const asked =
-    greatest < 0 ? 'nobody had asked to commit anything' : `the greatest offset asked for by then is ${greatest}`;
-  const why = (listed ?? 0) < greatest ? 'nobody had asked to commit that offset' : asked;
+  const asked = greatest < 0 ? 'no commit had been requested' : `the greatest offset requested by then is ${greatest}`;
+  const why = (listed ?? 0) < greatest ? 'no client had tried to commit that offset' : asked;
   return wrongAnswer(list, `lists ${listed} as the committed offset of the log ${showKey(key)}, but ${why}`, key);
 }
 
@@ -135,7 +134,7 @@ function lostFlaw({ list, key, listed }: Listed, lost: Commit): Flaw {
     key,
     explanation:
       `${acknowledged(lost.operation)}, so offset ${lost.offset} of the log ${showKey(key)} is committed. ` +
-      `${atNode(list)}, asked later, ${says}, and nobody has asked for less since.`,
+      `${atNode(list)}, queried later, ${says}, and no client has committed a lower offset since.`,
     operations: [lost.operation.id, list.id],
   };
 }

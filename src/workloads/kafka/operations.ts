@@ -15,7 +15,9 @@ export const operationTypes: OperationTypes = {
   commit_offsets: {},
   list_committed_offsets: {
     malformed: ({ output }) =>
-      isCommitted(output) ? null : `listed committed offsets as ${showValue(output)}, which are no offsets by log`,
+      isCommitted(output)
+        ? null
+        : `listed committed offsets as ${showValue(output)}, which is not a map from log to offset`,
   },
 };
 
@@ -33,10 +35,11 @@ export function isCommitted(value: unknown): value is Readonly<Record<string, nu
 
 function malformedPoll(poll: Operation): string | null {
   const asked = new Map(offsetsAsked(poll));
-  if (!isJsonObject(poll.output)) return `answered a poll with ${showValue(poll.output)}, which names no logs`;
+  if (!isJsonObject(poll.output)) return `responded to a poll with ${showValue(poll.output)}, which names no logs`;
   for (const [key, batch] of Object.entries(poll.output)) {
-    if (!asked.has(key)) return `answered a poll with the log ${key}, which was not asked for`;
-    if (!isBatch(batch ?? [])) return `answered a poll of ${key} with something else than pairs of offset and message`;
+    if (!asked.has(key)) return `responded to a poll with the log ${key}, which was not requested`;
+    if (!isBatch(batch ?? []))
+      return `responded to a poll of ${key} with something other than pairs of offset and message`;
   }
   return null;
 }
@@ -50,6 +53,6 @@ export function offsetsAsked(operation: Operation): readonly (readonly [string, 
   }
   throw new UnsupportedOperation(`${showRequest(operation)} (#${operation.id}) names no offsets, such as {"a": 3}`, {
     event: operation.call,
-    hint: 'the checker "kafka" judges send, poll, commit_offsets and list_committed_offsets',
+    hint: 'the checker "kafka" checks send, poll, commit_offsets and list_committed_offsets',
   });
 }

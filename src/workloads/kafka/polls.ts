@@ -15,12 +15,12 @@ export function judgeOrder(log: Log, flaws: Flaws<PollKind>): void {
     const offsets = entries.map(({ offset }) => offset);
     const at = offsets.findIndex((offset, index) => index > 0 && offset <= (offsets[index - 1] ?? 0));
     if (at > 0) {
-      const did = `answered a poll of the log ${showKey(log.key)} with offset ${offsets[at - 1]} and then ${offsets[at]}`;
+      const did = `responded to a poll of the log ${showKey(log.key)} with offset ${offsets[at - 1]} and then ${offsets[at]}`;
       flaws.add('nonmonotonic-poll', () => wrongAnswer(operation, did, log.key));
     }
     const below = offsets.find(offset => offset < start);
     if (below === undefined) continue;
-    const did = `was asked for the log ${showKey(log.key)} from offset ${start} on and answered with offset ${below}`;
+    const did = `was polled for the log ${showKey(log.key)} from offset ${start} and returned offset ${below}`;
     flaws.add('below-start', () => wrongAnswer(operation, did, log.key));
   }
 }
@@ -33,7 +33,7 @@ export function judgePhantoms(log: Log, flaws: Flaws<PollKind>): void {
       const send = log.sends.get(message)?.[0] ?? null;
       if (reported.has(message) || (send !== null && send.call < poll.operation.return)) continue;
       reported.add(message);
-      const did = `answered a poll of the log ${showKey(log.key)} with ${showValue(log.messages[message])}`;
+      const did = `responded to a poll of the log ${showKey(log.key)} with ${showValue(log.messages[message])}`;
       const writes = { key: log.key, written: 'sent', write: send, failed: log.failed.get(message) };
       addPhantom(flaws, 'phantom-message', { read: poll.operation, did, ...writes });
     }

@@ -100,7 +100,7 @@ function skipped(log: Log, skip: Skip, returned: ReadonlyMap<number, Operation>)
 }
 
 function wentPast(log: Log, { poll, reached }: Skip): string {
-  return `${atNode(poll.operation)} was asked for the log ${showKey(log.key)} from offset ${poll.start} on and answered up to ${reached}`;
+  return `${atNode(poll.operation)} was polled for the log ${showKey(log.key)} from offset ${poll.start} and returned messages up to ${reached}`;
 }
 
 function late({ poll }: Skip, shown: Operation): string {

@@ -71,11 +71,11 @@ export function judgeUnseen(history: History, logs: readonly Log[], flaws: Flaws
   }
   const unread = logs.find(log => log.acknowledged.length > 0 && finalPolls(log).length === 0);
   if (unread) {
-    const missing = `no final poll of the log ${showKey(unread.key)} was answered, so lost messages cannot be found`;
+    const missing = `no final poll of the log ${showKey(unread.key)} succeeded, so lost messages cannot be found`;
     return withAdvice(history, missing, 'a poll');
   }
   if (open === 0) return isMarked ? null : (neverPolled(history, logs) ?? behind([...lagging]));
-  return `the final polls end before ${countOf(open, 'acknowledged message')}, but were not continued until nothing came, so a loss is not certain`;
+  return `the final polls end before ${countOf(open, 'acknowledged message')}, but were not continued until one was empty, so a loss is not certain`;
 }
 
 /** The messages that were acknowledged or polled. One that the final polls show at another offset is reported as moved instead. */

@@ -41,7 +41,7 @@ interface Shares {
 
 export const linKv: BuiltInWorkload = {
   name: 'lin-kv',
-  summary: 'reads, writes and compare-and-set; each key must behave as if there were one copy of it',
+  summary: 'reads, writes and compare-and-set; each key must be linearizable',
   functions: ['read', 'write', 'cas'],
   unconditionalWrite: 'write',
   readFunctions: ['read'],
@@ -86,7 +86,7 @@ export function trials(round: number, more: (key: Key) => readonly Trial[]): rea
 
 /** A workload that changes values only by cas begins with one from null. */
 function creating(key: Key): readonly Trial[] {
-  const otherwise = 'this workload creates keys by a cas from null, which is never answered with ok';
+  const otherwise = 'this workload creates keys by a cas from null, which never returns ok';
   return [
     { ...accepted({ f: 'cas', key, value: [null, 106] }), otherwise },
     returned({ f: 'read', key }, 106),

@@ -6,7 +6,7 @@ import { maelstrom } from './maelstrom.ts';
 
 export const listAppend: BuiltInWorkload = {
   name: 'list-append',
-  summary: 'transactions that read lists and append to them; judged by the isolation that the store promises',
+  summary: "transactions that read lists and append to them; checked against the store's isolation level",
   ...transactional('append', mixedPlaces, mixed),
   maelstrom,
 };

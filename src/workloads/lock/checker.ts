@@ -36,7 +36,7 @@ const kinds = {
 
 export const lock: Checker = workloadChecker({
   name: 'lock',
-  summary: 'no client gets a lock that another one holds, and fencing tokens grow',
+  summary: 'no client gets a lock that another one holds, and fencing tokens increase',
   kinds,
   operations: operationTypes,
   check,
@@ -62,7 +62,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   });
   return {
     stats: { locks: holds.length, acquired, released },
-    summary: `${countOf(holds.length, 'lock')}, held ${times(acquired)} by one client at a time, with tokens that grow${note}`,
+    summary: `${countOf(holds.length, 'lock')}, held ${times(acquired)} by one client at a time, with increasing tokens${note}`,
     missing: released === 0 ? 'no client acquired a lock and released it' : stuck,
   };
 }
@@ -81,7 +81,7 @@ function requireTokens(holds: readonly Hold[]): void {
   if (!first || holds.some(({ acquire }) => isGiven(acquire))) return;
   throw new UnsupportedOperation('the checker lock needs fencing tokens, but no acquire returned one', {
     event: first.acquire.return,
-    hint: 'judge a lock without tokens by --model mutex, or by --model unowned-mutex if anybody may release it',
+    hint: 'check a lock without tokens with --model mutex, or --model unowned-mutex if any client may release it',
   });
 }
 

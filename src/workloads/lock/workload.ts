@@ -25,7 +25,8 @@ const operationsPerLock = 120;
 
 export const lock: BuiltInWorkload = {
   name: 'lock',
-  summary: 'locks that are acquired and released; two clients must not hold one at once, and fencing tokens must grow',
+  summary:
+    'locks that are acquired and released; two clients must not hold one at once, and fencing tokens must increase',
   functions: ['acquire', 'release'],
   readFunctions: [],
   answers: 'other',

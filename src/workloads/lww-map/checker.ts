@@ -66,7 +66,7 @@ type OverwrittenFlaws = Flaws<keyof typeof kinds>;
 function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const shape = { checker: 'overwritten', functions: ['put', 'remove', 'get'] };
   requireMember(history, { ...shape, member: 'key', meaning: 'the entry of the map' });
-  requireMember(history, { ...shape, member: 'node', meaning: 'the replica that was asked' });
+  requireMember(history, { ...shape, member: 'node', meaning: 'the replica that was queried' });
   const table = new Interner<unknown>();
   const forgotten = forgettingOf(history);
   const finalIds = new Set(lastAnswers(history, ({ f }) => f === 'get').map(({ id }) => id));
@@ -96,7 +96,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   return {
     stats: { gets: answers, overwrites, keys: history.operations.byKey().size },
     summary: `${countOf(overwrites, 'overwritten value')}, none of which came back`,
-    missing: answers === 0 ? 'no get was answered' : (nothingWritten(changes) ?? behind(lagging)),
+    missing: answers === 0 ? 'no get succeeded' : (nothingWritten(changes) ?? behind(lagging)),
   };
 }
 
@@ -117,7 +117,7 @@ function findPhantoms({ key, puts, failed, gets }: Register, flaws: OverwrittenF
     const put = puts.get(value)?.[0] ?? null;
     if (reported.has(value) || (put !== null && put.call < operation.return)) continue;
     reported.add(value);
-    const did = `answered get ${showKey(key)} with ${showValue(operation.output)}`;
+    const did = `responded to get ${showKey(key)} with ${showValue(operation.output)}`;
     const writes = { key, written: 'put', write: put, failed: failed.get(value) };
     addPhantom(flaws, 'phantom-value', { read: operation, did, ...writes });
   }
@@ -155,7 +155,7 @@ function lostValue(conflict: readonly Obstacle[], operations: readonly Operation
   const name = (write: Operation): string => `${showRequest(write)} (#${write.id})`;
   const steps = conflict.map(({ write, known, blocker }) =>
     blocker.f === 'get'
-      ? `${acknowledged(write)}, and then ${atNode(blocker)} answered ${showRequest(blocker)} with ${showValue(blocker.output ?? null)}.`
+      ? `${acknowledged(write)}, and then ${atNode(blocker)} responded to ${showRequest(blocker)} with ${showValue(blocker.output ?? null)}.`
       : `${name(blocker)} is newer than ${name(write)}, which ${atNode(known)} knew by then.`,
   );
   const shown =
@@ -180,7 +180,7 @@ function returned(register: Register, { node, value, known, newer }: Ban, { agai
   const knew =
     known.f === 'put'
       ? `${acknowledged(known)}.`
-      : `${atNode(known)} answered get ${key} with ${shown}, so ${node} knew it.`;
+      : `${atNode(known)} responded to get ${key} with ${shown}, so ${node} knew it.`;
   const then = `Then ${acknowledged(newer)}, so ${newer.f === 'remove' ? 'the value is gone' : 'the newer value counts'}.`;
   const other =
     removal && removal !== newer
@@ -190,7 +190,7 @@ function returned(register: Register, { node, value, known, newer }: Ban, { agai
   const ids = [put, known, newer, removal, again].flatMap(operation => operation?.id ?? []);
   return {
     key: register.key,
-    explanation: `${knew} ${then}${other} But ${atNode(again)}, which began later, answered get ${key} with ${shown} again.`,
+    explanation: `${knew} ${then}${other} But ${atNode(again)}, which began later, responded to get ${key} with ${shown} again.`,
     operations: [...new Set(ids)],
   };
 }

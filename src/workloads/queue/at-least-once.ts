@@ -32,7 +32,7 @@ const kinds = {
 
 export const atLeastOnce: Checker = workloadChecker({
   name: 'at-least-once',
-  summary: 'every acknowledged message comes out of the queue, and none that was never enqueued',
+  summary: 'every acknowledged message is delivered, and none that was never enqueued',
   judgesEnd: true,
   kinds,
   operations: operationTypes,
@@ -50,7 +50,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   for (const loss of lost) flaws.add('lost-message', () => lostMessage(loss, last));
 
   const again = messages.filter(({ attempts, deliveries }) => deliveries.length > Math.max(1, attempts.length)).length;
-  const open = `${countOf(absent.length, 'acknowledged message')} never came out, but ${countOf(unanswered.length, 'dequeue')} without an answer may have taken messages`;
+  const open = `${countOf(absent.length, 'acknowledged message')} went undelivered, but ${countOf(unanswered.length, 'dequeue')} without a response may have taken messages`;
   return {
     stats: { messages: promised.length, 'delivered again': again, 'unanswered dequeues': unanswered.length },
     summary: `${countOf(promised.length, 'acknowledged message')}, all of them delivered${again === 0 ? '' : `, ${again} more than once`}`,
@@ -67,7 +67,7 @@ function draining(history: History): { readonly last: readonly Operation[]; read
   const full = last.filter(({ f, output }) => f === 'dequeue' && (output ?? null) !== null);
   const end = 'so it is not known which messages were lost';
   if (last.length === 0) return { last, missing: withAdvice(history, `the queue was not drained, ${end}`, 'a drain') };
-  if (silent.length > 0) return { last, missing: `${enumerate(silent)} never answered a final dequeue, ${end}` };
+  if (silent.length > 0) return { last, missing: `${enumerate(silent)} never responded to a final dequeue, ${end}` };
   const missing = `${enumerate(full.map(atNode))} still had messages when the run ended, ${end}`;
   return { last, missing: full.length > 0 ? missing : null };
 }
@@ -103,9 +103,9 @@ function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Fl
       ? `${acknowledged(enqueue)}, but no dequeue ever returned it`
       : deliveries.length >= enqueues.length
         ? `${acknowledged(enqueue)}, but every delivery of it belongs to an earlier enqueue`
-        : `enqueue ${showValue(value)} was acknowledged ${times(enqueues.length)}, but it came out only ${times(deliveries.length)}`;
+        : `enqueue ${showValue(value)} was acknowledged ${times(enqueues.length)}, but it was dequeued only ${times(deliveries.length)}`;
   return {
-    explanation: `${loss}, and in the end the queue was empty: nothing was left after the ${last.length === 1 ? 'answer' : 'answers'} of ${enumerate(last.map(atNode))}.`,
+    explanation: `${loss}, and in the end the queue was empty: nothing was left after the ${last.length === 1 ? 'response' : 'responses'} of ${enumerate(last.map(atNode))}.`,
     operations: [...new Set([...enqueues, ...deliveries, ...last].map(({ id }) => id))],
   };
 }

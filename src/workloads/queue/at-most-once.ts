@@ -18,7 +18,7 @@ const kinds = { 'duplicate-message': { noun: 'duplicate message', violation: 'du
 
 export const atMostOnce: Checker = workloadChecker({
   name: 'at-most-once',
-  summary: 'no message comes out of the queue more often than it was enqueued',
+  summary: 'no message is delivered more often than it was enqueued',
   kinds,
   operations: operationTypes,
   check,

@@ -56,9 +56,9 @@ export function observeQueue(history: History): QueueObservations {
 function takenBy({ id, f, output = null, return: event }: Operation): readonly unknown[] {
   if (f === 'dequeue') return output === null ? [] : [output];
   if (Array.isArray(output)) return output;
-  throw new UnsupportedOperation(`drain (#${id}) was answered ${showValue(output)}, which is not a list`, {
+  throw new UnsupportedOperation(`drain (#${id}) returned ${showValue(output)}, which is not a list`, {
     event,
-    hint: 'record the messages that it took out, and [] if there were none',
+    hint: 'record the messages that it removed, and [] if there were none',
   });
 }
 
@@ -70,6 +70,6 @@ export function findPhantom(message: Message, flaws: Flaws<keyof typeof phantomK
   const [write] = attempts;
   const early = deliveries.find(delivery => write === undefined || write.call > delivery.return);
   if (early === undefined) return;
-  const did = `answered a ${early.f} with ${showValue(value)}`;
+  const did = `responded to a ${early.f} with ${showValue(value)}`;
   addPhantom(flaws, 'phantom-message', { read: early, did, written: 'enqueued', write, failed });
 }

@@ -21,7 +21,7 @@ const dequeue: Invocation = { f: 'dequeue', key: null, value: null };
 
 export const queue: BuiltInWorkload = {
   name: 'queue',
-  summary: 'messages that are enqueued and dequeued; each that was acknowledged must come out',
+  summary: 'enqueues and dequeues; every acknowledged message must be delivered',
   functions: ['enqueue', 'dequeue'],
   unconditionalWrite: 'enqueue',
   readFunctions: ['dequeue'],

@@ -9,7 +9,7 @@ import { transactional } from '../shared/transactions/transactional.ts';
 
 export const rwRegister: BuiltInWorkload = {
   name: 'rw-register',
-  summary: 'transactions that read and write single values; judged by the isolation that the store promises',
+  summary: "transactions that read and write single values; checked against the store's isolation level",
   ...transactional('w', mixedPlaces, draw =>
     mixed(draw).flatMap(([what, at]) => (what === 'write' && draw.chance(0.5) ? readAndWrite(at) : [[what, at]])),
   ),

@@ -21,14 +21,14 @@ import { isSteps, operationTypes } from './operations.ts';
 
 const kinds = {
   'lost-saga': { noun: 'lost saga', violation: 'lost-write' },
-  'half-done-saga': { noun: 'half done saga', violation: 'half-done' },
+  'half-done-saga': { noun: 'incomplete saga', violation: 'half-done' },
   'repeated-step': { noun: 'repeated step', violation: 'duplicate' },
   'phantom-saga': { noun: 'phantom saga', violation: 'phantom' },
 } as const;
 
 export const saga: Checker = workloadChecker({
   name: 'saga',
-  summary: 'each step of a saga is carried out once, or all are undone',
+  summary: 'each step of a saga is executed once, or all are undone',
   judgesEnd: true,
   kinds,
   operations: operationTypes,
@@ -55,7 +55,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const answers = services.map(({ read }) => read);
   const silent = silentNodes(history, answers);
   const isComplete = services.length > 0 && silent.length === 0;
-  const unanswered = silent.length === 0 ? 'no service answered' : `${enumerate(silent)} never answered`;
+  const unanswered = silent.length === 0 ? 'no service responded to' : `${enumerate(silent)} never responded to`;
   const phantoms = checkSteps(history, starts, flaws);
   for (const id of sagas)
     judge({ id, starts: starts.get(id) ?? [], services, isComplete, isPhantom: phantoms.has(id) }, flaws);
@@ -161,13 +161,13 @@ function addPhantom(id: number, starts: readonly Operation[], { read }: Service,
   const failed = starts.find(({ outcome, call }) => outcome === 'fail' && call < read.return);
   const did = `lists a step of saga ${id}`;
   if (failed) flaws.add('phantom-saga', () => dirtyRead(read, did, failed), 'dirty-read');
-  else flaws.add('phantom-saga', () => wrongAnswer(read, `${did}, which nobody had started`));
+  else flaws.add('phantom-saga', () => wrongAnswer(read, `${did}, which was never started`));
 }
 
 function repeated(step: number, start: Operation, { read, times }: Service): Flaw {
-  const what = step > 0 ? 'carried out' : 'undid';
+  const what = step > 0 ? 'executed' : 'undid';
   return {
-    title: 'A step was carried out more than once',
+    title: 'A step was executed more than once',
     subject: 'A step was carried out more than once',
     explanation: `${atNode(read)} says that it ${what} its step ${times.get(step)} times for saga ${Math.abs(step)}.`,
     operations: [start.id, read.id],
@@ -181,11 +181,7 @@ function halfDone(start: Operation, done: readonly Service[], others: readonly S
       : [`${enumerate(services.map(({ read }) => atNode(read)))} ${services.length === 1 ? 'has' : 'have'} ${what}`];
   const undone = others.filter(({ times }) => times.has(-Number(start.input)));
   const idle = others.filter(service => !undone.includes(service));
-  const parts = [
-    have(done, `carried out saga ${showValue(start.input)}`),
-    have(idle, 'not'),
-    have(undone, 'undone it'),
-  ];
+  const parts = [have(done, `executed saga ${showValue(start.input)}`), have(idle, 'not'), have(undone, 'undone it')];
   return {
     explanation: `In the end, ${parts.flat().join(', and ')}.`,
     operations: [start.id, ...[...done, ...others].map(({ read }) => read.id)],
@@ -194,7 +190,7 @@ function halfDone(start: Operation, done: readonly Service[], others: readonly S
 
 function lost(start: Operation, services: readonly Service[]): Flaw {
   return {
-    explanation: `${acknowledged(start)}, but in the end no service has carried it out or undone it: not ${enumerate(services.map(({ read }) => atNode(read)))}.`,
+    explanation: `${acknowledged(start)}, but in the end no service has executed or undone it: not ${enumerate(services.map(({ read }) => atNode(read)))}.`,
     operations: [start.id, ...services.map(({ read }) => read.id)],
   };
 }

@@ -19,7 +19,7 @@ import { probe } from './probe.ts';
 
 export const saga: BuiltInWorkload = {
   name: 'saga',
-  summary: 'work with a step in each of several services; each step is carried out once, or all are undone',
+  summary: 'sagas with one step in each of several services; each step is executed once, or all are undone',
   functions: ['start', 'read'],
   readFunctions: ['read'],
   answers: 'other',

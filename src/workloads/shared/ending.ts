@@ -41,7 +41,7 @@ export function silentNodes({ header }: History, answers: readonly Operation[]):
   return header.nodes.filter(name => answers.every(({ node }) => node !== null && node !== name));
 }
 
-const nothingToLose = 'nothing was written with success, so nothing could be lost';
+const nothingToLose = 'no write succeeded, so nothing could be lost';
 
 /** Why final reads prove nothing without an acknowledged change; otherwise null. */
 export function nothingWritten(acknowledged: number): string | null {

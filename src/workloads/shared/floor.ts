@@ -18,7 +18,7 @@ import { missingReplicas } from './replicas.ts';
 import { requireShape } from './shape.ts';
 
 export const malformedKind = {
-  'malformed-answer': { noun: 'malformed answer', violation: 'malformed-answer' },
+  'malformed-answer': { noun: 'malformed response', violation: 'malformed-answer' },
 } as const;
 
 /** What a check reports besides its flaws. */

@@ -44,6 +44,6 @@ export function list(reply: Body, field: string): readonly unknown[] {
 
 export function noNumber(value: unknown, what: string, wanted: string): MalformedReply {
   return new MalformedReply(
-    `${what} is ${withoutMark(value) === value ? `not ${wanted}` : 'too large to be held exactly'}`,
+    `${what} is ${withoutMark(value) === value ? `not ${wanted}` : 'too large to be represented exactly'}`,
   );
 }

@@ -20,6 +20,6 @@ export function fullRead(expected: string, matches: (output: unknown) => boolean
     shows: 'all',
     isSingleKey: true,
     malformed: ({ output }) =>
-      matches(output) ? null : `answered a read with ${showValue(output)}, which is not ${expected}`,
+      matches(output) ? null : `responded to a read with ${showValue(output)}, which is not ${expected}`,
   };
 }

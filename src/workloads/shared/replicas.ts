@@ -16,14 +16,14 @@ export function missingReplicas(history: History, types: OperationTypes): string
   const [f, type] = Object.entries(types).find(([, { shows }]) => shows) ?? [];
   if (f === undefined || phaseStart(history, 'final-reads') === null) return null;
   const responses = finalOperations(history).filter(read => read.f === f && read.outcome === 'ok');
-  if (responses.length === 0) return `no final ${f} was answered, so lost writes cannot be found`;
+  if (responses.length === 0) return `no final ${f} succeeded, so lost writes cannot be found`;
   const byKey = groupBy(responses, ({ key }) => key);
   const groups = type?.shows === 'key' ? writtenKeys(history, f).map(key => byKey.get(key) ?? []) : [responses];
   const silent = [...new Set(groups.flatMap(group => silentNodes(history, group)))];
   const missing = withoutFollowers(history, silent);
   return missing.length === 0
     ? null
-    : `${enumerate(missing)} never answered a final ${f}, so writes may be missing there`;
+    : `${enumerate(missing)} never responded to a final ${f}, so writes may be missing there`;
 }
 
 function writtenKeys({ operations }: History, read: string): readonly Operation['key'][] {

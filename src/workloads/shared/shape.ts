@@ -26,10 +26,10 @@ export function requireShape({ operations }: History, { checker, functions, look
   const unknown = operations.functions.some(isUnknown) && first(({ f }) => isUnknown(f));
   if (unknown) {
     throw new UnsupportedOperation(
-      `the checker ${checker} does not know the operation "${unknown.f}" (#${unknown.id})`,
+      `the checker ${checker} does not support the operation "${unknown.f}" (#${unknown.id})`,
       {
         event: unknown.call,
-        hint: `it knows ${enumerate(functions)}; choose another checker (ordeal list checkers), or a model (ordeal list models)`,
+        hint: `it supports ${enumerate(functions)}; choose another checker (ordeal list checkers), or a model (ordeal list models)`,
       },
     );
   }
@@ -37,9 +37,9 @@ export function requireShape({ operations }: History, { checker, functions, look
   const look = first(({ f, key }) => looks.includes(f) && key !== null);
   const other = look && first(({ key }) => key !== look.key);
   if (!other) return;
-  throw new UnsupportedOperation(`the checker ${checker} judges one key, but ${withKey(look)} and ${withKey(other)}`, {
+  throw new UnsupportedOperation(`the checker ${checker} checks one key, but ${withKey(look)} and ${withKey(other)}`, {
     event: Math.max(look.call, other.call),
-    hint: 'write a history for each key, or choose a model, which judges each key by itself (ordeal list models)',
+    hint: 'write a history for each key, or choose a model, which checks each key separately (ordeal list models)',
   });
 }
 
@@ -56,7 +56,7 @@ export function requireMember({ operations }: History, { checker, functions, mem
     if (operation[member] !== null || !functions.includes(f)) continue;
     throw new UnsupportedOperation(`the checker ${checker} needs the ${member} of each ${f}, but #${id} has none`, {
       event: call,
-      hint: `name ${meaning} beside the value: "${member}": "a" in JSON, :${member} "a" in EDN`,
+      hint: `name ${meaning} next to the value: "${member}": "a" in JSON, :${member} "a" in EDN`,
     });
   }
 }

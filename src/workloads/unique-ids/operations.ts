@@ -4,6 +4,6 @@ import type { OperationTypes } from '../shared/operation-types.ts';
 export const operationTypes: OperationTypes = {
   generate: {
     isSingleKey: true,
-    malformed: ({ output = null }) => (output === null ? 'answered generate without an id' : null),
+    malformed: ({ output = null }) => (output === null ? 'responded to generate without an id' : null),
   },
 };

@@ -4,7 +4,7 @@ import { transactional } from '../shared/transactions/transactional.ts';
 
 export const writeSkew: BuiltInWorkload = {
   name: 'write-skew',
-  summary: 'transactions that read two keys and write one; two of them must not overlook each other',
+  summary: 'transactions that read two keys and write one; detects write skew',
   operationsOf: 'list-append',
   ...transactional('append', 2, draw => [
     ...draw.shuffle([0, 1]).map(place => ['read', place] as const),

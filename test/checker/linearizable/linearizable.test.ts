@@ -84,8 +84,8 @@ describe('a history that the model cannot judge', () => {
     expect(() => judged('register', written([write(1, 0, 1), cas(1, 2, 2, 3)]))).toThrow(
       expect.objectContaining({
         code: 'UNSUPPORTED_OPERATION',
-        message: 'the model register does not know the operation "cas" (#1)',
-        hint: 'it knows read and write; choose another one with --model (ordeal list models)',
+        message: 'the model register does not support the operation "cas" (#1)',
+        hint: 'it supports read and write; choose another model with --model (ordeal list models)',
       }),
     );
   });

@@ -124,8 +124,8 @@ describe('covered', () => {
       checker: 'coverage',
       validity: 'valid',
       summary:
-        'read and write succeeded; 1 of 3 faults took effect; 1 of 2 final reads answered; cas was never asked for; ' +
-        'without effect: #2 loss n2: none of 3 messages was dropped; no end was recorded of #3 pause n3',
+        'read and write succeeded; 1 of 3 faults took effect; 1 of 2 final reads succeeded; cas was never attempted; ' +
+        'no effect: #2 loss n2: none of 3 messages was dropped; no end was recorded for #3 pause n3',
       stats: { functions: 3, faults: 3, 'faults that took effect': 1, 'faults that bit': 1, 'final reads': 1 },
     });
     expect(coverageOf(story.history(), { functions: ['cas'] })).toMatchObject({
@@ -150,7 +150,7 @@ test('an operation that failed because it found a damaged value keeps the run fr
   const story = new Story('lin-kv').run('n1', 'read').run('n1', 'read', { outcome: 'fail', ...damagedValue('2x') });
   expect(verdictOf(coverage, story.history())).toMatchObject({
     validity: 'unknown',
-    detail: expect.stringContaining('read #1: the store holds a damaged value: "2x"') as unknown,
+    detail: expect.stringContaining('read #1: the store holds a corrupt value: "2x"') as unknown,
   });
 });
 

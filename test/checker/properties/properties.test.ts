@@ -151,10 +151,10 @@ describe('a test command', () => {
   });
 
   test('fails when it hangs although there are no faults; a driver may hang with the network', () => {
-    const hangs = { outcome: 'info', error: 'timeout: no answer within 120000 ms', errorCode: 'timeout' } as const;
+    const hangs = { outcome: 'info', error: 'timeout: no response within 120000 ms', errorCode: 'timeout' } as const;
     const story = told().run('client', 'parallel_driver_a', hangs).run('client', 'eventually_a', hangs);
     expect(explanations(properties, story.history())).toEqual([
-      'eventually_a failed in client, 1 time of 1: timeout: no answer within 120000 ms',
+      'eventually_a failed in client, 1 time of 1: timeout: no response within 120000 ms',
     ]);
   });
 

@@ -78,7 +78,7 @@ describe('dequeue', () => {
       'fail: Channel closed by server: 404 (NOT-FOUND) with message "because"',
       'get',
     ]);
-    expect(await ask(dequeue, 'hang')).toEqual(['fail: dequeue: no answer within 2000 ms', 'get']);
+    expect(await ask(dequeue, 'hang')).toEqual(['fail: dequeue: no response within 2000 ms', 'get']);
   });
 });
 

@@ -26,7 +26,7 @@ describe('an operation', () => {
     ['that writes', 'quorum', write, done, 'ok'],
     ['that writes by Paxos', 'serial', write, applied(true), 'ok'],
     ['that finds the expected value', 'serial', cas, applied(true), 'ok'],
-    ['that finds another value', 'serial', cas, applied(false), 'fail "refused": the value is another'],
+    ['that finds another value', 'serial', cas, applied(false), 'fail "refused": the current value differs'],
     ['without replicas', 'quorum', write, refused(0x1000, quorum), 'fail: no (0x1000)'],
     ['without replicas for Paxos', 'serial', cas, refused(0x1000, serial), 'fail: no (0x1000)'],
     ['that lost its replicas after Paxos', 'serial', cas, refused(0x1000, quorum), 'info: no (0x1000)'],

@@ -45,32 +45,32 @@ const doubt = '"fail" if message["f"] == "read" else "info"';
 
 describe('with the store of ordeal', () => {
   test.each<[string, string, string, readonly string[]]>([
-    ['logs on standard output', put, `        print("writing")\n${put}`, ['standard output has nothing but answers']],
+    ['logs on standard output', put, `        print("writing")\n${put}`, ['standard output contains only responses']],
     [
       'logs before it is ready',
       'import sys\n',
       'import sys\nprint("hi")\n',
-      ['standard output has nothing but answers'],
+      ['standard output contains only responses'],
     ],
     [
       'answers twice',
       say,
       say + say.replace('answer)', '{**answer, "type": "ok"})'),
-      ['each operation is answered once, with its id'],
+      ['each operation gets one response, with its id'],
     ],
-    ['never says ready', say, '', ['it says ready within 5 s']],
-    ['crashes', put, '        raise ValueError\n', ['each operation is answered once, with its id']],
+    ['never says ready', say, '', ['it reports ready within 5 s']],
+    ['crashes', put, '        raise ValueError\n', ['each operation gets one response, with its id']],
     [
       'returns text for a number',
       'found["value"]',
       'str(found["value"])',
-      ['a read returns what is there, and null for a missing key'],
+      ['a read returns the stored value, and null for a missing key'],
     ],
     [
       'takes a refusal for an empty key',
       'if status == 404',
       'if status != 200',
-      ['a read returns what is there, and null for a missing key'],
+      ['a read returns the stored value, and null for a missing key'],
     ],
     [
       'does not say that a cas was refused',
@@ -87,10 +87,15 @@ describe('with the store of ordeal', () => {
         sending.join(0.5)
         status = 204
 `,
-      ['ok comes only after an answer of the store', 'ok comes only when the store has done it'],
+      ['it reports ok only after the store has responded', 'it reports ok only if the operation took effect'],
     ],
-    ['takes every error for a fail', '"info")', '"fail")', ['fail comes only when the store has not done it']],
-    ['says fail after a cut', doubt, '"fail"', ['after a request whose connection is cut comes info']],
+    [
+      'takes every error for a fail',
+      '"info")',
+      '"fail")',
+      ['it reports fail only if the operation did not take effect'],
+    ],
+    ['says fail after a cut', doubt, '"fail"', ['it reports info if the connection drops during a request']],
     [
       'repeats a request',
       put,
@@ -99,7 +104,7 @@ describe('with the store of ordeal', () => {
         except ConnectionResetError:
             status, _ = ask("PUT", path, {"value": value})
 `,
-      ['no request is repeated'],
+      ['no request is retried'],
     ],
     [
       'goes on when its input ends',
@@ -116,7 +121,7 @@ describe('with a store of the user', () => {
   test('a program that says fail after a cut is caught, and nothing else stays open', async () => {
     using store = await ReferenceStore.listen(() => undefined);
     const judgements = await judged(withBug(doubt, '"fail"'), { 8080: store.address });
-    const broken = ['after a request whose connection is cut comes info'];
+    const broken = ['it reports info if the connection drops during a request'];
     expect([inState('broken', judgements), inState('unproven', judgements)]).toEqual([broken, []]);
   });
 
@@ -124,23 +129,23 @@ describe('with a store of the user', () => {
     using store = await ReferenceStore.listen(() => undefined);
     const { host, port } = store.address;
     const program = withBug('message["endpoints"]["8080"]', `"${host}:${port}"`);
-    const broken = ['it asks the store at the endpoints in hello'];
+    const broken = ['it connects to the endpoints given in hello'];
     expect(inState('broken', await judged(program, { 8080: store.address }))).toEqual(broken);
   });
 
   test.each([
-    ['that is right', 'careful', [], ['no request is repeated']],
+    ['that is right', 'careful', [], ['no request is retried']],
     [
       'that says fail after a cut',
       'careless',
-      ['after a request whose connection is cut comes info'],
-      ['no request is repeated'],
+      ['it reports info if the connection drops during a request'],
+      ['no request is retried'],
     ],
     [
       'that is cut before it can ask',
       'greeted',
       [],
-      ['after a request whose connection is cut comes info', 'no request is repeated'],
+      ['it reports info if the connection drops during a request', 'no request is retried'],
     ],
   ])('of a program %s, only what can be seen in a binary protocol is judged', async (_, mode, broken, unproven) => {
     await using store = await binaryStore(mode === 'greeted' ? '!' : '');

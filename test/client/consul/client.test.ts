@@ -30,7 +30,7 @@ describe('an operation', () => {
     ['that writes', write, [[200, 'true']], 'ok'],
     ['that finds the expected value', cas, [held(5), [200, 'true']], 'ok'],
     ['that finds another value', cas, [held(4)], 'fail "refused": the value is 4'],
-    ['that was overtaken', cas, [held(5), [200, 'false']], 'fail: somebody has written since the value was read'],
+    ['that was overtaken', cas, [held(5), [200, 'false']], 'fail: another client has written since the value was read'],
     ['without a leader', write, [[500, 'No cluster leader']], 'fail: No cluster leader (HTTP 500)'],
     [
       'whose leader was deposed',

@@ -36,7 +36,7 @@ describe('lin-kv', () => {
   test('a refused cas has observed another value', async () => {
     await using etcd = await FakeEtcd.start();
     await using client = clientOf(etcd);
-    const refused = { type: 'fail', value: 'refused', error: 'the value is another' };
+    const refused = { type: 'fail', value: 'refused', error: 'the current value differs' };
     expect(await ask(client, 'cas', 7, [1, 2])).toEqual(refused);
     expect(await ask(client, 'cas', 7, [null, 1])).toEqual({ type: 'ok' });
     expect(await ask(client, 'cas', 7, [null, 2])).toEqual(refused);

@@ -84,9 +84,9 @@ describe('an unknown error makes a write info', () => {
     ['no code', 400, { error: 'key is not provided' }, 'key is not provided (HTTP 400)'],
     ['the error of a stream', 500, { error: { message: 'boom', grpc_code: 2 } }, 'boom (HTTP 500, gRPC 2)'],
     ['another page', 404, '404 page not found\n', '404 page not found (HTTP 404)'],
-    ['nothing', 502, '', 'an empty answer (HTTP 502)'],
-    ['a success without a header', 200, {}, 'an answer that cannot be read: {}'],
-    ['a success that is no JSON', 200, '<html>', 'an answer that cannot be read: <html>'],
+    ['nothing', 502, '', 'an empty response (HTTP 502)'],
+    ['a success without a header', 200, {}, 'unreadable response: {}'],
+    ['a success that is no JSON', 200, '<html>', 'unreadable response: <html>'],
   ])('%s', async (_, status, body, error) => {
     const ended = await endings(status, body);
     expect(ended.types).toBe(info);

@@ -35,7 +35,7 @@ describe('a request fails, because it was never sent,', () => {
     await using connection = connectionTo(etcd.endpoint(), clock);
     const asked = put(connection);
     clock.end(1000);
-    expect(await asked).toBe('fail: could not connect: connecting to HOST: no answer within 1000 ms');
+    expect(await asked).toBe('fail: could not connect: connecting to HOST: no response within 1000 ms');
     expect(etcd.requests).toEqual([]);
   });
 

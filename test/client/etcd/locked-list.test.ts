@@ -83,7 +83,7 @@ describe.each(modes)('%s', (_, fenced) => {
     const adding = one.add(3);
     await etcd.seen('lock/lock');
     one.clock.end(lockDeadlineMs);
-    expect(await adding).toEqual({ type: 'fail', error: 'lock/lock: no answer within 5000 ms' });
+    expect(await adding).toEqual({ type: 'fail', error: 'lock/lock: no response within 5000 ms' });
     expect(etcd.requests).toEqual(['lease/grant', 'lock/lock', 'lease/revoke']);
     expect(etcd.get(listKey)).toBe(null);
   });
@@ -130,7 +130,7 @@ describe.each(modes)('%s', (_, fenced) => {
     etcd.set(listKey, '{}');
     expect(await one.add(3)).toEqual({
       type: 'fail',
-      error: 'the store holds a damaged value: {}',
+      error: 'the store holds a corrupt value: {}',
       errorCode: 'corrupt-value',
     });
     expect(await one.read()).toEqual({ type: 'ok', value: {} });
@@ -158,7 +158,7 @@ describe.each(modes)('%s', (_, fenced) => {
     const adding = one.add(3);
     await etcd.seen(writing, fenced ? 2 : 1);
     one.clock.end(1500);
-    expect(await adding).toEqual({ type: 'info', error: `${writing}: no answer within 1500 ms` });
+    expect(await adding).toEqual({ type: 'info', error: `${writing}: no response within 1500 ms` });
   });
 
   test.each([
@@ -176,7 +176,7 @@ describe.each(modes)('%s', (_, fenced) => {
     await using etcd = await FakeEtcd.start();
     await using one = holder(etcd, fenced);
     treatWrite(etcd, () => ({ status: 200, body: {} }));
-    expect(await one.add(3)).toEqual({ type: 'info', error: 'an answer that cannot be read: {}' });
+    expect(await one.add(3)).toEqual({ type: 'info', error: 'unreadable response: {}' });
   });
 });
 

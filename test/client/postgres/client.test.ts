@@ -99,10 +99,10 @@ describe('a transaction', () => {
 test.each<[string, Asked, Readonly<Record<string, Answer | 'close'>>, string]>([
   ['a read', { f: 'read', key: 3 }, { SELECT: { rows: ['5'] } }, 'ok 5'],
   ['a read of a damaged value', { f: 'read', key: 3 }, { SELECT: { rows: ['5,'] } }, 'ok "5,"'],
-  ['a read without an answer', { f: 'read', key: 3 }, { SELECT: 'close' }, 'fail: Connection terminated unexpectedly'],
+  ['a read without a response', { f: 'read', key: 3 }, { SELECT: 'close' }, 'fail: Connection terminated unexpectedly'],
   ['a write', { f: 'write', key: 3, value: 5 }, {}, 'ok'],
   [
-    'a write without an answer',
+    'a write without a response',
     { f: 'write', key: 3, value: 5 },
     { INSERT: 'close' },
     'info: Connection terminated unexpectedly',
@@ -112,7 +112,7 @@ test.each<[string, Asked, Readonly<Record<string, Answer | 'close'>>, string]>([
     'a cas that finds another value',
     { f: 'cas', key: 3, value: [5, 6] },
     { UPDATE: { done: 'UPDATE 0' } },
-    'fail "refused": the value is another',
+    'fail "refused": the current value differs',
   ],
 ])('a single statement: %s', async (_, asked, answers, expected) => {
   await using server = await scriptedServer(answers);
@@ -134,7 +134,7 @@ test('a damaged balance is read as it is, and no transfer replaces it', async ()
   expect([
     await outcome(client, { f: 'read', value: [0, 1] }),
     await outcome(client, { f: 'transfer', value: [0, 1, 5] }),
-  ]).toEqual(['ok ["5-","5-"]', 'fail: the store holds a damaged value: "5-"']);
+  ]).toEqual(['ok ["5-","5-"]', 'fail: the store holds a corrupt value: "5-"']);
 });
 
 test('a balance that is the text null is no empty account', async () => {

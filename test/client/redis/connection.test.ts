@@ -75,7 +75,7 @@ describe('opening a connection', () => {
     const hands = handClock();
     const late = openConnection({ endpoint: server.endpoint, clock: hands, deadlineMs: 400 });
     const verdict = expect(late).rejects.toThrow(
-      `connecting to 127.0.0.1:${server.endpoint.port}: no answer within 400 ms`,
+      `connecting to 127.0.0.1:${server.endpoint.port}: no response within 400 ms`,
     );
     await expect.poll(() => server.heard.length, patience).toBe(1);
     hands.pass();

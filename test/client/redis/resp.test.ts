@@ -71,7 +71,7 @@ describe('replies', () => {
     [':1.5\r\n', 'not RESP2: the number "1.5"'],
     ['$-2\r\n', 'not RESP2: a length of -2'],
     ['*x\r\n', 'not RESP2: the number "x"'],
-    ['$1\r\nab\r\n', 'not RESP2: a bulk text is longer than announced'],
+    ['$1\r\nab\r\n', 'not RESP2: a bulk string is longer than announced'],
   ])('%j is refused', (bytes, message) => {
     expect(() => parsed(bytes)).toThrow(new ProtocolError(message));
   });

@@ -233,12 +233,10 @@ describe('a connection that breaks after the request was sent', () => {
   });
 
   test('makes a read fail when the answer is too short', async () => {
-    expect((await ask(read, [{ error: 0, body: Buffer.of(0, 0) }])).outcome).toBe(
-      'fail: an answer that ends too early',
-    );
+    expect((await ask(read, [{ error: 0, body: Buffer.of(0, 0) }])).outcome).toBe('fail: a truncated response');
     const list = { error: 0, body: Buffer.of(0x7f, 0, 0, 0) };
     expect((await ask({ ...read, key: null }, [list], { workload: 'g-set' })).outcome).toMatch(
-      /^fail: an answer that ends/,
+      /^fail: a truncated response/,
     );
   });
 });
@@ -263,7 +261,7 @@ describe('a session', () => {
     await using server = await ScriptedServer.start({ session: 'hang' });
     const time = new FakeClock();
     const opening = openSession({ endpoint: server.endpoint, clock: time });
-    const rejection = expect(opening).rejects.toThrow(/connecting to 127\.0\.0\.1:\d+: no answer within 1500 ms/);
+    const rejection = expect(opening).rejects.toThrow(/connecting to 127\.0\.0\.1:\d+: no response within 1500 ms/);
     await time.advance(1_500);
     await rejection;
   });

@@ -181,7 +181,7 @@ describe('events that break the rules', () => {
         () => history('p1 invoke read\np1 invoke read'),
       ],
       [
-        'event 2: process 1 is used again after an operation of it ended "info"',
+        'event 2: process 1 is used again after one of its operations ended "info"',
         () => history('p1 invoke read\np1 info\np1 invoke read'),
       ],
       ['event 1: time goes back from 5000000 to 4000000', () => history('5ms p1 invoke read\n4ms p1 ok')],

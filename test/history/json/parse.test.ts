@@ -43,9 +43,9 @@ test('JSON is parsed like JSON.parse does, but duplicate names, lost digits and 
   });
   expect(parsed).toEqual([
     { a: 'x: ": ', b: [{ c: 1 }] },
-    'the member "a" is a duplicate',
-    'the member "a" is a duplicate',
-    'the number 1e16 is too large to be held exactly; write it as text, in quotes',
+    'duplicate field "a"',
+    'duplicate field "a"',
+    'the number 1e16 is too large to be represented exactly; write it as a quoted string',
     'not JSON: expected a name in double quotes, but the line ends',
   ]);
 });
@@ -53,7 +53,7 @@ test('JSON is parsed like JSON.parse does, but duplicate names, lost digits and 
 test('a decimal is refused if a double would make it equal to another one', () => {
   for (const text of ['0.10000000000000000001', '50.00000000000000001', '12345678901234567891e-10', '1E-400']) {
     expect(() => parseJson(`[${text}]`)).toThrow(
-      `the number ${text} has too many digits to be held exactly; write it as text, in quotes`,
+      `the number ${text} has too many digits to be represented exactly; write it as a quoted string`,
     );
   }
   expect(parseJson('[0.30000000000000004,2.50000000000000000000,-0.0,5e-324]')).toEqual([0.1 + 0.2, 2.5, -0, 5e-324]);
@@ -104,13 +104,13 @@ fine
     const deep = `${'['.repeat(300)}${']'.repeat(300)}`;
     const texts = ['{"a":1,"b":{"c":1,"c":2}}', '{"a":9007199254740993}', '[1e400]', '{"\\u0061":1,"a":2}'];
     expect(texts.map(shown).join('\n')).toBe(`\
-{"a":1,"b":{"c":1,^"c":2}}  the member "c" is a duplicate
-{"a":^9007199254740993}  the number 9007199254740993 is too large to be held exactly; write it as text, in quotes
-[^1e400]  the number 1e400 is too large to be held exactly; write it as text, in quotes
-{"\\u0061":1,^"a":2}  the member "a" is a duplicate`);
+{"a":1,"b":{"c":1,^"c":2}}  duplicate field "c"
+{"a":^9007199254740993}  the number 9007199254740993 is too large to be represented exactly; write it as a quoted string
+[^1e400]  the number 1e400 is too large to be represented exactly; write it as a quoted string
+{"\\u0061":1,^"a":2}  duplicate field "a"`);
     expect(jsonProblem(deep)).toEqual({
       offset: 201,
-      message: 'lists and objects are nested in more than 200 levels',
+      message: 'lists and objects are nested deeper than 200 levels',
     });
   });
 

@@ -29,9 +29,7 @@ describe('the format of a file', () => {
 
   test('that is not recognised is refused with a list of all formats', () => {
     const error = refusedWith(() => readText('hello\nworld\n', { header: 'optional' }));
-    expect(`${error.code}: ${error.message}`).toBe(
-      'UNKNOWN_FORMAT: the format of the history cannot be recognised from how it begins',
-    );
+    expect(`${error.code}: ${error.message}`).toBe('UNKNOWN_FORMAT: the format of the history could not be detected');
     expect(error.hint).toMatch(/^it is none of these: jsonl \(.*\); edn \(.*\); jepsen-log \(.*\). Name the format/);
   });
 

@@ -136,7 +136,7 @@ describe('a file that was cut', () => {
       if (length === 0) expect(refusal(cut)).toBe('history:1:1: the file is empty');
       else if (length < headerLine.length) {
         const hint = 'the run was killed before it began, or the file is not a history';
-        expect(refusal(cut)).toBe(`history:1:1: the first line is cut in the middle (${hint})`);
+        expect(refusal(cut)).toBe(`history:1:1: the first line is truncated (${hint})`);
       } else {
         const history = readText(cut);
         // A line is complete as soon as it has its last brace.
@@ -144,8 +144,8 @@ describe('a file that was cut', () => {
         const count = ends.filter(line => small.includes(line)).length;
         const rest = ends.at(-1) === '' || small.includes(ends.at(-1) ?? '') || length === headerLine.length;
         expect(history.truncated).toBe(
-          `no closing line: the run was killed or is still going; ${count} ${count === 1 ? 'event' : 'events'} read${
-            rest ? '' : ', the last line was cut in the middle and left out'
+          `no closing line: the run was killed or is still in progress; ${count} ${count === 1 ? 'event' : 'events'} read${
+            rest ? '' : ', the last line is truncated and was skipped'
           }`,
         );
         expect(linesOf(history)).toEqual(small.slice(0, count));
@@ -156,7 +156,7 @@ describe('a file that was cut', () => {
   test('after it was compressed is damaged, even if only its checksum is missing', () => {
     for (const missing of [4, 40]) {
       expect(refusal(gzipSync(file(small)).subarray(0, -missing))).toBe(
-        'history: the compressed file is damaged: unexpected end of file (copy it again, or judge what is left of it: gunzip --stdout FILE | ordeal check -)',
+        'history: the compressed file is corrupt: unexpected end of file (copy it again, or check what is left of it: gunzip --stdout FILE | ordeal check -)',
       );
     }
   });
@@ -236,18 +236,18 @@ describe('a malformed file is refused with its place', () => {
 
   test('when a member is unknown, duplicate or missing', () => {
     expect(second('{"index":1,"time":5,"process":3,"type":"ok","valeu":5}')).toBe(
-      ':53 (key valeu): the member "valeu" is unknown (did you mean "value"?)',
+      ':53 (key valeu): unknown field "valeu" (did you mean "value"?)',
     );
     expect(second('{"index":1,"time":5,"process":3,"type":"ok","colour":5}')).toBe(
-      ':54 (key colour): the member "colour" is unknown (one of index, time, process, type, f, key, value, node, error, errorCode)',
+      ':54 (key colour): unknown field "colour" (one of index, time, process, type, f, key, value, node, error, errorCode)',
     );
     expect(second('{"index":1,"time":5,"process":3,"type":"ok","value":5,"value":6}')).toBe(
-      ':55: the member "value" is a duplicate',
+      ':55: duplicate field "value"',
     );
     expect(second('{"index":1,"time":5,"type":"ok"}')).toBe(':1 (key process): "process" is missing');
     expect(second('{"index":1,"time":5,"process":4,"type":"invoke"}')).toBe(':1 (key f): "f" is missing');
     expect(second('{"index":1,"time":5,"process":4,"typ":"ok"}')).toBe(
-      ':39 (key type): "type" is missing (is "typ" a typing error?)',
+      ':39 (key type): "type" is missing (is "typ" a typo?)',
     );
     expect(second('{"index":1,"time":5,"type":"fault","phase":"begin","fault":{"id":1}}')).toBe(
       ':60 (key fault.kind): "kind" is missing',
@@ -256,14 +256,14 @@ describe('a malformed file is refused with its place', () => {
 
   test('when a member has the wrong type', () => {
     const cases: readonly [string, string][] = [
-      ['{"index":"1","time":5,"process":4,"type":"ok"}', ':10 (key index): "index" must be a whole number from 0'],
+      ['{"index":"1","time":5,"process":4,"type":"ok"}', ':10 (key index): "index" must be an integer from 0'],
       [
         '{"index":1,"time":-1,"process":4,"type":"ok"}',
         ':19 (key time): "time" must be a number of nanoseconds from 0',
       ],
       [
         '{"index":1,"time":5,"process":-1,"type":"ok"}',
-        ':31 (key process): "process" must be a whole number from 0 to 2147483647',
+        ':31 (key process): "process" must be an integer from 0 to 2147483647',
       ],
       [
         '{"index":1,"time":5,"process":3,"type":"okk"}',
@@ -299,10 +299,10 @@ describe('a malformed file is refused with its place', () => {
 
   test('when a number would lose digits', () => {
     expect(second('{"index":1,"time":5,"process":3,"type":"ok","value":9007199254740993}')).toBe(
-      ':53: the number 9007199254740993 is too large to be held exactly; write it as text, in quotes',
+      ':53: the number 9007199254740993 is too large to be represented exactly; write it as a quoted string',
     );
     expect(second('{"index":1,"time":5,"process":3,"type":"ok","value":[{"a":-1e16}]}')).toBe(
-      ':59: the number -1e16 is too large to be held exactly; write it as text, in quotes',
+      ':59: the number -1e16 is too large to be represented exactly; write it as a quoted string',
     );
     const fits = readText(`${headerLine}\n{"index":0,"time":5,${write.replace('4', '-9007199254740991')}}\n`);
     expect(fits.operations.get(0).input).toBe(Number.MIN_SAFE_INTEGER);
@@ -310,7 +310,7 @@ describe('a malformed file is refused with its place', () => {
 
   test('when the lines are not in order', () => {
     expect(second('{"index":2,"time":5,"process":3,"type":"ok"}')).toBe(
-      ':10 (key index): "index" must be 1, one more than before, not 2 (lines are missing, or in another order)',
+      ':10 (key index): "index" must be 1, one more than before, not 2 (lines are missing, or out of order)',
     );
     expect(second('{"index":1,"time":4,"process":3,"type":"ok"}')).toBe(
       ':19 (key time): time goes back from 5 to 4 (events must come in the order in which they happened)',
@@ -319,7 +319,7 @@ describe('a malformed file is refused with its place', () => {
 
   test('when processes break the rules', () => {
     const hint =
-      ' (a process does one operation at a time; after "info" it goes on under a new number, as the operation may still happen)';
+      ' (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)';
     const lines = (text: string): string =>
       refusal(`${headerLine}\n${events(text).map(encodeEvent).join('')}${phaseLine(99)}\n`);
     expect(lines('p3 ok')).toBe(`history:2:31 (key process): process 3 completes, but has no open invocation${hint}`);
@@ -330,10 +330,10 @@ describe('a malformed file is refused with its place', () => {
       `history:4:37 (key process): process 3 invokes while its operation #1 is still open${hint}`,
     );
     expect(lines('p3 invoke read\np3 info\np3 invoke read')).toBe(
-      `history:4:37 (key process): process 3 is used again after an operation of it ended "info"${hint}`,
+      `history:4:37 (key process): process 3 is used again after one of its operations ended "info"${hint}`,
     );
     expect(lines('p3 invoke read\np3 info\np3 ok 1')).toBe(
-      `history:4:37 (key process): process 3 completes again after an operation of it ended "info"${hint}`,
+      `history:4:37 (key process): process 3 completes again after one of its operations ended "info"${hint}`,
     );
   });
 
@@ -384,7 +384,7 @@ describe('a malformed file is refused with its place', () => {
   test('when the compressed file is damaged', () => {
     const packed = gzipSync(file(small));
     packed.fill(0xff, 40, 60);
-    expect(() => readText(packed)).toThrow(/^the compressed file is damaged: /);
+    expect(() => readText(packed)).toThrow(/^the compressed file is corrupt: /);
   });
 
   test('when there is no file that can be read', () => {
@@ -464,7 +464,7 @@ describe('a history of another tool', () => {
       /^history:2:12 \(key process\): process 3 invokes while/,
     );
     expect(refusal(foreign([write.replace('value', 'valeu')]), optional)).toBe(
-      'history:1:50 (key valeu): the member "valeu" is unknown (did you mean "value"?)',
+      'history:1:50 (key valeu): unknown field "valeu" (did you mean "value"?)',
     );
     expect(refusal(foreign(['"process":3,"type":"ok","value":4']), optional)).toMatch(
       /^history:1:12 \(key process\): process 3 completes, but has no open invocation/,
@@ -476,7 +476,7 @@ describe('a history of another tool', () => {
   test('that was cut within a line is reported as truncated', () => {
     const text = foreign([write, '"process":3,"type":"ok"']);
     expect(readText(text.slice(0, -1), optional).truncated).toBeNull();
-    expect(readText(text.slice(0, -2), optional).truncated).toBe('the last line was cut in the middle and left out');
+    expect(readText(text.slice(0, -2), optional).truncated).toBe('the last line is truncated and was skipped');
   });
 
   test('may be cut within any token, and zeros may follow as after a power loss', () => {
@@ -487,7 +487,7 @@ describe('a history of another tool', () => {
       for (const zeros of length === 0 ? [9] : [0, 9]) {
         const cut = Buffer.concat([Buffer.from(foreign([write])), last.subarray(0, length), Buffer.alloc(zeros)]);
         const { eventCount, truncated } = readText(cut, optional);
-        expect([eventCount, truncated]).toEqual([1, 'the last line was cut in the middle and left out']);
+        expect([eventCount, truncated]).toEqual([1, 'the last line is truncated and was skipped']);
       }
     }
   });

@@ -18,7 +18,7 @@ test('a compressed file may have several parts and end with zeros, but what foll
   expect(() => unpack('history.gz', Buffer.concat([one, zeros, two]))).toThrow(
     expect.objectContaining({
       code: 'MALFORMED_HISTORY',
-      message: 'the compressed file is damaged: it has zeros in the middle',
+      message: 'the compressed file is corrupt: it has zeros in the middle',
     }),
   );
 });

@@ -198,10 +198,10 @@ describe('the rules for events', () => {
       'fine',
       'process 0 invokes while its operation #0 is still open',
       'process 0 completes, but has no open invocation',
-      'process 0 is used again after an operation of it ended "info"',
-      'process 0 completes again after an operation of it ended "info"',
-      '-1 is no process number',
-      '2147483648 is no process number',
+      'process 0 is used again after one of its operations ended "info"',
+      'process 0 completes again after one of its operations ended "info"',
+      '-1 is not a process number',
+      '2147483648 is not a process number',
       'fault 1: end comes after null',
       'fault 1: begin comes after begin',
       'the recorder is closed',
@@ -261,7 +261,7 @@ describe('a value that is not JSON', () => {
       'value[1] is undefined',
       'value is NaN',
       'value[0] is Infinity',
-      'value is 9007199254740992, too large to be held exactly',
+      'value is 9007199254740992, too large to be represented exactly',
       'value is a Map, not a plain object',
       'value[0] is a Date, not a plain object',
       'value has a method toJSON',
@@ -330,7 +330,9 @@ describe('a recorded history', () => {
       recording.kill('SIGKILL');
       await once(recording, 'exit');
       const history = readHistory(path);
-      expect(history.truncated).toMatch(/^no closing line: the run was killed or is still going; [\d,]+ events read/);
+      expect(history.truncated).toMatch(
+        /^no closing line: the run was killed or is still in progress; [\d,]+ events read/,
+      );
       expect(history.eventCount).toBeGreaterThan(2000);
       for (const operation of history.operations) {
         expect(operation.input).toBe(`é€😀 ${operation.id}`);
@@ -354,7 +356,7 @@ describe('a recorded history', () => {
     });
     // The recorder removed the line that was only partly written.
     expect(history.truncated).toBe(
-      `no closing line: the run was killed or is still going; ${countOf(history.eventCount, 'event')} read`,
+      `no closing line: the run was killed or is still in progress; ${countOf(history.eventCount, 'event')} read`,
     );
     expect(history.eventCount).toBeGreaterThan(1000);
   });

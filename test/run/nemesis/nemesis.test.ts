@@ -275,7 +275,7 @@ describe('when something goes wrong', () => {
     await clock.until(10_000);
     expect(reasons(nemesis)).toEqual([]);
     await clock.until(10_100);
-    expect(reasons(nemesis)).toEqual(['did not begin: begin: no answer within 10000 ms']);
+    expect(reasons(nemesis)).toEqual(['did not begin: begin: no response within 10000 ms']);
     await nemesis.done;
     expect(nemesis.errors).toEqual([]);
   });
@@ -335,7 +335,7 @@ describe('when something goes wrong', () => {
     expect(scene.nemesis.errors.toSorted()).toEqual([
       'fault #1 (kill n2) could not be undone: n2: disk full',
       'fault #2 (partition n3) could not be undone: no route',
-      'n2 could not be started again: disk full',
+      'n2 could not be restarted: disk full',
       'the network could not be healed: no route',
     ]);
   });
@@ -364,7 +364,7 @@ describe('when something goes wrong', () => {
     await clock.until(20_000);
     expect(records[1]).toMatchObject({
       tookEffect: false,
-      evidence: 'could not be measured: measurement: no answer within 5000 ms',
+      evidence: 'could not be measured: measurement: no response within 5000 ms',
     });
     expect(cluster.rules).toEqual([]);
     expect(open()).toEqual([]);
@@ -634,8 +634,8 @@ describe('with a network that can be probed', () => {
     cluster.before = deed => (deed === 'probe' ? new Promise<void>(() => undefined) : undefined);
     await healed(scene);
     expect(scene.nemesis.errors).toEqual([
-      'fault #1 (partition n2) could not be undone: end: no answer within 60000 ms',
-      'the network could not be healed: probing the network: no answer within 10000 ms',
+      'fault #1 (partition n2) could not be undone: end: no response within 60000 ms',
+      'the network could not be healed: probing the network: no response within 10000 ms',
     ]);
     expect(cluster.rules).toEqual([]);
     expect(scene.clock.waiting).toBe(0);
@@ -675,7 +675,7 @@ describe('limits, disks, clocks and clients', () => {
     cluster.before = each => (each === deed ? new Promise<void>(() => undefined) : undefined);
     await healed(scene);
     expect(scene.nemesis.errors[1]).toBe(
-      `${what} of n2 could not be restored: ${what} of n2: no answer within 10000 ms`,
+      `${what} of n2 could not be restored: ${what} of n2: no response within 10000 ms`,
     );
     expect(scene.open()).toEqual([1]);
     expect(scene.clock.waiting).toBe(0);

@@ -5,7 +5,7 @@ import { leaderNote, noLeaderNote, skippedNote } from '../../../src/run/nemesis/
 test('faults of the leader have a note when the system cannot tell who leads', () => {
   const noteFor = (nemesis: string, system = {}) => leaderNote(makePlan({ nemesis: [nemesis] }), system);
   expect(noteFor('partition-primary')).toEqual([
-    'toy cannot tell which node leads, so the seed chose the nodes for faults of the leader',
+    'toy cannot report its leader, so the targets of leader faults were chosen by the seed',
   ]);
   expect(noteFor('partition-primary', { role: () => Promise.resolve(null) })).toEqual([]);
   expect(noteFor('partition-one')).toEqual([]);
@@ -19,14 +19,14 @@ test('of a described system, the note says where to write who leads', () => {
     workloads: [],
   };
   expect(leaderNote({ ...plan, system: { name: 'mine', bugs: [], described } }, {})).toEqual([
-    'mine cannot tell which node leads, so the seed chose the nodes for faults of the leader (primary: in its description can say it)',
+    'mine cannot report its leader, so the targets of leader faults were chosen by the seed (set primary: in its description)',
   ]);
 });
 
 test('so they have when every node could tell, and none ever led', () => {
   const aimed = makePlan({ nemesis: ['pause-primary'] });
   expect(noLeaderNote(aimed, false)).toEqual([
-    'no node ever said that it leads, so the seed chose the nodes for faults of the leader',
+    'no node ever reported being the leader, so the targets of leader faults were chosen by the seed',
   ]);
   expect(noLeaderNote(aimed, true)).toEqual([]);
   expect(noLeaderNote(makePlan({ nemesis: ['pause-one'] }), false)).toEqual([]);

@@ -186,9 +186,7 @@ describe('a node that does not get ready after its restart', () => {
     scene.cluster.die('n2');
     scene.cluster.before = deed => (deed === 'start' ? notReady() : undefined);
     await healed(scene);
-    expect(scene.nemesis.notReady).toEqual([
-      'n2 could not be started again: n2 is not ready after 30 s: nothing listens',
-    ]);
+    expect(scene.nemesis.notReady).toEqual(['n2 could not be restarted: n2 is not ready after 30 s: nothing listens']);
   });
 
   test('has as much time in the healing as after a fault', async () => {

@@ -14,7 +14,7 @@ test('active faults end at once, none begins before the time is over, and then t
   expect(cluster.rules).toEqual([]);
   await clock.until(5_000);
   expect(times).toEqual(['begin 1 at 100', 'end 1 at 1000', 'begin 3 at 2500', 'end 3 at 4000']);
-  expect(reasons(nemesis)).toEqual(['a test had asked for time without faults']);
+  expect(reasons(nemesis)).toEqual(['a test had requested a fault-free period']);
 });
 
 test('the time begins when nothing is left of the active faults', async () => {

@@ -92,25 +92,30 @@ test('the error has the request and the answer, and those before it', async () =
   expect(await told({ read: right.read.replace('$.value', '$.version') })).toBe(
     `the client does not work with this store: 101 was written, but read never returns it
   n1 <- PUT /kv/KEY {"value":101} (application/json)
-  n1 -> status 204, taken as ok
+  n1 -> status 204, interpreted as ok
   n1 <- GET /kv/KEY
-  n1 -> status 200, {"value":101,"version":7}, taken as ok with the value 7
-correct the requests in client.functions, or what their answers mean`,
+  n1 -> status 200, {"value":101,"version":7}, interpreted as ok with the value 7
+correct the requests in client.functions, or how their responses are classified`,
   );
 });
 
 const neverRead = '101 was written, but read never returns it';
-const neverNull = 'nobody has written the key KEY, but read never returns null for it';
-const neverWritten = 'write is never answered with ok';
-const neverRefused = 'cas is answered with ok, although the key does not have the value that it expects';
+const neverNull = 'the key KEY was never written, but read never returns null for it';
+const neverWritten = 'write never returns ok';
+const neverRefused = 'cas returns ok, although the key does not have the expected value';
 
 test.each<[string, Partial<typeof right>, string, string]>([
-  ['the path', { read: right.read.replace('kv', 'kw') }, neverRead, 'status 404, taken as ok with the value null'],
+  [
+    'the path',
+    { read: right.read.replace('kv', 'kw') },
+    neverRead,
+    'status 404, interpreted as ok with the value null',
+  ],
   [
     'the path, without the key',
     { read: right.read.replace('{key}', 'key') },
     neverRead,
-    'status 404, taken as ok with the value null',
+    'status 404, interpreted as ok with the value null',
   ],
   [
     'the path, with one key for all',
@@ -120,7 +125,7 @@ test.each<[string, Partial<typeof right>, string, string]>([
       cas: right.cas.replace('{key}', 'key'),
     },
     neverNull,
-    'status 200, {"value":102,"version":7}, taken as ok with the value 102',
+    'status 200, {"value":102,"version":7}, interpreted as ok with the value 102',
   ],
   [
     'the path into the answer',
@@ -132,19 +137,19 @@ test.each<[string, Partial<typeof right>, string, string]>([
     'the path into the answer, which finds the whole',
     { read: right.read.replace('$.value', '$') },
     neverRead,
-    'status 200, {"value":101,"version":7}, taken as ok with the value {"value":101,"version":7}',
+    'status 200, {"value":101,"version":7}, interpreted as ok with the value {"value":101,"version":7}',
   ],
   [
     'a value that is text',
     { read: right.read.replace('kv', 'quoted').replace('$.value', 'body') },
     neverRead,
-    'status 200, "<101>", taken as ok with the value "\\"<101>\\""',
+    'status 200, "<101>", interpreted as ok with the value "\\"<101>\\""',
   ],
   [
-    'an empty answer for a missing key',
+    'an empty response for a missing key',
     { read: right.read.replace('kv', 'empty').replace('$.value', 'body') },
     neverNull,
-    'status 200, taken as ok with the value ""',
+    'status 200, interpreted as ok with the value ""',
   ],
   [
     'no outcome for a missing key',
@@ -174,36 +179,36 @@ test.each<[string, Partial<typeof right>, string, string]>([
     'a body without the value',
     { write: right.write.replace("'{value}'", '1') },
     neverRead,
-    'status 200, {"value":1,"version":7}, taken as ok with the value 1',
+    'status 200, {"value":1,"version":7}, interpreted as ok with the value 1',
   ],
   [
     'a refusal that is taken for a write',
     { write: right.write.replace('PUT', 'PATCH').replace('ok: 204', 'ok: 405') },
     neverRead,
-    'status 404, taken as ok with the value null',
+    'status 404, interpreted as ok with the value null',
   ],
   [
     'a refused cas that is ok by its status',
     { cas: right.cas.replace('kv', 'swap').replace('204', '200') },
     neverRefused,
-    'status 200, {"swapped":false}, taken as ok',
+    'status 200, {"swapped":false}, interpreted as ok',
   ],
   [
     'a refused cas that is ok',
     { cas: right.cas.replace('ok: 204, refused: 409', 'ok: [204, 409]') },
     neverRefused,
-    'status 409, another value, taken as ok',
+    'status 409, another value, interpreted as ok',
   ],
   [
     'a cas that expects the new value',
     { cas: right.cas.replace('{from}', '{to}') },
-    'cas is never answered with ok',
+    'cas never returns ok',
     'fail: refused: status 409, another value',
   ],
   [
     'a cas that is always refused',
     { cas: right.cas.replace('ok: 204, refused: 409', 'ok: 200, refused: [204, 409]') },
-    'cas is never answered with ok',
+    'cas never returns ok',
     'fail: refused: status 204',
   ],
 ])('a mistake in %s is found', async (_, mistake, what, answer) => {
@@ -214,7 +219,7 @@ test.each<[string, Partial<typeof right>, string, string]>([
 test('a text where a number was written comes with the way to convert it, and so does an empty answer', async () => {
   const quoted = { read: right.read.replace('kv', 'quoted').replace('$.value', 'body') };
   const advice = "value: {body: '(\\d+)'}";
-  expect(await told(quoted)).toContain(`client.functions.read returns text; ${advice} takes the first number`);
+  expect(await told(quoted)).toContain(`client.functions.read returns a string; ${advice} takes the first number`);
   expect(await told({ read: quoted.read.replace('value: body', advice) })).toBe('fine');
 
   const empty = { read: right.read.replace('kv', 'empty').replace('$.value', 'body') };
@@ -230,8 +235,8 @@ test('a port on which nothing listens is found', async () => {
   // Which node is asked last depends on the time.
   expect(
     (await told({}, 1)).replaceAll('n2', 'n1'),
-  ).toBe(`the client does not work with this store: write is never answered with ok
+  ).toBe(`the client does not work with this store: write never returns ok
   n1 <- write KEY 101
   n1 -> fail: could not connect: connect ECONNREFUSED 127.0.0.1:1
-correct the client; if the store only needs longer, say with ready: when it can be used`);
+fix the client; if the store only needs longer to start, configure ready:`);
 });

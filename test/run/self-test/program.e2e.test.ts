@@ -75,12 +75,12 @@ test('a program may answer a refused cas with false, but not a write with a valu
     answer['type'] === 'fail' ? { ...answer, type: 'ok', value: false } : answer;
   expect(await told(program((answer, pipe) => pipe.say(says(answer))))).toBe('fine');
   const chatty = program((answer, pipe) => pipe.say({ value: 'OK', ...answer }));
-  expect(await told(chatty)).toContain('write is answered with a value, which says nothing to the model cas-register');
+  expect(await told(chatty)).toContain('write returns a value, which the model cas-register');
 });
 
 test('a refusal by a node that refuses everything does not hide a client that always says ok elsewhere', async () => {
   const halfRight = program((answer, pipe, _, node) => pipe.say({ ...answer, type: node === 'n1' ? 'ok' : 'fail' }));
-  expect(await told(halfRight)).toContain('cas is answered with ok, although');
+  expect(await told(halfRight)).toContain('cas returns ok, although');
 });
 
 test('nor does it hide a write that is answered with a value', async () => {
@@ -88,7 +88,7 @@ test('nor does it hide a write that is answered with a value', async () => {
     pipe.say(node === 'n1' ? { ...(!answer['creates'] && { value: 'OK' }), ...answer } : { ...answer, type: 'fail' }),
   );
   for (const workload of [linKv, fileRegister]) {
-    expect(await told(chatty, undefined, workload)).toContain('write is answered with a value');
+    expect(await told(chatty, undefined, workload)).toContain('write returns a value');
   }
 });
 
@@ -96,7 +96,7 @@ test('a program is told to create keys only if that is what it lacks', async () 
   const lacking = program((answer, pipe) => pipe.say(answer['creates'] ? { ...answer, type: 'fail' } : answer));
   expect(await told(lacking, undefined, lock)).toContain('\ncorrect the client program: a cas from null must write');
   const talking = program((answer, pipe) => pipe.say(answer['creates'] ? 'creating' : answer));
-  expect(await told(talking, undefined, lock)).toMatch(/\[null,106\][^]*ordeal client tries/);
+  expect(await told(talking, undefined, lock)).toMatch(/\[null,106\][^]*ordeal client tests/);
 });
 
 test('a program that does locks itself must answer with a token', async () => {
@@ -128,11 +128,11 @@ test('nodes that were never told of each other are found', async () => {
   ]);
   const apart = (_: FakeClock, node: string): ScriptedPipe => serving(stores.get(node) ?? expect.fail());
   expect(await told(apart)).toBe(
-    `the nodes do not work together: n2 never learns what was written on n1, although nothing is broken
+    `the nodes do not replicate: n2 never sees what was written on n1, although no fault is active
   n1 <- {"type":"invoke","id":N,"f":"write","key":KEY,"value":101}
-  n1 -> {"type":"ok","id":N}, taken as ok
+  n1 -> {"type":"ok","id":N}, interpreted as ok
   n2 <- {"type":"invoke","id":N,"f":"read","key":KEY,"value":null}
-  n2 -> {"type":"ok","id":N,"value":null}, taken as ok with the value null
+  n2 -> {"type":"ok","id":N,"value":null}, interpreted as ok with the value null
 tell each node where the others are; if they only need longer, raise --converge-within`,
   );
 });
@@ -151,11 +151,11 @@ test('a program that takes an error for an empty key is found', async () => {
   ).toBe('fine');
   expect(
     await told(working, swallowing),
-  ).toBe(`the client does not work with this store: read is answered with ok when the store cannot be reached
-  (nobody listens) <- {"type":"invoke","id":N,"f":"read","key":KEY,"value":null}
-  (nobody listens) -> {"type":"ok","id":N,"value":null}, taken as ok with the value null
+  ).toBe(`the client does not work with this store: read returns ok when the store cannot be reached
+  (nothing is listening) <- {"type":"invoke","id":N,"f":"read","key":KEY,"value":null}
+  (nothing is listening) -> {"type":"ok","id":N,"value":null}, interpreted as ok with the value null
   the program: it runs
-correct the client program by docs/client-protocol.md; ordeal client tries most of its rules`);
+fix the client program (see docs/client-protocol.md); ordeal client tests most of the protocol`);
 });
 
 test('what is asked where nobody listens is not in the history', async () => {
@@ -198,8 +198,8 @@ test('data from earlier use is found', async () => {
   expect(await told(() => serving(used))).toBe(
     `the store is not empty: the key 3 has a value before the run has written anything
   n1 <- {"type":"invoke","id":N,"f":"read","key":3,"value":null}
-  n1 -> {"type":"ok","id":N,"value":42}, taken as ok with the value 42
-remove what earlier use has left in the folders, volumes or image of the store`,
+  n1 -> {"type":"ok","id":N,"value":42}, interpreted as ok with the value 42
+remove leftover data from the folders, volumes or image of the store`,
   );
 });
 
@@ -208,42 +208,42 @@ test('the error has the lines that were sent and received, and what became of th
     pipe.story = () => 'it exited with code 1; on standard error it wrote KeyError';
     pipe.end();
   });
-  expect(await told(crashing)).toBe(`the client does not work with this store: write is never answered with ok
+  expect(await told(crashing)).toBe(`the client does not work with this store: write never returns ok
   n1 <- {"type":"invoke","id":N,"f":"write","key":KEY,"value":101}
   n1 -> info: the client program ended: it exited with code 1; on standard error it wrote KeyError
-correct the client program by docs/client-protocol.md; ordeal client tries most of its rules`);
+fix the client program (see docs/client-protocol.md); ordeal client tests most of the protocol`);
 });
 
-const neverWritten = 'write is never answered with ok';
+const neverWritten = 'write never returns ok';
 const neverRead = '101 was written, but read never returns it';
-const neverRefused = 'cas is answered with ok, although the key does not have the value that it expects';
-const nonsense = 'it breaks the protocol of client programs';
+const neverRefused = 'cas returns ok, although the key does not have the expected value';
+const nonsense = 'it violates the client protocol';
 
 test.each<[string, (clock: FakeClock, node: string) => ScriptedPipe, string, string]>([
   [
     'ends at once',
     started((_, pipe) => pipe.end()),
     neverWritten,
-    'fail: could not connect: the client program ended before it was ready',
+    'fail: could not connect: the client program exited before it was ready',
   ],
   [
     'is silent',
     started(() => undefined),
     neverWritten,
-    'fail: could not connect: the client program was asked hello: no answer within 5000 ms',
+    'fail: could not connect: hello to the client program: no response within 5000 ms',
   ],
   [
     'logs to standard output before it is ready',
     started((_, pipe) => pipe.say('connecting...')),
     neverWritten,
-    'fail: could not connect: the client program answered hello with "connecting...", not with {"type":"ready"}',
+    'fail: could not connect: the client program responded to hello with "connecting...", not with {"type":"ready"}',
   ],
-  ['never answers an operation', program(() => undefined), neverWritten, 'info: write: no answer within 1000 ms'],
+  ['never answers an operation', program(() => undefined), neverWritten, 'info: write: no response within 1000 ms'],
   [
     'answers late',
     program((answer, pipe, clock) => void clock.schedule(1_500, () => pipe.say(answer))),
     neverWritten,
-    'info: write: no answer within 1000 ms',
+    'info: write: no response within 1000 ms',
   ],
   [
     'logs to standard output',
@@ -255,43 +255,43 @@ test.each<[string, (clock: FakeClock, node: string) => ScriptedPipe, string, str
     'answers twice',
     program((answer, pipe) => (pipe.say(answer), pipe.say(answer))),
     nonsense,
-    '{"type":"ok","id":N}, taken as ok',
+    '{"type":"ok","id":N}, interpreted as ok',
   ],
   [
     'answers with another id',
     program((answer, pipe) => pipe.say({ ...answer, id: 0 })),
     nonsense,
-    '{"type":"ok","id":N}, taken as info: the client said "{\\"type\\":\\"ok\\",\\"id\\":N}": its "id" is not 1',
+    '{"type":"ok","id":N}, interpreted as info: the client said "{\\"type\\":\\"ok\\",\\"id\\":N}": its "id" is not 1',
   ],
   [
     'returns text',
     program((answer, pipe) => pipe.say({ ...answer, value: String(answer['value']) })),
     neverRead,
-    '{"type":"ok","id":N,"value":"101"}, taken as ok with the value "101"',
+    '{"type":"ok","id":N,"value":"101"}, interpreted as ok with the value "101"',
   ],
   [
     'always returns the same',
     program((answer, pipe) => pipe.say({ ...answer, value: 5 })),
     neverRead,
-    '{"type":"ok","id":N,"value":5}, taken as ok with the value 5',
+    '{"type":"ok","id":N,"value":5}, interpreted as ok with the value 5',
   ],
   [
     'always says ok',
     program((answer, pipe) => pipe.say({ ...answer, type: 'ok' })),
     neverRefused,
-    '{"type":"ok","id":N}, taken as ok',
+    '{"type":"ok","id":N}, interpreted as ok',
   ],
   [
     'always says fail',
     program((answer, pipe) => pipe.say({ ...answer, type: 'fail' })),
     neverWritten,
-    '{"type":"fail","id":N}, taken as fail',
+    '{"type":"fail","id":N}, interpreted as fail',
   ],
   [
     'always says info',
     program((answer, pipe) => pipe.say({ ...answer, type: 'info' })),
     neverWritten,
-    '{"type":"info","id":N}, taken as info',
+    '{"type":"info","id":N}, interpreted as info',
   ],
 ])('a program that %s is found', async (_, start, what, answer) => {
   const [sentence, ...lines] = (await told(start)).split('\n');

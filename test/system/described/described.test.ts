@@ -173,7 +173,7 @@ describe('a node of an unknown store is ready', () => {
     const port = await listening(503);
     const ready = { type: 'http', port, path: '/health', status: [200] } as const;
     expect(await describedWith({ client: http(port), ready }).ready(context())).toBe(
-      `http://127.0.0.1:${port}/health answers with status 503, not 200`,
+      `http://127.0.0.1:${port}/health responds with status 503, not 200`,
     );
     expect(await describedWith({ client: http(port), ready: { ...ready, status: [503] } }).ready(context())).toBeNull();
   });
@@ -184,7 +184,7 @@ describe('a node of an unknown store is ready', () => {
     const description = describedWith({ client: http(port), ready });
     expect(await description.ready(context())).toBeNull();
     for (const server of servers.splice(0)) await new Promise(resolve => server.close(resolve));
-    expect(await description.ready(context())).toContain(`nothing listens on 127.0.0.1:${port} yet: `);
+    expect(await description.ready(context())).toContain(`nothing is listening on 127.0.0.1:${port} yet: `);
   });
 
   test('an HTTP client sends its requests to its node', async () => {

@@ -46,7 +46,7 @@ test('end the run with a hint at the log when the node has died in the meantime'
   await expect(done()).rejects.toMatchObject({
     code: 'SETUP_FAILED',
     message: 'setup: `create` could not run, because n1 had ended again',
-    hint: 'its log says why: nodes/n1.log in the run directory',
+    hint: 'see its log: nodes/n1.log in the run directory',
   });
 });
 

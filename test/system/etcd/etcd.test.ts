@@ -131,7 +131,7 @@ describe('readiness', () => {
     member.onRequest = () => ({ status: 503, body: { health: 'false' } });
     expect(await ready()).toBe(null);
     member.onRequest = () => ({ status: 404, body: 'what?' });
-    expect(await ready()).toBe('n1 answers with HTTP 404: what?');
+    expect(await ready()).toBe('n1 responds with HTTP 404: what?');
   });
 
   test('the bare client needs only the client port, even of a member that waits for a leader', async () => {
@@ -172,7 +172,7 @@ describe('readiness', () => {
       { leads: false, term: 3 },
       { leads: true, term: 3 },
     ]);
-    await expect(role('n3')).rejects.toThrow('n3: no answer within 300 ms');
+    await expect(role('n3')).rejects.toThrow('n3: no response within 300 ms');
     await expect(role('n4')).rejects.toThrow('ECONNREFUSED');
     follower.onRequest = () => ({ status: 200, body: { header: { member_id: '2' }, raftTerm: '4' } });
     expect(await role('n1')).toEqual({ leads: false, term: 4 });

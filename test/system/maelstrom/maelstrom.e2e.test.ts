@@ -145,7 +145,7 @@ describe('broadcast', () => {
     );
     await expect(refused).rejects.toMatchObject({
       code: 'NODE_NOT_READY',
-      message: expect.stringContaining('it answered topology with {"type":"error","code":13'),
+      message: expect.stringContaining('it responded to topology with {"type":"error","code":13'),
     });
   });
 });

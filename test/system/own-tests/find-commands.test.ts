@@ -45,7 +45,7 @@ test('a system without commands is tested by its workload', async () => {
 test.each([
   ['main/drive.sh', `${root}/main/drive.sh in client: its name does not say when it runs`],
   ['main/anytime_a.sh!', `${root}/main/anytime_a.sh in client is not executable`],
-  ['main/first_a.sh', `${root}/main has nothing to run between the begin and the end`],
+  ['main/first_a.sh', `${root}/main has nothing to run between the first and final commands`],
 ])('%s is refused', async (file, message) => {
   await expect(find({ client: [file] })).rejects.toMatchObject({ code: 'INVALID_TEST_TEMPLATE', message });
 });

@@ -47,9 +47,9 @@ test.each<[string, string, Asked, readonly [number, unknown] | null, readonly st
   ['a transfer', 'bank', transfer, [200, [-5, 5]], ['ok', moved]],
   ['a transfer that was rolled back', 'bank', transfer, [409, 'no'], ['fail: no', moved]],
   ['a transfer after which something broke', 'bank', transfer, [500, 'no'], ['info: "no"', moved]],
-  ['a transfer without an answer', 'bank', transfer, null, ['info: socket hang up', moved]],
+  ['a transfer without a response', 'bank', transfer, null, ['info: socket hang up', moved]],
   ['balances', 'bank', balances, [200, [null, 5]], ['ok [0,5]', both]],
-  ['balances without an answer', 'bank', balances, null, ['fail: socket hang up', both]],
+  ['balances without a response', 'bank', balances, null, ['fail: socket hang up', both]],
   [
     'a transaction',
     'list-append',
@@ -58,7 +58,7 @@ test.each<[string, string, Asked, readonly [number, unknown] | null, readonly st
     ['ok [["r",3,[5]],["append",3,7]]', '[["r","list-append/3",null],["append","list-append/3",7]]'],
   ],
   [
-    'a transaction that only reads, without an answer',
+    'a transaction that only reads, without a response',
     'list-append',
     reading,
     null,

@@ -66,7 +66,7 @@ describe('the pod', () => {
 
   test('must be the only one, because several servers would be independent stores', () => {
     expect(() => pod({}, 3)).toThrow(OrdealError);
-    expect(() => pod({}, 3)).toThrow('redis is a single server, and 3 nodes were asked for');
+    expect(() => pod({}, 3)).toThrow('redis is a single server, but 3 nodes were requested');
   });
 
   test('accepts its settings and no others', () => {
@@ -80,7 +80,7 @@ describe('a server', () => {
     ['+PONG', null],
     ['-LOADING Redis is loading the dataset in memory', 'n1: LOADING Redis is loading the dataset in memory'],
     ['-DENIED protected', 'n1: DENIED protected'],
-    ['+HELLO', 'n1 answered PING with "HELLO"'],
+    ['+HELLO', 'n1 responded to PING with "HELLO"'],
   ])('that answers PING with %j is ready: %s', async (reply, expected) => {
     const { around } = await single(() => reply);
     expect(await redis.ready(clusterContext(redis, around))).toBe(expected);

@@ -109,14 +109,14 @@ describe('an ensemble', () => {
     expect(await role(serving('standalone'))).toEqual({ leads: true, term: 3 });
     expect(await role(serving('follower'))).toEqual({ leads: false, term: 3 });
     expect(await role(notServing)).toEqual({ leads: false });
-    await expect(role('')).rejects.toThrow('closed the connection without an answer');
+    await expect(role('')).rejects.toThrow('closed the connection without a response');
   });
 
   test('has a member that is ready as soon as it answers, even without a leader', async () => {
     const ready = async (answer: string) => await zooKeeper.ready(await cluster(answer));
     expect(await ready(notServing)).toBe(null);
     expect(await ready(serving('follower'))).toBe(null);
-    await expect(ready('')).rejects.toThrow('closed the connection without an answer');
+    await expect(ready('')).rejects.toThrow('closed the connection without a response');
   });
 });
 
@@ -164,8 +164,8 @@ describe('the wire', () => {
 
   test('an invalid or incomplete frame is refused', () => {
     expect(() => new Frames().push(int32(-1))).toThrow('a frame of -1 bytes');
-    expect(() => textIn(new Reader(int32(9)))).toThrow('an answer that ends too early');
-    expect(() => textIn(new Reader(int32(-5)))).toThrow('a text of -5 bytes');
+    expect(() => textIn(new Reader(int32(9)))).toThrow('a truncated response');
+    expect(() => textIn(new Reader(int32(-5)))).toThrow('a string of -5 bytes');
     expect(textIn(new Reader(int32(-1)))).toBe(null);
   });
 });

@@ -170,7 +170,7 @@ export class LinearizabilityStream {
 
   private hindranceOf(operation: Operation): string | null {
     const { name } = this.model;
-    if (!this.functions.has(operation.f)) return `the model ${name} does not know the operation "${operation.f}"`;
+    if (!this.functions.has(operation.f)) return `the model ${name} does not support the operation "${operation.f}"`;
     const malformed = this.model.malformed?.(operation) ?? null;
     if (malformed !== null) return `operation #${operation.id} (${operation.f}) is malformed: ${malformed}`;
     return this.amounts > Number.MAX_SAFE_INTEGER

@@ -49,7 +49,7 @@ export function readForeign(
       throw new Malformed('the file contains no operation', { hint });
     }
     const { passedOver = 0 } = source;
-    const note = `passed over: ${countOf(passedOver, 'line')} of the log without an operation`;
+    const note = `skipped: ${countOf(passedOver, 'line')} of the log without an operation`;
     return passedOver === 0 ? history : { ...history, notes: [note, ...history.notes] };
   } catch (error) {
     if (!(error instanceof Malformed)) throw error;

@@ -46,7 +46,7 @@ export class JepsenLog implements OperationSource {
       }
       const raw = this.operation(match);
       if (raw !== null) return raw;
-      this.lost = 'the last line has no newline, so it may be cut and was left out';
+      this.lost = 'the last line has no newline, so it may be truncated and was skipped';
     }
     return null;
   }

@@ -36,7 +36,7 @@ export class JsonLines implements OperationSource {
     if (!lines.next()) return null;
     const object = lines.object();
     if (object === null) {
-      this.lost = 'the last line was cut in the middle and left out';
+      this.lost = 'the last line is truncated and was skipped';
       return null;
     }
     const members: unknown[] = [];

@@ -133,10 +133,8 @@ export class ForeignOperations {
     const faults = countOf(nemesis.windows.length, 'fault');
     const unit = { 1e3: 'microseconds', 1e6: 'milliseconds', 1e9: 'seconds' }[this.clock?.nanos ?? 1];
     return [
-      ...(nemesisLines === 0
-        ? []
-        : [`passed over: ${countOf(nemesisLines, 'line')} of the nemesis, which show ${faults}`]),
-      ...(unit ? [`the first time looks like a date, so times are taken for ${unit} since 1970`] : []),
+      ...(nemesisLines === 0 ? [] : [`skipped: ${countOf(nemesisLines, 'line')} of the nemesis, which show ${faults}`]),
+      ...(unit ? [`the first time looks like a date, so times are read as ${unit} since 1970`] : []),
       ...(stepsBack === 0 ? [] : [`time goes back ${times(stepsBack)}; the order of the lines counts, not the time`]),
     ];
   }
@@ -219,7 +217,10 @@ function clockOf(first: number): { readonly origin: number; readonly nanos: numb
 }
 
 function badTime(why: string): Malformed {
-  return new Malformed(`"time" ${why}`, { key: 'time', hint: 'it is only for figures: leave it out of every line' });
+  return new Malformed(`"time" ${why}`, {
+    key: 'time',
+    hint: 'it is used only for measurements: omit it from every line',
+  });
 }
 
 function notOnEvery(key: 'time' | 'index', isNew: boolean): Malformed {

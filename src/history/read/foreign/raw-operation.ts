@@ -50,7 +50,7 @@ export class MemberNames {
   private stranger(name: string): number {
     const near = name.length < 3 ? null : nearest(name, longNames);
     if (near !== null) {
-      const message = `the member ${JSON.stringify(name)} is unknown`;
+      const message = `unknown field ${JSON.stringify(name)}`;
       throw new Malformed(message, { key: name, hint: `did you mean ${JSON.stringify(near)}?` });
     }
     if (this.ids.size < 1000) this.ids.set(name, -1);

@@ -199,7 +199,7 @@ export class RaftStore implements NodeProgram {
     // BUG cas-race: the value may change between this comparison and the write's turn in the log.
     if (operation.f === 'cas' && bugs.has('cas-race')) {
       if (!holds(this.keyValue.values, operation)) {
-        const refused = { ok: false, error: 'precondition-failed', text: 'the value is another' } as const;
+        const refused = { ok: false, error: 'precondition-failed', text: 'the current value differs' } as const;
         return this.sendResult(origin, request, refused);
       }
       const { key, to } = operation;

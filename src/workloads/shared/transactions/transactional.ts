@@ -54,7 +54,7 @@ function answered(accesses: readonly Access[], found: readonly unknown[]): Trial
   return {
     invocation: { f: 'txn', key: null, value: accesses },
     fits: ({ type, value }) => type === 'ok' && JSON.stringify(withoutEmpty(value)) === JSON.stringify(expected),
-    otherwise: `the transaction ${JSON.stringify(accesses)} is never answered with ${JSON.stringify(expected)}`,
+    otherwise: `the transaction ${JSON.stringify(accesses)} never returns ${JSON.stringify(expected)}`,
   };
 }
 

@@ -103,7 +103,7 @@ describe('the live check', () => {
     await word;
     expect(alarms).toEqual([]);
     expect(limits).toEqual([
-      'the live check is incomplete: the model register does not know the operation "increment"',
+      'the live check is incomplete: the model register does not support the operation "increment"',
     ]);
   });
 

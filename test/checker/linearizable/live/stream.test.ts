@@ -236,7 +236,7 @@ describe('the check says what it does not know', () => {
     for (const event of eventsOf(written([{ f: 'increment', at: [0, 1] }, read(9, 2, 3)]))) stream.add(event);
     expect([stream.check(), stream.stopped]).toEqual([
       null,
-      'the model register does not know the operation "increment"',
+      'the model register does not support the operation "increment"',
     ]);
   });
 

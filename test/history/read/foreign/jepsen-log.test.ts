@@ -64,7 +64,7 @@ describe('a log of Jepsen', () => {
       expect(history.eventCount).toBe(whole + hasEnd);
     }
     expect(readText(etcd.trimEnd(), optional).truncated).toBe(
-      'the last line has no newline, so it may be cut and was left out',
+      'the last line has no newline, so it may be truncated and was skipped',
     );
   });
 
@@ -79,7 +79,7 @@ describe('a log of Jepsen', () => {
       'history:1:20 (key value): the value of the operation does not end on its line',
       'history:2:1 (key f): process 0 completes with f "read", but invoked with "write"',
       'history:2:14 (key value): not EDN: "1x" is not a number',
-      'history:1:7 (key process): "process" must be a whole number from 0 to 2147483647',
+      'history:1:7 (key process): "process" must be an integer from 0 to 2147483647',
     ]);
   });
 });

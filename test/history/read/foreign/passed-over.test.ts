@@ -33,7 +33,7 @@ describe('the history of another tool', () => {
     ]);
     expect(history.notes).toEqual([
       '"writer" is process 8 and "reader" is process 9',
-      'passed over: 2 lines of the nemesis, which show 1 fault',
+      'skipped: 2 lines of the nemesis, which show 1 fault',
     ]);
     expect(refusal(json(['"process":"reader","type":"ok","value":9']), optional)).toMatch(
       /^history:1:12 \(key process\): process "reader" completes, but has no open invocation/,
@@ -74,7 +74,7 @@ describe('the history of another tool', () => {
   test('may be a log: lines without an operation are counted', () => {
     const log = 'INFO starting\n\nINFO - 0\t:invoke\t:read\tnil\nWARN no leader\n';
     expect(readText(log, { ...optional, format: 'jepsen-log' }).notes).toEqual([
-      'passed over: 2 lines of the log without an operation',
+      'skipped: 2 lines of the log without an operation',
     ]);
   });
 

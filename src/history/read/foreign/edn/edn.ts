@@ -35,7 +35,7 @@ export class EdnOperations implements OperationSource {
   private isFinal = false;
 
   get lost(): string | null {
-    if (this.isCut) return 'the last operation was cut in the middle and left out';
+    if (this.isCut) return 'the last operation is truncated and was skipped';
     return this.close === null ? null : 'the list of operations has no end';
   }
 
@@ -135,7 +135,7 @@ export class EdnOperations implements OperationSource {
     for (let first = scanner.within(closeMap); first >= 0; first = scanner.within(closeMap)) {
       const offset = scanner.at;
       if (first === openMap || first === openVector || first === openList) {
-        throw new Malformed('expected the name of a member', { offset, hint: 'is the operation before it closed?' });
+        throw new Malformed('expected a field name', { offset, hint: 'is the operation before it closed?' });
       }
       const name = String(scanner.value(1));
       const firstOfValue = scanner.within(closeMap);
@@ -143,8 +143,7 @@ export class EdnOperations implements OperationSource {
       const value = scanner.value(1);
       const id = first === colon ? names.idOf(name) : -1;
       if (id < 0) continue;
-      if (members[id] !== undefined)
-        throw new Malformed(`the member ${JSON.stringify(name)} is a duplicate`, { offset });
+      if (members[id] !== undefined) throw new Malformed(`duplicate field ${JSON.stringify(name)}`, { offset });
       members[id] = value;
       if (name !== 'value') continue;
       isKeyword = firstOfValue === colon;

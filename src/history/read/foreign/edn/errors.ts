@@ -12,5 +12,5 @@ export function notEdn(offset: number, message: string): Malformed {
 }
 
 export function tooDeep(offset: number, what: string): Malformed {
-  return new Malformed(`${what} are nested in more than ${maximumDepth} levels`, { offset });
+  return new Malformed(`${what} are nested deeper than ${maximumDepth} levels`, { offset });
 }

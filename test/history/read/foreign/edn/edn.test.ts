@@ -135,7 +135,7 @@ describe('a damaged file in EDN', () => {
         expect(eventCount).toBe(whole);
         expect(operations.length).toBe(Math.min(whole, 2));
         const isCut = !/(^|[}[\n])$/.test(text.slice(0, length));
-        const reason = isCut ? 'the last operation was cut in the middle and left out' : null;
+        const reason = isCut ? 'the last operation is truncated and was skipped' : null;
         expect(truncated).toBe(reason ?? (text === listed ? 'the list of operations has no end' : null));
       }
     }
@@ -153,7 +153,7 @@ describe('a damaged file in EDN', () => {
       const cut = Buffer.concat([Buffer.from(inLines), Buffer.from(last).subarray(0, length)]);
       const history = readText(cut, optional);
       expect(linesOf(history)).toEqual(ours);
-      expect(history.truncated).toBe('the last operation was cut in the middle and left out');
+      expect(history.truncated).toBe('the last operation is truncated and was skipped');
     }
   });
 
@@ -183,7 +183,7 @@ describe('a damaged file in EDN', () => {
   test('whose operations share a line may be cut, if nothing in the rest can begin another one', () => {
     const history = readText(`[${inLines.replaceAll('\n', ' ')} {:process 2, :value ["x`, optional);
     expect(linesOf(history)).toEqual(ours);
-    expect(history.truncated).toBe('the last operation was cut in the middle and left out');
+    expect(history.truncated).toBe('the last operation is truncated and was skipped');
   });
 
   test('is none if its comments end with a carriage return', () => {
@@ -193,7 +193,7 @@ describe('a damaged file in EDN', () => {
   test('whose compressed form is cut is refused', () => {
     const noise = Array.from({ length: 400 }, (_, at) => `{:process ${at}, :type :invoke, :f :read, :value nil}\n`);
     const packed = gzipSync(noise.join(''));
-    expect(refusal(packed.subarray(0, -12), optional)).toMatch(/^history: the compressed file is damaged/);
+    expect(refusal(packed.subarray(0, -12), optional)).toMatch(/^history: the compressed file is corrupt/);
   });
 
   test('is refused with its line and column', () => {
@@ -224,25 +224,25 @@ describe('a damaged file in EDN', () => {
     expect(cases.map(text => refusal(text, optional))).toMatchInlineSnapshot(`
       [
         "history:2:20 (key type): "type" is "okay", which is unknown (one of invoke, ok, fail, info)",
-        "history:2:11 (key process): process 0 invokes while its operation #0 is still open (a process does one operation at a time; after "info" it goes on under a new number, as the operation may still happen)",
+        "history:2:11 (key process): process 0 invokes while its operation #0 is still open (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)",
         "history:2:28 (key f): process 0 completes with f "write", but invoked with "read"",
-        "history:1:1 (key process): process 0 completes, but has no open invocation (a process does one operation at a time; after "info" it goes on under a new number, as the operation may still happen)",
-        "history:1:10 (key proces): the member "proces" is unknown (did you mean "process"?)",
+        "history:1:1 (key process): process 0 completes, but has no open invocation (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)",
+        "history:1:10 (key proces): unknown field "proces" (did you mean "process"?)",
         "history:1:1 (key process): "process" is missing",
         "history:1:1 (key type): "type" is missing",
         "history:1:1 (key f): "f" is missing",
-        "history:1:11 (key process): "process" must be a whole number from 0 to 2147483647",
-        "history:1:11 (key process): "process" must be a whole number from 0 to 2147483647",
+        "history:1:11 (key process): "process" must be an integer from 0 to 2147483647",
+        "history:1:11 (key process): "process" must be an integer from 0 to 2147483647",
         "history:1:32 (key f): "f" must be a string",
         "history:1:44 (key key): "key" must be a string, a number or null",
-        "history:1:14: the member "process" is a duplicate",
+        "history:1:14: duplicate field "process"",
         "history:1:14: not EDN: "type" has no value in its map",
-        "history:1:45 (key time): "time" must be a number, or a date such as 2026-01-31T10:00:00.123Z (it is only for figures: leave it out of every line)",
+        "history:1:45 (key time): "time" must be a number, or a date such as 2026-01-31T10:00:00.123Z (it is used only for measurements: omit it from every line)",
         "history:1:48 (key time): "time" is missing, but is on the lines before (it must be on every line or on none)",
         "history:2:46 (key index): index 5 comes after 5 (events must come in the order in which they happened)",
         "history:1:41: expected an operation like {:process 0, :type :invoke, ...}, but found "5"",
         "history:1:38: expected an operation like {:process 0, :type :invoke, ...}, but found "]"",
-        "history:2:1: expected the name of a member (is the operation before it closed?)",
+        "history:2:1: expected a field name (is the operation before it closed?)",
         "history:1:2: expected an operation like {:process 0, :type :invoke, ...}, but found "é"",
         "history:2:1: the file contains no operation (was it read in the wrong format? Name the right one with --format)",
       ]
@@ -255,7 +255,7 @@ describe('a damaged file in EDN', () => {
     const line = `[${many.join(' ')} {:process -1, :type :ok}]`;
     const column = line.indexOf('-1') + 1;
     expect(refusal(line, optional)).toBe(
-      `history:1:${column} (key process): "process" must be a whole number from 0 to 2147483647`,
+      `history:1:${column} (key process): "process" must be an integer from 0 to 2147483647`,
     );
   });
 

@@ -141,10 +141,10 @@ describe('a value in EDN', () => {
         "1: not EDN: a form was expected, not "'x"",
         "1: not EDN: a form was expected, not "^"",
         "1: #jepsen.independent.Tuple is not a pair of key and value",
-        "201: lists and objects are nested in more than 200 levels",
-        "601: discarded forms are nested in more than 200 levels",
-        "601: tags are nested in more than 200 levels",
-        "219: discarded forms are nested in more than 200 levels",
+        "201: lists and objects are nested deeper than 200 levels",
+        "601: discarded forms are nested deeper than 200 levels",
+        "601: tags are nested deeper than 200 levels",
+        "219: discarded forms are nested deeper than 200 levels",
       ]
     `);
   });

@@ -150,7 +150,9 @@ describe('a broken hub thread', () => {
   test('that says nothing is given up after a deadline', async () => {
     const clock = new FakeClock();
     await using network = await start('says nothing', clock);
-    const applied = expect(network.apply([])).rejects.toThrow('asked for apply: no answer within 10000 ms');
+    const applied = expect(network.apply([])).rejects.toThrow(
+      'apply request to the overlay network: no response within 10000 ms',
+    );
     await clock.advance(10_000);
     await applied;
   });
