@@ -44,7 +44,7 @@ HISTORY_TOO_LARGE: The history exceeds available memory or the decompression lim
 HOST_LIMIT: The host ran out of disk space, quota, file descriptors or memory, or hit its file size limit.
 IMAGE_BUILD_FAILED: The build context is unreadable or the Docker build failed. See [image builds](../guides/docker.md#image-builds).
 IMAGE_UNAVAILABLE: The image is not local and could not be pulled. Check its name, or use `docker load`.
-INPUT_TOO_LARGE: A file, line or value exceeds a size or nesting [limit](../limitations.md).
+INPUT_TOO_LARGE: A file, line or value exceeds a size or nesting [limit](../limitations.md#input-limits).
 INTERNAL: Recorded in `verdict.json` for an unexpected exception in ordeal or a custom module. See the printed stack.
 INTERRUPTED: The run was interrupted before it recorded anything to check.
 INVALID_COMPOSE: The Compose file is invalid or uses an [unsupported feature](../guides/docker.md#compose-support).

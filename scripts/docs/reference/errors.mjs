@@ -1,7 +1,8 @@
 /** The error reference. Codes are collected from the source, so a code without a description fails the build of the docs. */
 import { constants } from 'node:os';
+import { errorCodes, isUnchecked } from '../../../build/history/error-code.js';
 import { filesIn, read } from '../files.mjs';
-import { described, table } from './markdown.mjs';
+import { code, described, table } from './markdown.mjs';
 
 /** Excludes files whose codes are those of a store. */
 const raisesErrors = /OrdealError|by-name\.ts|yaml\/document\.ts/;
@@ -11,7 +12,7 @@ export function errorsPage() {
     .map(read)
     .filter(source => raisesErrors.test(source))
     .flatMap(codesIn)
-    .filter(code => !(code in constants.errno));
+    .filter(name => !(name in constants.errno));
   return [
     '# Error codes',
     'The CLI prints `error CODE: message`, usually with a location and a hint. The API throws an `OrdealError` with the same `code`. Codes are stable; messages are not. For process exit codes, see [verdicts](../concepts/verdicts.md).',
@@ -22,7 +23,20 @@ export function errorsPage() {
         'error-codes.yaml',
       ),
     ),
+    '## Operation error codes',
+    'An operation in a history may have an `errorCode`. Ordinary store errors have none, and error text never affects a verdict.',
+    table(['Code', 'Meaning', 'Verdict'], operationErrorRows()),
   ];
+}
+
+/** The meaning of a code is its doc comment. */
+function operationErrorRows() {
+  const comments = read('src/history/error-code.ts').matchAll(/\/\*\* (.*) \*\/\n +'?([\w-]+)'?:/g);
+  const meanings = new Map(Array.from(comments, ([, meaning, name]) => [name, meaning]));
+  return errorCodes.map(name => {
+    if (!meanings.has(name)) throw new Error(`the operation error code ${name} needs a one-line doc comment`);
+    return [code(name), meanings.get(name), isUnchecked(name) ? '`unknown` at best' : ''];
+  });
 }
 
 function codesIn(source) {
