@@ -19,8 +19,8 @@ test.each([1, 2])('a key is not written between a stale read and the next curren
   }
 });
 
-test('the first key retires early', () => {
-  expect(run([], 1).filter(({ key, id }) => key === 0 && id < 240).length).toBeLessThanOrEqual(24);
+test('the first key is written once and then left alone', () => {
+  expect(run([], 1).filter(({ key, id }) => key === 0 && id < 240)).toMatchObject([{ f: 'write' }]);
 });
 
 test('the final reads of a long run sample its early keys', () => {

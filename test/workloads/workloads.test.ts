@@ -239,10 +239,10 @@ describe('lin-kv', () => {
     }
   });
 
-  test('every key is used from every node', () => {
+  test('every key but the first is used from every node', () => {
     const operations = run('lin-kv', 2000, { latencyNanos: jitter });
     for (const [key, ofKey] of groupBy(operations, ({ value }) => value.key)) {
-      if (Number(key) < 10) expect(new Set(ofKey.map(({ thread }) => thread % 5)).size).toBe(5);
+      if (key !== 0 && Number(key) < 10) expect(new Set(ofKey.map(({ thread }) => thread % 5)).size).toBe(5);
     }
   });
 

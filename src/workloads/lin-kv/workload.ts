@@ -22,6 +22,7 @@ import {
   untouched,
   unusedNumber,
 } from '../../generator/trial.ts';
+import { once } from '../../generator/values.ts';
 import type { WorkloadOptions } from '../../generator/workload.ts';
 import type { Invocation } from '../../history/event.ts';
 import { casRegister } from '../../model/cas-register.ts';
@@ -66,8 +67,11 @@ export const linKv: BuiltInWorkload = {
 };
 
 export function registers({ random, activeKeys = usualKeys }: WorkloadOptions, shares: Shares): Generator<Invocation> {
+  // Key 0 is written only once, so that even a loss at the very start shows in the final reads.
   const perKey = (key: Key): Generator<Invocation> =>
-    holdWritesWhileStale(register(key, random.fork('key', key), shares));
+    key === 0
+      ? once({ f: 'write', key, value: 1 })
+      : holdWritesWhileStale(register(key, random.fork('key', key), shares));
   return onNumberedKeys({ random, activeKeys, operationsPerKey, perKey, isStaggered: true });
 }
 
