@@ -8,11 +8,12 @@
  *
  * The second rule is needed because a store that only lags produces such reads too. Workloads keep them rare by leaving keys unwritten.
  */
+import { finalOperations } from '../checker/convergence/final-reads.ts';
 import { type History, phaseStart } from '../history/history.ts';
 import { sameValue } from '../model/value.ts';
 import type { FoundCase } from './finding.ts';
 import { lastReads } from './missed-writes.ts';
-import { isWrite, type KeyStep, replacing } from './steps.ts';
+import { isWrite, type KeyStep, replacing, stepsOf, stepsOn } from './steps.ts';
 
 /** What a run proves about the store. */
 export interface Proven {
@@ -37,6 +38,15 @@ export function resolveDoubts<C extends FoundCase>(cases: readonly C[], { hasLos
     }
     return hasLag && found.doubt === 'overwritten' ? stale : found;
   });
+}
+
+export function hasStaleEnd(history: History): boolean {
+  const finals = new Map(
+    finalOperations(history)
+      .flatMap(stepsOf)
+      .map(step => [step.key, step]),
+  );
+  return [...finals.values()].some(step => endsStale(history, stepsOn(history, step)));
 }
 
 /** Whether every node that answered a final read of this register returned a value that had been replaced. */

@@ -9,7 +9,8 @@ import { type CheckedCase, type Diagnosis, findCases, findingsOf } from '../diag
 import type { Removal } from '../diagnosis/finding.ts';
 import { outdatedReads } from '../diagnosis/outdated-reads.ts';
 import { signatureOf } from '../diagnosis/signature.ts';
-import { provenBy, resolveDoubts } from '../diagnosis/stale-or-lost.ts';
+import { hasStaleEnd, provenBy, resolveDoubts } from '../diagnosis/stale-or-lost.ts';
+import { isPlainRead } from '../diagnosis/steps.ts';
 import { isUnfounded } from '../diagnosis/unfounded.ts';
 import type { History } from '../history/history.ts';
 import { withoutResponses } from './without-responses.ts';
@@ -72,9 +73,13 @@ export function diagnoseRemainder(
         ),
       );
     for (;;) {
-      const resolved = resolve(cases);
+      let resolved = resolve(cases);
       if (!resolved.every(isExcused)) return false;
-      if (result.remainder) return result.remainder === 'valid';
+      if (result.remainder) {
+        // A malformed read still counts as answered, although it accounts for no data.
+        resolved = resolved.filter(each => isMalformedRead(history, each));
+        if (resolved.length === 0) return result.remainder === 'valid';
+      }
       const reduced = without(resolved.filter(({ isSymptom }) => !isSymptom)) ?? without(resolved);
       if (reduced === null || leftMs() <= 0) return false;
       const swept = lag && rest === history ? outdated.map(({ id }) => id).filter(mayRemove) : [];
@@ -86,7 +91,9 @@ export function diagnoseRemainder(
     }
   };
 
-  const unexplained = failed.filter(check => !isExplained(check)).length || Number(isSignatureShared(resolve(found)));
+  const unexplained =
+    failed.filter(check => !isExplained(check)).length ||
+    Number(isSignatureShared(resolve(found)) || mayHideLoss(history, resolve(found)));
   const findings = findingsOf(
     history,
     failed.map(({ result }) => result),
@@ -94,6 +101,15 @@ export function diagnoseRemainder(
   );
   // A new finding is explanation enough.
   return { findings, unexplained: findings.every(({ signature }) => excused.includes(signature)) ? unexplained : 0 };
+}
+
+/** A weak consistency model may not notice a key that ends without its last write. Lag is then not the only explanation. */
+function mayHideLoss(history: History, found: readonly CheckedCase[]): boolean {
+  return found.every(({ violation, doubt }) => violation === 'stale-read' && !doubt) && hasStaleEnd(history);
+}
+
+function isMalformedRead(history: History, { violation, operations }: CheckedCase): boolean {
+  return violation === 'malformed-answer' && operations.some(({ id }) => isPlainRead(history.operations.get(id)));
 }
 
 /** An entry for `wrong-answer` cannot say which of several unnamed defects it means. */

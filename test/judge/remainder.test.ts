@@ -102,3 +102,9 @@ describe("a user's checker that stops at its first anomaly", () => {
     expect(blocking(registers('a?10'), ['wrong-answer'], request)).toEqual(['unexplained']);
   });
 });
+
+test('quarantined malformed responses do not stand in for the final reads', () => {
+  const story = new Story('cas-counter', ['n1']).run('n1', 'increment', { output: 1 });
+  story.phase('final-reads').run('n1', 'read', { output: {} });
+  expect(blocking(story.history(), ['malformed-answer'])).toEqual(['unexplained']);
+});

@@ -68,12 +68,14 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     const explain = before.f === 'increment' && numberOf(before) === numberOf(increment) ? twice : older;
     flaws.add('lost-increment', () => explain(before, increment));
   }
+  const greatestInRange = greatestGiven(inRange);
   const finals = phaseStart(history, 'final-reads')?.index ?? Infinity;
   // Before its last answer, a node may still be catching up. Last answers that show a loss have been reported.
   const last = new Set(gone.size === 0 ? ends.map(({ id }) => id) : []);
   for (const read of reads.filter(({ id, call }) => call < finals || last.has(id))) {
-    const before = greatest(read.call);
-    if (before === null || numberOf(before) <= numberOf(read)) continue;
+    // An invented number is the weaker evidence.
+    const before = [greatestInRange(read.call), greatest(read.call)].find(one => one && numberOf(one) > numberOf(read));
+    if (!before) continue;
     flaws.add('old-number', () => older(before, read));
   }
   const { stuck, note } = standstillOf(history, asked, { noun: 'increment' });

@@ -78,7 +78,7 @@ export function judgeUnseen(history: History, logs: readonly Log[], flaws: Flaws
   return `the final polls end before ${countOf(open, 'acknowledged message')}, but were not continued until one was empty, so a loss is not certain`;
 }
 
-/** The messages that were acknowledged or polled. One that the final polls show at another offset is reported as moved instead. */
+/** The messages that were acknowledged or polled. One that the final polls show at another offset is looked for there. */
 function storedIn(log: Log, finals: readonly LogPoll[]): readonly Stored[] {
   const sent = new Set(log.acknowledged.map(({ message }) => message));
   const polled = new Map<number, Stored>();
@@ -92,7 +92,9 @@ function storedIn(log: Log, finals: readonly LogPoll[]): readonly Stored[] {
   const shownAt = new Map(finals.flatMap(({ entries }) => entries.map(({ message, offset }) => [message, offset])));
   const hasMoved = ({ message, offset }: Stored): boolean =>
     log.sends.get(message)?.length === 1 && (shownAt.get(message) ?? offset) !== offset;
-  return [...log.acknowledged, ...polled.values()].filter(stored => !hasMoved(stored));
+  return [...log.acknowledged, ...polled.values()].map(stored =>
+    hasMoved(stored) ? { ...stored, offset: present(shownAt.get(stored.message)) } : stored,
+  );
 }
 
 /** The last poll that asked for this offset. */

@@ -8,6 +8,7 @@ import { Random } from '../../../src/base/random.ts';
 import { checkerByName } from '../../../src/checker/catalogue.ts';
 import { defaultBudget } from '../../../src/checker/checker.ts';
 import type { History } from '../../../src/history/history.ts';
+import { judgeInMemory } from '../../../src/judge/judge.ts';
 import { workloadCheckers } from '../../../src/workloads/catalogue.ts';
 import { Story } from '../../checker/story.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
@@ -100,5 +101,55 @@ test.for(definitions)(
       const verdicts = [defined(definition, own), checked(definition, own), checked(definition, foreign)];
       expect(verdicts, `seed ${seed}\n${show(own)}`).not.toContain('invalid');
     }
+  },
+);
+
+test.for(definitions)(
+  '$checkers on $workload: a quarantined defect hides no second one',
+  { timeout: 600_000 },
+  definition => {
+    const checkers = [...definition.checkers, ...(definition === casCounter ? ['convergence'] : [])];
+    let passed = 0;
+    for (let seed = 0; seed < runs / 20; seed++) {
+      const random = Random.fromSeed(seed).fork('quarantine');
+      const execution = execute(definition, random);
+      const { calls } = execution;
+      const judged = (changed: typeof calls, excused: string[] = []) => {
+        const history = record({ ...execution, calls: changed }, definition.workload).history();
+        const { diagnosis, results } = judgeInMemory(history, { file: '', checkers, excused });
+        const found = diagnosis.findings.map(({ signature }) => signature).filter(one => !excused.includes(one));
+        const isDecided = results.every(({ checker, validity }) => checker === 'coverage' || validity !== 'unknown');
+        return { history, found, passes: found.length === 0 && diagnosis.unexplained === 0 && isDecided };
+      };
+      const defects = Array.from({ length: 12 }, () => mutate(calls, random))
+        .filter(
+          changed =>
+            changed.length === calls.length && changed.some((call, at) => !equal(call.output, calls[at]!.output)),
+        )
+        .map(changed => ({ changed, found: judged(changed).found }))
+        .filter(({ found }) => found.length > 0);
+      for (const known of defects) {
+        const alone = judged(known.changed, known.found);
+        if (!known.found.some(one => one.startsWith('malformed-answer:'))) expect(alone.found).toEqual([]);
+        passed += Number(alone.passes);
+        for (const other of defects.filter(({ found }) => found.every(one => !known.found.includes(one)))) {
+          if (calls.some((call, at) => call !== known.changed[at] && call !== other.changed[at])) continue;
+          // The second defect must not depend on the very responses that the first one replaces.
+          const rest = other.changed.map((call, at) =>
+            calls[at] === known.changed[at] ? call : { ...call, outcome: 'info' as const },
+          );
+          if (!judged(rest).found.some(one => other.found.includes(one))) continue;
+          const both = judged(
+            calls.map((call, at) => (call === known.changed[at] ? other : known).changed[at]!),
+            known.found,
+          );
+          expect(
+            both.passes,
+            `seed ${seed}: ${known.found.join()} hides ${other.found.join()}\n${show(both.history)}`,
+          ).toBe(false);
+        }
+      }
+    }
+    expect(passed).toBeGreaterThan(0);
   },
 );
