@@ -80,7 +80,7 @@ function reportIn(line: string): ReportedAssertion | null {
   if (typeof id !== 'string' || (type !== 'always' && type !== 'sometimes' && type !== 'reachability')) return null;
   // Without `hit`, a false condition would be dropped.
   if (typeof hit !== 'boolean') return null;
-  const fails = hit === true && condition !== true;
+  const fails = hit && condition !== true;
   const { file, begin_line: at } = isJsonObject(location) ? location : {};
   const place = typeof file === 'string' && file !== '' ? `${file}:${Number(at)}` : null;
   return {
@@ -88,8 +88,8 @@ function reportIn(line: string): ReportedAssertion | null {
     message: String(message),
     type,
     mustHit: mustHit === true,
-    ...(hit === false && { isCataloged: true }),
-    held: hit === true && condition === true ? 1 : 0,
+    ...(!hit && { isCataloged: true }),
+    held: hit && condition === true ? 1 : 0,
     failed: fails ? 1 : 0,
     ...(place === null ? {} : { place }),
     ...(fails && isJsonObject(details) ? { details: hide(JSON.stringify(details)).slice(0, longestDetails) } : {}),
