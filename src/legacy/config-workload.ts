@@ -10,6 +10,6 @@ export interface LegacyWorkload extends Omit<Workload, 'model' | 'answers'> {
 
 export function upgradeWorkload(workload: Workload | LegacyWorkload): Workload {
   const { model } = workload;
-  if (typeof model !== 'string' && 'answers' in workload) return workload as Workload;
+  if (typeof model !== 'string' && 'answers' in workload) return workload;
   return { answers: 'other', ...boundCopy(workload), model: typeof model === 'string' ? modelByName(model) : model };
 }

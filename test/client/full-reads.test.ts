@@ -17,8 +17,7 @@ import { elementSubject } from '../../src/client/nats/streams.ts';
 import { bytes, int16, int32, int64, list, Reader, text } from '../../src/client/wire.ts';
 
 const read = { f: 'read', key: null, value: null };
-const connectionTo = <Request>(respond: (request: Request) => unknown) =>
-  ({ ask: async (request: Request) => respond(request) }) as never;
+const connectionTo = respond => ({ ask: async request => respond(request) });
 
 const forAnyPaging = (check: (values: number[], pageSize: number) => Promise<void>) =>
   fc.assert(fc.asyncProperty(fc.uniqueArray(fc.nat(999), { maxLength: 30 }), fc.integer({ min: 1, max: 5 }), check), {

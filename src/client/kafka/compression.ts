@@ -36,8 +36,8 @@ function snappy(data: Buffer): Buffer {
   return Buffer.concat(blocks);
 }
 
-function fromPackage<Method extends string>(name: string, method: Method): Codec {
-  type Library = Record<Method, (data: Buffer) => Uint8Array>;
+function fromPackage(name: string, method: 'decompress' | 'uncompress'): Codec {
+  type Library = Record<typeof method, (data: Buffer) => Uint8Array>;
   let library: Library | undefined;
   return data => {
     library ??= driver(name) as Library;

@@ -54,7 +54,7 @@ export type CallRun = z.infer<typeof run> & Pick<SuiteRun, 'group'> & { readonly
 export type CallResult = Omit<z.infer<typeof callSchema>, 'runs'> & { readonly runs: readonly CallRun[] };
 
 export function published(call: CallResult): z.infer<typeof callSchema> {
-  return { ...call, runs: call.runs.map(({ group: _, cause: __, ...fields }) => fields) };
+  return { ...call, runs: call.runs.map(({ group: _group, cause: _cause, ...fields }) => fields) };
 }
 
 /** The runs, and one more entry if none of them explains the exit code, as after a signal between two runs. */

@@ -32,7 +32,7 @@ export interface Store {
   /** Returns the response, or `rejected`. Unless `isFresh`, it may be as stale as the guarantee allows. */
   apply(request: Request, at: { node: string; isFresh: boolean }): Json;
   /** Receives each response, to continue a read that comes in parts. */
-  finalReads?(): Generator<Request, void, Json>;
+  finalReads?(): Generator<Request, void>;
   /** Called before each request. Returns the kind of a fault that has just happened at the node. */
   fault?(serial: number, node: string): string | false;
 }
