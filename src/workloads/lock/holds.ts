@@ -49,11 +49,14 @@ export function holdsIn(
 /** Another tool may pass some other number, such as the id of the client. Its arguments count as tokens if most of them match. */
 function passesTokens(operations: readonly Operation[]): boolean {
   const granted = new Map<ProcessId, Token | null>();
+  let latest = -Infinity;
   let lead = 0;
   for (const { f, process, input, output, outcome } of operations) {
     if (outcome !== 'ok') continue;
-    if (f === 'acquire') granted.set(process, tokenOf(output));
-    else if (granted.has(process)) lead += granted.get(process) === tokenOf(input) ? 1 : -1;
+    if (f === 'acquire') {
+      granted.set(process, tokenOf(output));
+      if (typeof output === 'number' && output > latest) latest = output;
+    } else if (granted.has(process)) lead += [granted.get(process), latest].includes(tokenOf(input)) ? 1 : -1;
   }
   return lead > 0;
 }
