@@ -35,5 +35,5 @@ const titles: Readonly<Record<string, string>> = {
 
 export function abbreviates(spelling: string, id: string): boolean {
   const name = spelling.toLowerCase();
-  return (prefixes.has(name) && id.startsWith(`${name}-`)) || titles[id] === name;
+  return (prefixes.has(name) && id.startsWith(`${name}-`)) || titles[id] === name || titles[id] === `${name}s`;
 }

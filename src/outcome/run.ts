@@ -49,7 +49,8 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
   const { expect } = policy;
   const named = blocking.find(violation => expect !== null && isNamedBy(expect, violation));
   const isMatch = verdict.verdict === (expect?.verdict ?? 'pass') && (!expect?.anomaly.length || named !== undefined);
-  const asExpected = isMatch && (end === 'complete' || end === 'bailed');
+  const hasUnexpectedError = verdict.verdict !== 'error' && problems.some(({ kind }) => kind === 'harness');
+  const asExpected = isMatch && !hasUnexpectedError && (end === 'complete' || end === 'bailed');
   const exit = asExpected ? exitCode.pass : expect === null ? verdict.exit : unexpectedExit(record, verdict, isMatch);
   const isClean = verdict.verdict === 'pass';
   return {
@@ -64,6 +65,11 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
     isClean,
     retry: asExpected ? null : retryOf(verdict, record),
   };
+}
+
+/** A history that other cases check too is not replaced if one of them finds a violation in it. */
+export function mayRetry(own: Decision, rechecks: readonly Decision[]): boolean {
+  return own.retry === 'harness' && rechecks.every(({ got }) => got !== 'fail');
 }
 
 /** Whether the run showed this finding, in quarantine or not. */

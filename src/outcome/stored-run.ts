@@ -40,7 +40,8 @@ export function decideStored(
   }
   const unmet = checked.filter(({ exit, kind }) => !kind && exit !== exitCode.pass && exit !== exitCode.interrupted);
   const surprises = unmet.map(({ name, verdict, expected }) => `case ${name}: ${verdict}, expected ${expected}`);
-  const stricter = decision.isClean ? (unmet.find(({ verdict }) => verdict !== 'pass') ?? unmet[0]) : undefined;
+  const failed = decision.got === 'fail' ? undefined : unmet.find(({ verdict }) => verdict === 'fail');
+  const stricter = failed ?? (decision.isClean ? unmet[0] : undefined);
   const last = cases.at(-1);
   return {
     verdict: stricter?.verdict ?? labelOf(decision.verdict),

@@ -2,7 +2,6 @@
  * Runs the cases of a configuration one after the other. A case that cannot be run does not stop the others; an abort does.
  */
 import { join } from 'node:path';
-import { present } from '../base/assert.ts';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { formatVersion } from '../base/format-version.ts';
 import { orElse } from '../base/or-else.ts';
@@ -11,14 +10,13 @@ import type { Property } from '../checker/checker.ts';
 import { policyOf } from '../config/policy.ts';
 import { type CaseExpectation, expectationInWords } from '../outcome/policy.ts';
 import { failedStart } from '../outcome/problems.ts';
-import { decideRun } from '../outcome/run.ts';
+import { decideRun, mayRetry } from '../outcome/run.ts';
 import type { CaseResult } from '../outcome/stored-run.ts';
 import { readJsonFile } from '../report/many-runs/read-files.ts';
 import { casesSchema } from '../report/run-report/stored.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
 import { runDirectory, writeJson } from '../run/run-directory.ts';
-import { judgeRun } from './judge-run.ts';
-import type { Attempt, FinishedRun } from './session.ts';
+import type { Attempt } from './session.ts';
 import { writeVerdict } from './write-verdict.ts';
 
 export interface PlannedCase {
@@ -36,6 +34,8 @@ export interface CasesOptions {
   readonly run: (planned: PlannedRun, options: Pick<PlannedCase, 'expect'>) => Promise<Attempt>;
   /** How often a case is tried again that said nothing about the system. @default 0 */
   readonly retries?: number;
+  /** Called before a retry. */
+  readonly onNotice?: (sentence: string) => void;
   /** Called after each case. */
   readonly onOutcome: (outcome: CaseOutcome) => void;
 }
@@ -55,13 +55,15 @@ export async function runCases(
   const outcomes: CaseOutcome[] = [];
   const shown = new Map<string, readonly Property[]>();
   for (const [index, round] of rounds.entries()) {
-    const recorded = new Map<string, FinishedRun>();
+    const recorded = new Map<string, Attempt>();
     for (const planned of round) {
       if (options.signal.aborted) return outcomes;
       const { name } = planned;
       const otherRuns = { earlier: shown.get(name) ?? [], moreToCome: index < rounds.length - 1 };
-      const outcome = await tryCase({ ...planned, planned: { ...planned.planned, otherRuns } }, recorded, options);
-      if (outcome.run && !outcome.error) recorded.set(name, outcome.run);
+      const dependents = round.filter(({ sameHistoryAs }) => sameHistoryAs === name);
+      const each = { ...planned, planned: { ...planned.planned, otherRuns } };
+      const outcome = await tryCase(each, recorded, { ...options, dependents });
+      recorded.set(name, outcome);
       const properties = outcome.run?.judgement.results.flatMap(result => result.properties ?? []) ?? [];
       if (properties.length > 0) shown.set(name, properties);
       if (outcome.run && outcome.expect) remember(outcome);
@@ -86,36 +88,40 @@ export function remember({ name, expect, exit, run, directory: path }: CaseOutco
 /** Runs a case, and retries it while its decision allows. */
 export async function tryCase(
   each: PlannedCase,
-  recorded: ReadonlyMap<string, FinishedRun>,
-  { retries = 0, ...options }: Omit<CasesOptions, 'onOutcome'>,
+  recorded: ReadonlyMap<string, Attempt>,
+  { retries = 0, ...options }: Omit<CasesOptions, 'onOutcome'> & { readonly dependents?: readonly PlannedCase[] },
 ): Promise<CaseOutcome> {
   const { name, expect, planned, sameHistoryAs } = each;
   const begin = options.clock.now();
-  const attempt = await (sameHistoryAs === null ? options.run(planned, { expect }) : judgeAgain(each, recorded));
+  const attempt = await (sameHistoryAs === null
+    ? options.run(planned, { expect })
+    : judgeAgain(each, recorded.get(sameHistoryAs)));
   const seconds = (options.clock.now() - begin) / nanosPerSecond;
   const outcome = { ...attempt, name, expect, plan: attempt.run?.plan ?? planned.plan, seconds };
-  if (outcome.retry !== 'harness' || retries <= 0 || options.signal.aborted) return outcome;
+  if (outcome.retry === null || sameHistoryAs !== null || retries <= 0 || options.signal.aborted) return outcome;
+  const rechecks = await Promise.all((options.dependents ?? []).map(other => judgeAgain(other, attempt)));
+  if (!mayRetry(outcome, rechecks)) return outcome;
+  options.onNotice?.(`retrying ${name} after an error: ${outcome.verdict.reasons[0]}`);
   const next = await tryCase(each, recorded, { ...options, retries: retries - 1 });
-  if (next.directory !== null && sameHistoryAs === null) remember(outcome, 'retried');
+  if (next.directory !== null) remember(outcome, 'retried');
   return next;
 }
 
 /** Only the consistency model may differ: everything else in the plan is how the history came to be. */
 async function judgeAgain(
   { name, planned, expect, sameHistoryAs }: PlannedCase,
-  recorded: ReadonlyMap<string, FinishedRun>,
+  { run, recheck }: Partial<Attempt> = {},
 ): Promise<Attempt> {
-  const run = recorded.get(present(sameHistoryAs));
   try {
     const message = `${name}: there is no history to recheck, because ${sameHistoryAs} did not run`;
-    if (!run) throw new OrdealError(message, { code: 'NO_HISTORY', exit: exitCode.unknown });
+    if (!run || !recheck) throw new OrdealError(message, { code: 'NO_HISTORY', exit: exitCode.unknown });
     const { consistency } = planned.plan;
     const plan = { ...run.plan, ...(consistency === undefined ? {} : { consistency }) };
-    const { decision, ...judged } = (await judgeRun({ ...run, plan, policy: policyOf(planned, { expect }) }))();
+    const { decision, error, ...judged } = await recheck({ plan, policy: policyOf(planned, { expect }) });
     const file = join(run.directory.path, `verdict-${name.replace(/[^\w.-]/g, '_')}.json`);
     orElse(() => writeVerdict(file, judged), undefined);
     await noticeSignals();
-    return { ...decision, run: { ...run, ...judged, plan }, directory: run.directory.path, error: null };
+    return { ...decision, run: { ...run, ...judged, plan }, directory: run.directory.path, error };
   } catch (error) {
     return { ...decideRun(failedStart(error as Error)), run: null, directory: null, error: error as Error };
   }

@@ -19,7 +19,7 @@ import { abortedBy } from '../outcome/record.ts';
 import { decideRun, type Decision } from '../outcome/run.ts';
 import { parseThreshold } from '../outcome/thresholds.ts';
 import { whySkipped } from '../history/skipped-fault.ts';
-import { judge } from '../judge/judge.ts';
+import { judge, type JudgeRequest } from '../judge/judge.ts';
 import { openFaults } from '../run/nemesis/ledger.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/run.ts';
@@ -39,6 +39,7 @@ interface EndedRun extends JudgedPlan {
 
 export interface DecidedRun extends JudgedRun {
   readonly decision: Decision;
+  readonly error: Error | null;
 }
 
 /** Checks the history once. The returned function decides the run, given the error that ended it, if any. */
@@ -46,7 +47,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
   const { directory, policy, facts: given, ...planned } = ended;
   const found = given ?? { errors: faultsLeft(directory), crashed: null, interrupted: false, skipped: [] };
   const { plan, workload } = planned;
-  const judged = await judge({
+  const { judged, rejection } = await judgeWhatApplies({
     file: directory.history,
     model: workload.model ?? undefined,
     checkers: checkersFor(planned, given ?? { interrupted: true }),
@@ -58,11 +59,11 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
       otherRuns: planned.otherRuns,
     },
   });
-  // The history of another case has them already.
-  const notes = [...new Set([...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)])];
+  const notes = [...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)];
   const results = [...judged.results, ...messagesOf(found, sumOf(judged.availability.total))];
   const thresholds = policy.thresholds.map(text => parseThreshold(text, planned.checkers));
-  return error => {
+  return cause => {
+    const error = cause ?? rejection;
     // Nodes die and go silent when the host fails under them. What they returned before still counts.
     const isLost = error instanceof OrdealError && error.code === 'DOCKER_LOST';
     const hasHostFailed = error && (isLost || judged.truncated !== null || fullDisk(directory) !== null);
@@ -76,8 +77,21 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     const { verdict } = decision;
     const judgement = { ...judged, results, diagnosis: withQuarantine(judged.diagnosis, policy, verdict.cause) };
     const errors = error ? [error.message, ...facts.errors] : facts.errors;
-    return { facts: { ...facts, errors }, judgement, verdict, record, decision };
+    return { facts: { ...facts, errors }, judgement, verdict, record, decision, error };
   };
+}
+
+/** A checker that rejects the history is an error of the run, and must not erase what the other checkers find. */
+async function judgeWhatApplies(request: JudgeRequest): Promise<{ judged: Judgement; rejection: Error | null }> {
+  try {
+    return { judged: await judge(request), rejection: null };
+  } catch (rejection) {
+    if (!(rejection instanceof OrdealError)) throw rejection;
+    const checkers: (string | Checker)[] = [];
+    for (const checker of request.checkers ?? [])
+      if (await judge({ ...request, checkers: [checker] }).catch(() => null)) checkers.push(checker);
+    return { judged: await judge({ ...request, checkers }), rejection };
+  }
 }
 
 /** What the network between the nodes has seen, as if a checker had measured it. */

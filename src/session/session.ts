@@ -13,10 +13,10 @@ import type { HistoryEvent } from '../history/event.ts';
 import { defaultPolicy, type Policy } from '../outcome/policy.ts';
 import { failedStart, uncheckedRun } from '../outcome/problems.ts';
 import type { Decision } from '../outcome/run.ts';
-import type { PlannedRun } from '../run/plan.ts';
+import type { Plan, PlannedRun } from '../run/plan.ts';
 import { type RunFacts, type RunOptions, run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
-import { judgeRun } from './judge-run.ts';
+import { type DecidedRun, judgeRun } from './judge-run.ts';
 import { watchAnswers } from './watch-answers.ts';
 import { writeReport } from './write-report.ts';
 import { decideWithoutHistory, type JudgedRun, writePolicy } from './write-verdict.ts';
@@ -63,6 +63,8 @@ export interface Attempt extends Decision {
   readonly run: FinishedRun | null;
   /** Null when not even the directory could be created. */
   readonly directory: string | null;
+  /** Decides the same history, with the same ending, for another case. */
+  readonly recheck?: (changes: { readonly plan: Plan; readonly policy: Policy }) => Promise<DecidedRun>;
   /** The error that ended the run. */
   readonly error: Error | null;
 }
@@ -89,16 +91,17 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     options.onDirectory?.(directory);
     recorded = await record({ ...planned, ...options, policy, clock, signal, directory });
     options.onProgress?.('checking the history');
-    const decide = await judgeRun({ ...planned, directory, policy, facts: recorded.facts });
+    const ended = { ...planned, directory, policy, facts: recorded.facts };
+    const decide = await judgeRun(ended);
     const late = await options.release?.(decide(recorded.error).decision).catch(asError);
-    const error = recorded.error ?? late ?? null;
-    const { decision, ...judged } = decide(error);
+    const { decision, error, ...judged } = decide(recorded.error ?? late ?? null);
+    const recheck: Attempt['recheck'] = async changes => (await judgeRun({ ...ended, ...changes }))(error);
     options.onProgress?.('writing the report');
     const reportError = writeReport(directory, judged, options.keep === 'failures' && decision.isClean);
     await noticeSignals();
     const seconds = (clock.now() - begin) / nanosPerSecond;
     const finished = { ...planned, ...judged, directory, seconds, reportError };
-    return { ...decision, run: finished, directory: directory.path, error };
+    return { ...decision, run: finished, directory: directory.path, error, recheck };
   } catch (thrown) {
     const cause = signal.aborted ? interruption(thrown) : directory ? causeOfEnd(thrown, directory) : thrown;
     const error = recorded?.error ?? asError(cause);

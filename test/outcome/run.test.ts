@@ -56,6 +56,10 @@ test('a harness error never removes a finding, and never exits with 0', () => {
   });
 });
 
+test('an expected failure does not hide a harness error', () => {
+  holds(all, ({ record, got }) => got.exit !== 0 || record.problems.every(({ kind }) => kind !== 'harness'));
+});
+
 test('a run is clean exactly when it is complete and all its problems are in quarantine', () => {
   holds(all, ({ record, policy, got }) => {
     const isClean = record.end === 'complete' && record.problems.every(problem => isWaived(problem, policy));

@@ -11,7 +11,7 @@ import { planRun } from '../../src/config/plan/plan-run.ts';
 import { readRun } from '../../src/report/run-report/run-report.ts';
 import { readOutcome } from '../../src/report/stored-outcome.ts';
 import { createRunDirectory, runDirectory } from '../../src/run/run-directory.ts';
-import { tryCase } from '../../src/session/cases.ts';
+import { runCases, tryCase } from '../../src/session/cases.ts';
 import { judgeKilledRun } from '../../src/session/judge-run.ts';
 import { attemptRun, runAndJudge } from '../../src/session/session.ts';
 import { writePolicy } from '../../src/session/write-verdict.ts';
@@ -52,6 +52,31 @@ test.concurrent.for([
   });
   own(outcome).toMatchObject({ got, exit: got === 'fail' ? 1 : 0 });
   own(outcome).toMatchObject(readOutcome(runDirectory(outcome.directory)).decision);
+});
+
+test('a history is not replaced by a retry when another case finds a violation in it', async () => {
+  using workplace = new Workplace();
+  const store = failingOnce('stale', errors.full);
+  const weak = await store.planned({ consistency: 'monotonic-reads' });
+  const strict = await store.planned({ consistency: 'sequential' });
+  const outcomes = await runCases([[weak, { ...strict, name: 'strict', sameHistoryAs: weak.name }]], {
+    clock: systemClock(),
+    signal: new AbortController().signal,
+    retries: 1,
+    run: planned => attemptRun(planned, { out: workplace.out }),
+    onOutcome() {},
+  });
+  expect(outcomes.map(({ exit }) => exit)).toEqual([69, 1]);
+});
+
+test.each([
+  ['stale', 1],
+  [null, 64],
+])('a checker that rejects the history erases no finding: %s', async (bug, exit) => {
+  using workplace = new Workplace();
+  const { planned } = await Object.assign(new MemoryStore(), { bug }).planned({ checkers: ['set'] });
+  const attempt = await attemptRun(planned, { out: workplace.out });
+  expect(attempt).toMatchObject({ exit, error: { code: 'UNSUPPORTED_OPERATION' } });
 });
 
 test('runAndJudge rejects with an error at teardown, and leaves the finding', async () => {

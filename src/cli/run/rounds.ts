@@ -34,6 +34,7 @@ export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
         clock: systemClock(),
         signal,
         retries,
+        onNotice: sentence => process.stderr.write(`${sentence}\n`),
         run: (planned, { expect }) => runShown(planned, { ...context, expect }),
         onOutcome(outcome) {
           const text = isSingle ? outcome.run && runText(outcome.run) : caseText(outcome);

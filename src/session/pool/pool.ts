@@ -138,7 +138,7 @@ export class Pool implements AsyncDisposable {
       if (attempt.run === null) await this.remove(job);
       return attempt;
     };
-    const outcome = await tryCase(each, new Map(), { clock, signal, retries, run });
+    const outcome = await tryCase(each, new Map(), { clock, signal, retries, run, onNotice });
     remember(outcome, 'short');
     return { outcome, wasStarved: outcome.run === null && starvation() !== null };
   }
