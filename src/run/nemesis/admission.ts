@@ -118,7 +118,7 @@ export class Admission {
     const { time, signal } = this.options;
     if (signal.aborted) return overBefore;
     if (this.isQuiet) return 'a test had requested a fault-free period';
-    if (time.nowMs() > latestMs) return 'half of its time had passed before it could begin';
+    if (time.nowMs() > latestMs) return 'it could not start on time';
     const other = inTheWay({ planned, holds: kind.holds }, [...this.active.values()]);
     if (other) return `${nameOf(other.planned, other.nodes)} was not over yet`;
     return this.choose({ planned, kind, primaries, states });
