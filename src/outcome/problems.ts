@@ -15,7 +15,7 @@ import type { RunFacts } from '../run/run.ts';
 import { abortedBy, harnessProblem, type Problem, type RunRecord, type ViolationProblem } from './record.ts';
 import { crossedThresholds, type Threshold } from './thresholds.ts';
 
-export type Checked = Pick<Judgement, 'header' | 'results' | 'diagnosis' | 'coverage'>;
+export type Checked = Pick<Judgement, 'header' | 'results' | 'diagnosis' | 'coverage' | 'truncated'>;
 
 /** A history that is checked on its own has no facts. */
 export function recordOf(
@@ -34,6 +34,7 @@ export function recordOf(
       ...falseAlarm(results, endedEarly),
       ...notReady.map((message): Problem => ({ kind: 'undecided', code: 'not-ready', messages: [message] })),
       ...results.flatMap(result => inconclusive(result, checked)),
+      ...incomplete(checked),
       ...unchecked(results, thresholds),
       ...crossedThresholds(results, thresholds),
     ],
@@ -122,6 +123,13 @@ function inconclusive(result: CheckResult, checked: Checked): readonly Problem[]
   if (result.reason !== 'no-data') return [{ kind: 'undecided', ...problem }];
   const title = whatNeverSucceeded(checked);
   return [{ kind: 'untested', ...problem, ...(title !== null && { title }) }];
+}
+
+/** The missing part of a history may hold a violation. */
+function incomplete({ truncated }: Checked): readonly Problem[] {
+  return truncated
+    ? [{ kind: 'undecided', code: 'truncated', messages: [`the history is incomplete: ${truncated}`] }]
+    : [];
 }
 
 /** `coverage` and `liveness` look at no response of the workload. */

@@ -70,6 +70,13 @@ describe('the verdict of a run', () => {
     );
   });
 
+  test('is never a pass for a truncated history', () => {
+    const exits = [valid, invalid].map(
+      one => conclude({ ...undiagnosed, results: [one], truncated: 'cut' }, null).exit,
+    );
+    expect(exits).toEqual([2, 1]);
+  });
+
   test('is fail when a node crashed', () => {
     expect(verdictOf([valid], { crashed: 'n1 exited with code 2' })).toBe('fail 1: n1 exited with code 2');
     const judgement = { ...undiagnosed, results: [valid] } as unknown as Judgement;
