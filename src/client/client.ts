@@ -25,6 +25,8 @@ export interface Transcript {
 export interface Client extends AsyncDisposable {
   /** Whether the client can do no further operation and must be replaced. @default false */
   readonly ended?: boolean;
+  /** Whether a client that has ended gets one more operation, which fails with an error that the history must show. */
+  readonly hasPendingError?: boolean;
   /** Throws a `DefiniteError` when the operation certainly had no effect. Any other error means `info`. */
   invoke(invocation: Invocation, context: InvokeContext): Promise<Completion>;
   /** Null before the first operation. Left out when there is nothing more to show than the operation and its outcome. */

@@ -82,6 +82,8 @@ class CommandClient implements Client {
   private heard: string | null = null;
   /** Why the process gets no more operations; null while it works. */
   private over: string | null = null;
+  /** A second response that contradicts the first. The next operation reports it, so that the run cannot pass. */
+  private unreported: CodedError | null = null;
 
   constructor(pipe: ClientPipe, lines: AsyncIterator<string>) {
     this.pipe = pipe;
@@ -92,8 +94,15 @@ class CommandClient implements Client {
     return this.over !== null;
   }
 
+  get hasPendingError(): boolean {
+    return this.unreported !== null;
+  }
+
   // Ignores the signal: a caller that aborts it also closes the client, which ends the operation.
   async invoke({ f, key, value }: Invocation): Promise<Completion> {
+    const { unreported } = this;
+    this.unreported = null;
+    if (unreported) throw new CodedFailure(unreported);
     if (this.over !== null) throw new CodedFailure({ error: `not sent: ${this.over}`, errorCode: 'client-ended' });
     const id = ++this.serial;
     return await new Promise<Completion>(end => {
@@ -128,10 +137,14 @@ class CommandClient implements Client {
 
   private hear(line: string): void {
     if (this.over !== null) return;
+    const contradicts =
+      this.open === null && line.trim() !== this.heard && typeof answerTo(this.serial, line) !== 'string';
     this.heard = line.trim();
     const answer = this.open === null ? 'no request was pending' : answerTo(this.open.id, line);
     if (typeof answer === 'string') {
-      this.finish(noAnswer(showValue(hide(line).trim(), longestLine), answer));
+      const reason = noAnswer(showValue(hide(line).trim(), longestLine), answer);
+      if (contradicts) this.unreported = reason;
+      this.finish(reason);
       return;
     }
     const { open } = this;

@@ -57,7 +57,7 @@ export function carryOutBy(carryOut: CarryOut, open: OpenSystem): void {
     const client = await connect(node, process);
     return {
       get ended() {
-        return client.ended === true;
+        return client.ended === true && !client.hasPendingError;
       },
       invoke: (given, context) => carryOut(given, invocation => outcomeOf(client, { invocation, context })),
       [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),

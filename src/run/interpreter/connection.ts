@@ -53,7 +53,7 @@ export class Connection {
   /** Connects if necessary, and sends the operation. May never resolve, because a client may never answer. */
   async carryOut(call: Call): Promise<Completion> {
     let client: Client;
-    if (this.client?.ended) this.replace();
+    if (this.client?.ended && !this.client.hasPendingError) this.replace();
     try {
       client = this.client ?? (await this.open(call));
     } catch (error) {

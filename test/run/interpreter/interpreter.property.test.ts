@@ -219,7 +219,8 @@ describe('a seed', () => {
           const draw = latency.fork(calls++);
           await sleep(clock, draw.integer(0, 30));
           if (draw.chance(0.1)) throw new Error('lost');
-          return { type: 'ok', value: draw.integer(1, 5) };
+          // Never a replaced value: a stale read pauses the writes to its key.
+          return { type: 'ok', value: draw.integer(1001, 1005) };
         },
         [Symbol.asyncDispose]: async () => undefined,
       });
