@@ -36,11 +36,11 @@ export { simulate } from './simulation/simulate.ts';
 export { toyStore } from './system/toy/simulated.ts';
 
 export interface EpisodeOptions {
-  /** What clients may ask, such as `fc.record({ f: fc.constant('write'), key: fc.constant('x'), value: fc.nat() })`. */
+  /** Generates requests, such as `fc.record({ f: fc.constant('write'), key: fc.constant('x'), value: fc.nat() })`. */
   readonly operation: Arbitrary<ClientRequest>;
   /** @default 3 */
   readonly nodes?: number;
-  /** What every node is asked when all faults are over: reads that show everything, such as `{ f: 'read', key: 'x' }`. */
+  /** Reads sent to every node after healing. They should cover all data: `{ f: 'read', key: 'x' }`. */
   readonly finalReads: readonly ClientRequest[];
   /** What may go wrong. @default everything that the simulation can do */
   readonly faults?: readonly FaultName[];
@@ -55,7 +55,7 @@ const lastsMs = 2000;
 const longestFaultMs = 1500;
 
 /**
- * Arbitrary episodes: what clients ask, and which faults happen meanwhile. One that fails is shrunk to a few operations and
+ * Arbitrary episodes: client requests and concurrent faults. One that fails is shrunk to a few operations and
  * faults, and printed as an object that `simulate` takes as it is.
  *
  *     fc.assert(

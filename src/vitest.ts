@@ -30,8 +30,8 @@ interface WithModel {
 
 interface HistoryMatchers {
   /**
-   * Some order of the operations explains every answer, with a single copy of the data. `model` says what the data does: one of
-   * your own, or the name of one that comes with ordeal (`npx ordeal list models`).
+   * Asserts that the history is linearizable. `model` is a custom model or the name of a built-in one (`npx ordeal list
+   * models`).
    */
   toBeLinearizable(model: string | Model): void;
   /** These checkers find nothing wrong (`npx ordeal list checkers`). Some need a model: `'sequential', { model: 'register' }`. */

@@ -13,10 +13,7 @@ import { shownPath } from './shown-path.ts';
 
 export interface Importable {
   readonly name: string;
-  /**
-   * `import.meta.url` of the module that exports the object. With it, a saved plan can be run again, and histories are
-   * judged in a worker; without it, they are judged in the calling thread.
-   */
+  /** `import.meta.url` of the exporting module. Required to rerun saved plans and to check histories in a worker thread. */
   readonly module?: string;
 }
 
@@ -24,7 +21,7 @@ export interface Importable {
 export interface Import {
   readonly type: keyof typeof methods;
   readonly name: string;
-  /** A path from the current folder; null when the object does not say which module exports it. */
+  /** Relative to the working directory; null if the object has no `module`. */
   readonly module: string | null;
 }
 

@@ -30,12 +30,12 @@ export type SimpleEvent =
       readonly type: 'invoke';
       readonly process: ProcessId;
       readonly f: string;
-      /** Each key is judged by itself. @default null */
+      /** Keys are checked independently. @default null */
       readonly key?: Key | null;
       /** The argument. @default null */
       readonly value?: unknown;
     }
-  /** `ok`: it took effect, with this result; `fail`: it certainly did not; `info`: nobody knows. */
+  /** `ok`: it took effect, with this result; `fail`: it definitely did not; `info`: the outcome is unknown. */
   | { readonly type: Outcome; readonly process: ProcessId; readonly value?: unknown };
 
 export interface CheckOptions {
@@ -52,9 +52,8 @@ export interface CheckOptions {
 }
 
 /**
- * Transactions are valid when they are strictly serializable, which is the same; `levels` then says which isolation they keep to.
- *
- * Errors: `MALFORMED_HISTORY`, `UNSUPPORTED_OPERATION`, `NO_SUCH_BEGINNING`.
+ * Checks a history for linearizability, or transactions for strict serializability; `levels` lists the isolation levels
+ * they satisfy. Errors: `MALFORMED_HISTORY`, `UNSUPPORTED_OPERATION`, `NO_SUCH_BEGINNING`.
  */
 export function check(
   history: History | Iterable<SimpleEvent>,

@@ -44,7 +44,7 @@ export interface Anomaly {
   readonly title?: string;
   /** The second half of its finding's signature; set it to keep that stable when `title` changes. @default `title`, or the workload */
   readonly subject?: string;
-  /** Sentences for somebody who does not know the theory. May have several lines. */
+  /** A plain-language explanation, possibly of several lines. */
   readonly explanation: string;
   /** The ids of the operations that show it; see `Operation.id`. */
   readonly operations: readonly number[];
@@ -68,7 +68,7 @@ export interface Dependency {
   readonly words: string;
 }
 
-/** A consistency model or an isolation level, and whether the history keeps to it. */
+/** A consistency model or isolation level, and whether the history satisfies it. */
 export interface JudgedLevel {
   readonly name: string;
   readonly validity: CheckResult['validity'];
@@ -82,7 +82,7 @@ export interface Property {
   readonly id: string;
   /** Tells apart assertions that share an id: `always`, `sometimes`, `unreachable`. */
   readonly kind?: string;
-  /** For people: the message of an assertion, or the name of a test command. */
+  /** For display: the message of an assertion, or the name of a test command. */
   readonly name: string;
   /** `missing`: something has to happen in some run, and has not happened yet. */
   readonly state: 'holds' | 'fails' | 'missing';
@@ -90,10 +90,10 @@ export interface Property {
   readonly lacks?: string;
 }
 
-/** For each key, an order that explains every answer, as ids of operations. */
+/** A valid order for each key, as operation ids. */
 export type Witness = readonly { readonly key: Key | null; readonly order: Int32Array }[];
 
-/** What no order explains, where a checker judges each key by itself. */
+/** The invalid parts of the history, for checkers that check keys independently. */
 export interface RefutedKeys {
   readonly keys: readonly (Key | null)[];
   /** `value`: a single one, for `read`, `write` and `cas`. `elements`: a set or a log. `items`: a queue, a stack or a bag. */
@@ -105,13 +105,13 @@ export interface RefutedKeys {
 export type CheckResult = {
   readonly checker: string;
   readonly stats: Stats;
-  /** Whether it reports numbers and never judges. @default false */
+  /** Whether it only reports metrics. @default false */
   readonly isMeasure?: true;
   /** A sentence: `812 operations on 9 keys are linearizable`. */
   readonly summary: string;
-  /** Where several levels were judged: the strongest that hold, and the weakest that do not. */
+  /** If several levels were checked: the strongest that hold, and the weakest that do not. */
   readonly levels?: readonly JudgedLevel[];
-  /** Where the tests of the system were judged. */
+  /** Results of the system's own assertions and test commands. */
   readonly properties?: readonly Property[];
 } & (
   | { readonly validity: 'valid'; readonly witness?: Witness }
@@ -139,8 +139,9 @@ export interface Checker extends Importable {
   /** One line for `list checkers`. */
   readonly summary: string;
   /**
-   * Whether it judges what the replicas hold in the end. Such a checker is left out when a run ended early: it would blame the
-   * system for what only needed more time. @default false
+   * Whether it checks the final state of replicas. Such checkers are skipped when a run ends early, because the system may
+   * only have needed more time.
+   * @default false
    */
   readonly judgesEnd?: boolean;
   /** The kinds of its anomalies, which `expect` in a configuration may name. */

@@ -15,7 +15,7 @@ export interface Evidence {
   readonly starts: readonly string[];
   /** What an order had to respect. */
   readonly precedence: Precedence;
-  /** Whether `starts` stands for every state, so that nothing that went before matters. */
+  /** Whether `starts` represents every state, so that earlier operations are irrelevant. */
   readonly anyStart: boolean;
   /** The completed operations that are refused at the end of some of `partials`, those of the longest orders first. */
   readonly blocked: readonly number[];
@@ -25,7 +25,7 @@ export interface Evidence {
   readonly farthest: number;
   /** Whether every order was tried. If not, `partials` are the longest that were found. */
   readonly complete: boolean;
-  /** How many are not listed. When `operations` are left out (the earliest), there were too many to try any order. */
+  /** How many are not listed. When `operations` are omitted (the earliest), there were too many to try any order. */
   readonly leftOut: Readonly<Record<'operations' | 'starts' | 'blocked' | 'partials', number>>;
 }
 
@@ -51,7 +51,7 @@ export type Weakening =
   /** Only a part of its answer is used: whether one element is in it. */
   | 'part-of-answer';
 
-/** An order that explains the answers of some operations and cannot be continued. */
+/** A valid order of some operations that cannot be extended. */
 export interface PartialLinearization {
   /** The state in which it begins, in words; null when all starts lead to the same. */
   readonly start: string | null;

@@ -88,7 +88,7 @@ export interface ViolationWords {
   readonly summary: string;
 }
 
-/** The gravest first. */
+/** Most severe first. */
 export const violations: readonly ViolationWords[] = Object.entries(table).map(([name, [title, summary]]) => ({
   name: name as Violation,
   title,

@@ -29,7 +29,7 @@ export interface Client extends AsyncDisposable {
   readonly hasPendingError?: boolean;
   /** Throws a `DefiniteError` when the operation certainly had no effect. Any other error means `info`. */
   invoke(invocation: Invocation, context: InvokeContext): Promise<Completion>;
-  /** Null before the first operation. Left out when there is nothing more to show than the operation and its outcome. */
+  /** Null before the first operation. Omitted when there is nothing more to show than the operation and its outcome. */
   transcript?(): Transcript | null;
 }
 

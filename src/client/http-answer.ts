@@ -29,7 +29,7 @@ export interface HttpOutcome {
    * cas did not hold. `not-found`: a read found nothing; any other operation did not take effect.
    */
   readonly outcome: 'ok' | 'fail' | 'refused' | 'not-found';
-  /** The answer has one of these; an empty list matches every status. */
+  /** Statuses to match; an empty list matches all. */
   readonly status: readonly number[];
   /**
    * Expected values by path, as in `{"$.succeeded": true}`. All must match; null also matches a path that does not
@@ -43,8 +43,8 @@ export interface HttpOutcome {
 }
 
 /**
- * Where something is in an answer: at a path (`$.value`), in the whole body (`body`), in the first group of a regular
- * expression, or in a header. `base64` decodes what is at a path or in the body.
+ * Locates a value in a response: a JSON path (`$.value`), the whole body (`body`), the first group of a regular
+ * expression, or a header. `base64` decodes a path or the body.
  */
 export type HttpSource = string | { readonly body: string } | { readonly header: string } | { readonly base64: string };
 

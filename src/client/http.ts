@@ -33,7 +33,7 @@ import type { TlsSpec } from './tls.ts';
 /** Plain JSON, because it is part of a plan. */
 export interface HttpClientSpec {
   readonly port: number;
-  /** Left out when the store speaks plain HTTP. */
+  /** Omitted when the store speaks plain HTTP. */
   readonly tls?: TlsSpec;
   /** Sent with every request. */
   readonly headers: Readonly<Record<string, string>>;

@@ -51,9 +51,9 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
   prepare?(context: ClusterContext<z.output<S>>): Promise<void>;
   /** Opens a connection of this process to this node. A rejection means that nothing was sent. */
   connect(context: ConnectContext<z.output<S>>): Promise<Client>;
-  /** Whether this node believes that it leads. Null, or a rejection, when it cannot tell. Asked once a second. */
+  /** Whether the node considers itself the leader. Returns null or rejects if unknown. Polled every second. */
   role?(this: void, context: NodeContext<z.output<S>>): Promise<Role | null>;
-  /** Whether this node leads, and says that no follower is in sync with it. Asked while a fault waits for that. */
+  /** Whether the node is a leader without in-sync followers. Polled while a fault waits for this state. */
   leadsAlone?(this: void, context: NodeContext<z.output<S>>): Promise<boolean>;
   /** The parts into which the store divides its data, if they can be moved from node to node. */
   shards?(this: void, context: ClusterContext<z.output<S>>): ShardControl;

@@ -16,7 +16,7 @@ export type Settings = Readonly<Record<string, string>>;
 
 /** The words of the flags of `ordeal run`. Durations are text: `15s`, `500ms`. */
 export interface RunRequest {
-  /** The name of a built-in system, a system of your own, or the path of a module that exports one. @default 'toy' */
+  /** A built-in system's name, a custom system, or the path of a module that exports one. @default 'toy' */
   readonly system?: string | System;
   /** What a configuration describes, instead of `system`. */
   readonly described?: Described;
@@ -26,13 +26,13 @@ export interface RunRequest {
   readonly bug?: readonly string[];
   /** Settings of a system in Docker. */
   readonly settings?: Settings;
-  /** The name of a workload, a workload of your own, or the path of a module that exports one. */
+  /** A built-in workload's name, a custom workload, or the path of a module that exports one. */
   readonly workload?: string | Workload;
-  /** Checkers beside those of the workload: names, checkers of your own, or paths of modules. */
+  /** Checkers in addition to the workload's: names, custom checkers, or module paths. */
   readonly checkers?: readonly (string | Checker)[];
   /** Names of nemeses or paths of YAML files; empty for no faults. */
   readonly nemesis?: readonly string[];
-  /** Kinds of faults of your own, which a nemesis may then name, or paths of modules that export one. */
+  /** Custom fault kinds for nemeses to use, or paths of modules that export one. */
   readonly faults?: readonly (string | FaultKind)[];
   /** Stretches the schedule of the faults by this factor, and the default time limit with it. @default 1 */
   readonly slower?: number;
@@ -40,7 +40,7 @@ export interface RunRequest {
   readonly overlap?: boolean;
   readonly nodes?: number;
   readonly timeLimit?: string;
-  /** Operations per second over all clients; 0 means as fast as they are answered. */
+  /** Operations per second across all clients; 0 means unlimited. */
   readonly rate?: number;
   /** The number of clients, or a multiple of the nodes: `2n`. */
   readonly concurrency?: string;
@@ -49,7 +49,7 @@ export interface RunRequest {
   readonly convergeWithin?: string;
   /** Whether the store must accept and show a new write after healing. @default 'required' */
   readonly liveness?: LivenessMode;
-  /** What must hold even if no answer was wrong: `latency_p99 < 2s`. Otherwise a run has the verdict `limit`. */
+  /** Bounds on metrics, such as `latency_p99 < 2s`. Crossing one gives the verdict `limit`. */
   readonly thresholds?: readonly string[];
   /** The path of a YAML file with findings that are known and do not fail the run. */
   readonly quarantine?: string;

@@ -46,9 +46,9 @@ import {
 /** A whole configuration as a program may write it; see `run-module.ts`. */
 export interface RunConfiguration extends RunChoices {
   readonly cases?: readonly CaseChoices[];
-  /** Several values for some of the choices; each combination is one more case. */
+  /** Lists of option values; each combination adds a case. */
   readonly matrix?: MatrixChoices;
-  /** Other choices for another occasion, by name: `--profile nightly`. */
+  /** Named sets of overrides, selected with `--profile`. */
   readonly profiles?: Readonly<Record<string, RunChoices>>;
   /** Variables of the environment that anybody may see. */
   readonly public?: string | readonly string[];

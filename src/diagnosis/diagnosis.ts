@@ -24,7 +24,7 @@ import { provenBy, resolveDoubts } from './stale-or-lost.ts';
 import { hiddenDifference } from './words.ts';
 
 export interface Diagnosis {
-  /** The gravest first; empty when nothing is wrong. */
+  /** Most severe first; empty if no violation was found. */
   readonly findings: readonly Finding[];
   /**
    * How many keys are wrong in a way that no finding names, because they are too many or too hard to explain. Under a quarantine: how

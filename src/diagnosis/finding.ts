@@ -23,7 +23,7 @@ export interface Finding {
    * an example. @default the keys are counted
    */
   readonly counts?: 'cases' | 'nothing';
-  /** Why it does not fail the run, if somebody has said so. */
+  /** The quarantine entry for this finding, if any. */
   readonly quarantine?: Quarantine;
   /** Where the same finding has a quarantine, when it has none here. */
   readonly knownElsewhere?: readonly Pick<KnownFinding, 'system' | 'nemesis'>[];
@@ -38,7 +38,7 @@ export interface Quarantine {
   readonly isOver: boolean;
 }
 
-/** A finding that somebody has quarantined, and where: the same finding elsewhere is new. */
+/** A quarantine entry. It applies only to its system and nemeses. */
 export interface KnownFinding extends Omit<Quarantine, 'isOver'> {
   readonly signature: string;
   /** With the settings that were chosen, as reports name it: `etcd reads=serializable`. */
@@ -46,12 +46,12 @@ export interface KnownFinding extends Omit<Quarantine, 'isOver'> {
   readonly nemesis: readonly string[];
 }
 
-/** One example of a violation, with what a picture of it needs. */
+/** One example of a violation, with the data for its diagram. */
 export interface Case {
   readonly key: Key | null;
-  /** Two or three, for somebody who knows neither the run nor the theory. */
+  /** A plain-language explanation in two or three sentences. */
   readonly sentences: readonly string[];
-  /** `45`, of the write #351 that n5 acknowledged at 5.494 s; null where there is no single right answer. */
+  /** The expected value and the write behind it; null if there is no single correct response. */
   readonly expected: Claim | null;
   readonly actual: Claim | null;
   /** In order of their calls. */
@@ -68,9 +68,9 @@ export interface Claim {
 
 export interface CitedOperation {
   readonly id: number;
-  /** `lost`: acknowledged, and gone later. `wrong`: its answer cannot be right. `before`: what else a reader must know. */
+  /** `lost`: acknowledged, then lost. `wrong`: its response is invalid. `before`: context. */
   readonly part: 'lost' | 'wrong' | 'before';
-  /** A few words for a picture: `expected 45`, `lacks 7`. */
+  /** A diagram label: `expected 45`, `lacks 7`. */
   readonly remark: string | null;
 }
 

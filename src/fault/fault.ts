@@ -17,14 +17,13 @@ import type { Capability, Cluster } from '../runtime/cluster.ts';
 import type { AwaitedState } from './awaited-state.ts';
 import type { LinkTable } from './link-table.ts';
 
-/** A kind of fault. The optional members have defaults in `kinds/catalogue.ts`. */
+/** A kind of fault. Optional fields have defaults in `kinds/catalogue.ts`. */
 export interface FaultKind extends Importable {
   /** One line for `ordeal list faults`. */
   readonly summary: string;
   /**
-   * What the fault changes. After a run, everything that faults of these kinds changed is checked and put right. Two faults
-   * that change a node itself (all but `links`, `clients` and `shards`) never hit the same node at once, and none hits a node that
-   * does not run.
+   * The resource that the fault changes, which is verified and restored after the run. Node faults (all but `links`,
+   * `clients` and `shards`) never overlap on a node, and never target a stopped one.
    */
   readonly holds: 'links' | 'process' | 'limits' | 'disk' | 'clock' | 'clients' | 'shards';
   /**
@@ -32,7 +31,7 @@ export interface FaultKind extends Importable {
    * process that may have forgotten an element is excused for not showing it any more.
    */
   readonly forgets: Forgettable;
-  /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are refused. */
+  /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are rejected. */
   readonly judgedBy?: string;
   /** Whether the cluster must be made for the fault, or is another one afterwards. Then it serves one run only. @default false */
   readonly needsFreshCluster?: boolean;
@@ -68,9 +67,9 @@ export interface FaultContext {
   readonly cluster: Cluster;
   /** The link rules of all active faults; a network fault adds its own and removes only those. */
   readonly links: LinkTable;
-  /** The target as it was asked for. */
+  /** The target as written in the nemesis. */
   readonly target: string;
-  /** The nodes that the target stands for now, in the order of the cluster. Not empty. */
+  /** The resolved target nodes, in cluster order. Never empty. */
   readonly targets: readonly NodeName[];
   readonly random: Random;
   readonly clock: Clock;
@@ -78,11 +77,11 @@ export interface FaultContext {
 
 /** One fault that is ready to begin. */
 export interface Fault {
-  /** For people: `n1 n2 | n3 n4 n5`. */
+  /** For display: `n1 n2 | n3 n4 n5`. */
   readonly description: string;
   /** Empty when the fault hits clients, not nodes. */
   readonly targets: readonly NodeName[];
-  /** Of a fault that cuts links between nodes: who can talk to whom, as the history has it. */
+  /** For partitions: the groups of nodes that can communicate. */
   readonly groups?: FaultRecord['groups'];
   /** The longest that `begin` and `effect` may take each. @default 10 s, and 5 s */
   readonly patienceMs?: number;
@@ -111,7 +110,7 @@ export interface ScheduledFault {
   /** A target word or names of nodes (`n1,n3`), resolved when the fault begins; see `target.ts`. */
   readonly target: string;
   readonly parameters: Parameters;
-  /** The fault waits for this state and then lasts for so long, both between `beginMs` and `endMs`. */
+  /** The fault waits for `state`, then lasts `forMs`, all between `beginMs` and `endMs`. */
   readonly when?: { readonly state: AwaitedState; readonly forMs: number };
   /** No other fault may be active at the same time. */
   readonly alone?: true;

@@ -38,10 +38,7 @@ function ending<T>(nanos: Nanos, end: Nanos | null, inner: Generator<T>): Genera
 /** Operations that are later than this are not made up for. Longer than the delays of timers, far shorter than a fault. */
 const catchUpNanos = 50 * nanosPerMs;
 
-/**
- * Spaces operations at random, at this mean interval over all threads: each gap is drawn from [0, 2 * meanIntervalNanos).
- * Zero means as fast as they are answered.
- */
+/** Spaces operations randomly across all threads: each gap is sampled from [0, 2 * meanIntervalNanos). Zero means no delay. */
 export function stagger<T>(
   options: { readonly meanIntervalNanos: Nanos; readonly random: Random },
   inner: Generator<T>,

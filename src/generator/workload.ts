@@ -18,7 +18,7 @@ export interface WorkloadOptions {
   readonly concurrency: number;
   /** How many keys a workload with `isKeyed` uses at a time. @default as it sees fit */
   readonly activeKeys?: number | undefined;
-  /** Of a system that brings its tests along. */
+  /** The commands of a test template. */
   readonly commands?: readonly TestCommand[];
 }
 
@@ -43,39 +43,36 @@ export interface Workload extends Importable {
   /** What a read over HTTP returns that finds nothing. That of the built-in workload counts which the system knows. @default null */
   readonly empty?: unknown;
   /**
-   * The built-in workload that has the same operations. A system that knows that one, or one of its `through`, can run this one too, and
-   * must then keep what that one takes for granted: the accounts of `bank` begin empty. The `operationsOf` of that one is not
-   * followed: for a system that knows only `lin-kv`, name `lin-kv`, not `file-register`.
-   * @default none: only a system that names this workload can run it
+   * The built-in workload with the same operations. Systems that support it, directly or by its `through`, can run this
+   * workload too, under the same assumptions: `bank` accounts start empty. Not transitive: for a system that supports only
+   * `lin-kv`, name `lin-kv`, not `file-register`.
+   * @default none: only systems that list this workload can run it
    */
   readonly operationsOf?: string;
   /**
-   * How its operations are carried out by those of other workloads, by the names of these, the best first. A system that does not know
-   * this workload, but one of them, can run it too.
+   * Implements its operations with those of other workloads, by name, in order of preference. A system that supports one
+   * of them can run this workload.
    */
   readonly through?: Readonly<Record<string, CarryOut>>;
   /** Whether it looks only at the keys of its operations, so that a store may hold others. @default false */
   readonly isKeyed?: boolean;
   /** The keys that an operation uses. @default its `key`, if it has one */
   keysOf?(invocation: Invocation): readonly Key[];
-  /** What a consistency is judged against, but only if `checkers` names one, such as `linearizable`; null when there is none. */
+  /** The model for consistency checks, or null. Used only if `checkers` names a level such as `linearizable`. */
   readonly model: Model | null;
-  /** What a consistency is judged against that the user asks for, where none is judged otherwise. */
+  /** The model to use if the user requests a consistency level and the workload checks none by default. */
   readonly modelOnRequest?: Model;
-  /** Checkers beside availability and coverage, which always run. Names of the checker catalogue. A run without any checker is refused. */
+  /** Names of checkers to run in addition to availability and coverage. A run without a checker is rejected. */
   readonly checkers: readonly string[];
   /** Never ends; the run limits the time and the rate. */
   main(options: WorkloadOptions): Generator<Invocation>;
   /** Finds mistakes in the client before the first fault. @default that of `operationsOf`, or none. With `through`, that of the other workload */
   readonly selfTest?: SelfTest;
-  /** Reads that show all data. After healing, every node is asked for them until all agree. `keys` are those that `main` used. */
+  /** Reads that cover all data, repeated on every node after healing until all agree. `keys` are those that `main` used. */
   finalReads(keys: readonly Key[]): readonly Invocation[];
-  /**
-   * For a store that may answer a final read in parts: the read that asks for what follows this answer; null when nothing does.
-   * @default an answer is whole
-   */
+  /** For paginated final reads: the request for the next page, or null at the end. @default no pagination */
   readOn?(read: Invocation, answer: unknown): Invocation | null;
-  /** Nodes that agree are asked again until their answers show these. @default agreement is enough */
+  /** Final reads continue, even if nodes agree, until they account for these writes. @default agreement is enough */
   accounts?(): Accounts;
   /** Shows that the healed store still works. @default that of `operationsOf`, or else `main` continues until a write succeeds */
   readonly probe?: Probe;

@@ -16,7 +16,7 @@ import type { LivenessRecord } from './liveness.ts';
  */
 export type Outcome = 'ok' | 'fail' | 'info';
 
-/** What a process asks the system to do. `value` is the argument. */
+/** A request by a process. `value` is the argument. */
 export interface Invocation<I = unknown> {
   readonly f: string;
   readonly key: Key | null;
@@ -27,7 +27,7 @@ export interface Invocation<I = unknown> {
 export interface Completion<O = unknown> {
   readonly type: Outcome;
   readonly value?: O;
-  /** For people. No decision depends on it. */
+  /** For display. No decision depends on it. */
   readonly error?: string;
   readonly errorCode?: OperationErrorCode;
 }
@@ -54,7 +54,7 @@ export interface InvokeEvent extends Recorded, Invocation {
 
 export interface CompletionEvent extends Recorded, Completion {
   readonly process: ProcessId;
-  /** Other tools repeat these members of the invocation. They must agree with it. */
+  /** Other tools repeat these fields of the invocation. They must match it. */
   readonly f?: string;
   readonly key?: Key | null;
   readonly node?: NodeName | null;
@@ -70,7 +70,7 @@ export interface FaultRecord {
   readonly id: number;
   readonly kind: string;
   readonly targets: readonly NodeName[];
-  /** For people: `n1 n2 | n3 n4 n5`. */
+  /** For display: `n1 n2 | n3 n4 n5`. */
   readonly description: string;
   /**
    * Who could talk to whom while the links between nodes were cut: two nodes without a common group could not. A node may be in
@@ -127,11 +127,11 @@ export interface ReplicaEvent extends Recorded {
   readonly state: Readonly<Record<string, unknown>>;
 }
 
-/** What a node says of itself. */
+/** A node's self-reported role. */
 export interface Role {
-  /** Whether it believes that it leads. Several nodes may. */
+  /** Whether it considers itself the leader. Several nodes may. */
   readonly leads: boolean;
-  /** The term, or epoch, in which it does or does not. Left out where the system has none, or the node does not tell. */
+  /** The node's term or epoch, if it reports one. */
   readonly term?: number;
 }
 
@@ -140,10 +140,8 @@ export const hitRoles = ['leader', 'follower', 'any'] as const;
 export type HitRole = (typeof hitRoles)[number];
 
 /**
- * A node was asked for its role, and answered something else than before. A node that gives no answer keeps its role until its
- * process is dead: then it no longer leads.
- *
- * How it can mislead: two leaders at once are normal for a moment. One that is cut off takes a while to notice.
+ * A node reported a new role. An unresponsive node keeps its role until its process dies. Two leaders can coexist briefly,
+ * because an isolated leader takes time to notice.
  */
 export interface RoleEvent extends Recorded, Role {
   readonly type: 'role';
@@ -196,7 +194,7 @@ export type AnswerKind = (typeof answerKinds)[number];
 export interface HistoryHeader {
   /** The format of the file that was read. Files are always written in the current format. */
   readonly ordeal: FormatVersion;
-  /** The system under test and its options, for people. */
+  /** The system under test and its options, for display. */
   readonly system: string;
   readonly workload: string;
   /** The built-in workload that the system was opened for, if it did not know this one. @default `workload` */
@@ -205,7 +203,7 @@ export interface HistoryHeader {
   readonly model: string | null;
   /** Missing in histories of other tools. */
   readonly answers?: AnswerKind;
-  /** The levels of which the history had to keep to one: `snapshot-isolation`. @default the strongest */
+  /** The required levels, of which at least one must hold: `snapshot-isolation`. @default the strongest */
   readonly consistency?: string;
   readonly seed: string;
   readonly nodes: readonly NodeName[];

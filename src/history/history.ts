@@ -42,7 +42,7 @@ export interface Operations extends Iterable<Operation> {
 
 export interface History {
   readonly header: HistoryHeader;
-  /** A sentence that says what is missing at the end or was changed; null when the history is whole. */
+  /** Describes the truncation or modification; null if the history is intact. */
   readonly truncated: string | null;
   /** What the reader passed over or put right, in sentences. */
   readonly notes: readonly string[];
@@ -51,7 +51,7 @@ export interface History {
   readonly faults: readonly FaultWindow[];
   readonly phases: readonly PhaseEvent[];
   readonly replicas: readonly ReplicaEvent[];
-  /** In order. Empty when the system cannot tell who leads, and in histories of other tools. */
+  /** In order. Empty for systems without leader detection, and for imported histories. */
   readonly roles: readonly RoleEvent[];
   /** Missing when the run ended early, and in histories of older releases and other tools. */
   readonly liveness?: LivenessEvent;

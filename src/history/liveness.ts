@@ -25,7 +25,7 @@ export interface ProbeAttempt {
   readonly count: number;
   /** From the start of the step to the end of this attempt. */
   readonly elapsed: Nanos;
-  /** For people: its last request and the response. */
+  /** For display: its last request and the response. */
   readonly exchange: string;
 }
 

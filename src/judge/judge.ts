@@ -29,17 +29,20 @@ import { catalogueWith, isModel, isOwn } from './own.ts';
 import { type JudgeOptions, judgeInWorkers } from './workers.ts';
 
 export interface JudgeRequest {
-  /** A history, ours or another tool's; `-` is standard input. */
+  /** Path of a history in any supported format; `-` is standard input. */
   readonly file: string;
   /** How the file is to be read. @default guessed */
   readonly reading?: Reading;
-  /** The model of linearizability, or its name. With a model, linearizability is judged even if neither the workload nor `checkers` asks for a consistency. */
+  /** A model or its name. Implies a linearizability check unless the workload or `checkers` selects a consistency level. */
   readonly model?: string | Model | undefined;
   /** What each key of the model holds before the first operation. @default as the model begins by itself */
   readonly initial?: unknown;
-  /** Consistency models or isolation levels, of which the history must keep to one: `linearizable,sequential`. @default 'linearizable' */
+  /** Consistency or isolation levels, of which at least one must hold: `linearizable,sequential`. @default 'linearizable' */
   readonly consistency?: string | undefined;
-  /** Checkers, or their names. One of your own replaces the built-in one of its name. @default those of the workload that the history names */
+  /**
+   * Checkers or their names. A custom checker replaces a built-in one of the same name.
+   * @default those of the history's workload
+   */
   readonly checkers?: readonly (string | Checker)[];
   /** For each checker. @default defaultBudget */
   readonly budget?: Budget;

@@ -16,7 +16,7 @@ import type { CheckResult } from '../checker/checker.ts';
 import { type Judgement, type JudgeTask, judgementOf, type Loss, type JudgingStep, withoutVerdict } from './judging.ts';
 
 export interface JudgeOptions {
-  /** Aborted: the judgement is given up at once, and the promise rejects with the signal's reason. */
+  /** Cancels the check; the promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   readonly clock?: Clock;
   /** How much longer than its budget a checker may take before its thread is ended. @default 10000 */

@@ -22,7 +22,7 @@ import type { Operation } from '../history/operation.ts';
 import { sameValue } from './value.ts';
 
 export interface Model<S = unknown, I = unknown, O = unknown> extends Importable, OldModelFields<S, I, O> {
-  /** The names of its operations: `read`, `write`. A history with any other operation is refused. */
+  /** The names of its operations: `read`, `write`. A history with any other operation is rejected. */
   readonly functions: readonly string[];
   readonly initial: S;
   /** The states that may follow. Empty when the operation cannot take effect in this state. */
@@ -36,29 +36,31 @@ export interface Model<S = unknown, I = unknown, O = unknown> extends Importable
     state(state: S): string;
   };
   /**
-   * The state that a value stands for, for histories that do not begin in `initial`; or, in words, what such a value is.
-   * @default they always begin in `initial`
+   * Converts a user-supplied initial value to a state, or describes the values that are accepted.
+   * @default histories always start in `initial`
    */
   stateOf?(value: unknown): { readonly state: S } | string;
   /** One line for `list models`. */
   readonly summary?: string;
-  /** Whether operations on different keys influence each other. @default false: each key is judged by itself */
+  /** Whether operations on different keys affect each other. @default false: keys are checked independently */
   readonly spansKeys?: boolean;
-  /** Whether a `fail` is itself an observation that `step` can judge: a refused cas. @default never */
+  /** Whether a `fail` is an observation for `step` to check, such as a refused cas. @default never */
   observes?(operation: Operation<I, O>): boolean;
   /**
-   * The operations whose answer `step` looks at. Another one may be answered with null, `true` or its own argument, which say
-   * no more than `ok`; any other answer is refused, so that none is ignored silently. @default all
+   * The operations whose response `step` checks. Others may return only null, `true` or their argument; any other response
+   * is rejected rather than ignored.
+   * @default all
    */
   readonly answers?: readonly string[];
   /** What is wrong with the argument of an operation, in words; null when it is right. @default all are right */
   malformed?(operation: Operation<I, O>): string | null;
   /**
-   * Whether an answer that `step` looks at may as well just repeat the argument, as Jepsen records it: `append 1 -> 1`. If all such
-   * answers of a history equal their arguments, `step` gets none of them. @default never
+   * Whether a response may merely echo the argument, as in Jepsen: `append 1 -> 1`. If all such responses in a history do,
+   * they are not passed to `step`.
+   * @default never
    */
   mayEcho?(operation: Operation<I, O>): boolean;
-  /** What the operation adds to a state that is a number. A history whose sums may not be exact is refused. */
+  /** The amount that the operation adds to a numeric state. A history whose sums could lose precision is rejected. */
   amountOf?(operation: Operation<I, O>): number;
   readonly hints?: Hints<S, I, O>;
 }
@@ -87,14 +89,14 @@ export interface Hints<S = unknown, I = unknown, O = unknown> {
    */
   object?(): Replayed<I, O>;
   /**
-   * Until when anybody can notice whether an `info` operation took effect, by id, as the index of an event. Any order in which
-   * the operation comes later stays right without it (and without `info` operations that build on it). -Infinity when
-   * nobody can ever notice it, whatever the times are. An operation that is not listed may be noticed for ever.
+   * For each `info` operation, by id, the last event index at which its effect is observable. An order that places it
+   * later stays valid without it and the `info` operations that depend on it. -Infinity means never observable; unlisted
+   * operations always are.
    */
   noticeable?(operations: readonly Operation<I, O>[]): ReadonlyMap<number, number>;
   /**
-   * The same operations (same ids, same times), in which values are equal that none of them can tell apart: a value that is
-   * written and never read may be any such value. The same orders must explain the result, from each of the `starts`.
+   * The same operations (ids and times) with indistinguishable values merged, such as values that are never read. The
+   * valid orders must stay the same from each of the `starts`.
    */
   simplify?(operations: readonly Operation<I, O>[], starts: readonly S[]): readonly Operation<I, O>[];
   /**
@@ -103,8 +105,8 @@ export interface Hints<S = unknown, I = unknown, O = unknown> {
    */
   yields?(first: Operation<I, O>, second: Operation<I, O>): boolean;
   /**
-   * Whether, from this state on, the read can never be answered as it was, unless an operation that `resets` comes first: the
-   * log has an entry that the read does not show.
+   * Whether the read's response is unreachable from this state without an operation that `resets`, such as when the log
+   * has an entry that the read lacks.
    */
   isHopeless?(state: S, read: Operation<I, O>): boolean;
   /** Whether an operation may make a hopeless read possible again. */
@@ -115,8 +117,8 @@ export interface Hints<S = unknown, I = unknown, O = unknown> {
    */
   weaker?(operation: Operation<I, O>, operations: readonly Operation<I, O>[]): readonly Operation<I, O>[];
   /**
-   * States that stand for all states, as far as these operations can tell them apart. With them, a few operations can be shown
-   * to be impossible whatever went before. Null when there are too many to list.
+   * Representatives of all states that these operations can distinguish, used to refute them regardless of earlier
+   * operations. Null if there are too many.
    */
   representatives?(operations: readonly Operation<I, O>[]): readonly S[] | null;
 }

@@ -24,44 +24,45 @@ export interface Plan {
   readonly system: SystemChoice | DescribedChoice;
   readonly nodes: readonly NodeName[];
   readonly workload: string;
-  /** Checkers beside those of the workload. */
+  /** Checkers in addition to the workload's. */
   readonly checkers?: readonly string[];
   /** The objects among these that do not come with ordeal, and the modules that export them. */
   readonly imports?: readonly Import[];
-  /** Names or paths of the nemeses that were asked for; `schedule` holds the faults that the seed made of them. */
+  /** Names or paths of the nemeses; `schedule` holds the faults sampled from them. */
   readonly nemesis: readonly string[];
   readonly schedule: readonly ScheduledFault[];
   readonly latency: Latency;
   /** How the nodes of a system in Docker reach each other. @default 'direct' */
   readonly network?: NetworkKind;
-  /** The compose project whose running containers are the nodes. Left out when the system is started for the run. */
+  /** The compose project whose running containers are the nodes. Omitted when the system is started for the run. */
   readonly attach?: string;
   /** The neighbours that nodes which broadcast are told. @default 'grid' */
   readonly topology?: TopologyName;
   /**
-   * Consistency models or isolation levels, of which the history must keep to one: `linearizable,sequential`. Only for workloads that are
-   * judged by them. @default 'linearizable'
+   * Consistency or isolation levels, of which at least one must hold: `linearizable,sequential`. Only for workloads that
+   * check one.
+   * @default 'linearizable'
    */
   readonly consistency?: string;
   /** How many clients work at the same time. */
   readonly concurrency: number;
   /** How many keys are in use at a time. @default as the workload sees fit */
   readonly activeKeys?: number;
-  /** Operations per second over all clients, on average; 0 means as fast as they are answered. */
+  /** Mean operations per second across all clients; 0 means unlimited. */
   readonly rate: number;
   readonly timeLimitMs: number;
   /** The factor that the user chose; `schedule` is stretched by it already. */
   readonly slower?: number;
   readonly operationTimeoutMs: number;
-  /** How long the replicas may take to agree after healing, once all of them answer; a silent one is given three times as long. */
+  /** Time for replicas to converge after healing, once all respond. A silent replica gets three times as long. */
   readonly convergenceDeadlineMs: number;
   /** Whether the system does not promise that its replicas converge. */
   readonly mayDiverge?: boolean;
   /** Whether the store must still work after healing. @default 'required' */
   readonly liveness?: LivenessMode;
-  /** What must hold even if no answer was wrong: `latency_p99 < 2s`. @default none */
+  /** Bounds on metrics, such as `latency_p99 < 2s`. @default none */
   readonly thresholds?: readonly string[];
-  /** Which episode of its call this is, counted from 1. Left out for any other run. */
+  /** The episode number, from 1. Omitted for other runs. */
   readonly episode?: number;
   /** What this plan is known to find. It changes nothing about the run. */
   readonly failure?: KnownFailure;
@@ -71,7 +72,7 @@ export interface Plan {
 export interface KnownFailure {
   readonly signature: string;
   readonly title: string;
-  /** In so many of `runs` it was found. */
+  /** How many of `runs` showed the finding. */
   readonly failed: number;
   readonly runs: number;
   /** Runs without it since it was last found. They are not among `runs`. */
@@ -87,7 +88,7 @@ export interface PlannedRun {
   readonly system: System;
   /** Kinds of faults of the user's own, which the schedule may name. */
   readonly faults: readonly FaultKind[];
-  /** Checkers beside those of the workload: the user's own, and others by name. */
+  /** Checkers in addition to the workload's: custom objects, or built-in names. */
   readonly checkers: readonly (string | Checker)[];
   /** What other runs of the same call have shown, for tests that the system brings along. */
   readonly otherRuns?: OtherRuns;

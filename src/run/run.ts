@@ -62,18 +62,18 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
 export interface RunFacts {
   /** What went wrong in the harness or the faults, in sentences: a fault that could not be undone. */
   readonly errors: readonly string[];
-  /** What did not get ready again after the faults, in sentences: a node, or the cluster. Left out when there are none. */
+  /** Describes each node, or the cluster, that did not recover from the faults. */
   readonly notReady?: readonly string[];
   /** Set when a node died and no fault had killed it; says which, with the last lines of its log. */
   readonly crashed: string | null;
   readonly interrupted: boolean;
   /** Why the run ended before its time limit; absent when it did not. */
   readonly endedEarly?: string;
-  /** How it showed that this machine was too busy meanwhile. Only runs that stand side by side are watched for that. */
+  /** Evidence that the host was overloaded. Monitored only in parallel runs. */
   readonly starved?: string;
   /** Faults of the schedule that never began. */
   readonly skipped: readonly SkippedFault[];
-  /** What a reader must know about the run, in sentences. Left out when there is nothing. */
+  /** Notes to show with the verdict, if any. */
   readonly notes?: readonly string[];
   /** Missing for systems whose nodes do not talk through the harness. */
   readonly traffic?: Traffic;
@@ -88,7 +88,7 @@ export interface Reach {
   readonly workloads: readonly string[];
   /** Those of the cluster. */
   readonly capabilities: readonly string[];
-  /** Whether nodes say that they lead. */
+  /** Whether nodes report leadership. */
   readonly tellsRoles: boolean;
   readonly hits: readonly Hit[];
 }

@@ -110,7 +110,7 @@ export interface Network {
   apply(rules: readonly LinkRule[]): Promise<void>;
   counters(link: Link): Promise<LinkCounters>;
   /**
-   * Sends a packet over each link and tells whether it arrived. No counter counts these packets. Left out when all
+   * Sends a packet over each link and tells whether it arrived. No counter counts these packets. Omitted when all
    * messages go through the harness itself, where there is nothing to measure.
    */
   probe?(links: readonly Link[]): Promise<readonly boolean[]>;

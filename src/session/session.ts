@@ -22,25 +22,25 @@ import { writeReport } from './write-report.ts';
 import { decideWithoutHistory, type JudgedRun, writePolicy } from './write-verdict.ts';
 
 export interface SessionOptions {
-  /** The folder that keeps the runs; each run gets a directory of its own in it. @default '.ordeal' */
+  /** The output directory, in which each run gets a subdirectory. @default '.ordeal' */
   readonly out?: string;
   /** @default the clock of this machine, which begins with the run */
   readonly clock?: Clock;
-  /** Aborting it ends the run in order: faults are undone, nodes are stopped, and what was recorded is judged. */
+  /** Stops the run gracefully: faults are undone, nodes are stopped, and the partial history is checked. */
   readonly signal?: AbortSignal;
-  /** Whether the run ends as soon as an answer cannot be explained. @default false */
+  /** Whether to stop at the first non-linearizable response. @default false */
   readonly bail?: boolean;
   /** `failures`: a run that passes gets no report, and keeps only its plan and its verdict. @default 'everything' */
   readonly keep?: 'everything' | 'failures';
-  /** Asked when the run has ended: how it showed that this machine was too busy meanwhile, or null. */
+  /** Called after the run. Returns evidence that the host was overloaded, or null. */
   readonly starvation?: () => string | null;
   /** Called when the run has a directory, which it keeps even if it cannot start. */
   readonly onDirectory?: (directory: RunDirectory) => void;
-  /** Called when everything is recorded and the nodes are stopped, before anything is judged or removed. */
+  /** Called after recording has ended and the nodes have stopped, before checking and cleanup. */
   readonly onRecorded?: (directory: RunDirectory) => void;
   /** Called with every event of the history as it is recorded. */
   readonly onEvent?: (event: HistoryEvent) => void;
-  /** Called with what is being done beside the history: "building the image", "judging". */
+  /** Reports progress outside the history, such as building an image. */
   readonly onProgress?: (sentence: string) => void;
   /** Called with what a user should not miss: that the run ends early, and why. */
   readonly onNotice?: (sentence: string) => void;

@@ -16,16 +16,16 @@ export interface Episode {
   readonly nodes: number;
   readonly operations: readonly PlannedOperation[];
   readonly faults: readonly PlannedFault[];
-  /** What every node is asked when all faults are over, until all give the same answers or ten seconds have passed. */
+  /** Reads repeated on every node after healing, until all agree or ten seconds have passed. */
   readonly finalReads: readonly ClientRequest[];
   /** Whether the store must accept and show a new write after the final reads. @default 'required' */
   readonly liveness?: LivenessMode;
 }
 
-/** What a client asks: `{ f: 'write', key: 'x', value: 1 }`. */
+/** A client request: `{ f: 'write', key: 'x', value: 1 }`. */
 export interface ClientRequest {
   readonly f: string;
-  /** Each key is judged by itself. @default null */
+  /** Keys are checked independently. @default null */
   readonly key?: Key | null;
   /** The argument. @default null */
   readonly value?: unknown;

@@ -27,8 +27,8 @@ import type { Completion, Invocation } from '../history/event.ts';
 /** It is made anew at every start. What it must remember after a crash is on the disk of its machine. */
 export interface SimulatedNode {
   /**
-   * Does what a client asks. `fail` only if it certainly did not happen and never will; a cas that found another value answers
-   * `{ type: 'ok', value: false }`. Whoever does not answer within a second is not waited for.
+   * Handles a client request. Return `fail` only if it did not and never will take effect; a cas mismatch returns `{ type:
+   * 'ok', value: false }`. Requests time out after one second.
    */
   request(operation: Invocation): Completion | Promise<Completion>;
   /** Takes a message of another node. */
@@ -40,7 +40,7 @@ export interface Machine {
   readonly id: string;
   /** The other nodes. */
   readonly peers: readonly string[];
-  /** Sends a copy of the message, which must be JSON. It may get lost; then nobody is told. */
+  /** Sends a copy of the message, which must be JSON. It may be dropped silently. */
   readonly send: (to: string, message: unknown) => void;
   /** Calls back once, as `setTimeout` does. Returns a function that cancels the call. */
   readonly after: (delayMs: number, callback: () => void | Promise<void>) => () => void;

@@ -35,7 +35,7 @@ export interface System extends Importable {
    * missing, so a loss takes longer to report. @default false
    */
   readonly hasNoBacklog?: boolean;
-  /** The states that a fault can wait for. Left out: they are known when the system was opened. */
+  /** The states that a fault can wait for. If omitted, they are known when the system was opened. */
   readonly states?: readonly AwaitedState[];
   /** Whether an open system may serve one run after the other, each with keys of its own. @default false */
   readonly isReusable?: boolean;
@@ -44,8 +44,8 @@ export interface System extends Importable {
   /** How long opening may take. @default 30_000 */
   readonly openDeadlineMs?: number;
   /**
-   * For a dry run: what faults could do on the best of machines. Starts nothing, and throws what `open` would have against these options.
-   * Left out: it is known when the system was opened.
+   * For dry runs: the fault capabilities on an ideal host. Starts nothing, but rejects the same options as `open`. If
+   * omitted, capabilities are known only after opening.
    */
   atBest?(options: DryOptions): Pick<Cluster, 'capabilities' | 'missing'>;
   open(options: OpenOptions): Promise<OpenSystem>;
@@ -71,7 +71,7 @@ export interface OpenOptions {
    * How nodes in Docker reach each other: directly, or through the overlay network of the harness. @default 'direct'
    */
   readonly network?: NetworkKind | undefined;
-  /** The compose project whose running containers are the nodes. Left out when the system is started. */
+  /** The compose project whose running containers are the nodes. Omitted when the system is started. */
   readonly attach?: string | undefined;
   /** The neighbours that nodes which broadcast are told. @default 'grid' */
   readonly topology?: TopologyName | undefined;
@@ -90,23 +90,23 @@ export interface OpenSystem extends AsyncDisposable {
   readonly environment?: RuntimeEnvironment;
   /** What a reader of the run must know about the cluster, in sentences. */
   readonly notes?: readonly string[];
-  /** Set when the system is tested by what it brings along, and not by clients that ask for data. */
+  /** Set if the system is tested by its own test commands instead of clients. */
   readonly tests?: OwnTests;
   connect(node: NodeName, process: ProcessId): Promise<Client>;
-  /** A client that is sent to where nobody listens. Left out when it is known what the client makes of that. */
+  /** A client connected to a closed port, for the self-test. Omitted if its behaviour is known. */
   connectInVain?(process: ProcessId): Promise<Client>;
-  /** Whether this node believes that it leads. Null, or a rejection, when it cannot tell. Asked once a second. */
+  /** Whether the node considers itself the leader. Returns null or rejects if unknown. Polled every second. */
   role?(node: NodeName, signal: AbortSignal): Promise<Role | null>;
   /** @deprecated Use `role`. */
   primaries?(nodes: Cluster['nodes']): Promise<readonly NodeName[]>;
-  /** Whether this node leads, and says that no follower is in sync with it. Asked while a fault waits for that. */
+  /** Whether the node is a leader without in-sync followers. Polled while a fault waits for this state. */
   leadsAlone?(node: NodeName, signal: AbortSignal): Promise<boolean>;
   /**
-   * Asked after all faults were healed: what is still missing until the nodes work together again, or null. Left out
-   * when the system cannot tell.
+   * Polled after healing. Describes why the cluster has not recovered yet, or returns null. Omitted if the system cannot
+   * tell.
    */
   settled?(signal: AbortSignal): Promise<string | null>;
-  /** Asked at the end of a run. Left out when the nodes do not talk through the harness. */
+  /** Called at the end of a run. Omitted when the nodes do not talk through the harness. */
   traffic?(): Traffic;
   /** What this node itself stores, by key; null when the node cannot tell. */
   replica?(node: NodeName): Promise<Readonly<Record<string, unknown>> | null>;
@@ -132,7 +132,7 @@ export interface OwnTests {
 export interface Traffic {
   /** Messages between nodes, and between nodes and services. */
   readonly messages: number;
-  /** Sentences about what nodes did wrong and no operation shows, such as replies to nobody. */
+  /** Describes node misbehaviour that no operation shows, such as unsolicited replies. */
   readonly remarks: readonly string[];
 }
 

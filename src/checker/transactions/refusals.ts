@@ -33,7 +33,7 @@ export type Proven = Pick<TransactionAnomaly, 'key' | 'transactions' | 'explanat
 export interface Refusals {
   /** `describe` is called for the first one of a kind only. */
   add(kind: RefusalKind, describe: () => Proven): void;
-  /** The gravest first. */
+  /** Most severe first. */
   list(): readonly Refusal[];
 }
 

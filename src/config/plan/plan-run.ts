@@ -21,8 +21,8 @@ import { attachedRequest } from './attach.ts';
 import { makePlan } from './plan.ts';
 
 /**
- * Rejects with an `OrdealError` for a choice that is not possible. `toRun` is false when a recorded run is only judged: then nobody
- * needs the values of its secrets.
+ * Plans a run, or rejects with an `OrdealError` for an invalid option. With `toRun` false, the plan is only used to check
+ * a recorded run, and its secrets need not be set.
  */
 export async function planRun(choices: CompatibleRequest, { toRun = true } = {}): Promise<PlannedRun> {
   // `imported` upgrades the objects of older releases.

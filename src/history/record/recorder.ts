@@ -68,7 +68,7 @@ const mostWaiting = 256 * 1024;
  * - `UNRECORDABLE_VALUE`, when a value is not JSON. Then the event was not recorded, and the operation is still open.
  * - `AssertionError`, when the events break the rules for processes and faults.
  *
- * In what was asked, answered and observed, secrets are replaced by their names.
+ * In requests, responses and observations, secrets are replaced by their names.
  */
 export class Recorder implements AsyncDisposable {
   private readonly options: RecorderOptions;
@@ -132,7 +132,7 @@ export class Recorder implements AsyncDisposable {
     return this.count(writeOrRefuse(this.waiting, () => `the invocation of "${f}"`, make));
   }
 
-  /** Must be called after the answer has arrived. */
+  /** Must be called after the response has arrived. */
   complete(process: ProcessId, completion: Completion): CompletionEvent {
     const { type, value, error } = completion;
     const errorCode = knownErrorCode(completion.errorCode);

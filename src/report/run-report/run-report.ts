@@ -49,9 +49,9 @@ export interface StoredVerdict extends Verdict {
     readonly durationMs: number;
     /** ISO 8601. */
     readonly startedAt: string;
-    /** Why its end is missing, so that the verdict is only about its beginning. Left out when it is whole. */
+    /** Why the history is truncated. Omitted if it is complete. */
     readonly truncated?: string;
-    /** What else was noticed while it was read. Left out when there is nothing. */
+    /** Notes from reading the history, if any. */
     readonly notes?: readonly string[];
   };
 }

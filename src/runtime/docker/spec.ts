@@ -10,7 +10,7 @@ import type { NodeName } from '../../base/names.ts';
 export interface ImageSpec {
   /** `redis:7.2`. An image that is built is tagged `ordeal/<name>:<digest of its folder>`. */
   readonly name: string;
-  /** How to build the image. Left out: the image is used as it is, and pulled when the engine does not have it. */
+  /** How to build the image. If omitted, the image is used as it is, and pulled when the engine does not have it. */
   readonly build?: {
     readonly directory: string;
     /** @default 'Dockerfile' */
@@ -26,7 +26,7 @@ export interface ImageSpec {
 export interface GoProgram {
   /** `nats-server` */
   readonly name: string;
-  /** Of its main package: `github.com/nats-io/nats-server/v2`. */
+  /** The path of its main package: `github.com/nats-io/nats-server/v2`. */
   readonly path: string;
   /** `2.10.22` */
   readonly version: string;
@@ -34,7 +34,7 @@ export interface GoProgram {
   readonly main?: string;
 }
 
-/** One container of a pod. What is left out is decided by the image. */
+/** One container of a pod. Omitted fields use the image's defaults. */
 export interface ContainerSpec {
   readonly image: ImageSpec;
   readonly entrypoint?: readonly string[];
@@ -100,7 +100,7 @@ export interface PodSpec extends ContainerSpec {
   readonly ports: readonly number[];
   /**
    * Where the store keeps its data: on a volume of its own in memory, which survives kills and can be filled and wiped.
-   * Left out: the faults `disk-full` and `wipe` are not available.
+   * If omitted, the faults `disk-full` and `wipe` are not available.
    */
   readonly data?: {
     readonly path: string;
@@ -108,13 +108,13 @@ export interface PodSpec extends ContainerSpec {
     readonly sizeBytes?: number;
   };
   /**
-   * Path of libfaketime in the image, which lets faults set the wall clock. Left out: the fault `clock` is not
+   * Path of libfaketime in the image, which lets faults set the wall clock. If omitted, the fault `clock` is not
    * available.
    */
   readonly faketimeLibrary?: string;
-  /** The version to which the fault `rolling-upgrade` changes the node. Left out: the fault is not available. */
+  /** The version to which the fault `rolling-upgrade` changes the node. If omitted, the fault is not available. */
   readonly upgradeTo?: ImageSpec;
-  /** Left out, or without `data`: the faults `backup` and `restore` are not available. */
+  /** Omitted, or without `data`: the faults `backup` and `restore` are not available. */
   readonly backup?: BackupCommands;
   /** Whether it may end by itself with exit code 0, which is then no crash. @default false */
   readonly mayEnd?: boolean;
@@ -137,7 +137,7 @@ export interface HealthCheck {
   readonly retries: number;
 }
 
-/** What the user's compose file asks of the network of a run. */
+/** Network requirements from the Compose file. */
 export interface NetworkWishes {
   /** @default the run has a subnet of its own */
   readonly fixedAddresses?: FixedAddresses | undefined;
@@ -145,7 +145,7 @@ export interface NetworkWishes {
   readonly ipv6?: boolean | undefined;
 }
 
-/** Addresses that stand in the user's files, so that the containers must have them. */
+/** Container addresses fixed by the user's files. */
 export interface FixedAddresses {
   /** `10.0.0.0/24` */
   readonly subnet: string;

@@ -31,7 +31,7 @@ import type { SystemDefaults } from '../system.ts';
 import { fillPod } from './placeholders.ts';
 import { type DescribedReady, isReady } from './ready.ts';
 
-/** Stands in a plan where a built-in system would have its `SystemChoice`. */
+/** A custom system in a plan, in place of a built-in system's `SystemChoice`. */
 export interface DescribedChoice {
   /** Shown to people, and part of the names of run directories and images. */
   readonly name: string;
@@ -44,7 +44,7 @@ export interface DescribedChoice {
   readonly secrets?: readonly StoredSecret[];
 }
 
-/** A variable of the environment whose value must not stand in a plan. */
+/** An environment variable whose value must not be stored in a plan. */
 export interface StoredSecret {
   readonly name: string;
   /** Where to look when the environment does not have it. */
@@ -74,8 +74,8 @@ export interface DescribedSystem extends NetworkWishes {
    */
   readonly ready?: DescribedReady;
   /**
-   * Who leads: `client`, the client program is asked; otherwise the function `role`, which a node answers with `ok` if it
-   * leads. @default what the built-in client asks
+   * Leader detection: `client` queries the client program; otherwise the function `role` returns `ok` on the leader.
+   * @default that of the built-in client
    */
   readonly primary?: 'client' | HttpClientSpec;
   /** Commands that run once, in the first node, when all nodes are ready. */

@@ -12,7 +12,7 @@ import { connectTo } from '../../client/socket.ts';
 
 export type DescribedReady =
   | { readonly type: 'tcp'; readonly port: number }
-  /** Ready when the answer has one of these statuses; with an empty list, when there is any answer. */
+  /** Statuses that mean ready; an empty list accepts any response. */
   | {
       readonly type: 'http';
       readonly port: number;

@@ -11,7 +11,7 @@ import { exitCodeOf, variablesOf } from './container.ts';
 
 export interface PostStartOptions {
   readonly clock: Clock;
-  /** Of the node or supporting container. */
+  /** The name of the node or supporting container. */
   readonly name: string;
   readonly container: Docker.Container;
   readonly spec: Pick<ContainerSpec, 'postStart'>;
