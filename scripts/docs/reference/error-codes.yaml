@@ -22,6 +22,7 @@ CANNOT_START: The command given to `record` or `replay` could not be executed. P
 CANNOT_WRITE: "`ordeal init` could not write the configuration. Check the directory's permissions."
 CANNOT_WRITE_HISTORY: Recording or converting a history failed. Check free space and the output path.
 CANNOT_WRITE_REPORT: The HTML report could not be saved. Check free space and the output path.
+CHECKER: Recorded in `verdict.json` when a checker threw or returned an invalid result.
 CLIENT_DOES_NOT_WORK: The client failed its [self-test](../guides/docker.md#choose-a-client). Compare the printed exchange with your rules or program.
 CLIENT_NOT_STARTED: The client program could not be executed. It runs in the configuration's directory.
 CLUSTER_CLOSED: A node was used after teardown began, usually following an interrupt.
@@ -35,6 +36,7 @@ DOCKER_TOO_OLD: Docker 20.10 or later is required.
 DOCKER_UNAVAILABLE: No Docker Engine is reachable. Check that `docker version` works for this user.
 DRIVER_MISSING: The store's optional npm driver is missing. Install the package named in the hint.
 ENDPOINT_SILENT: Nothing is listening at `--endpoint`. Start your store first.
+FALSE_ALARM: Recorded in `verdict.json` when `--bail` stopped a run whose history is linearizable. This is a bug in ordeal.
 FAULT_IMPOSSIBLE: A fault does not fit this cluster, such as a bridge partition with fewer than three nodes.
 FAULT_UNAVAILABLE: The system or host lacks a capability that the nemesis needs. Run `ordeal doctor`, or choose another nemesis.
 FILE_EXISTS: "`ordeal init` would overwrite a file. Pass `--force` to allow it."
@@ -107,6 +109,7 @@ POST_START_FAILED: A Compose `post_start` command failed. It runs immediately af
 PROJECT_IN_USE: Another run is attached to this Compose project. Wait for it to finish.
 PROJECT_NOT_RUNNING: All containers of the attached project are stopped. Start them first.
 RECORDING_INCOMPLETE: Some transactions could not be saved, so races may be missed. Check free space.
+RUNNER: Recorded in `verdict.json` when a fault could not be injected or undone.
 RUN_GOES_ON: The run is still active or was killed moments ago. Wait and retry.
 SECRET_TOO_LONG: Secrets exceed 32,000 bytes in total. Mount large ones as files.
 SETUP_FAILED: A `setup` command failed or its node died. See the printed output and the node's log.

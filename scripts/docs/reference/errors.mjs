@@ -5,7 +5,7 @@ import { filesIn, read } from '../files.mjs';
 import { code, described, table } from './markdown.mjs';
 
 /** Excludes files whose codes are those of a store. */
-const raisesErrors = /OrdealError|by-name\.ts|yaml\/document\.ts/;
+const raisesErrors = /OrdealError|internalError|by-name\.ts|yaml\/document\.ts/;
 
 export function errorsPage() {
   const found = filesIn('src', /\.ts$/)
@@ -41,7 +41,7 @@ function operationErrorRows() {
 
 function codesIn(source) {
   const captures = pattern => Array.from(source.matchAll(pattern), ([, text]) => text);
-  const literals = [...captures(/\bcode(?::| =) ([^,;}\n]+)/g), ...captures(/\bfieldOf\((.*)/g)];
+  const literals = [...captures(/\bcode(?::| =) ([^,;}\n]+)/g), ...captures(/\b(?:fieldOf|internalError)\((.*)/g)];
   return [
     ...literals.flatMap(text => text.match(/(?<=')[A-Z][A-Z_]+(?=')/g) ?? []),
     // These functions derive the code from an argument.
