@@ -28,7 +28,7 @@ describe('the report of a run', () => {
     const workplace = original;
     const { exit, stdout } = stale;
     expect(exit, stdout).toBe(1);
-    expect(stdout).toMatch(/^ {2}report: {6}runs\/.*\/report\.html$/m);
+    expect(stdout).toMatch(/^ {2}report: +runs\/.*\/report\.html$/m);
     const { data, operations, messages } = await unpack(workplace.latest('report.html'));
     expect(data.verdict.verdict).toBe('fail');
     expect(operations.length).toBe(data.operationCount);
@@ -82,7 +82,7 @@ describe('the report of a run', () => {
     // A directory is in the place of the page.
     const does = `require('node:fs').mkdirSync('latest/report.html', { recursive: true })`;
     const { exitCode, stdout } = await workplace.startWith({ prints: 'writing the report', does }, ...shortRun);
-    expect(stdout).toMatch(/report: {6}could not be written: cannot write the report: it is a directory/);
+    expect(stdout).toMatch(/report: +could not be written: cannot write the report: it is a directory/);
     expect(exitCode).toBe(0);
     expect(workplace.json('verdict.json')).toMatchObject({ verdict: 'pass' });
   });

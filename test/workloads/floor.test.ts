@@ -69,6 +69,22 @@ describe('a node that serves no final read', () => {
 });
 
 test.each([
+  ['a follower times out once', ['ok', 'info'], ['ok', 'fail']],
+  ['the leader changes', ['fail', 'ok'], ['ok', 'fail']],
+])('a leader-only store converges when %s during the final reads', (_, ...rounds) => {
+  const story = new Story('g-set', ['n1', 'n2']).run('n2', 'add', { input: 1 });
+  const read = outcomes =>
+    outcomes.forEach((outcome, at) =>
+      story.run(`n${at + 1}`, 'read', { outcome, ...(outcome === 'ok' && { output: [1] }) }),
+    );
+  read(['fail', 'ok']);
+  story.phase('final-reads');
+  rounds.forEach(read);
+  const history = { ...story.history(), liveness: {} };
+  expect(shortVerdict(checkerByName('convergence'), history)).toBe('valid');
+});
+
+test.each([
   ['kill', 'lost-value'],
   ['wipe', 'valid'],
 ])('a map that is empty after a %s is %s', (fault, expected) => {

@@ -1,8 +1,9 @@
 /**
  * Recognises a store in which only the leader serves reads. Its followers owe no response to the final reads.
  *
- * Exactly one node serves them, and no two nodes ever served side by side outside a fault. A follower can be reached and definitely
- * rejects every final read. If it served earlier, leadership must have moved: the present leader was rejecting reads then.
+ * Roles come from the last final read of each node, because an election may follow healing. Exactly one node serves it, and no two
+ * nodes ever served side by side outside a fault. A follower can be reached and definitely rejects it. If it served earlier,
+ * leadership must have moved: the present leader was rejecting reads then.
  */
 import type { NodeName } from '../../base/names.ts';
 import type { History } from '../../history/history.ts';
@@ -21,11 +22,9 @@ export function confirmedFollowers(history: History): readonly NodeName[] {
 
 function followersIn(history: History): readonly NodeName[] {
   const finals = finalOperations(history);
-  const [leader, ...others] = new Set(finals.filter(({ outcome }) => outcome === 'ok').map(({ node }) => node));
-  const rejecting = history.header.nodes.filter(name => {
-    const own = finals.filter(({ node }) => node === name);
-    return own.length > 0 && own.every(({ outcome }) => outcome === 'fail') && own.slice(-1).every(isRejection);
-  });
+  const last = [...new Map(finals.map(read => [read.node, read])).values()];
+  const [leader, ...others] = last.filter(({ outcome }) => outcome === 'ok').map(({ node }) => node);
+  const rejecting = history.header.nodes.filter(name => last.some(read => read.node === name && isRejection(read)));
   if (!leader || others.length > 0 || rejecting.length === 0) return [];
   const functions = new Set(finals.map(({ f }) => f));
   const reads = [...history.operations].filter(({ f }) => functions.has(f));

@@ -63,8 +63,8 @@ export function traceOf({ operations, phases, faults, header: { nodes } }: Histo
   /** The last final response of each node. */
   const last = (f: string) => nodes.flatMap(node => ok(f).findLast(op => isFinal(op) && op.node === node) ?? []);
   const isFollower = (f: string, node: string) => {
-    const finals = all(f).filter(op => isFinal(op) && op.node === node);
-    const [leader, ...others] = last(f);
+    const finals = nodes.flatMap(name => all(f).findLast(op => isFinal(op) && op.node === name) ?? []);
+    const [leader, ...others] = finals.filter(op => op.outcome === 'ok');
     const alternates = ok(f).some(first => {
       const next = all(f).find(op => op.node === first.node && op.id > first.id);
       return (
@@ -73,11 +73,10 @@ export function traceOf({ operations, phases, faults, header: { nodes } }: Histo
         !faults.some(({ begin, end }) => begin < next.return && end > first.call)
       );
     });
-    if (others.length > 0 || alternates) return false;
+    if (!leader || others.length > 0 || alternates) return false;
     const isNewLeader = all(f).some(op => op.node === leader?.node && op.outcome === 'fail');
     return (
-      finals.length > 0 &&
-      finals.every(op => op.outcome === 'fail') &&
+      finals.some(op => op.node === node && op.outcome === 'fail') &&
       (isNewLeader || !ok(f).some(op => op.node === node))
     );
   };
