@@ -152,7 +152,7 @@ describe('an operation', () => {
     talkative.say('hi');
     await settled();
     const reason = 'not sent: the client said "hi": no request was pending';
-    await expect(invoke(other, add)).rejects.toThrow(new DefiniteError(reason));
+    await expect(invoke(other, add)).rejects.toThrow(new CodedFailure({ error: reason, errorCode: 'client-ended' }));
     expect([gone, talkative].map(({ written }) => written.length)).toEqual([1, 1]);
   });
 

@@ -360,7 +360,7 @@ test('a consistency may have the name that a store gives it, as on the command l
 });
 
 test('a model that the user names is judged beside the checkers, unless one of them uses it', async () => {
-  const story = new Story('mine').run('n1', 'add', { input: 1 }).run('n1', 'read', { output: [] });
+  const story = new Story('mine', ['n1']).run('n1', 'add', { input: 1 }).run('n1', 'read', { output: [] });
   const file = recorded(story.phase('final-reads').run('n1', 'read', { output: [1] }));
   const verdicts = async (...checkers: readonly string[]) => {
     const { results } = await judgeFile({ file, model: 'set', checkers });

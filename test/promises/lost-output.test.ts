@@ -48,7 +48,7 @@ describe('on a full disk', () => {
     using workplace = new Workplace();
     const limited = ['-c', 'ulimit -f 100; exec "$@"', 'sh', process.execPath, entry, ...shortRun];
     const { exitCode, stdout } = await execa('bash', [...limited, '--out', workplace.out], { reject: false });
-    expect(stdout).toMatch(/report: {6}could not be written: .*the file has reached the maximum size/);
+    expect(stdout).toMatch(/report: could not be written: .*the file has reached the maximum size/);
     expect(exitCode).toBe(0);
     expect(existsSync(workplace.latest('report.html'))).toBe(false);
   });

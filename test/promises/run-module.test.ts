@@ -48,7 +48,7 @@ test('a timer of the module does not keep the command from ending, and a slow re
   const ended = once(running, 'exit');
   await expect.poll(() => existsSync(workplace.latest('summary.md')), { timeout: 30_000 }).toBe(true);
   await sleep(3000);
-  expect((await text(running.stdout)).slice(1e6)).toMatch(/^\n.*rerun: .*plan\.json\n$/s);
+  expect((await text(running.stdout)).slice(1e6)).toMatch(/^\n.*rerun: .*plan\.json\n.*\(exit code \d\)\n$/s);
   expect(await ended).toEqual([4, null]);
 });
 

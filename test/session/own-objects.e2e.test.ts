@@ -128,6 +128,7 @@ describe("objects of the user's own", () => {
       expect(judgement.results.map(({ checker, validity }) => `${checker}: ${validity}`)).toEqual([
         'availability: valid',
         'coverage: valid',
+        'liveness: valid',
         'linearizable: invalid',
         'never-shrinks: invalid',
       ]);
