@@ -1,13 +1,13 @@
 # shellcheck shell=bash disable=SC2154
 # What .ci/workflows and .ci/swarm have in common. The output of the last command is in $scratch/log.
 
-# usage: expect WORD COMMAND...; the word is what the runs came to: pass, fail, or unfinished when a shard is missing.
+# usage: expect WORD COMMAND...; the word is what the runs came to: pass, fail, or unknown when a shard is missing.
 expect() {
   local word=$1 status=0 begin=$SECONDS
   shift
   "$@" >"$scratch/log" 2>&1 || status=$?
   echo "$word: $1, $((SECONDS - begin)) s"
-  case "$word:$status" in pass:0 | fail:[1-9]* | unfinished:[1-9]*) ;; *) complain "expected $word, got exit code $status" ;; esac
+  case "$word:$status" in pass:0 | fail:[1-9]* | unknown:[1-9]*) ;; *) complain "expected $word, got exit code $status" ;; esac
 }
 
 # usage: logged PATTERN
@@ -29,7 +29,7 @@ short_night() {
   case $1 in
     pass) night_says='(tested|Total): 2 pass' ;;
     fail) night_says='Stale reads' bug='bug: stale-read' ;;
-    unfinished) night_says='shard 2 of 2 did not report results' ;;
+    unknown) night_says='shard 2 of 2 did not report results' ;;
   esac
   printf 'system: toy\nnodes: 3\n%s\n' "$bug" >ordeal.yaml
   night_run='ordeal.yaml --episodes 2 --seed 1'
