@@ -64,6 +64,7 @@ export const services = {
     nodes: 3,
     convergenceDeadlineMs: 30_000,
   }),
+  readyDeadlineMs: rabbitmq.readyDeadlineMs,
   pod,
   async ready(context) {
     if (isBroker(context)) return await amqpProtocol.ready(context);
