@@ -32,7 +32,12 @@ function json(path: string): unknown {
 
 describe('a run of nodes on this machine leaves', () => {
   test('what the nodes were started from', () => {
-    expect(json(finished.directory.environment)).toEqual({ runtime: 'processes', engine: null, images: [] });
+    expect(json(finished.directory.environment)).toEqual({
+      version: 2,
+      runtime: 'processes',
+      engine: null,
+      images: [],
+    });
   });
 
   test('the messages between nodes and clients, with times since the begin of the run', () => {

@@ -57,7 +57,7 @@ describe("the lock's client as a process", () => {
     await etcd.seen('lease/grant');
     running.child.stdin.end();
     expect(await running.exit).toBe(0);
-    expect(await adding).toEqual({ type: 'info', error: 'the client program ended' });
+    expect(await adding).toEqual({ type: 'info', error: 'the client program ended', errorCode: 'client-ended' });
   });
 
   test('continues its operation after it was paused with the lock', async () => {

@@ -118,3 +118,6 @@
 - RunRequest.system may be another object
 - RunRequest.workload may be another object
 - Verdict.verdict may be "limit"
+
+# The summaries are literal types, and their wording is not part of the interface.
+- formats may be another object
