@@ -35,7 +35,7 @@ test('does not blame a known finding for a run that has not passed for another r
   const { data } = splitBrain;
   const quarantine = { reason: 'r', issue: 'i', owner: 'o', expires: '2999-01-01', isOver: false };
   const diagnosis = { ...data.diagnosis, findings: data.diagnosis.findings.map(one => ({ ...one, quarantine })) };
-  const verdict = { ...data.verdict, title: 'A node died' };
+  const verdict = { ...data.verdict, title: 'A node died', cause: 'node-died:lin-kv' };
   await using opened = await openReport({ ...splitBrain, data: { ...data, diagnosis, verdict } });
   expect(await opened.page.textContent('h1')).toBe('A node died');
   expect(await opened.page.textContent('.complaint')).toContain('quarantined until 2999-01-01');
