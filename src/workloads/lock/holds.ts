@@ -46,19 +46,27 @@ export function holdsIn(
   return holds;
 }
 
-/** Another tool may pass some other number, such as the id of the client. Its arguments count as tokens if most of them match. */
+/**
+ * Another tool may pass some other number, such as the id of the client. The arguments are tokens if most of them are the caller's
+ * own, or if each had been granted and none is older than the caller's own, as when clients hand tokens to each other.
+ */
 function passesTokens(operations: readonly Operation[]): boolean {
-  const granted = new Map<ProcessId, Token | null>();
-  let latest = -Infinity;
+  const own = new Map<ProcessId, Token | null>();
+  const granted = new Set<Token | null>();
   let lead = 0;
+  let areAllCurrent = true;
   for (const { f, process, input, output, outcome } of operations) {
     if (outcome !== 'ok') continue;
+    const token = tokenOf(f === 'acquire' ? output : input);
     if (f === 'acquire') {
-      granted.set(process, tokenOf(output));
-      if (typeof output === 'number' && output > latest) latest = output;
-    } else if (granted.has(process)) lead += [granted.get(process), latest].includes(tokenOf(input)) ? 1 : -1;
+      own.set(process, token);
+      granted.add(token);
+    } else if (own.has(process)) {
+      lead += own.get(process) === token ? 1 : -1;
+      areAllCurrent &&= granted.has(token) && Number(token) >= Number(own.get(process));
+    }
   }
-  return lead > 0;
+  return lead > 0 || areAllCurrent;
 }
 
 function confirm(hold: Hold | undefined, operation: Operation, flaws: Flaws<'not-held'>): void {
