@@ -50,7 +50,7 @@ function noData(status: keyof typeof notProbed): CheckResult {
 }
 
 function checkProbe(probe: LivenessRecord): CheckResult {
-  const { status, visibility, writes, checks } = probe;
+  const { status, visibility, writes, checks, rejected = [], hung = [] } = probe;
   const accepted = writes.find(({ result }) => result === 'ok');
   if (accepted && visibility !== 'none' && checks.length === 0) return noData('missing');
   const flaws = createFlaws(checker, kinds);
@@ -65,6 +65,8 @@ function checkProbe(probe: LivenessRecord): CheckResult {
   else if (stale.length > 0)
     report('write-not-visible', `${accepted.node} accepted a write, but ${names(stale)} did not show it`, stale);
   for (const attempt of silent) report('unresponsive-node', `${attempt.node} served no request`, [attempt]);
+  if (rejected.length > 0) report('writes-unavailable', 'no node accepted a write to an existing key', rejected);
+  for (const attempt of hung) report('unresponsive-node', `${attempt.node} responded to no write`, [attempt]);
   const summary = accepted && problems.length === 0 ? describeSuccess(probe, accepted) : problems.join('; ');
   const stats = { status, writeMs: inMs(longest(writes)), checkMs: inMs(longest(checks)) };
   return { ...flaws.result({ stats, summary, missing: null }), summary };
@@ -80,6 +82,9 @@ function explain(problem: string, attempts: readonly ProbeAttempt[]): Flaw {
   const lines = [
     `After all faults were healed, ${problem}:`,
     ...attempts.map(({ node, count, exchange }) => `- ${node}, tried ${times(count)}: ${showError(exchange, 300)}`),
+    ...(attempts.some(({ result }) => result === 'stale')
+      ? ['A read of a set must include the earlier elements too.']
+      : []),
     'If the store only needs longer, raise converge-within. If it need not recover, set liveness to waived.',
   ];
   return { explanation: lines.join('\n'), operations: [] };

@@ -6,8 +6,11 @@ export interface Probe {
   /**
    * Makes one attempt through one node. `fresh` is greater than every key and number that the workload has used.
    * Resolves to the check for this write; to `true` if no read can show it; to `false` if it was not accepted.
+   * `settled` is the result of the last final read, if the replicas agreed.
    */
-  write(client: ProbeClient, fresh: number): Promise<ProbeCheck | boolean>;
+  write(client: ProbeClient, fresh: number, settled?: unknown): Promise<ProbeCheck | boolean>;
+  /** Writes again with the function and keys of an earlier successful write. Resolves to whether that was accepted. */
+  rewrite?(client: ProbeClient, fresh: number, earlier: Invocation): Promise<boolean>;
   /** Whether a read removes the write, so that only one node can show it. @default false */
   readonly isConsumed?: boolean;
 }

@@ -26,6 +26,8 @@ export interface ProbeOptions extends Pick<ProbeObservations, 'visibility'> {
   readonly send: (node: NodeName, invocation: Invocation) => Promise<Completion>;
   /** Returns a new number on each call. */
   readonly fresh: () => number;
+  /** See `Probe.write`. */
+  readonly settled?: unknown;
   readonly clock: Clock;
   readonly operationTimeoutMs: number;
   readonly writeDeadlineMs: number;
@@ -64,7 +66,7 @@ async function offerWrite(options: ProbeOptions): Promise<Offered> {
     // The same for all nodes, because a node may accept only the keys of its own shard.
     const fresh = options.fresh();
     const write: Task = async client => {
-      accepted = await options.probe.write(client, fresh);
+      accepted = await options.probe.write(client, fresh, options.settled);
       return accepted ? 'ok' : 'failed';
     };
     for (const node of options.nodes) if (await attempts.make(node, write)) return true;
@@ -92,13 +94,13 @@ async function checkNodes(
   return attempts.latest();
 }
 
-function isSatisfied(observations: Omit<ProbeObservations, 'writes'>): boolean {
+export function isSatisfied(observations: Omit<ProbeObservations, 'writes'>): boolean {
   const { stale, silent } = unmetChecks(observations);
   return stale.length + silent.length === 0;
 }
 
 /** A round counts for no more than its timeouts explain, so a stall of this machine does not use up the deadline. */
-async function repeat(options: ProbeOptions, deadlineMs: number, round: () => Promise<boolean>): Promise<void> {
+export async function repeat(options: ProbeOptions, deadlineMs: number, round: () => Promise<boolean>): Promise<void> {
   const { clock, signal, nodes, operationTimeoutMs } = options;
   let waitedMs = 0;
   for (let count = 1; !signal?.aborted; count++) {
@@ -112,12 +114,12 @@ async function repeat(options: ProbeOptions, deadlineMs: number, round: () => Pr
   }
 }
 
-type Task = (client: ProbeClient) => Promise<ProbeAttempt['result']>;
+export type Task = (client: ProbeClient) => Promise<ProbeAttempt['result']>;
 
 const requestFailed = new Error('a request of the liveness probe did not succeed');
 
 /** Keeps the last attempt of each node during one step. */
-class Attempts {
+export class Attempts {
   private readonly options: ProbeOptions;
   private readonly start: Nanos;
   private readonly byNode = new Map<NodeName, ProbeAttempt>();

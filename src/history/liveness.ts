@@ -36,6 +36,10 @@ export interface ProbeObservations {
   readonly writes: readonly ProbeAttempt[];
   /** After an accepted write: reads of it or, without visibility, a request to each serving node. */
   readonly checks: readonly ProbeAttempt[];
+  /** The attempts at a write to an existing key that no node accepted. */
+  readonly rejected?: readonly ProbeAttempt[];
+  /** The nodes that accepted writes earlier, and now time out on every write. */
+  readonly hung?: readonly ProbeAttempt[];
 }
 
 export interface LivenessRecord extends ProbeObservations {

@@ -39,6 +39,7 @@ export const brokenStores = {
   'turns read-only': except(({ hit, writes }) => (hit && writes ? unavailable : undefined)),
   hangs: except(({ hit }) => (hit ? null : undefined)),
   'hangs on writes': except(({ hit, writes }) => (hit && writes ? null : undefined)),
+  'two nodes hang on writes': except(({ node, hit, writes }) => (hit && writes && node !== 'n1' ? null : undefined)),
   invents: ({ create, forge }) => {
     const state = create();
     let isDone = false;
@@ -87,6 +88,10 @@ export const brokenStores = {
 
 export const healthyStores = {
   healthy,
+  'a demoted primary rejects with an unknown outcome': except(({ node, hit, writes, phase }) => {
+    if (!writes || node === (hit ? 'n2' : 'n1')) return undefined;
+    return phase === 'liveness' ? { type: 'info', error: 'not primary' } : unavailable;
+  }),
   // The fault moves the primary.
   'read-only replicas': except(({ node, hit, writes }) =>
     writes && node !== (hit ? 'n2' : 'n1') ? unavailable : undefined,

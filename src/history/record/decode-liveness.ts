@@ -6,7 +6,7 @@ import { Members } from './members.ts';
 /** Throws `Malformed`. */
 export function decodeLiveness(line: Members): LivenessRecord {
   const members = new Members(line.record('probe'), 'probe.');
-  members.only(['status', 'readFunctions', 'visibility', 'serving', 'writes', 'checks']);
+  members.only(['status', 'readFunctions', 'visibility', 'serving', 'writes', 'checks', 'rejected', 'hung']);
   return {
     status: members.oneOf('status', probeStatuses),
     readFunctions: members.strings('readFunctions'),
@@ -14,6 +14,8 @@ export function decodeLiveness(line: Members): LivenessRecord {
     serving: members.strings('serving'),
     writes: decodeAttempts(members, 'writes'),
     checks: decodeAttempts(members, 'checks'),
+    ...('rejected' in members.raw && { rejected: decodeAttempts(members, 'rejected') }),
+    ...('hung' in members.raw && { hung: decodeAttempts(members, 'hung') }),
   };
 }
 

@@ -8,6 +8,7 @@ import type { NodeName, ProcessId } from '../../base/names.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 import type { CompletionEvent, HistoryEvent, InvokeEvent, PhaseName } from '../../history/event.ts';
 import { isWrite } from '../../workloads/writes.ts';
+import { Successes } from './successes.ts';
 
 export class Activity {
   nextProcess: ProcessId = 0;
@@ -15,6 +16,9 @@ export class Activity {
   greatestNumber = 0;
   /** The last successful invocation of each function in the main phase. Read-only transactions are left out. */
   readonly lastSuccess = new Map<string, InvokeEvent>();
+  readonly successes = new Successes();
+  /** The result of the last successful final read. */
+  lastFinalResult: unknown;
   /** The functions invoked in the main phase, likewise. */
   readonly invoked = new Set<string>();
   /** Nodes that answered a final read, and whether they answered their latest one. */
@@ -59,17 +63,21 @@ export class Activity {
     }
   }
 
-  private complete({ process, type }: CompletionEvent): void {
+  private complete({ process, type, value }: CompletionEvent): void {
     const invocation = this.pending.get(process);
     this.pending.delete(process);
     if (invocation === undefined || invocation.node === null) return;
     const { node, f } = invocation;
     if (this.phase === 'final-reads' && (type === 'ok' || this.finalReaders.has(node)))
       this.finalReaders.set(node, type === 'ok');
+    if (this.phase === 'final-reads' && type === 'ok') this.lastFinalResult = value;
     if (this.phase !== 'main') return;
     if (isWrite(invocation, [])) {
       this.invoked.add(f);
-      if (type === 'ok') this.lastSuccess.set(f, invocation);
+      if (type === 'ok') {
+        this.lastSuccess.set(f, invocation);
+        this.successes.add(node, invocation);
+      }
     }
     if (this.activeFaults > 0) return;
     const functions = this.recent.get(node);

@@ -15,6 +15,7 @@ import type { Stage } from '../stage.ts';
 import type { Activity } from './activity.ts';
 import { declaredProbe } from './declared-probe.ts';
 import { defaultProbe } from './default-probe.ts';
+import { probeEarlierWrites } from './earlier-writes.ts';
 
 export interface LivenessOptions extends Stage, Pick<PlannedRun, 'system'> {
   readonly activity: Activity;
@@ -62,7 +63,7 @@ async function observe(
   });
   asker.nextProcess = activity.nextProcess;
   let fresh = activity.greatestNumber;
-  const observations = await runProbe({
+  const probing: ProbeOptions = {
     probe,
     nodes: plan.nodes.toSorted((a, b) => Number(b === last.node) - Number(a === last.node)),
     visibility: isShared ? 'every-node' : 'some-node',
@@ -71,16 +72,21 @@ async function observe(
     writers: readFunctions.length === 0 && activity.finalReaders.size === 0 ? servingNodes(options, false) : [],
     send: (node, invocation) =>
       asker.ask(node, invocation).then(
-        ({ completion }) => completion,
+        ({ completion, isLate }) => (isLate ? { ...completion, errorCode: 'timeout' as const } : completion),
         (error: unknown) => notConnected(messageOf(error)),
       ),
     fresh: () => ++fresh,
+    // A borrowed probe does not know what the final reads of the workload return.
+    settled: isShared && options.agreed && probe === options.workload.probe ? activity.lastFinalResult : undefined,
     ...deadlines(options),
     operationTimeoutMs,
     clock,
     signal,
-  });
-  return { status: 'probed', ...observations };
+  };
+  const observations = await runProbe(probing);
+  // The operations of a workload without a probe may block by design.
+  const further = declared && (await probeEarlierWrites(probing, observations, activity.successes.matching(writes)));
+  return { status: 'probed', ...observations, ...further };
 }
 
 /** As long as the final reads wait for a silent node. Replicas that have just missed that deadline get no second write. */

@@ -1,5 +1,5 @@
 /** The liveness probe transfers between two new accounts. */
-import type { Probe } from '../../generator/probe.ts';
+import { type Probe, wasProcessed } from '../../generator/probe.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 
 /** Beyond the accounts of the self-test. */
@@ -14,5 +14,8 @@ export const probe: Probe = {
       // An earlier attempt with an unknown outcome may have moved money too.
       return Array.isArray(balances) && balances[0] < 0 && balances[1] > 0;
     };
+  },
+  async rewrite(writer, _fresh, { f, key, value }) {
+    return f !== 'transfer' || wasProcessed(await writer.send({ f, key, value }));
   },
 };

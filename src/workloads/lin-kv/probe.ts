@@ -11,4 +11,14 @@ export const probe: Probe = {
       return value === fresh || value === fresh + 1;
     };
   },
+  async rewrite(writer, fresh, { f, key }) {
+    if (f !== 'write' && f !== 'cas') return true;
+    if (f === 'cas') {
+      // However weak the store, a swap from the value that it shows succeeds once the key is left alone.
+      const shown = (await writer.call({ f: 'read', key, value: null })) ?? null;
+      if (shown !== null) return (await writer.send({ f, key, value: [shown, fresh] })).type === 'ok';
+    }
+    await writer.call({ f: 'write', key, value: fresh });
+    return true;
+  },
 };

@@ -1,10 +1,16 @@
 /** The liveness probe writes a new key, because an old one may have a timestamp from a clock that was ahead. */
-import type { Probe } from '../../generator/probe.ts';
+import { type Probe, wasProcessed } from '../../generator/probe.ts';
 
 export const probe: Probe = {
   async write(writer, fresh) {
     const key = `probe-${fresh}`;
     await writer.call({ f: 'put', key, value: fresh });
     return async reader => (await reader.call({ f: 'get', key, value: null })) === fresh;
+  },
+  async rewrite(writer, fresh, { f, key }) {
+    if (f !== 'put' && f !== 'remove') return true;
+    // A store may refuse a write that is older than its value, or the removal of an absent key.
+    if (!wasProcessed(await writer.send({ f: 'put', key, value: fresh }))) return false;
+    return f === 'put' || wasProcessed(await writer.send({ f, key, value: null }));
   },
 };

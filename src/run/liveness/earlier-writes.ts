@@ -1,0 +1,69 @@
+/** One write to a new key says little about other keys, functions and nodes, so those that worked earlier are tried too. */
+import type { NodeName } from '../../base/names.ts';
+import { Attempts, isSatisfied, type ProbeOptions, repeat, type Task } from '../../generator/run-probe.ts';
+import type { Invocation } from '../../history/event.ts';
+import type { ProbeAttempt, ProbeObservations } from '../../history/liveness.ts';
+import type { Summary } from './successes.ts';
+
+/** Does nothing if the probe has failed already. */
+export async function probeEarlierWrites(
+  options: ProbeOptions,
+  observed: ProbeObservations,
+  earlier: Summary,
+): Promise<Pick<ProbeObservations, 'rejected' | 'hung'>> {
+  const writer = observed.writes.find(({ result }) => result === 'ok')?.node;
+  if (writer === undefined || !isSatisfied(observed)) return {};
+  const others = options.nodes.filter(node => node !== writer);
+  // Without reads, the checks were writes. A node that serves no reads either is subject to the rules for silent nodes.
+  const covered = observed.checks.filter(({ result }) => observed.visibility === 'none' || result === 'failed');
+  const formerWriters = others.filter(node => earlier.nodes.has(node) && !covered.some(each => each.node === node));
+  return {
+    rejected: await findRejected({ ...options, nodes: [writer, ...others] }, earlier.sample),
+    hung: await findHung(options, formerWriters),
+  };
+}
+
+/** Nothing is read back, because an old value with a timestamp from a fast clock may rightly win. */
+async function findRejected(options: ProbeOptions, sample: readonly Invocation[]): Promise<readonly ProbeAttempt[]> {
+  const rewrite = options.probe.rewrite?.bind(options.probe);
+  if (!rewrite) return [];
+  for (const earlier of sample) {
+    const attempts = new Attempts(options);
+    const task: Task = async client => ((await rewrite(client, options.fresh(), earlier)) ? 'ok' : 'failed');
+    await repeat(options, options.writeDeadlineMs, async () => {
+      for (const node of options.nodes) if (await attempts.make(node, task)) return true;
+      return false;
+    });
+    if (attempts.latest().every(({ result }) => result !== 'ok')) return attempts.latest();
+  }
+  return [];
+}
+
+/** Only a timeout is a hang: a client may report the rejection by a demoted primary as an unknown outcome. */
+async function findHung(options: ProbeOptions, nodes: readonly NodeName[]): Promise<readonly ProbeAttempt[]> {
+  const { probe, fresh } = options;
+  const timedOut = new Set<NodeName>();
+  const attempts = new Attempts({
+    ...options,
+    async send(node, invocation) {
+      const completion = await options.send(node, invocation);
+      if (completion.errorCode === 'timeout') timedOut.add(node);
+      return completion;
+    },
+  });
+  const task: Task = async client => {
+    const accepted = await probe.write(client, fresh());
+    // Leaves a queue empty.
+    if (probe.isConsumed && typeof accepted === 'function') await accepted(client);
+    return accepted ? 'ok' : 'failed';
+  };
+  let pending = nodes;
+  await repeat(options, options.writeDeadlineMs, async () => {
+    timedOut.clear();
+    // One at a time, so that the writes cannot block each other.
+    for (const node of pending) if (await attempts.make(node, task)) timedOut.delete(node);
+    pending = [...timedOut];
+    return pending.length === 0;
+  });
+  return attempts.latest().filter(({ node }) => timedOut.has(node));
+}
