@@ -25,7 +25,8 @@ const builtIn = new WeakSet<Model>();
 
 export function upgradeModel(given: Model): Model {
   const isDerived = given.hints !== undefined;
-  const isOld = given.isRead !== undefined || (isDerived && (given.partition !== undefined || given.byProcess !== undefined));
+  const isOld =
+    given.isRead !== undefined || (isDerived && (given.partition !== undefined || given.byProcess !== undefined));
   if (!isOld || builtIn.has(given) || given.spansKeys !== undefined) return given;
   const model = boundCopy(given);
   const { ignoresProcess, ...inherited } = model.hints ?? { ignoresProcess: true };

@@ -15,7 +15,8 @@ import type { RunFacts } from '../run/run.ts';
 import { abortedBy, harnessProblem, type Problem, type RunRecord, type ViolationProblem } from './record.ts';
 import { crossedThresholds, type Threshold } from './thresholds.ts';
 
-export type Checked = Pick<Judgement, 'header' | 'results' | 'diagnosis' | 'coverage' | 'truncated'>;
+export type Checked = Pick<Judgement, 'header' | 'results' | 'diagnosis' | 'coverage'> &
+  Partial<Pick<Judgement, 'truncated'>>;
 
 /** A history that is checked on its own has no facts. */
 export function recordOf(

@@ -12,6 +12,7 @@ import type { Checker, CheckResult } from '../checker/checker.ts';
 import { sumOf } from '../checker/measure/availability.ts';
 import { planRun } from '../config/plan/plan-run.ts';
 import { policyOf, savedPolicy } from '../config/policy.ts';
+import type { Judgement } from '../judge/judging.ts';
 import type { Policy } from '../outcome/policy.ts';
 import { recordOf } from '../outcome/problems.ts';
 import { waivedSignatures, withQuarantine } from '../outcome/quarantine.ts';
