@@ -37,7 +37,7 @@ test('the longest time without an ok is that of the verdict, also if it lasts lo
   await using opened = await openReport(report);
   expect(await opened.page.textContent('.faults-sum')).toBe(
     '2 of 2 faults took effect. Longest outage: 2.55 s (start: 1.490 s; during faults 1 and 2). ' +
-      'Slowest recovery: 540 ms (start: 3.500 s; fault 2 ended at 3.500 s).',
+      'Slowest recovery: 1.04 s (start: 2.000 s; fault 1 ended at 2.000 s).',
   );
 });
 

@@ -26,7 +26,7 @@ export function staleness(context: Context): HTMLElement | null {
   if (found === null || found.reads === 0) return null;
   const { age } = found;
   const heading = { id: 'staleness', title: 'Stale reads', state: context.state };
-  const answer = element('p', { class: 'response' }, sentence(found));
+  const answer = element('p', { class: 'answer' }, sentence(found));
   if (age === null) return frame(heading, answer);
   const byAge = element('div', {}, element('h3', {}, 'By age'), ageHistogram(found.histogram), quantiles(age));
   const byNode = element('div', {}, element('h3', {}, 'By node'), nodeTable(found));
