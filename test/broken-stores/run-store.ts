@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { nanosPerMs } from '../../src/base/time.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import type { RunRequest } from '../../src/config/request.ts';
@@ -18,9 +18,6 @@ import { FakeCluster } from '../fault/fake-cluster.ts';
 import { backupAndRestore, withBackups } from './backups.ts';
 import { type Reference, referenceFor } from './reference.ts';
 import type { Store } from './stores.ts';
-
-const out = mkdtempSync(join(tmpdir(), 'ordeal-stores-'));
-afterAll(() => rmSync(out, { recursive: true, force: true }));
 
 interface Options extends RunRequest {
   readonly reference?: Reference;
@@ -74,7 +71,9 @@ export async function runStore(store: Store, options: Options) {
       }),
     }),
   };
-  const directory = createRunDirectory(mkdtempSync(join(out, 'run-')), plan);
+  const out = mkdtempSync(join(tmpdir(), 'ordeal-stores-'));
+  onTestFinished(() => rmSync(out, { recursive: true, force: true }));
+  const directory = createRunDirectory(out, plan);
   const facts = await clock.run(run({ ...planned, plan, system, directory, clock, signal, onEvent }));
   const policy = { ...defaultPolicy, thresholds: plan.thresholds ?? [] };
   const { judgement, verdict } = (await judgeRun({ ...planned, plan, directory, facts, policy }))();
