@@ -48,6 +48,13 @@ export class CodedFailure extends DefiniteError {
   }
 }
 
+/** The store rejected the credentials, or requires some. `reason` is what it said. Ends the run as a configuration error. */
+export class LoginRejected extends CodedFailure {
+  constructor(reason: string, options?: ErrorOptions) {
+    super({ error: reason, errorCode: 'login-rejected' }, options);
+  }
+}
+
 /**
  * A definite error means that the operation had no effect and never will. That claim needs a `source`: the place in the server's
  * code or documentation that shows it.
@@ -74,6 +81,7 @@ export async function withoutEffect<T>(answer: Promise<T>): Promise<T> {
 
 /** Throws the error of opening a connection as a `DefiniteError`, because nothing was sent. */
 export function couldNotConnect(error: unknown): never {
+  if (error instanceof CodedFailure) throw error;
   throw new CodedFailure(
     { error: `could not connect: ${messageOf(error)}`, errorCode: 'unreachable' },
     { cause: error },

@@ -15,6 +15,8 @@ import type { Endpoint } from '../runtime/docker/spec.ts';
 import type { ClientPipe } from '../runtime/processes/client-processes.ts';
 import type { Program } from '../runtime/processes/program.ts';
 import type { Client } from './client.ts';
+import type { ConnectionKey, ConnectionSpec } from './connection-spec.ts';
+import type { Resolver } from './routing.ts';
 import type { ConnectOptions } from './socket.ts';
 
 /** `S` is the schema of the settings: `--set reads=serializable`. */
@@ -36,6 +38,8 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
   promises?(settings: z.output<S>, workload: string): readonly string[];
   /** TCP ports of a node that the functions below use. */
   readonly ports: readonly number[];
+  /** The keys of the `connection` block that the client honours. Any other is a configuration error. @default none */
+  readonly connectionKeys?: readonly ConnectionKey[];
   /** How long a client waits for one answer. Null: as usual. */
   operationTimeoutMs?(workload: string): number | null;
   /**
@@ -66,8 +70,8 @@ export interface ClusterContext<S> {
   readonly nodes: readonly NodeName[];
   /** Where this port of the node is reached from this machine. */
   readonly endpoint: (node: NodeName, port: number) => Endpoint;
-  /** The node that has this address, in the containers' network or in the overlay; null when no node has it. */
-  readonly nodeAt: (address: string) => NodeName | null;
+  readonly nodeAt: Resolver;
+  readonly connection: ConnectionSpec;
   readonly settings: S;
   readonly workload: string;
   /** What a read of that workload returns that finds nothing. @default null */
@@ -98,10 +102,10 @@ export function nodeKnownAs({ nodes, nodeAt }: ClusterContext<unknown>, host: st
 
 /** How to connect to this port of the node. */
 export function portOf(
-  { endpoint, node, clock, signal, directory }: NodeContext<unknown>,
+  { endpoint, node, clock, signal, directory, connection }: NodeContext<unknown>,
   port: number,
 ): ConnectOptions {
-  return { endpoint: endpoint(node, port), clock, signal, directory };
+  return { ...connection, endpoint: endpoint(node, port), clock, signal, directory };
 }
 
 export interface ConnectContext<S> extends NodeContext<S> {

@@ -7,8 +7,9 @@
 import { connect, type Socket } from 'node:net';
 import { type Clock, withDeadline } from '../base/time.ts';
 import type { Endpoint } from '../runtime/docker/spec.ts';
+import type { ConnectionSpec } from './connection-spec.ts';
 
-export interface ConnectOptions {
+export interface ConnectOptions extends ConnectionSpec {
   readonly endpoint: Endpoint;
   readonly clock: Clock;
   /** How long connecting and greeting may take together. @default 1000 */

@@ -1,30 +1,45 @@
 /**
  * Encrypts a connection to a store.
  *
- * The name in the certificate is not compared: a store is reached at an address that its certificate does not know. Only who
- * signed the certificate counts.
+ * A node is reached at an address that its certificate does not list, so the name is verified only if `serverName` is set.
  */
-import type { Socket } from 'node:net';
-import { connect, type TLSSocket } from 'node:tls';
+import { isIP, type Socket } from 'node:net';
+import { type ConnectionOptions, checkServerIdentity, connect, type TLSSocket } from 'node:tls';
 
-/** Plain JSON, because it is part of a plan. */
+/** Certificates and the key are PEM text. */
 export interface TlsSpec {
-  /** The certificates of the authorities to trust, in PEM. @default those that Node trusts */
+  /** The authorities to trust. @default those that Node trusts */
   readonly ca?: string;
+  /** The client certificate. */
+  readonly cert?: string;
+  readonly key?: string;
+  /** Sent as SNI, and required in the server's certificate. */
+  readonly serverName?: string;
   /** Accepts every certificate. */
   readonly insecure?: boolean;
 }
 
+export type TlsOptions = Pick<TlsSpec, 'ca' | 'cert' | 'key'> & {
+  readonly servername?: string;
+  readonly rejectUnauthorized: boolean;
+  readonly checkServerIdentity: NonNullable<ConnectionOptions['checkServerIdentity']>;
+};
+
+/** Options for `tls.connect`, which most drivers accept as they are. */
+export function tlsOptions({ serverName, insecure = false, ...pem }: TlsSpec): TlsOptions {
+  return {
+    ...pem,
+    ...(serverName !== undefined && isIP(serverName) === 0 && { servername: serverName }),
+    rejectUnauthorized: !insecure,
+    checkServerIdentity: (_, certificate) =>
+      serverName === undefined ? undefined : checkServerIdentity(serverName, certificate),
+  };
+}
+
 /** Nothing of a request is sent before this resolves. */
-export function encrypted(socket: Socket, { ca, insecure = false }: TlsSpec): Promise<TLSSocket> {
+export function encrypted(socket: Socket, tls: TlsSpec): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
-    const trusted = ca === undefined ? {} : { ca };
-    const secure = connect({
-      socket,
-      ...trusted,
-      rejectUnauthorized: !insecure,
-      checkServerIdentity: () => undefined,
-    });
+    const secure = connect({ socket, ...tlsOptions(tls) });
     secure.once('secureConnect', () => resolve(secure));
     secure.on('error', error => {
       const hint = secure.authorizationError ? '; tls: {ca: FILE} sets the trusted CA' : '';

@@ -38,6 +38,12 @@ const fates = {
   'command-failed': 'none',
   /** A test command exited with the code of SIGKILL. */
   'command-killed': 'none',
+  /** The node did not execute the operation, because another node is responsible for it. */
+  'wrong-node': 'none',
+  /** The node redirected the client to an address that belongs to no node. */
+  'unresolved-redirect': 'none',
+  /** The node rejected the credentials, or one side rejected the other's certificate. */
+  'login-rejected': 'none',
 } as const satisfies Record<string, Fate>;
 
 export type OperationErrorCode = keyof typeof fates;

@@ -30,6 +30,8 @@ export interface Completion<O = unknown> {
   /** For display. No decision depends on it. */
   readonly error?: string;
   readonly errorCode?: OperationErrorCode;
+  /** With the code `wrong-node`: the node to ask instead, by any name or address that it advertises. Not recorded. */
+  readonly redirect?: string;
 }
 
 /**

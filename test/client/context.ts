@@ -15,6 +15,7 @@ export function contextOf({ settings: schema }: Protocol, surroundings: Surround
     workload: 'g-set',
     settings: schema.parse(settings) as never,
     nodeAt: () => null,
+    connection: {},
     process: 0,
     random: Random.fromSeed('test'),
     clock: systemClock(),

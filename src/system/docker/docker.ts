@@ -69,7 +69,8 @@ async function open(description: DockerDescription, settings: Settings, options:
   const contextOf = (of: DockerCluster, signal: AbortSignal): ClusterContext<Settings> => ({
     nodes,
     endpoint: (node, port) => of.endpoint(node, port),
-    nodeAt: address => of.nodeAt(address),
+    nodeAt: host => (nodes.includes(host) ? host : of.nodeAt(host)),
+    connection: {},
     settings,
     workload,
     empty,
