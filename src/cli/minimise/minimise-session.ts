@@ -99,7 +99,16 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const { runs = 10 } = flags;
   using trials = temporaryFolder('minimise');
   const suspects = diagnosis.findings.find(each => signaturesOf(each).includes(signature))?.cases[0].faults ?? [];
-  const minimal = await shownSteps(planned, { ...flags, ...limits, runs, out: trials.path, signature, suspects });
+  const budgetMs = flags.budget * (1 - historyShare);
+  const minimal = await shownSteps(planned, {
+    ...flags,
+    ...limits,
+    budgetMs,
+    runs,
+    out: trials.path,
+    signature,
+    suspects,
+  });
   const { before, after, example, elapsedMs } = minimal;
   if (example === null && limits.signal.aborted) return;
   const { episode: _, ...smallest } = minimal.plan;
@@ -121,11 +130,12 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     excused: waivedSignatures(policyOf(planned)),
     model: planned.workload.model ?? undefined,
   };
-  using time = signalAfter(systemClock(), historyBudgetMs);
   const reproduce = runAgain(shownPath(file));
   // That a node has died is in no history.
   const isInHistory = diagnosis.findings.some(each => signaturesOf(each).includes(signature));
-  const history = isInHistory ? await smallestHistory(request, { out, signature, reproduce, budget: time.signal }) : '';
+  const history = isInHistory
+    ? await smallestHistory(request, { out, signature, reproduce, budget: limits.budget })
+    : '';
   const lines = [
     planLine(plan),
     ...(plan.schedule.length > 0 ? [scheduleTable(plan)] : []),
@@ -142,8 +152,8 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   process.stdout.write(`${history}\n${lines.join('\n')}\n`);
 }
 
-/** The budget of the steps may be used up, and a small history is worth a minute more. */
-const historyBudgetMs = 60_000;
+/** The part of the budget that is reserved for shrinking the history. */
+const historyShare = 1 / 10;
 
 type StepsOptions = Omit<MinimiseOptions, 'pool' | 'onTry' | 'onStep'> &
   Pick<MinimiseFlags, 'jobs'> & { readonly out: string };
@@ -167,6 +177,7 @@ function inWords({ failed, runs }: Counts): string {
 }
 
 function notAgain({ runs, passed }: Counts): string {
+  if (runs === 0) return 'No smaller plan reproduced the failure, and there was no time to repeat the original.';
   const others = runs > passed ? ` (${runs - passed} failed differently or had no verdict)` : '';
   return `The failure was not reproduced in ${countOf(runs, 'run')}${others}, nor by any smaller plan. Try more runs: --runs ${5 * runs}`;
 }

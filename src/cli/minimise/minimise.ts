@@ -21,7 +21,9 @@ export const subcommand = new Command('minimise')
   .description('Shrinks a failed run to a small plan with a known failure rate, and a minimal history.')
   .argument('[run]', 'a run directory, or a history from any tool', '.ordeal/latest')
   .addOption(
-    new Option('--budget <duration>', 'stop shrinking after this time').argParser(durationMs).default(600_000, '10m'),
+    new Option('--budget <duration>', 'time limit; runs that have started still finish')
+      .argParser(durationMs)
+      .default(600_000, '10m'),
   )
   .option('--out <directory>', 'output directory (default: the run directory; for a history, the current folder)')
   .optionsGroup('For a run:')

@@ -1,12 +1,14 @@
 /**
  * Makes a plan smaller, step by step, as long as it shows the same finding as often as before.
  *
- * A run fails by chance, so each step is judged by repetitions. They end as soon as too many have passed.
+ * A run fails by chance, so each step is judged by repetitions. They end as soon as too many have passed, or when the step
+ * has used its share of the remaining time. A short budget therefore means fewer repetitions, not fewer steps.
  *
  * How it can mislead: among many steps, some get through by luck. So the rate of the result is counted anew, and if it has fallen,
  * a few plans are tried that are a little larger.
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { type Clock, nanosPerMs, signalAfter, systemClock } from '../../base/time.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { shows } from '../../outcome/run.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
@@ -22,8 +24,11 @@ export interface MinimiseOptions {
   readonly suspects: readonly number[];
   /** Repetitions for each step. */
   readonly runs: number;
-  /** When it is aborted, no more steps are tried. */
+  /** When it is aborted, no more runs start. Those under way finish. */
   readonly budget: AbortSignal;
+  /** No run starts after this time either. It is divided among the steps and the final measurement. @default unlimited */
+  readonly budgetMs?: number;
+  readonly clock?: Clock;
   /** When it is aborted, not even the result is counted. */
   readonly signal: AbortSignal;
   readonly onTry: (words: string) => void;
@@ -32,7 +37,7 @@ export interface MinimiseOptions {
 
 export interface MinimalPlan {
   readonly plan: Plan;
-  /** Null when a smaller plan failed every time, so that the first one was not repeated. */
+  /** Null when a smaller plan failed every time, or time was short, so that the first one was not repeated. */
   readonly before: Counts | null;
   readonly after: Counts;
   /** A run of `plan` that shows the finding; null when the plan is that of the first failure and has not failed again. */
@@ -49,12 +54,23 @@ interface Tried {
 
 /** So many steps are tried before the plan itself is repeated. */
 const boldSteps = 6;
+/** The part of the remaining time in which one step may start runs. */
+const stepShare = 1 / 4;
+/** The part of the budget that is reserved for measuring the result. */
+const resultShare = 1 / 5;
 
 /** Rejects with the error of the plan if that cannot be run at all. */
 export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions): Promise<MinimalPlan> {
-  const { runs, budget, signal, signature, onStep } = options;
-  const count = ({ plan, words }: PlanStep, limits: Limits) =>
-    countFailures({ ...planned, plan }, words, { ...options, ...limits });
+  const { runs, budget, budgetMs = Infinity, clock = systemClock(), signal, signature, onStep } = options;
+  const began = clock.now();
+  const leftMs = (): number => (budget.aborted ? 0 : budgetMs - (clock.now() - began) / nanosPerMs);
+  const mayStep = (): boolean => leftMs() >= budgetMs * resultShare && leftMs() > 0;
+  const count = async ({ plan, words }: PlanStep, limits: Limits, share = stepShare): Promise<Tried> => {
+    using time = signalAfter(clock, budgetMs === Infinity ? undefined : share * leftMs());
+    const timeIsUp = AbortSignal.any([budget, time.signal]);
+    return await countFailures({ ...planned, plan }, words, { ...options, ...limits, timeIsUp });
+  };
+  let isCutShort = false;
   let best: Tried = { plan: planned.plan, counts: { failed: 0, passed: 0, runs: 0 }, example: null };
   /** By the text of a plan, the fewest failures that it did not reach. */
   const missed = new Map<string, number>();
@@ -62,11 +78,12 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
   const takeOne = async (steps: readonly PlanStep[], needed: number): Promise<boolean> => {
     for (const step of steps) {
       const text = canonicalJson(step.plan);
-      if (budget.aborted || needed > runs || needed >= (missed.get(text) ?? Infinity)) continue;
-      const next = await count(step, { needed, runs, timeIsUp: budget });
-      const isTaken = next.counts.failed >= needed;
-      // The end of the budget says nothing against a step.
-      if (isTaken || !budget.aborted) onStep(step.words, next.counts, isTaken);
+      if (needed > runs || needed >= (missed.get(text) ?? Infinity)) continue;
+      isCutShort = !mayStep();
+      if (isCutShort) return false;
+      const next = await count(step, { needed, runs });
+      const isTaken = failuresPer(runs, next) >= needed;
+      onStep(step.words, next.counts, isTaken);
       if (isTaken) best = next;
       if (isTaken) return true;
       missed.set(text, needed);
@@ -78,49 +95,61 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
 
   // Repeating a long plan costs most. Nobody needs its rate if a much smaller one fails every time.
   const isCertain = await takeOne(fewerFaults(planned, options.suspects).slice(0, boldSteps), runs);
-  if (!isCertain) {
-    best = await count({ words: 'the original plan', plan: planned.plan }, { needed: 0, runs, timeIsUp: signal });
+  const isRepeated = !isCertain && planned.plan.timeLimitMs < stepShare * leftMs();
+  if (isRepeated) {
+    best = await count({ words: 'the original plan', plan: planned.plan }, { needed: 0, runs });
     onStep('the original plan', best.counts, true);
   }
   const first = best;
   // A rate that has risen may fall a little, but never below the first one.
-  const needed = (): number => Math.max(1, first.counts.failed, best.counts.failed - 1);
+  const needed = (): number => Math.max(1, failuresPer(runs, first), failuresPer(runs, best) - 1);
   for (let previous: Tried | null = null; previous !== best; ) {
     previous = best;
     for (const reduce of reductions) while (await takeOne(reduce(now(), suspects()), needed()));
-    while (await takeOne(surerPlans(now()), best.counts.failed + 2));
+    while (await takeOne(surerPlans(now()), failuresPer(runs, best) + 2));
   }
-  const isCutShort = budget.aborted && !signal.aborted;
-  const before = isCertain ? null : first.counts;
-  if (best.plan === planned.plan || signal.aborted) return { ...best, before, after: best.counts, isCutShort };
-  const last = { runs: 2 * runs, timeIsUp: signal };
-  let result = await count({ words: 'the result', plan: best.plan }, { ...last, needed: 0 });
-  const asOften = Math.ceil((last.runs * first.counts.failed) / first.counts.runs);
-  if (result.counts.failed < asOften) onStep('the smallest plan, measured again', result.counts, false);
+  const common = { before: isRepeated ? first.counts : null, isCutShort: isCutShort && !signal.aborted };
+  if (best.plan === planned.plan || signal.aborted || leftMs() <= 0) return { ...best, ...common, after: best.counts };
+  const lastRuns = 2 * runs;
+  let result = await count({ words: 'the result', plan: best.plan }, { runs: lastRuns, needed: 0 }, 1);
+  const hasFallen = (): boolean => failuresPer(lastRuns, result) < failuresPer(lastRuns, first);
+  if (hasFallen()) onStep('the smallest plan, measured again', result.counts, false);
   for (const step of largerAgain(best.plan, planned.plan)) {
-    if (result.counts.failed >= asOften || signal.aborted) break;
-    const next = await count(step, { ...last, needed: result.counts.failed + 1 });
+    if (!hasFallen() || signal.aborted || leftMs() <= 0) break;
+    const next = await count(step, { runs: lastRuns, needed: result.counts.failed + 1 }, 1);
     const isTaken = next.counts.failed > result.counts.failed;
     onStep(step.words, next.counts, isTaken);
     if (isTaken) result = next;
   }
-  const after = result.counts.runs > 0 ? result.counts : best.counts;
-  return { plan: result.plan, before, after, example: result.example ?? best.example, isCutShort };
+  const after =
+    result.plan !== best.plan || result.counts.runs >= runs ? result.counts : together(result.counts, best.counts);
+  return { ...common, plan: result.plan, after, example: result.example ?? best.example };
+}
+
+function failuresPer(runs: number, { counts }: Tried): number {
+  return counts.runs === 0 ? 0 : (runs * counts.failed) / counts.runs;
+}
+
+function together(one: Counts, other: Counts): Counts {
+  return { failed: one.failed + other.failed, passed: one.passed + other.passed, runs: one.runs + other.runs };
 }
 
 interface Limits {
   /** The repetitions end when so many failures cannot be reached any more. */
   readonly needed: number;
   readonly runs: number;
-  readonly timeIsUp: AbortSignal;
 }
 
-async function countFailures(planned: PlannedRun, words: string, options: MinimiseOptions & Limits): Promise<Tried> {
+async function countFailures(
+  planned: PlannedRun,
+  words: string,
+  options: MinimiseOptions & Limits & { readonly timeIsUp: AbortSignal },
+): Promise<Tried> {
   const { signature, needed, runs } = options;
   options.onTry(words);
   const outcomes: CaseOutcome[] = [];
   const counts = await repeat(
-    { name: planned.plan.system.name, planned, expect: null, sameHistoryAs: null },
+    { name: planned.plan.system.name, planned, expect: null, sameHistoryAs: null, noRetryAfter: options.timeIsUp },
     {
       ...options,
       atMost: runs,

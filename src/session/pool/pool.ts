@@ -34,6 +34,8 @@ export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
 export interface PooledCase extends PlannedCase {
   /** Returns what is run instead, when its turn has come. */
   readonly decide?: () => PlannedRun;
+  /** Once it is aborted, a starved run is not repeated. */
+  readonly noRetryAfter?: AbortSignal;
   readonly onRecorded?: (directory: RunDirectory, plan: Plan) => void;
 }
 
@@ -94,7 +96,7 @@ export class Pool implements AsyncDisposable {
         const { outcome, wasStarved } = await this.attempt(shown, job);
         // A start that fails at once has not run out of time.
         const isSlowStart = outcome.end === 'not-started' && outcome.seconds > 10 && wasStarved;
-        const isOpen = isSlowStart || outcome.retry === 'disturbed';
+        const isOpen = (isSlowStart || outcome.retry === 'disturbed') && !each.noRetryAfter?.aborted;
         if (!isOpen || attempt === mostAttempts || outcome.directory === null) return outcome;
         rmSync(outcome.directory, { recursive: true, force: true });
         this.repeated++;

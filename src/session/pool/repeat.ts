@@ -2,8 +2,8 @@
  * Runs one plan again and again, several times at once, and counts how often it shows a finding.
  */
 import { shows } from '../../outcome/run.ts';
-import type { CaseOutcome, PlannedCase } from '../cases.ts';
-import type { Pool } from './pool.ts';
+import type { CaseOutcome } from '../cases.ts';
+import type { Pool, PooledCase } from './pool.ts';
 
 export interface Counts {
   /** Runs that showed the finding. */
@@ -24,7 +24,7 @@ export interface RepeatOptions {
   readonly onOutcome: (outcome: CaseOutcome) => void;
 }
 
-export async function repeat(each: PlannedCase, options: RepeatOptions): Promise<Counts> {
+export async function repeat(each: PooledCase, options: RepeatOptions): Promise<Counts> {
   const { pool, signature, atMost, isEnough, timeIsUp, onOutcome } = options;
   const enough = new AbortController();
   const unwanted = AbortSignal.any([enough.signal, timeIsUp]);
