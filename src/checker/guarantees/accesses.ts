@@ -1,6 +1,6 @@
 /**
  * The operations that took effect as *accesses* in columns: a read, or a write. A compare-and-set that succeeded is a read, and then a write
- * of the same process. One that was refused found some other value, which says so little that it is left out.
+ * of the same process. One that was refused names no version; see `refusals.ts`.
  *
  * A version is named by the access that wrote it. That takes values of which each is written once to a key.
  */

@@ -23,6 +23,7 @@ import type { Link } from './constraints.ts';
 import { judge } from './judge.ts';
 import { pathOf } from './known.ts';
 import type { Origins } from './origins.ts';
+import { wrongRefusal } from './refusals.ts';
 import { type Guarantee, type Rule, rules } from './rules.ts';
 import { explainPhantom, repeatedWords } from './words.ts';
 
@@ -47,16 +48,22 @@ export function guarantee(name: Guarantee, model: Model, begun = model): Checker
         const detail = repeatedWords(repeated);
         return { ...common, validity: 'unknown', reason: 'unclear', detail, summary: detail };
       }
-      const judged = judge(accesses, rules[name], () => clock.now() >= deadline);
-      if (judged === null) {
+      const isOver = (): boolean => clock.now() >= deadline;
+      const judged = judge(accesses, rules[name], isOver);
+      const refusal =
+        refused > 0 &&
+        judged &&
+        'order' in judged &&
+        wrongRefusal({ data, rule: rules[name], initial: begun.initial, isOver }, operations);
+      if (judged === null || refusal === 'timeout') {
         const detail = `undecided within ${timeMs} ms; raise the budget, or run with fewer clients or fewer faults`;
         return { ...common, validity: 'unknown', reason: 'timeout', detail, summary: detail };
       }
       if ('links' in judged) {
         return failed(counterexample(data, rules[name], citedBy(accesses, rules[name], judged.links)));
       }
-      const but = refused === 0 ? '' : `; ${refused} refused cas ${refused === 1 ? 'was' : 'were'} not checked`;
-      const summary = `no violation in ${countOf(operations.length, 'operation')}${but}`;
+      if (refusal) return failed(refusal);
+      const summary = `no violation in ${countOf(operations.length, 'operation')}`;
       return { ...common, validity: 'valid', witness: ordersOf(accesses, judged.order), summary };
     },
   };

@@ -94,3 +94,21 @@ function trimmed(operations: readonly Operation[]): readonly Operation[] {
     return f !== 'read' || written.has(output) ? [one] : [];
   });
 }
+
+test.each(names)('under %s, a refused cas is wrong exactly if no other value could have been read', name => {
+  const model = modelByName('cas-register');
+  let wrong = 0;
+  const property = fc.property(histories('register'), fc.integer({ min: 1, max: 8 }), (all, length) => {
+    const operations = all.filter(({ key }) => key === 'x').slice(0, length);
+    const last = operations.at(-1);
+    if (last?.f !== 'read' || !isKept(operations, definitions[name]!)) return;
+    const others = operations.map(({ input }) => input).filter(value => value !== last.output);
+    const isExplained = others.some(output => isKept(operations.toSpliced(-1, 1, { ...last, output }), definitions[name]!));
+    const refusal: Operation = { ...last, f: 'cas', input: [last.output, 99], outcome: 'fail', output: 'refused' };
+    const { validity } = guarantee(name, model).check(historyOf(operations.toSpliced(-1, 1, refusal)), defaultBudget);
+    expect(validity).toBe(isExplained ? 'valid' : 'invalid');
+    wrong += Number(!isExplained);
+  });
+  fc.assert(property, { numRuns: 10 * numRuns });
+  expect(wrong).toBeGreaterThan(0);
+});
