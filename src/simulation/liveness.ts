@@ -1,6 +1,7 @@
 /** The liveness phase of an episode: after the final reads, the store must still accept a write and show it. */
 import { type Clock, nanosPerMs } from '../base/time.ts';
 import { finalOperations } from '../checker/convergence/final-reads.ts';
+import { type EarlierWrites, probeEarlierWrites } from '../generator/earlier-writes.ts';
 import { wasProcessed } from '../generator/probe.ts';
 import { type ProbeOptions, runProbe } from '../generator/run-probe.ts';
 import { isForeign } from '../history/event.ts';
@@ -55,7 +56,7 @@ async function observe(cluster: Cluster, clients: Clients, past: Past): Promise<
   const numbers = writes.flatMap(({ value }) => [value].flat(2).filter(part => typeof part === 'number'));
   let fresh = Math.ceil(numbers.reduce((most, number) => Math.max(most, number), 0));
   const state = { isOver: false };
-  const probing = runProbe({
+  const options: ProbeOptions = {
     probe,
     nodes,
     send,
@@ -68,9 +69,21 @@ async function observe(cluster: Cluster, clients: Clients, past: Past): Promise<
     writeDeadlineMs: deadlineMs,
     // A write may lose against one whose clock was ahead, so the second follows soon.
     checkDeadlinesMs: [patienceMs, deadlineMs],
-  }).finally(() => (state.isOver = true));
+  };
+  // Functions without a `rewrite` may block by design.
+  const earlier = earlierWrites(probe.rewrite ? past.writes : []);
+  const probing = runProbe(options)
+    .then(async observed => ({ ...observed, ...(await probeEarlierWrites(options, observed, earlier)) }))
+    .finally(() => (state.isOver = true));
   const [observations] = await Promise.all([probing, cluster.advance(Number.POSITIVE_INFINITY, () => state.isOver)]);
   return { status: 'probed', ...observations };
+}
+
+/** One successful write for each function and key. */
+function earlierWrites(writes: readonly Operation[]): EarlierWrites {
+  const accepted = writes.filter(({ outcome }) => outcome === 'ok');
+  const distinct = new Map(accepted.map(({ f, key, input }) => [JSON.stringify([f, key]), { f, key, value: input }]));
+  return { nodes: new Set(accepted.flatMap(({ node }) => node ?? [])), sample: [...distinct.values()] };
 }
 
 /** What a test asserts of a history. */

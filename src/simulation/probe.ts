@@ -51,6 +51,11 @@ export function unconditionalProbe({ writes, finalReads, nodes, send }: EpisodeP
       // The store may accept only the values that the test generates.
       return type === 'fail' && (await writer.send(write)).type === 'ok';
     },
+    async rewrite(writer, fresh, earlier) {
+      if (!ownerOf(earlier) || ownerOf(earlier)?.probe.isConsumed) return true;
+      const { type } = await writer.send(withNewValue(earlier, fresh) ?? earlier);
+      return type === 'ok' || (type === 'fail' && (await writer.send(earlier)).type === 'ok');
+    },
   };
 }
 

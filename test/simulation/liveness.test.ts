@@ -1,6 +1,8 @@
 /** A simulated store must still work when an episode ends. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { defaultBudget } from '../../src/checker/checker.ts';
+import { liveness } from '../../src/checker/liveness.ts';
 import {
   type ClientRequest,
   type Completion,
@@ -106,4 +108,26 @@ test('the only function of a store may also be its final read', async () => {
   expect(await simulate(onEachNode(1, { f: 'generate' }, [{ f: 'generate' }]), () => node)).toPassCheckers(
     'unique-ids',
   );
+});
+
+test.each([
+  ['one key turns read-only', 'writes-unavailable', { key: 'y', node: null, response: { type: 'fail' } }],
+  ['one node hangs on writes', 'unresponsive-node', { key: null, node: 'n2', response: never }],
+] as const)('a store fails if %s', async (_, kind, broken) => {
+  const values = new Map<unknown, unknown>();
+  const operations = [
+    { atMs: 0, node: 'n1', f: 'write', key: 'x', value: 1 },
+    { atMs: 0, node: 'n2', f: 'write', key: 'y', value: 2 },
+    { atMs: 900, node: 'n1', ...read },
+  ];
+  const history = await simulate({ seed: 1, nodes: 2, faults: [], operations, finalReads: [read] }, machine => ({
+    receive: () => undefined,
+    request({ f, key, value }) {
+      if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
+      if (machine.now() > 500 && (key === broken.key || machine.id === broken.node)) return broken.response;
+      values.set(key, value);
+      return { type: 'ok' };
+    },
+  }));
+  expect(liveness.check(history, defaultBudget)).toMatchObject({ anomalies: [{ kind }] });
 });

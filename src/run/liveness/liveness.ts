@@ -3,6 +3,7 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { messageOf } from '../../client/client.ts';
+import { probeEarlierWrites } from '../../generator/earlier-writes.ts';
 import { type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
 import type { Invocation } from '../../history/event.ts';
 import { type LivenessRecord, noObservations } from '../../history/liveness.ts';
@@ -15,7 +16,6 @@ import type { Stage } from '../stage.ts';
 import type { Activity } from './activity.ts';
 import { declaredProbe } from './declared-probe.ts';
 import { defaultProbe } from './default-probe.ts';
-import { probeEarlierWrites } from './earlier-writes.ts';
 
 export interface LivenessOptions extends Stage, Pick<PlannedRun, 'system'> {
   readonly activity: Activity;

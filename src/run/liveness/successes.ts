@@ -5,7 +5,7 @@ import type { Invocation } from '../../history/event.ts';
 /** Per function, this many of the first keys are kept, and as many of the latest. */
 const keptAtEachEnd = 2;
 
-export interface Summary {
+interface Summary {
   readonly nodes: Set<NodeName>;
   readonly sample: Invocation[];
 }

@@ -1,15 +1,20 @@
 /** One write to a new key says little about other keys, functions and nodes, so those that worked earlier are tried too. */
-import type { NodeName } from '../../base/names.ts';
-import { Attempts, isSatisfied, type ProbeOptions, repeat, type Task } from '../../generator/run-probe.ts';
-import type { Invocation } from '../../history/event.ts';
-import type { ProbeAttempt, ProbeObservations } from '../../history/liveness.ts';
-import type { Summary } from './successes.ts';
+import type { NodeName } from '../base/names.ts';
+import { Attempts, isSatisfied, type ProbeOptions, repeat, type Task } from './run-probe.ts';
+import type { Invocation } from '../history/event.ts';
+import type { ProbeAttempt, ProbeObservations } from '../history/liveness.ts';
+
+export interface EarlierWrites {
+  /** The nodes that accepted one. */
+  readonly nodes: ReadonlySet<NodeName>;
+  readonly sample: readonly Invocation[];
+}
 
 /** Does nothing if the probe has failed already. */
 export async function probeEarlierWrites(
   options: ProbeOptions,
   observed: ProbeObservations,
-  earlier: Summary,
+  earlier: EarlierWrites,
 ): Promise<Pick<ProbeObservations, 'rejected' | 'hung'>> {
   const writer = observed.writes.find(({ result }) => result === 'ok')?.node;
   if (writer === undefined || !isSatisfied(observed)) return {};
