@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { counter } from '../../src/workloads/g-counter/checker.ts';
-import { subsetSums } from '../../src/workloads/shared/subset-sums.ts';
+import { RunningSums } from '../../src/workloads/shared/running-sums.ts';
 import { Story } from '../checker/story.ts';
 import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
 
@@ -149,28 +149,19 @@ describe('subset sums', () => {
       fc.property(numbers, fc.integer({ min: -250, max: 250 }), (given, total) => {
         let sums = new Set([0]);
         for (const number of given) sums = new Set([...sums, ...[...sums].map(sum => sum + number)]);
-        const found = subsetSums(given, 1e6);
+        const found = new RunningSums(given);
         expect([found.least, found.greatest]).toEqual([Math.min(...sums), Math.max(...sums)]);
         expect(found.has(total)).toBe(sums.has(total));
-        for (const sum of sums)
-          expect(subsetSums(given, 0).has(sum), 'without effort nothing possible is refused').toBe(true);
       }),
       { numRuns: 300 },
     );
   });
 
-  test('many equal numbers are cheap, and too many different ones are approximated', () => {
-    const equal = subsetSums(
-      Array.from({ length: 100_000 }, () => 3),
-      1e6,
-    );
+  test('stay exact for many numbers', () => {
+    const equal = new RunningSums(Array.from({ length: 100_000 }, () => 3));
     expect([equal.has(299_997), equal.has(299_998), equal.has(300_003)]).toEqual([true, false, false]);
-    const different = subsetSums(
-      Array.from({ length: 5000 }, (_, index) => 2 * index + 4),
-      1e6,
-    );
-    // No subset adds up to 2, but the approximation cannot tell.
-    expect([different.has(2), different.has(4), different.has(5)]).toEqual([true, true, false]);
+    const different = new RunningSums(Array.from({ length: 5000 }, (_, index) => 2 * index + 4));
+    expect([different.has(2), different.has(4), different.has(5)]).toEqual([false, true, false]);
   });
 });
 

@@ -101,6 +101,6 @@ test('sums that are too scattered to track still include every possible one', ()
     const number = (count < 30 ? 6 : 2) * random.integer(-1e9, 1e9);
     sums.add(number);
     if (random.chance(0.5)) total += number;
-    expect([sums.has(total), sums.has(total + 1), sums.has(sums.greatest + 6)]).toEqual([true, false, false]);
+    expect([sums.allows(total), sums.has(total + 1), sums.has(sums.greatest + 6)]).toEqual([true, false, false]);
   }
 });

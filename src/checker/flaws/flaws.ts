@@ -33,7 +33,9 @@ export interface Flaw {
 export interface Flaws<K extends string> {
   /** Counts a flaw. `explain` is only called for the first few. `violation`: if it is not that of the kind. */
   add(kind: K, explain: () => Flaw, violation?: Violation): void;
-  /** Invalid if anything was found; else unknown if `missing` says which data the checker lacks; else valid. */
+  /** Records that a search gave up, which prevents a pass. */
+  undecided(detail: string): void;
+  /** Invalid if anything was found; else unknown if a search gave up or `missing` says which data the checker lacks; else valid. */
   result(otherwise: { readonly stats: Stats; readonly summary: string; readonly missing?: string | null }): CheckResult;
 }
 
@@ -49,7 +51,11 @@ export function createFlaws<K extends string>(checker: string, kinds: Readonly<R
   const names = Object.keys(kinds) as K[];
   const anomalies = new Map<K, Anomaly[]>(names.map(kind => [kind, []]));
   const shares = new Map(names.map(kind => [kind, new Map<Violation, number>()]));
+  let gaveUp: string | null = null;
   return {
+    undecided(detail) {
+      gaveUp ??= detail;
+    },
     add(kind, explain, violation = kinds[kind].violation) {
       const share = (shares.get(kind)?.get(violation) ?? 0) + 1;
       shares.get(kind)?.set(violation, share);
@@ -72,13 +78,16 @@ export function createFlaws<K extends string>(checker: string, kinds: Readonly<R
           checker,
           validity: 'invalid',
           anomalies: [first, ...others],
-          remainder: missing === null ? 'valid' : 'unknown',
+          remainder: (missing ?? gaveUp) === null ? 'valid' : 'unknown',
           summary: enumerate(
             found.map(([kind, count]) => countOf(count, kinds[kind].noun)),
             names.length,
           ),
           stats: { ...stats, ...Object.fromEntries([...found, ...mixed]) },
         };
+      }
+      if (gaveUp !== null) {
+        return { checker, validity: 'unknown', reason: 'states', detail: gaveUp, summary: gaveUp, stats };
       }
       if (missing !== null) {
         return { checker, validity: 'unknown', reason: 'no-data', detail: missing, summary: missing, stats };

@@ -2,18 +2,16 @@
  * Compares balances with the transfers. Any read shows the opening balances plus some of the transfers that had begun. A read that is
  * up to date includes all that were acknowledged before it.
  *
- * Each account is checked by itself, and then all together as far as the search in `selection.ts` gets.
+ * Each account is checked by itself, and then all together. A read that the search cannot decide prevents a pass.
  */
 import { present } from '../../base/assert.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { Flaw } from '../../checker/flaws/flaws.ts';
+import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, leftOut, showKey } from '../../checker/flaws/words.ts';
 import type { Operation } from '../../history/operation.ts';
-import { RunningSums } from '../shared/running-sums.ts';
-import { subsetSums } from '../shared/subset-sums.ts';
 import { type Balances, effectOn, type Transfer } from './operations.ts';
-import { hasSelection } from './selection.ts';
+import { Reachable } from './reachable.ts';
 
 export interface Snapshot {
   readonly read: Operation;
@@ -25,40 +23,37 @@ export interface Ledger {
   readonly transfers: readonly Transfer[];
   /** The read that stands in for the opening balances; null if the accounts began empty. */
   readonly opening: Snapshot | null;
+  /** A hint that searches share; see `prefixes.ts`. */
+  readonly applied: Set<Transfer>;
 }
 
 const citedTransfers = 20;
-/** With more optional transfers than this, nearly all balances that are possible one by one are possible together. */
-const jointTransfers = 24;
-const steps = { anyRead: 50_000, finalRead: 1_000_000 };
+
+type Undecided = Pick<Flaws<never>, 'undecided'>;
 
 /** The reads that no selection of the transfers begun by then explains. */
-export function underivable(ledger: Ledger, snapshots: readonly Snapshot[]): readonly Snapshot[] {
-  const sums = new Map<string, RunningSums>();
-  const optional: Transfer[] = [];
-  const searched = new Map<string, boolean | null>();
-  const allow = (transfer: Transfer): void => {
-    optional.push(transfer);
-    searched.clear();
-    for (const account of [transfer.from, transfer.to]) {
-      if (!sums.has(account)) sums.set(account, new RunningSums());
-      sums.get(account)?.add(effectOn(account, transfer));
-    }
-  };
-  for (const transfer of reversals(ledger)) allow(transfer);
+export function underivable(ledger: Ledger, snapshots: readonly Snapshot[], flaws: Undecided): readonly Snapshot[] {
+  const reachable = new Reachable(reversals(ledger), ledger.applied);
   let begun = 0;
+  let canPass = true;
   return snapshots
     .toSorted((left, right) => left.read.return - right.read.return)
     .filter(snapshot => {
       while ((ledger.transfers[begun]?.operation.call ?? Infinity) < snapshot.read.return)
-        allow(present(ledger.transfers[begun++]));
+        reachable.add(present(ledger.transfers[begun++]));
       const changes = changesIn(ledger, snapshot);
-      if ([...changes].some(([account, change]) => change !== 0 && !sums.get(account)?.has(change))) return true;
-      if (optional.length > jointTransfers) return false;
-      const question = JSON.stringify([...changes]);
-      if (!searched.has(question)) searched.set(question, hasSelection(optional, changes, steps.anyRead));
-      return searched.get(question) === false;
+      if ([...changes].some(([account, change]) => !reachable.allows(account, change))) return true;
+      // Searches that do not succeed are slow, and one of them settles that there is no pass.
+      if (!canPass) return false;
+      const found = reachable.has(changes);
+      if (found === null) flaws.undecided(tooScattered(snapshot));
+      canPass = found === true;
+      return found === false;
     });
+}
+
+function tooScattered({ read }: Snapshot): string {
+  return `could not decide whether the transfers explain read #${read.id}; use fewer accounts or smaller amounts`;
 }
 
 export function inventedBalances(ledger: Ledger, { read }: Snapshot): Flaw {
@@ -71,7 +66,7 @@ export function inventedBalances(ledger: Ledger, { read }: Snapshot): Flaw {
 }
 
 /** Explains why reads that agree cannot be up to date; null if they can. */
-export function unaccounted(ledger: Ledger, snapshots: readonly Snapshot[]): Flaw | null {
+export function unaccounted(ledger: Ledger, snapshots: readonly Snapshot[], flaws: Undecided): Flaw | null {
   const snapshot = present(snapshots[0]);
   const reads = snapshots.map(({ read }) => read);
   const [call, end] = [Math.max(...reads.map(read => read.call)), Math.max(...reads.map(read => read.return))];
@@ -80,6 +75,7 @@ export function unaccounted(ledger: Ledger, snapshots: readonly Snapshot[]): Fla
   const open = [...begun.filter(({ operation }) => operation.return > call), ...reversals(ledger)];
   const say = `In the end, ${enumerate(reads.map(atNode))} ${reads.length === 1 ? 'says' : 'say'} that`;
   const operations = reads.map(({ id }) => id);
+  const reachable = new Reachable(open, ledger.applied);
   const differences = new Map<string, number>();
   for (const [account, change] of changesIn(ledger, snapshot)) {
     const own = (transfers: readonly Transfer[]) =>
@@ -87,7 +83,7 @@ export function unaccounted(ledger: Ledger, snapshots: readonly Snapshot[]): Fla
     const effects = (transfers: readonly Transfer[]) => own(transfers).map(transfer => effectOn(account, transfer));
     const difference = change - sum(effects(certain));
     differences.set(account, difference);
-    if (subsetSums(effects(open), steps.finalRead).has(difference)) continue;
+    if (reachable.allows(account, difference)) continue;
     const balance = present(snapshot.balances.get(account));
     const rest =
       own(open).length === 0
@@ -98,7 +94,9 @@ export function unaccounted(ledger: Ledger, snapshots: readonly Snapshot[]): Fla
       `what was acknowledged (${countOf(own(certain).length, 'transfer')}) leaves it at ${balance - difference}, and ${rest}.`;
     return citing(ledger, own(begun), { explanation, operations });
   }
-  if (hasSelection(open, differences, steps.finalRead) !== false) return null;
+  const found = reachable.has(differences);
+  if (found === null) flaws.undecided(tooScattered(snapshot));
+  if (found !== false) return null;
   const explanation =
     `${say} the balances are ${showValue(snapshot.read.output)}. No selection of the ${countOf(open.length, 'transfer')} ` +
     `of unknown outcome leads there, together with the ${countOf(certain.length, 'acknowledged transfer')}.`;

@@ -58,7 +58,8 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     return balances ? [{ read, balances }] : [];
   });
   const opening = beginsEmpty ? null : (snapshots.find(({ read }) => read === right?.read) ?? null);
-  const ledger = transfers && snapshots.length === sound.length ? { transfers, opening } : null;
+  const ledger =
+    transfers && snapshots.length === sound.length ? { transfers, opening, applied: new Set<Transfer>() } : null;
   const last = finals.length > 0 ? finals : [...unmarkedFinalRound(history, 'read'), ...sound.slice(-1)];
   const isRestored = rollbacksIn(history).length > 0;
   const lagging = ledger
@@ -102,15 +103,17 @@ function checkBalances(
   flaws: Flaws<'impossible-balance'>,
 ): readonly Operation[] {
   const ends = snapshots.filter(({ read }) => last.some(({ id }) => id === read.id));
-  const loss = provesLoss && ends.length > 0 ? unaccounted(ledger, ends) : null;
+  // First, because earlier reads give hints for the last ones.
+  const invented = underivable(ledger, snapshots, flaws);
+  const loss = provesLoss && ends.length > 0 ? unaccounted(ledger, ends, flaws) : null;
   // Any other balances may as well come from a transfer that was carried out twice.
   if (loss && last.every(({ output }) => isEmpty(output)))
     flaws.add('impossible-balance', () => ({ ...loss, variant: 'forgotten' }), 'lost-write');
   else if (loss) flaws.add('impossible-balance', () => loss);
-  for (const snapshot of underivable(ledger, snapshots)) {
+  for (const snapshot of invented) {
     if (!loss || !ends.includes(snapshot)) flaws.add('impossible-balance', () => inventedBalances(ledger, snapshot));
   }
-  return provesLoss ? [] : ends.filter(end => unaccounted(ledger, [end])).map(({ read }) => read);
+  return provesLoss ? [] : ends.filter(end => unaccounted(ledger, [end], flaws)).map(({ read }) => read);
 }
 
 function allAgree(history: History, finals: readonly Operation[]): boolean {

@@ -1,5 +1,5 @@
 /**
- * Whether some selection of transfers changes all accounts at once by given amounts.
+ * Finds a selection of transfers that changes all accounts at once by given amounts.
  *
  * The problem is NP-complete, so the search is bounded. It settles one account after another, which prunes early.
  */
@@ -8,13 +8,19 @@ import { type Balances, effectOn, type Transfer } from './operations.ts';
 
 const maxTransfers = 500;
 
-/** Null if `steps` did not suffice. */
-export function hasSelection(transfers: readonly Transfer[], changes: Balances, steps: number): boolean | null {
+/** False if there is none, null if `steps` did not suffice. */
+export function findSelection(
+  transfers: readonly Transfer[],
+  changes: Balances,
+  steps: number,
+): ReadonlySet<Transfer> | false | null {
   if (transfers.length > maxTransfers) return null;
   const accounts = [...changes.keys()];
-  const effects = transfers
-    .map(transfer => accounts.map(account => effectOn(account, transfer)))
-    .toSorted((left, right) => right.findIndex(Boolean) - left.findIndex(Boolean));
+  const sorted = transfers
+    .map(transfer => ({ transfer, effect: accounts.map(account => effectOn(account, transfer)) }))
+    .toSorted((left, right) => right.effect.findIndex(Boolean) - left.effect.findIndex(Boolean));
+  const effects = sorted.map(({ effect }) => effect);
+  const selection = new Set<Transfer>();
   const [least, greatest] = [bounds(effects, Math.min), bounds(effects, Math.max)];
   const visited = new Set<string>();
   const search = (count: number, rest: readonly number[]): boolean | null => {
@@ -24,14 +30,15 @@ export function hasSelection(transfers: readonly Transfer[], changes: Balances, 
     const state = `${count} ${rest.join()}`;
     if (visited.has(state)) return false;
     if (visited.add(state).size * accounts.length > steps) return null;
-    const effect = present(effects[count - 1]);
+    const { transfer, effect } = present(sorted[count - 1]);
     const found = search(
       count - 1,
       rest.map((change, at) => change - present(effect[at])),
     );
+    if (found) selection.add(transfer);
     return found === false ? search(count - 1, rest) : found;
   };
-  return search(effects.length, [...changes.values()]);
+  return search(effects.length, [...changes.values()]) && selection;
 }
 
 /** For each number of leading effects, the extreme change that they can make to each account. */

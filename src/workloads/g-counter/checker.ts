@@ -12,7 +12,7 @@
 import { present } from '../../base/assert.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { Budget, Checker } from '../../checker/checker.ts';
+import type { Checker } from '../../checker/checker.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, finalReads, leftOut } from '../../checker/flaws/words.ts';
 import { requireExactSums } from '../../checker/parts/as-meant.ts';
@@ -24,7 +24,6 @@ import { finalAnswers, nothingWritten, withAdvice } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { behind, unmarkedFinalRound } from '../shared/replicas.ts';
 import { RunningSums } from '../shared/running-sums.ts';
-import { type SubsetSums, subsetSums } from '../shared/subset-sums.ts';
 import { operationTypes } from './operations.ts';
 
 const kinds = {
@@ -41,16 +40,13 @@ export const counter: Checker = workloadChecker({
   check,
 });
 
-/** A state of a search costs about as much as this many machine words of a sum. */
-const stepsPerState = 10;
-
 /** Nobody adds up more numbers by hand; then only the read is cited. */
 const citedAdditions = 20;
 
 /** An addition that may have happened: `ok` or `info`. */
 type Addition = Operation<number>;
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>, budget: Budget): Conclusion {
+function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   requireExactSums(model, history);
   const additions: Addition[] = [];
   const reads: Operation<unknown, number>[] = [];
@@ -61,11 +57,12 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>, budget: Budge
   }
   findImpossibleReads(additions, reads, flaws);
   const finals = finalAnswers(history, ['read'], isNumberRead).filter(isNumberRead);
-  const totalsFor = finalJudge(additions, budget);
+  const totalsFor = finalJudge(additions);
   const lagging = unmarkedFinalRound(history, 'read').filter(read => !totalsFor(read).has(Number(read.output)));
   for (const group of impossibleTotals(finals, totalsFor)) {
     flaws.add('impossible-total', () => impossible(group));
   }
+  for (const read of finals) if (totalsFor(read).has(read.output ?? 0) === null) flaws.undecided(tooScattered(read));
   const acknowledged = additions.filter(({ outcome }) => outcome === 'ok').length;
   const unproven =
     finals.length > 0
@@ -109,14 +106,23 @@ function findImpossibleReads(
   flaws: Flaws<'impossible-read'>,
 ): void {
   const sums = new RunningSums();
+  const proven = new Set<number>();
   let begun = 0;
   for (const read of reads.toSorted((left, right) => left.return - right.return)) {
     while ((additions[begun]?.call ?? Infinity) < read.return) sums.add(present(additions[begun++]).input);
-    if (!sums.has(read.output ?? 0)) flaws.add('impossible-read', () => beyond(read, additions.slice(0, begun), sums));
+    const total = read.output ?? 0;
+    const found = proven.has(total) || sums.has(total);
+    if (found) proven.add(total);
+    else if (found === null) flaws.undecided(tooScattered(read));
+    else flaws.add('impossible-read', () => beyond(read, additions.slice(0, begun), sums));
   }
 }
 
-function beyond(read: Operation<unknown, number>, asked: readonly Addition[], limits: SubsetSums): Flaw {
+function tooScattered({ id }: Operation): string {
+  return `could not decide whether the additions explain read #${id}; add small whole numbers`;
+}
+
+function beyond(read: Operation<unknown, number>, asked: readonly Addition[], limits: RunningSums): Flaw {
   const value = read.output ?? 0;
   const words = `the ${countOf(asked.length, 'addition')} that had begun by then`;
   const possible =
@@ -136,32 +142,31 @@ interface Possible {
   readonly certain: readonly Addition[];
   readonly open: readonly Addition[];
   readonly base: number;
-  readonly sums: SubsetSums;
-  has(total: number): boolean;
+  readonly sums: RunningSums;
+  /** Null if undecided. */
+  has(total: number): boolean | null;
 }
 
 /** Most final reads come after the same additions, so the sums are kept for the next read. */
-function finalJudge(additions: readonly Addition[], budget: Budget): (read: Operation) => Possible {
+function finalJudge(additions: readonly Addition[]): (read: Operation) => Possible {
   const known = new Map<string, Possible>();
   return read => {
     const certain = additions.filter(one => one.return < read.call);
     const open = additions.filter(one => one.return >= read.call && one.call < read.return);
     const name = `${certain.length} ${open.map(({ id }) => id).join(' ')}`;
     let possible = known.get(name);
-    if (!possible) known.set(name, (possible = possibleTotals({ certain, open }, budget)));
+    if (!possible) known.set(name, (possible = possibleTotals({ certain, open })));
     return possible;
   };
 }
 
-function possibleTotals({ certain, open }: Pick<Possible, 'certain' | 'open'>, budget: Budget): Possible {
+function possibleTotals({ certain, open }: Pick<Possible, 'certain' | 'open'>): Possible {
   const base = sum(deltasOf(certain));
-  const sums = subsetSums(deltasOf(open), budget.states * stepsPerState);
+  const sums = new RunningSums(deltasOf(open));
   const size = sum(deltasOf(certain).map(Math.abs));
   const isWhole = deltasOf(certain).every(Number.isSafeInteger) && Number.isSafeInteger(size);
   const slack = isWhole ? 0 : 1e-9 * (size + sums.greatest - sums.least);
-  const has = (total: number): boolean =>
-    isWhole ? sums.has(total - base) : total >= base + sums.least - slack && total <= base + sums.greatest + slack;
-  return { certain, open, base, sums, has };
+  return { certain, open, base, sums, has: total => sums.has(total - base, slack) };
 }
 
 /** Final reads with the same value and the same possible totals. */
@@ -180,7 +185,7 @@ function impossibleTotals(
   for (const read of finals) {
     const possible = judge(read);
     const value = read.output ?? 0;
-    if (possible.has(value)) continue;
+    if (possible.has(value) !== false) continue;
     const group = groups.find(other => other.value === value && other.possible === possible);
     if (group) group.reads.push(read);
     else groups.push({ value, possible, reads: [read] });
@@ -213,7 +218,7 @@ function uncited(additions: readonly Addition[]): string {
 }
 
 /** `3`, `any selection of 1, 2 and 4`, `something from 0 to 94`. */
-function selection(open: readonly Addition[], sums: SubsetSums): string {
+function selection(open: readonly Addition[], sums: RunningSums): string {
   if (open.length > 5) return `something from ${sums.least} to ${sums.greatest}`;
   const deltas = deltasOf(open).map(String);
   if (deltas.length === 1) return `0 or ${deltas[0]}`;

@@ -2,12 +2,12 @@
  * The subset sums of a growing list of numbers: the values that a counter or an account can show, given the changes begun so far.
  *
  * The sums are kept as runs of multiples of the common divisor. Small amounts soon merge into a few runs, so an addition takes
- * constant time. With fractions, or with too many runs, gaps are filled: a sum that is rejected is always impossible.
+ * constant time. With fractions, or with too many runs, gaps are filled, and a sum must be confirmed by a search.
  */
 import { present } from '../../base/assert.ts';
 import { countWhile } from '../../base/bisect.ts';
 import { sum } from '../../base/sum.ts';
-import { greatestCommonDivisor } from './subset-sums.ts';
+import { SubsetSearch } from './subset-search.ts';
 
 type Run = [low: number, high: number];
 
@@ -21,9 +21,16 @@ export class RunningSums {
   private isWhole = true;
   private runs: readonly Run[] = [[0, 0]];
   private effortLeft = effort.initial;
+  private isExact = true;
+  private readonly search = new SubsetSearch();
+
+  constructor(numbers: readonly number[] = []) {
+    for (const number of numbers) this.add(number);
+  }
 
   add(number: number): void {
     if (number === 0) return;
+    this.search.add(number);
     this.least += Math.min(0, number);
     this.greatest += Math.max(0, number);
     this.isWhole &&= Number.isSafeInteger(number) && Number.isSafeInteger(this.greatest - this.least);
@@ -34,6 +41,7 @@ export class RunningSums {
     const cost = mustSplit ? sum(this.runs.map(([low, high]) => (high - low) / step + 1)) : this.runs.length;
     this.effortLeft += effort.perNumber;
     if (cost > this.effortLeft) {
+      this.isExact = false;
       this.runs = [[this.least, this.greatest]];
       return;
     }
@@ -42,15 +50,40 @@ export class RunningSums {
     this.runs = merge([...runs, ...runs.map(([low, high]): Run => [low + number, high + number])], this.divisor);
   }
 
-  has(total: number): boolean {
-    const { least, greatest, runs, divisor } = this;
-    if (!this.isWhole) {
-      const slack = 1e-9 * (greatest - least);
-      return total >= least - slack && total <= greatest + slack;
-    }
-    const run = runs[countWhile(runs.length, at => present(runs[at])[1] < total)];
-    return run !== undefined && run[0] <= total && (divisor === 0 || total % divisor === 0);
+  /** Null if undecided. `slack` is the rounding error that `total` may have. */
+  has(total: number, slack = 0): boolean | null {
+    if (!this.isWhole) return this.allows(total, slack) && this.search.has(total, slack + this.roundingError());
+    const whole = Math.round(total);
+    return Math.abs(total - whole) <= slack && this.allows(whole) && (this.isExact || this.search.has(whole, 0));
   }
+
+  /** Without a search, so only `false` is reliable. */
+  allows(total: number, slack = 0): boolean {
+    const margin = slack + this.roundingError();
+    return total >= this.least - margin && total <= this.greatest + margin && this.gapAt(total) === null;
+  }
+
+  /** For a total from `least` to `greatest` that is not allowed, the nearest allowed ones on both sides. */
+  gapAt(total: number): readonly [below: number, above: number] | null {
+    const { runs, divisor } = this;
+    if (!this.isWhole || divisor === 0) return null;
+    const at = countWhile(runs.length, each => present(runs[each])[1] < total);
+    const [low] = present(runs[at]);
+    if (total < low) return [present(runs[at - 1])[1], low];
+    const below = Math.floor(total / divisor) * divisor;
+    return below === total ? null : [below, below + divisor];
+  }
+
+  /** Sums of fractions depend on the order of the additions, but by less than this. */
+  private roundingError(): number {
+    return this.isWhole ? 0 : 1e-9 * (this.greatest - this.least);
+  }
+}
+
+function greatestCommonDivisor(left: number, right: number): number {
+  let [large, small] = [Math.abs(left), Math.abs(right)];
+  while (small > 0) [large, small] = [small, large % small];
+  return large;
 }
 
 function split([low, high]: Run, step: number): readonly Run[] {
