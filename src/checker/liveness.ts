@@ -23,6 +23,8 @@ const kinds = {
 const notProbed = {
   missing: 'the history has no completed liveness probe',
   'not-healed': 'not checked, because the cluster could not be healed',
+  'over-quota':
+    'not checked, because the store reached its quota; raise it, shorten the run, or set liveness to waived',
   'never-wrote': 'not checked, because no write of the workload succeeded',
 } as const;
 
@@ -46,13 +48,16 @@ function check(history: History): CheckResult {
 
 function noData(status: keyof typeof notProbed): CheckResult {
   const detail = notProbed[status];
-  return { checker, validity: 'unknown', reason: 'no-data', detail, summary: detail, stats: { status } };
+  // Unlike a vacuous episode, this one is not excused by others: the store may be stuck.
+  const reason = status === 'over-quota' ? 'unclear' : 'no-data';
+  return { checker, validity: 'unknown', reason, detail, summary: detail, stats: { status } };
 }
 
 function checkProbe(probe: LivenessRecord): CheckResult {
   const { status, visibility, writes, checks, rejected = [], hung = [] } = probe;
   const accepted = writes.find(({ result }) => result === 'ok');
   if (accepted && visibility !== 'none' && checks.length === 0) return noData('missing');
+  if (hung.length === 0 && (accepted ? rejected : writes).some(each => each.isOverQuota)) return noData('over-quota');
   const flaws = createFlaws(checker, kinds);
   const problems: string[] = [];
   const report = (kind: keyof typeof kinds, what: string, attempts: readonly ProbeAttempt[]): void => {

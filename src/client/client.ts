@@ -48,6 +48,21 @@ export class CodedFailure extends DefiniteError {
   }
 }
 
+/** Like a `CodedFailure`, but the operation may have taken effect. */
+export class CodedUncertainty extends Error {
+  readonly errorCode: OperationErrorCode;
+
+  constructor({ error, errorCode }: CodedError) {
+    super(error);
+    this.errorCode = errorCode;
+  }
+}
+
+/** The store has reached a configured limit on its size, so it is right to reject writes. */
+export function quotaExceeded(error: string, { definite }: { readonly definite: boolean }): Error {
+  return new (definite ? CodedFailure : CodedUncertainty)({ error, errorCode: 'quota-exceeded' });
+}
+
 /** The store rejected the credentials, or requires some. `reason` is what it said. Ends the run as a configuration error. */
 export class LoginRejected extends CodedFailure {
   constructor(reason: string, options?: ErrorOptions) {
@@ -91,6 +106,7 @@ export function couldNotConnect(error: unknown): never {
 /** Returns the completion for an error that a client threw. Throws a failed assertion again: it is a bug of ours. */
 export function completionOfError(error: unknown): Completion {
   if (error instanceof CodedFailure) return { type: 'fail', error: error.message, errorCode: error.errorCode };
+  if (error instanceof CodedUncertainty) return { type: 'info', error: error.message, errorCode: error.errorCode };
   return { type: error instanceof DefiniteError ? 'fail' : 'info', error: messageOf(error) };
 }
 

@@ -131,10 +131,13 @@ export class Attempts {
 
   /** Resolves to whether the task succeeded. */
   async make(node: NodeName, task: Task): Promise<boolean> {
-    let exchange = '';
+    let last: Pick<ProbeAttempt, 'exchange' | 'isOverQuota'> = { exchange: '' };
     const send: ProbeClient['send'] = async invocation => {
       const completion = await this.options.send(node, invocation);
-      exchange = describeExchange(invocation, completion);
+      last = {
+        exchange: describeExchange(invocation, completion),
+        ...(completion.errorCode === 'quota-exceeded' && { isOverQuota: true }),
+      };
       return completion;
     };
     const call: ProbeClient['call'] = async invocation => {
@@ -148,7 +151,7 @@ export class Attempts {
     });
     const count = (this.byNode.get(node)?.count ?? 0) + 1;
     const elapsed = Math.round(this.options.clock.now() - this.start);
-    this.byNode.set(node, { node, result, count, elapsed, exchange });
+    this.byNode.set(node, { node, result, count, elapsed, ...last });
     return result === 'ok';
   }
 

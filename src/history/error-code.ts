@@ -44,6 +44,8 @@ const fates = {
   'unresolved-redirect': 'none',
   /** The node rejected the credentials, or one side rejected the other's certificate. */
   'login-rejected': 'none',
+  /** The store has reached a configured limit on its size. */
+  'quota-exceeded': 'none',
 } as const satisfies Record<string, Fate>;
 
 export type OperationErrorCode = keyof typeof fates;

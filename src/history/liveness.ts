@@ -27,6 +27,8 @@ export interface ProbeAttempt {
   readonly elapsed: Nanos;
   /** For display: its last request and the response. */
   readonly exchange: string;
+  /** Whether that response had the error code `quota-exceeded`. */
+  readonly isOverQuota?: boolean;
 }
 
 export interface ProbeObservations {

@@ -131,3 +131,11 @@ test.each([
   }));
   expect(liveness.check(history, defaultBudget)).toMatchObject({ anomalies: [{ kind }] });
 });
+
+test('a store that reports a full quota is neither failed nor passed', async () => {
+  let room = 1;
+  const start = register(({ writes }) => writes && room-- <= 0 && { type: 'fail', errorCode: 'quota-exceeded' });
+  const operations = [{ atMs: 0, node: 'n1', f: 'write', key: 'x', value: 1 }];
+  const history = await simulate({ seed: 1, nodes: 1, faults: [], operations, finalReads: [read] }, start);
+  expect(liveness.check(history, defaultBudget)).toMatchObject({ validity: 'unknown', reason: 'unclear' });
+});

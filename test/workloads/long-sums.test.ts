@@ -92,7 +92,7 @@ test.each([
 ])('a counter with scattered amounts passes only if every read is explained: %o', ({ most, unit }) => {
   const checkWith = (extraRead: number) => {
     const random = Random.fromSeed(1);
-    const story = new Story('g-counter');
+    const story = new Story('g-counter', ['n1']);
     const totals = [0];
     for (let count = 0; count < scaled(1_000); count++) {
       const input = unit * random.integer(2, most);
@@ -101,7 +101,10 @@ test.each([
       if (outcome === 'ok' || random.chance(0.5)) totals.push(totals.at(-1)! + input);
       story.run('n1', 'read', { output: random.pick(totals.slice(-20)) });
     }
-    story.run('n1', 'read', { output: extraRead }).phase('final-reads').run('n1', 'read', { output: totals.at(-1) });
+    story
+      .run('n1', 'read', { output: extraRead })
+      .phase('final-reads')
+      .run('n1', 'read', { output: totals.at(-1) });
     return counter.check(story.history(), defaultBudget);
   };
   const { validity, summary } = checkWith(0);

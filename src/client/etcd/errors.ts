@@ -11,14 +11,14 @@
  * Sources are below `server/etcdserver` of etcd, at commit c34dc7ee0.
  */
 import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
-import { DefiniteError, type KnownError } from '../client.ts';
+import { DefiniteError, type KnownError, quotaExceeded } from '../client.ts';
 import type { HttpAnswer } from '../http-connection.ts';
 
 const early = 'refused before it is proposed to the other members';
 const unpromised = 'the proposal may be in the log and be committed later';
 
 /** `code` is the status code of gRPC. */
-export const etcdErrors: readonly (KnownError<number> & { readonly text: string })[] = [
+export const etcdErrors: readonly (KnownError<number> & { readonly text: string; readonly isQuota?: true })[] = [
   { code: 3, text: 'key is not provided', definite: true, source: 'api/v3rpc/key.go: checkPutRequest', meaning: early },
   {
     code: 3,
@@ -51,6 +51,7 @@ export const etcdErrors: readonly (KnownError<number> & { readonly text: string 
   {
     code: 8,
     text: 'mvcc: database space exceeded',
+    isQuota: true,
     definite: false,
     meaning: 'apply/quota.go applies the write that crosses the quota, and then reports this',
   },
@@ -79,6 +80,7 @@ export function refusal(answer: HttpAnswer): Error {
   const { code, text } = errorIn(answer);
   const known = etcdErrors.find(error => error.code === code && error.text === text);
   const message = `${text} (HTTP ${answer.status}${code === null ? '' : `, gRPC ${code}`})`;
+  if (known?.isQuota) return quotaExceeded(message, known);
   return known?.definite ? new DefiniteError(message) : new Error(message);
 }
 

@@ -10,7 +10,7 @@
  * How it can mislead: a read returns what the server that was asked holds. The routes decide which server that is.
  */
 import { present } from '../../base/assert.ts';
-import { type Client, DefiniteError, messageOf, withoutEffect } from '../client.ts';
+import { type Client, DefiniteError, messageOf, withoutEffect, quotaExceeded } from '../client.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { isDefinite } from './errors.ts';
 import { type Exchange, exchanges } from './operations.ts';
@@ -55,6 +55,7 @@ async function perform(exchange: Exchange, invocation: Invocation, options: Redi
   const reply = await connection.ask(exchange.command(invocation));
   if (isErrorReply(reply)) {
     if (route === leaveOnError) leaveOnError.leave();
+    if (reply.error.startsWith('OOM ')) throw quotaExceeded(reply.error, { definite: true });
     throw isDefinite(reply.error) ? new DefiniteError(reply.error) : new Error(reply.error);
   }
   const completion = exchange.completion(reply);

@@ -9,7 +9,7 @@
  */
 import type { Key } from '../../base/names.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { DefiniteError, withoutEffect } from '../client.ts';
+import { DefiniteError, withoutEffect, quotaExceeded } from '../client.ts';
 import type { Connected, Operations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import { int8, int32 } from '../wire.ts';
@@ -130,6 +130,7 @@ function set(
 
 function written({ error }: Reply): Completion {
   if (error === errorCodes.ok) return { type: 'ok' };
+  if (zooKeeperError(error).name === 'QUOTAEXCEEDED') throw quotaExceeded(showError(error), zooKeeperError(error));
   throw zooKeeperError(error).definite ? new DefiniteError(showError(error)) : new Error(showError(error));
 }
 

@@ -24,13 +24,14 @@ function decodeAttempts(probe: Members, name: string): readonly ProbeAttempt[] {
   if (!Array.isArray(list) || !list.every(isJsonObject)) return probe.mustBe(name, 'a list of objects');
   return list.map((raw, position) => {
     const members = new Members(raw, `probe.${name}.${position}.`);
-    members.only(['node', 'result', 'count', 'elapsed', 'exchange']);
+    members.only(['node', 'result', 'count', 'elapsed', 'exchange', 'isOverQuota']);
     return {
       node: members.string('node'),
       result: members.oneOf('result', attemptResults),
       count: members.whole('count'),
       elapsed: members.whole('elapsed'),
       exchange: members.string('exchange'),
+      ...('isOverQuota' in raw && { isOverQuota: members.boolean('isOverQuota') }),
     };
   });
 }

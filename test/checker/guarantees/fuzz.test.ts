@@ -103,7 +103,9 @@ test.each(names)('under %s, a refused cas is wrong exactly if no other value cou
     const last = operations.at(-1);
     if (last?.f !== 'read' || !isKept(operations, definitions[name]!)) return;
     const others = operations.map(({ input }) => input).filter(value => value !== last.output);
-    const isExplained = others.some(output => isKept(operations.toSpliced(-1, 1, { ...last, output }), definitions[name]!));
+    const isExplained = others.some(output =>
+      isKept(operations.toSpliced(-1, 1, { ...last, output }), definitions[name]!),
+    );
     const refusal: Operation = { ...last, f: 'cas', input: [last.output, 99], outcome: 'fail', output: 'refused' };
     const { validity } = guarantee(name, model).check(historyOf(operations.toSpliced(-1, 1, refusal)), defaultBudget);
     expect(validity).toBe(isExplained ? 'valid' : 'invalid');

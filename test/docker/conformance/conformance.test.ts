@@ -36,8 +36,8 @@ describe.each([...groupBy(selected, ({ server, profile }) => `${server.client}/$
       workload: workloadByName(cell.operations),
     });
     let rejected = 0;
-    const onEvent = ({ type }: HistoryEvent): void => {
-      if (type === 'fail' || type === 'info') rejected++;
+    const onEvent = (event: HistoryEvent): void => {
+      if ('errorCode' in event && event.errorCode === 'quota-exceeded') rejected++;
     };
     const { verdict, directory } = await runAndJudge({ ...planned, system }, { out, keep: 'failures', onEvent });
     expect(verdict.verdict, [...verdict.reasons, directory.plan].join('\n')).toBe('pass');
