@@ -14,6 +14,7 @@ import type { Random } from '../base/random.ts';
 import type { Clock } from '../base/time.ts';
 import type { FaultRecord, Forgettable } from '../history/event.ts';
 import type { Capability, Cluster } from '../runtime/cluster.ts';
+import type { FaultAuditTraits } from './audit-traits.ts';
 import type { AwaitedState } from './awaited-state.ts';
 import type { LinkTable } from './link-table.ts';
 
@@ -48,6 +49,8 @@ export interface FaultKind extends Importable {
   /** Null when there is nothing to do to these targets; `whyNothing` then says why. */
   readonly prepare: (context: FaultContext, parameters: Parameters) => Fault | null;
   readonly whyNothing?: string;
+  /** How `ordeal audit` uses the fault. */
+  readonly audit?: FaultAuditTraits;
   /** How `ordeal doctor` tries the fault, where the default parameters would not show an effect within 0.7 s. */
   readonly trial?: { readonly parameters?: Parameters; readonly forMs?: number };
 }

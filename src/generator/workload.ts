@@ -1,6 +1,7 @@
 /**
  * A workload: the operations of the clients, the model of correct answers, and the checkers that judge them.
  */
+import type { Guarantee } from '../base/claims.ts';
 import type { Importable } from '../base/imports.ts';
 import type { Key, NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
@@ -76,6 +77,21 @@ export interface Workload extends Importable {
   accounts?(): Accounts;
   /** Shows that the healed store still works. @default that of `operationsOf`, or else `main` continues until a write succeeds */
   readonly probe?: Probe;
+  /** How `ordeal audit` uses the workload. */
+  readonly audit?: WorkloadAuditTraits;
+}
+
+export interface WorkloadAuditTraits {
+  /** 1 for workloads that reveal most kinds of bugs, 3 for narrow ones. @default 2, or 3 if it borrows its operations */
+  readonly rank?: 1 | 2 | 3;
+  /** What a pass shows besides integrity, convergence and recovery. @default durability, and consistency if it has a model */
+  readonly checks?: readonly Guarantee[];
+  /** Fault kinds that it was designed for. */
+  readonly faults?: readonly string[];
+  /** Entries of `through` with which even a correct store fails. */
+  readonly unsoundThrough?: readonly string[];
+  /** A transactional store must promise one of these levels to pass. */
+  readonly needsIsolation?: readonly string[];
 }
 
 export function keysOf({ keysOf: own }: Pick<Workload, 'keysOf'>, invocation: Invocation): readonly Key[] {

@@ -16,6 +16,7 @@ import { targetSize } from '../target.ts';
 export const backup: FaultKind = {
   name: backupKind,
   summary: 'takes a backup on one node while clients use the store',
+  audit: { family: 'maintenance', rank: 3, isExclusive: true },
   holds: 'disk',
   forgets: 'nothing',
   needsFreshCluster: true,
@@ -27,6 +28,7 @@ export const backup: FaultKind = {
 export const restore: FaultKind = {
   name: restoreKind,
   summary: 'kills all processes, replaces their data with the last backup, and restarts them at the end',
+  audit: { family: 'maintenance', after: backupKind },
   holds: 'disk',
   forgets: 'disk',
   needsFreshCluster: true,

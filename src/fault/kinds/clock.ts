@@ -30,6 +30,9 @@ const schema = z.strictObject({
 export const clock: FaultKind = {
   name: 'clock',
   summary: 'moves wall clocks forward or back, and resets them at the end',
+  audit: {
+    variants: [{ target: 'primaries', parameters: { direction: 'back' } }, { parameters: { direction: 'forward' } }],
+  },
   holds: 'clock',
   forgets: 'nothing',
   schema,

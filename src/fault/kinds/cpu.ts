@@ -17,6 +17,7 @@ const schema = z.strictObject({ cpus: z.number().min(0.01).max(64).default(0.05)
 export const cpu: FaultKind = {
   name: 'cpu',
   summary: 'limits processes to a fraction of a CPU',
+  audit: { rank: 3, variants: [{ target: 'primaries' }, { target: 'followers' }] },
   holds: 'limits',
   forgets: 'nothing',
   schema,

@@ -15,6 +15,7 @@ const schema = z.strictObject({ direction: z.enum(['in', 'out', 'both']).default
 export const cutClients: FaultKind = {
   name: 'cut-clients',
   summary: 'disconnects clients from nodes: drops requests, responses or both',
+  audit: { family: 'clients', rank: 3, variants: [{ parameters: { direction: 'out' } }, {}] },
   holds: 'links',
   forgets: 'nothing',
   schema,

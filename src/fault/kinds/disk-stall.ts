@@ -17,6 +17,10 @@ const schema = z.strictObject({ kill: z.boolean().default(false) });
 export const diskStall: FaultKind = {
   name: 'disk-stall',
   summary: 'blocks all writes to the data disk; kill: true kills the node during the stall',
+  audit: {
+    family: 'disk',
+    variants: [{ target: 'primaries', parameters: { kill: true }, forMs: 400 }, { target: 'primaries' }],
+  },
   holds: 'process',
   forgets: 'memory',
   needsFreshCluster: true,

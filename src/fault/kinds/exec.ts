@@ -19,6 +19,7 @@ const schema = z.strictObject({ begin: command, end: command, proof: command.opt
 export const exec: FaultKind = {
   name: 'exec',
   summary: 'runs a custom command inside nodes, and an undo command at the end',
+  audit: { family: 'custom' },
   holds: 'process',
   forgets: 'memory',
   needsFreshCluster: true,

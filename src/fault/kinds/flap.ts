@@ -22,6 +22,7 @@ const schema = z.strictObject({ downMs: duration.default(300), upMs: duration.de
 export const flap: FaultKind = {
   name: 'flap',
   summary: 'repeatedly cuts and restores all links of the targets',
+  audit: { family: 'partition', rank: 3, variants: [{ target: 'primaries' }, { target: 'followers' }] },
   holds: 'links',
   forgets: 'nothing',
   schema,

@@ -51,6 +51,7 @@ export const duplicate = linkFault({
 export const reorder = linkFault({
   name: 'reorder',
   summary: 'holds messages back with a given probability, so that later ones overtake them',
+  audit: { rank: 3 },
   schema: z.strictObject({
     probability: probability.default(0.3),
     withinMs: milliseconds.min(1).default(50),
@@ -64,6 +65,7 @@ export const reorder = linkFault({
 export const corrupt = linkFault({
   name: 'corrupt',
   summary: 'flips one bit of a message with a given probability',
+  audit: { rank: 3 },
   schema: z.strictObject({ probability: probability.default(0.1) }),
   needs: 'corrupt',
   effect: 'corrupted',
@@ -75,6 +77,7 @@ export const corrupt = linkFault({
 export const bandwidth = linkFault({
   name: 'bandwidth',
   summary: 'limits bandwidth, in kilobits per second',
+  audit: { rank: 3 },
   schema: z.strictObject({ rateKbit: z.number().min(1).max(10_000_000).default(128) }),
   needs: 'rate',
   effect: 'throttled',
@@ -86,7 +89,7 @@ export const bandwidth = linkFault({
 
 type Effects = Omit<LinkRule, 'from' | 'to'>;
 
-interface LinkFaultOptions<S extends z.ZodObject> extends Pick<FaultKind, 'name' | 'summary' | 'trial'> {
+interface LinkFaultOptions<S extends z.ZodObject> extends Pick<FaultKind, 'name' | 'summary' | 'trial' | 'audit'> {
   readonly schema: S;
   readonly needs: 'loss' | 'delay' | 'duplicate' | 'reorder' | 'corrupt' | 'rate';
   /** The counter that shows that the fault took effect. */

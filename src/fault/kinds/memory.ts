@@ -23,6 +23,7 @@ const schema = z.strictObject({
 export const memory: FaultKind = {
   name: 'memory',
   summary: 'limits memory until the kernel kills the processes, and restarts them at the end',
+  audit: { rank: 3, variants: [{ forMs: 2_500 }] },
   holds: 'limits',
   forgets: 'memory',
   schema,

@@ -64,6 +64,20 @@ const schema = z.strictObject({
 export const partition: FaultKind = {
   name: 'partition',
   summary: `cuts links between nodes: ${Object.keys(shapes).join(', ')}`,
+  audit: {
+    family: 'partition',
+    rank: 1,
+    variants: [
+      { target: 'primaries', parameters: { shape: 'isolate' } },
+      { parameters: { shape: 'random-halves' } },
+      { target: 'followers', parameters: { shape: 'isolate' } },
+      { target: 'primaries', parameters: { shape: 'one-way' } },
+      { parameters: { shape: 'bridge' } },
+      { parameters: { shape: 'majorities-ring' } },
+      { parameters: { shape: 'all' } },
+      { target: 'one', parameters: { shape: 'isolate', reject: true } },
+    ],
+  },
   holds: 'links',
   forgets: 'nothing',
   schema,

@@ -18,6 +18,12 @@ const words: readonly string[] = ['one', 'minority', 'majority', 'all', 'random'
 export const pauseClients: FaultKind = {
   name: 'pause-clients',
   summary: 'pauses clients that run in separate processes, and resumes them at the end',
+  audit: {
+    variants: [
+      { target: 'all', forMs: 4_000 },
+      { target: 'majority', forMs: 4_000 },
+    ],
+  },
   holds: 'clients',
   forgets: 'nothing',
   needs: () => ['pause-clients'],

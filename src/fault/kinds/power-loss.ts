@@ -13,6 +13,14 @@ import { deathOf, killNode, revive } from '../node-state.ts';
 export const powerLoss: FaultKind = {
   name: 'power-loss',
   summary: 'kills processes, discards their unsynced writes, and restarts them at the end',
+  audit: {
+    family: 'power-loss',
+    rank: 1,
+    variants: [
+      { target: 'all', forMs: 700 },
+      { target: 'primaries', forMs: 1_000 },
+    ],
+  },
   holds: 'disk',
   forgets: 'memory',
   needsFreshCluster: true,

@@ -17,6 +17,16 @@ import { awaitStatus, deathOf, killNode, revive } from '../node-state.ts';
 export const kill: FaultKind = {
   name: 'kill',
   summary: 'kills processes with SIGKILL, and restarts them at the end',
+  audit: {
+    rank: 1,
+    variants: [
+      { target: 'all', forMs: 500 },
+      { target: 'primaries', forMs: 800 },
+      { target: 'majority', forMs: 600 },
+      { target: 'followers', forMs: 600 },
+      { target: 'primaries', when: 'primary-alone', forMs: 3_000 },
+    ],
+  },
   holds: 'process',
   forgets: 'memory',
   needs: () => ['kill'],
@@ -36,6 +46,7 @@ const terminateSchema = z.strictObject({ graceMs: z.number().int().min(0).max(lo
 export const terminate: FaultKind = {
   name: 'terminate',
   summary: 'stops processes with SIGTERM, or SIGKILL after a grace period, and restarts them at the end',
+  audit: { rank: 3, variants: [{ target: 'primaries' }, { target: 'all' }] },
   holds: 'process',
   forgets: 'memory',
   schema: terminateSchema,
@@ -76,6 +87,7 @@ const pauseSchema = z.strictObject({
 export const pause: FaultKind = {
   name: 'pause',
   summary: 'pauses processes and resumes them at the end',
+  audit: { rank: 1, variants: [{ target: 'primaries' }, { target: 'minority' }] },
   holds: 'process',
   forgets: 'nothing',
   schema: pauseSchema,

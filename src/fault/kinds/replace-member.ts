@@ -15,6 +15,7 @@ import { targetSize } from '../target.ts';
 export const replaceMember: FaultKind = {
   name: 'replace-member',
   summary: 'removes a member from the cluster, deletes its data, and adds it as a new member at the end',
+  audit: { family: 'maintenance', variants: [{ target: 'primaries' }, { target: 'followers' }] },
   holds: 'disk',
   forgets: 'disk',
   needsFreshCluster: true,

@@ -20,6 +20,7 @@ const schema = z.strictObject({ periodMs: z.number().int().min(100).max(60_000).
 export const restartLoop: FaultKind = {
   name: 'restart-loop',
   summary: 'repeatedly kills and restarts processes, like a crash loop',
+  audit: { rank: 3, variants: [{ forMs: 3_000 }] },
   holds: 'process',
   forgets: 'memory',
   schema,

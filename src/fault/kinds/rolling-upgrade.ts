@@ -28,6 +28,15 @@ type Options = z.output<typeof schema>;
 export const rollingUpgrade: FaultKind = {
   name: 'rolling-upgrade',
   summary: 'restarts the nodes one at a time with another version; back: true rolls them back at the end',
+  audit: {
+    family: 'maintenance',
+    isExclusive: true,
+    variants: [
+      { forMs: 9_000 },
+      { target: 'one', parameters: { back: true }, forMs: 4_000 },
+      { parameters: { back: true }, forMs: 20_000 },
+    ],
+  },
   holds: 'process',
   forgets: 'memory',
   needsFreshCluster: true,

@@ -6,6 +6,7 @@
  * workloads are expected to pass and to fail.
  */
 import type { z } from 'zod';
+import type { Claims, Tuning } from '../../base/claims.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
 import type { ClusterContext, NodeContext, Protocol } from '../../client/protocol.ts';
@@ -17,6 +18,12 @@ import type { SystemDefaults } from '../system.ts';
 export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends Protocol<S> {
   /** What the store keeps by default under the faults that its page names, and a run that shows where this ends. */
   readonly expected?: Expected;
+  /**
+   * What the vendor documents that the store does not guarantee. A setting may remove an exception but never add one, so that
+   * an audit reports unsafe settings. @default no exceptions
+   */
+  claims?(settings: z.output<S>): Claims;
+  readonly tuning?: Tuning;
   /** `workload` is the one that the user chose, if any. */
   defaults(settings: z.output<S>, workload?: string): SystemDefaults;
   /** How one node is made. Pure. */

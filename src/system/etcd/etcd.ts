@@ -4,7 +4,7 @@
  * Each node is the plain server with its arguments and without a shell, so any image with `etcd` on its path will do.
  * Its elections are quick (300 ms), so that a fault of a few seconds is long for it.
  */
-import type { z } from 'zod';
+import { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { etcdPort, etcdProtocol } from '../../client/etcd/etcd.ts';
@@ -19,6 +19,16 @@ import { members, peerUrl } from './members.ts';
 const settings = etcdProtocol.settings.extend({
   image: imageSetting({ program: 'etcd', example: 'quay.io/coreos/etcd:v3.5.17', builtIn: 'etcd 3.4 of Debian' }),
   ...goSettings('etcd'),
+  'snapshot-count': z
+    .string()
+    .regex(/^[1-9]\d{0,8}$/, 'must be a positive integer')
+    .default('10000')
+    .describe('log entries between snapshots'),
+  'batch-limit': z
+    .string()
+    .regex(/^[1-9]\d{0,8}$/, 'must be a positive integer')
+    .default('10000')
+    .describe('writes per commit of the backend (backend-batch-limit)'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -28,6 +38,19 @@ const metricsPort = 2381;
 export const etcd = {
   ...etcdProtocol,
   summary: 'etcd 3.4: keys and locks, replicated by Raft',
+  claims: ({ lock }) => ({
+    except:
+      lock === 'fenced'
+        ? []
+        : [
+            {
+              guarantees: ['durability'],
+              workloads: ['locked-set'],
+              reason: 'a lease can expire while its holder still writes; use lock=fenced',
+            },
+          ],
+  }),
+  tuning: { 'snapshot-count': ['10', '200'], 'batch-limit': ['10'] },
   expected: {
     keeps: 'every write, and linearizable reads, under any fault',
     breaks: { finds: 'stale reads', settings: { reads: 'serializable' }, nemesis: 'partition-primary' },
@@ -63,7 +86,7 @@ function pod(context: PodContext<Settings>): NodeSpec {
 }
 
 /** `existing`: the other nodes have a cluster, in which this one is a new member. */
-function configuration({ node, nodes }: PodContext<Settings>, cluster: 'new' | 'existing'): string {
+function configuration({ node, nodes, settings: chosen }: PodContext<Settings>, cluster: 'new' | 'existing'): string {
   return JSON.stringify({
     name: node.name,
     'data-dir': '/data',
@@ -80,9 +103,10 @@ function configuration({ node, nodes }: PodContext<Settings>, cluster: 'new' | '
     // Otherwise a member that was cut off returns with a high term and deposes the leader when the fault is healed.
     'pre-vote': true,
     // Each file of the log takes 64 MiB from the beginning: with more of them the volume would fill up.
-    'snapshot-count': 10_000,
+    'snapshot-count': Number(chosen['snapshot-count']),
     'max-wals': 1,
     'max-snapshots': 2,
+    'backend-batch-limit': Number(chosen['batch-limit']),
     // Old values are deleted every five minutes; otherwise they would fill the volume in a long run.
     'auto-compaction-mode': 'revision',
     'auto-compaction-retention': '10000',

@@ -20,6 +20,7 @@ export const galera = {
   ...mysqlProtocol,
   name: 'galera',
   summary: 'MariaDB 10.11 with Galera: every node accepts writes, and all agree on their order',
+  tuning: { 'log-size': ['4M'] },
   expected: {
     keeps: 'every element of a set, when a node is isolated',
     breaks: { finds: 'stale reads', workload: 'lin-kv', nemesis: 'none', settings: { 'sync-wait': 'off' } },

@@ -14,6 +14,15 @@ type Settings = z.output<typeof settings>;
 export const hazelcast = {
   ...hazelcastProtocol,
   summary: 'Hazelcast 5.3: data in memory, in maps or in the CP subsystem, which is replicated by Raft',
+  claims: () => ({
+    except: [
+      {
+        guarantees: ['durability', 'convergence', 'recovery'],
+        under: ['crash'],
+        reason: 'without CP persistence, a member that crashed cannot rejoin',
+      },
+    ],
+  }),
   expected: {
     keeps: 'linearizable values in the CP subsystem, while one node at a time is isolated or paused',
     breaks: { finds: 'lost increments', workload: 'cas-counter', settings: { data: 'map' }, nemesis: 'partition-one' },

@@ -20,6 +20,24 @@ export const hdfs = {
   ...webHdfsProtocol,
   name: 'hdfs',
   summary: 'HDFS 3.5: one NameNode, and DataNodes that each have a copy of every file',
+  claims: ({ sync }) => ({
+    except: [
+      {
+        guarantees: ['durability', 'convergence', 'recovery'],
+        under: ['data-loss'],
+        reason: 'the only NameNode has the only copy of the namespace',
+      },
+      ...(sync === 'on-close'
+        ? []
+        : [
+            {
+              guarantees: ['durability'],
+              under: ['power-loss'],
+              reason: 'DataNodes do not sync, unless sync=on-close',
+            } as const,
+          ]),
+    ],
+  }),
   expected: {
     keeps: 'every file that was written and then renamed, and one winner of each exclusive create',
     breaks: { finds: 'reads of empty files', nemesis: 'none', settings: { writes: 'in-place' } },

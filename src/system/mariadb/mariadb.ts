@@ -12,6 +12,7 @@ export const mariadb = {
   ...mysqlProtocol,
   name: 'mariadb',
   summary: 'MariaDB 10.11, a single server',
+  tuning: { 'log-size': ['4M'] },
   expected: {
     keeps: 'serializable transactions, and every one that it has acknowledged',
     breaks: { finds: 'lost elements', workload: 'g-set', nemesis: 'kill-one', settings: { flush: '0' } },

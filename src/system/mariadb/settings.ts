@@ -13,6 +13,10 @@ export const mariadbSettings = mysqlProtocol.settings.extend({
     .describe(
       'whether a repeatable-read transaction fails if it changes a row that others have changed meanwhile (innodb_snapshot_isolation)',
     ),
+  'log-size': z
+    .enum(['16M', '4M'])
+    .default('16M')
+    .describe('the size of the redo log; a smaller one forces more checkpoints (innodb_log_file_size)'),
   flush: z
     .enum(['1', '2', '0'])
     .default('1')
@@ -38,7 +42,7 @@ export const createData = `rm -rf /data/new; cp -r /opt/mariadb/empty /data/new;
 /** `start` is a script that gets the options of the server as its arguments. */
 export function server(
   start: string,
-  { 'snapshot-isolation': snapshots, flush }: MariadbSettings,
+  { 'snapshot-isolation': snapshots, flush, 'log-size': logSize }: MariadbSettings,
   options: Readonly<Record<string, string>> = {},
 ): NodeSpec {
   const all = {
@@ -48,7 +52,7 @@ export function server(
     'skip-name-resolve': 'ON',
     'max-connections': '200',
     'innodb-buffer-pool-size': '64M',
-    'innodb-log-file-size': '16M',
+    'innodb-log-file-size': logSize,
     'innodb-lock-wait-timeout': '1',
     'innodb-snapshot-isolation': snapshots,
     'innodb-flush-log-at-trx-commit': flush,

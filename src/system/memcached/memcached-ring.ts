@@ -13,6 +13,9 @@ const betweenServers = ['partition', 'loss', 'delay', 'duplicate', 'reorder', 'c
 export const memcachedRing = {
   ...memcachedRingProtocol,
   summary: 'several memcached servers, sharded on the client by consistent hashing',
+  claims: () => ({
+    except: [{ guarantees: ['durability'], under: ['crash'], reason: 'memcached keeps its data only in memory' }],
+  }),
   expected: {
     keeps: 'linearizable reads and writes, until a server is killed or leaves the ring',
     breaks: { finds: 'lost writes', nemesis: 'pause-one', settings: { eject: 'on' } },

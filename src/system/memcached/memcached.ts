@@ -17,6 +17,9 @@ const settings = memcachedProtocol.settings.extend({ image: imageSetting });
 export const memcached = {
   ...memcachedProtocol,
   summary: 'memcached, a single server that keeps everything in memory',
+  claims: () => ({
+    except: [{ guarantees: ['durability'], under: ['crash'], reason: 'memcached keeps its data only in memory' }],
+  }),
   expected: {
     keeps: 'linearizable reads and writes, until it is killed',
     breaks: { finds: 'lost writes', nemesis: 'kill-one' },

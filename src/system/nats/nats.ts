@@ -23,6 +23,18 @@ type Settings = z.output<typeof settings>;
 export const nats = {
   ...natsProtocol,
   summary: 'NATS 2.9 with JetStream: streams and key-value buckets, replicated by Raft',
+  claims: ({ sync }) => ({
+    except:
+      sync === 'always'
+        ? []
+        : [
+            {
+              guarantees: ['durability', 'convergence'],
+              under: ['power-loss'],
+              reason: 'JetStream acknowledges before it syncs, unless sync=always',
+            },
+          ],
+  }),
   expected: {
     keeps: 'acknowledged messages, when nodes are briefly isolated',
     breaks: { finds: 'lost updates', workload: 'lin-kv', settings: { reads: 'leader' }, nemesis: 'none' },

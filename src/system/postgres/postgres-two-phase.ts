@@ -41,6 +41,15 @@ const port = 8080;
 export const postgresTwoPhase = {
   name: 'postgres-two-phase',
   summary: 'a coordinator (n1) whose transactions change two PostgreSQL 15 servers (two-phase commit)',
+  claims: () => ({
+    except: [
+      {
+        guarantees: ['durability', 'convergence', 'recovery'],
+        under: ['data-loss'],
+        reason: 'each node has the only copy of its data',
+      },
+    ],
+  }),
   expected: {
     keeps: 'strictly serializable transactions over both servers, whatever is killed',
     breaks: { finds: 'lost money', nemesis: 'kill-by-role', settings: { decisions: 'forgotten' } },

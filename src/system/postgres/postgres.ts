@@ -18,6 +18,7 @@ const settings = postgresProtocol.settings.extend({
     .enum(['on', 'off'])
     .default('on')
     .describe('whether a transaction is in the log on disk before it is acknowledged (synchronous_commit)'),
+  buffers: z.enum(['16MB', '1MB']).default('16MB').describe('the size of the page cache (shared_buffers)'),
   image: imageSetting({ program: 'postgres', example: 'postgres:18', builtIn: 'PostgreSQL from Debian' }),
 });
 type Settings = z.output<typeof settings>;
@@ -25,6 +26,7 @@ type Settings = z.output<typeof settings>;
 export const postgres = {
   ...postgresProtocol,
   summary: 'PostgreSQL 15, a single server or with a standby that serves reads',
+  tuning: { buffers: ['1MB'] },
   expected: {
     keeps: 'the isolation that it guarantees, and every transaction that it has acknowledged',
     breaks: {
@@ -55,7 +57,7 @@ export const postgres = {
 function pod({
   node,
   nodes,
-  settings: { image, standby, lock, 'synchronous-commit': synchronous },
+  settings: { image, standby, lock, buffers, 'synchronous-commit': synchronous },
 }: PodContext<Settings>): NodeSpec {
   const [first] = nodes;
   const expected = standby === 'on' ? 2 : 1;
@@ -71,6 +73,6 @@ function pod({
   return server({
     image,
     primary: node.name === first.name ? '' : first.peerAddress,
-    parameters: { synchronous_commit: synchronous },
+    parameters: { synchronous_commit: synchronous, shared_buffers: buffers },
   });
 }

@@ -25,6 +25,9 @@ const nodesFile = '/ordeal/nodes.conf';
 export const redisCluster = {
   ...redisClusterProtocol,
   summary: 'Redis Cluster: keys sharded across primaries, with slot migration',
+  claims: () => ({
+    except: [{ guarantees: ['durability'], under: ['data-loss'], reason: 'this cluster has no replicas' }],
+  }),
   expected: {
     keeps: 'every write, also while keys move from node to node',
     breaks: { finds: 'lost writes', nemesis: 'move-shards', settings: { reshard: 'slots-only' } },

@@ -37,6 +37,15 @@ type Settings = z.output<typeof settings>;
 export const redisSentinel = {
   ...redisSentinelProtocol,
   summary: 'Redis with replicas, and sentinels that replace the primary',
+  claims: () => ({
+    except: [
+      {
+        guarantees: ['durability'],
+        under: ['partition', 'crash', 'pause', 'power-loss', 'network', 'disk', 'data-loss', 'resources'],
+        reason: 'replication is asynchronous, so a failover can lose acknowledged writes',
+      },
+    ],
+  }),
   expected: {
     keeps: 'every write, as long as the primary is not replaced',
     breaks: { finds: 'lost elements', nemesis: 'isolate-primary-long' },

@@ -12,6 +12,10 @@ import { asArguments, dataPath, image, imageSetting, persistenceSetting, serverD
 const settings = redisProtocol.settings.extend({
   persistence: persistenceSetting,
   image: imageSetting,
+  'rewrite-after': z
+    .enum(['64mb', '4kb'])
+    .default('64mb')
+    .describe('the smallest log that is rewritten (auto-aof-rewrite-min-size)'),
   'restore-as': z
     .enum(['auto', 'dump.rdb'])
     .default('auto')
@@ -23,6 +27,7 @@ const settings = redisProtocol.settings.extend({
 export const redis = {
   ...redisProtocol,
   summary: 'Redis, a single server',
+  tuning: { 'rewrite-after': ['4kb'] },
   expected: {
     keeps: 'every write, because its log is synced each time',
     breaks: { finds: 'lost elements', settings: { persistence: 'snapshot' }, nemesis: 'kill-one' },
@@ -35,7 +40,10 @@ export const redis = {
     return {
       image: image(chosen.image),
       entrypoint: ['redis-server'],
-      command: asArguments(serverDirectives(chosen.persistence)),
+      command: asArguments([
+        `auto-aof-rewrite-min-size ${chosen['rewrite-after']}`,
+        ...serverDirectives(chosen.persistence),
+      ]),
       data: { path: dataPath },
       backup: {
         take: `redis-cli -e SAVE && cp ${dataPath}/dump.rdb $ORDEAL_BACKUP`,

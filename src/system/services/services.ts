@@ -49,6 +49,15 @@ const client: HttpClientSpec = {
 export const services = {
   name: 'services',
   summary: 'two services that synchronise over REST and RabbitMQ: one accepts orders, one keeps the stock',
+  claims: () => ({
+    except: [
+      {
+        guarantees: ['durability', 'convergence', 'recovery'],
+        under: ['data-loss'],
+        reason: 'each service has the only copy of its data',
+      },
+    ],
+  }),
   expected: {
     keeps: 'every order: it is executed once, or cancelled, whatever is killed or isolated',
     breaks: { finds: 'repeated steps', nemesis: 'kill-one', settings: { consumer: 'naive' } },

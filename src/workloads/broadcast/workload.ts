@@ -11,6 +11,7 @@ import { maelstrom } from './maelstrom.ts';
 export const broadcast: BuiltInWorkload = {
   name: 'broadcast',
   summary: 'messages that are sent to one node must reach all nodes',
+  audit: { rank: 3 },
   functions: ['broadcast', 'read'],
   unconditionalWrite: 'broadcast',
   readFunctions: ['read'],

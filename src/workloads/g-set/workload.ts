@@ -11,6 +11,7 @@ export const gSet: BuiltInWorkload = {
   ...addsToSet,
   name: 'g-set',
   summary: 'a grow-only set; no acknowledged element may be lost',
+  audit: { rank: 1 },
   modelOnRequest: set,
   checkers: ['set', 'convergence', 'stable-latency'],
   selfTest: growingSelfTest('add'),

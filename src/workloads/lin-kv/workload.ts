@@ -43,6 +43,7 @@ interface Shares {
 export const linKv: BuiltInWorkload = {
   name: 'lin-kv',
   summary: 'reads, writes and compare-and-set; each key must be linearizable',
+  audit: { rank: 1 },
   functions: ['read', 'write', 'cas'],
   unconditionalWrite: 'write',
   readFunctions: ['read'],

@@ -7,6 +7,7 @@ import { maelstrom } from './maelstrom.ts';
 export const listAppend: BuiltInWorkload = {
   name: 'list-append',
   summary: "transactions that read lists and append to them; checked against the store's isolation level",
+  audit: { rank: 1 },
   ...transactional('append', mixedPlaces, mixed),
   maelstrom,
 };

@@ -12,6 +12,7 @@ export const lockedSet: BuiltInWorkload = {
   ...addsToSet,
   name: 'locked-set',
   summary: 'a list that is changed under a lock; an element is lost when two clients hold the lock at once',
+  audit: { rank: 3, faults: ['pause-clients'] },
   checkers: ['set', 'convergence'],
   selfTest: growingSelfTest('add'),
 };

@@ -11,6 +11,7 @@ export const shardedSet: BuiltInWorkload = {
   ...addsToSet,
   name: 'sharded-set',
   summary: 'keys that are spread over shards; in the end, exactly one node must hold each of them',
+  audit: { faults: ['move-shards'] },
   checkers: ['set'],
   main: ({ random }) => growing({ f: 'add', random, readShare: 0 }),
   selfTest: growingSelfTest('add'),

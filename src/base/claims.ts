@@ -1,0 +1,53 @@
+/**
+ * The vocabulary of claims: what a store guarantees, and under which families of faults.
+ * A store claims every guarantee under every fault, apart from the exceptions that it lists.
+ */
+
+export const guarantees = {
+  durability: 'acknowledged writes survive',
+  consistency: 'responses satisfy the consistency or isolation level',
+  integrity: 'responses are well formed and contain only data that was written',
+  convergence: 'replicas agree after healing',
+  recovery: 'no node crashes, and the store accepts writes after healing',
+} as const;
+
+export type Guarantee = keyof typeof guarantees;
+export const guaranteeNames = Object.keys(guarantees) as readonly Guarantee[];
+
+/** Each fault kind names its family. `none` stands for runs without faults. */
+export const faultFamilies = [
+  'none',
+  'partition',
+  'crash',
+  'pause',
+  'power-loss',
+  'network',
+  'clients',
+  'disk',
+  'data-loss',
+  'resources',
+  'clock',
+  'maintenance',
+  'custom',
+] as const;
+
+export type FaultFamily = (typeof faultFamilies)[number];
+
+export interface Claims {
+  readonly except: readonly ClaimException[];
+}
+
+export interface ClaimException {
+  /** Giving up durability also gives up consistency, because reads then miss acknowledged writes. */
+  readonly guarantees: readonly Guarantee[];
+  /** Fault families or kinds. @default always, even without faults */
+  readonly under?: readonly string[];
+  /** @default all */
+  readonly workloads?: readonly string[];
+  readonly reason: string;
+}
+
+export const strongClaims: Claims = { except: [] };
+
+/** Values that an audit may try for settings that must not affect correctness. */
+export type Tuning = Readonly<Record<string, readonly string[]>>;
