@@ -4,11 +4,15 @@
  *
  * A saved plan and a worker thread cannot hold such an object, only its name and the module that exports it.
  */
-import { resolve } from 'node:path';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import nodeModule from 'node:module';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { oldFaultName } from '../legacy/base-objects.ts';
 import { OrdealError } from './errors.ts';
-import { isJsonObject } from './json-object.ts';
+import { isJsonObject, parseJsonObject } from './json-object.ts';
+import { resolveSync } from './module-hooks.ts';
+import { compiledFile } from './package-files.ts';
 import { shownPath } from './shown-path.ts';
 
 export interface Importable {
@@ -89,7 +93,10 @@ let importsUnderWay = 0;
 async function load(module: string, url: string): Promise<object> {
   importsUnderWay++;
   try {
-    return (await import(url)) as object;
+    installHooks(module);
+    const exported = (await import(url)) as { readonly default?: unknown };
+    // An ES module that was compiled to CommonJS has its exports one level down.
+    return isJsonObject(exported.default) && exported.default['__esModule'] === true ? exported.default : exported;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ERR_UNKNOWN_FILE_EXTENSION') {
@@ -99,12 +106,33 @@ async function load(module: string, url: string): Promise<object> {
     const hint = message.startsWith('Cannot find package')
       ? 'install the package in the folder of the module'
       : code === 'ERR_MODULE_NOT_FOUND'
-        ? 'paths are relative to the working directory; a plan lists them under "imports"'
+        ? existsSync(module)
+          ? 'check the path and file extension in the import statement'
+          : 'paths are relative to the working directory; a plan lists them under "imports"'
         : `node ${module} shows the line`;
     throw failure(`cannot import ${module}: ${message}`, hint, error);
   } finally {
     importsUnderWay--;
   }
+}
+
+let hasHooks = false;
+
+function installHooks(module: string): void {
+  if (hasHooks || !existsSync(module)) return;
+  const { registerHooks } = nodeModule as { readonly registerHooks?: (hooks: object) => void };
+  if (registerHooks) registerHooks({ resolve: resolveSync });
+  // The older API starts a thread, so it is used only where it is needed.
+  else if (isCommonJs(dirname(realpathSync(module))))
+    nodeModule.register(pathToFileURL(compiledFile('base/module-hooks.js')));
+  else return;
+  hasHooks = true;
+}
+
+function isCommonJs(folder: string): boolean {
+  const manifest = join(folder, 'package.json');
+  if (existsSync(manifest)) return parseJsonObject(readFileSync(manifest, 'utf8'))?.['type'] !== 'module';
+  return dirname(folder) !== folder && isCommonJs(dirname(folder));
 }
 
 /** Without this, a module that runs its own workload would start another run whenever it is imported. */

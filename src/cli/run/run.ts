@@ -215,7 +215,11 @@ function oneOf(flags: string, description: string, words: readonly string[]): Op
 }
 
 /** In the order in which they are looked for; `ordeal init` writes the first one. */
-const usualNames = ['ordeal.yaml', 'ordeal.yml', 'ordeal.config.js', 'ordeal.config.mjs', 'ordeal.config.ts'];
+const usualNames = [
+  'ordeal.yaml',
+  'ordeal.yml',
+  ...['js', 'mjs', 'ts', 'mts', 'cjs', 'cts'].map(type => `ordeal.config.${type}`),
+];
 
 /** The configuration in the current folder, unless flags choose a system. */
 function configurationHere({ bin, bug, plan }: RunFlags): string | undefined {
