@@ -7,9 +7,8 @@
  *
  * How it can mislead: a process whose parent has ended before is not found.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { constants } from 'node:os';
+import { present } from '../../base/assert.ts';
 import { exitCode, OrdealError } from '../../base/errors.ts';
 import { repeatUntil, sleep, systemClock } from '../../base/time.ts';
 import { processStatus, processTree, sendSignal } from './process-group.ts';
@@ -30,21 +29,25 @@ export async function runInForeground(
   [program = '', ...args]: readonly string[],
   env: Readonly<Record<string, string>>,
 ): Promise<ForegroundEnding> {
-  let child: ChildProcess | undefined;
+  // Unlike `spawn`, it can start `npm.cmd` on Windows.
+  const { execa } = await import('execa');
+  let pid: number | undefined;
   let isInterrupted = false;
   const passedOn: Promise<void>[] = [];
   const onSignal = (signal: NodeJS.Signals): void => {
     isInterrupted = true;
-    if (signal !== 'SIGINT' && child?.pid !== undefined) passedOn.push(endTree(child.pid, signal));
+    if (signal !== 'SIGINT' && pid !== undefined) passedOn.push(endTree(pid, signal));
   };
   for (const signal of endingSignals) process.on(signal, onSignal);
   try {
-    child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...env } });
-    const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
+    const child = execa(program, args, { stdio: 'inherit', env, reject: false, cleanup: false });
+    pid = child.pid;
+    const { exitCode: code, signal, cause } = await child;
+    if (code === undefined && signal === undefined) throw cause;
     // A signal that came together with the end of the command may be handled after it.
     await sleep(systemClock(), 1);
     await Promise.all(passedOn);
-    const status = isInterrupted ? exitCode.interrupted : (code ?? 128 + constants.signals[signal]);
+    const status = isInterrupted ? exitCode.interrupted : (code ?? 128 + constants.signals[present(signal)]);
     return { status, isInterrupted };
   } catch (cause) {
     const hint = 'write it as in a shell, after two dashes: ordeal record -- npm test';

@@ -7,6 +7,7 @@
  * How it can mislead: a process in a session of its own whose parent has ended (a daemon) is not found here. A
  * zombie still has its pid and its group, but counts as dead, because only its parent can remove it.
  */
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { orElse } from '../../base/or-else.ts';
 import type { ProcessState } from '../cluster.ts';
@@ -38,6 +39,9 @@ function stopNow(pid: number): void {
 
 /** Returns whether the process exists and was sent the signal. A negative number stands for a group. */
 export function sendSignal(target: number, signal: NodeJS.Signals): boolean {
+  // On Windows, `kill` ends only the process itself, and a node behind a wrapper would survive.
+  if (!hasGroups && ['SIGKILL', 'SIGTERM', 'SIGHUP'].includes(signal))
+    return spawnSync('taskkill', ['/pid', String(target), '/t', '/f'], { windowsHide: true }).status === 0;
   return orElse(() => process.kill(target, signal), false);
 }
 
