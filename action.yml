@@ -3,8 +3,11 @@ description: Injects network and node faults into a distributed store, and check
 branding: {icon: zap, color: red}
 inputs:
   run:
-    description: What follows "ordeal run" - a configuration or a built-in system, and flags.
+    description: What follows "ordeal run" - a configuration or a built-in system, and flags. Quotes group words; nothing is expanded.
     default: ordeal.yaml
+  audit:
+    description: What follows "ordeal audit". If set, it is used instead of "run".
+    default: ''
   report:
     description: A folder with the runs of shards. They are merged into one verdict, and nothing is run.
     default: ''
@@ -19,17 +22,11 @@ runs:
   using: composite
   steps:
     - name: Install
+      id: paths
       shell: bash
-      run: test -e dist/ordeal.js || npm ci --no-audit --no-fund
-      working-directory: ${{ github.action_path }}
-    - id: paths
-      shell: bash
-      run: |
-        echo "out=$RUNNER_TEMP/$ARTIFACT" >>"$GITHUB_OUTPUT"
-        echo "result=$RUNNER_TEMP/$ARTIFACT/result.json" >>"$GITHUB_OUTPUT"
-        echo "images=$RUNNER_TEMP/ordeal-images.tar" >>"$GITHUB_OUTPUT"
+      run: exec node "$GITHUB_ACTION_PATH/scripts/action.mjs" prepare
       env:
-        ARTIFACT: ${{ inputs.artifact }}
+        ORDEAL_ACTION_INPUTS: ${{ toJSON(inputs) }}
     - name: Images of earlier jobs
       id: cache
       if: inputs.report == ''
@@ -39,43 +36,18 @@ runs:
         key: ordeal-images
         restore-keys: ordeal-images-
     - name: Run
-      if: inputs.report == ''
       shell: bash
-      run: |
-        mkdir -p "$OUT"
-        # The upload follows links, so the last run would be in the artifact twice.
-        trap 'rm -f "$OUT/latest"' EXIT
-        [ ! -e "$IMAGES" ] || docker load --quiet --input "$IMAGES"
-        # The words of the input are flags, and may have quotes.
-        eval "words=($WORDS)"
-        node "$GITHUB_ACTION_PATH/dist/ordeal.js" run "${words[@]}" --out "$OUT" \
-          --reporter github --reporter "json=$OUT/result.json" --reporter "junit=$OUT/junit.xml" --reporter "html=$OUT/index.html"
+      run: exec node "$GITHUB_ACTION_PATH/scripts/action.mjs" run
       env:
-        WORDS: ${{ inputs.run }}
-        OUT: ${{ steps.paths.outputs.out }}
-        IMAGES: ${{ steps.paths.outputs.images }}
-    - name: Merge
-      if: inputs.report != ''
-      shell: bash
-      run: |
-        node "$GITHUB_ACTION_PATH/dist/ordeal.js" report "$FOLDER"
-        node "$GITHUB_ACTION_PATH/dist/ordeal.js" report "$FOLDER" --format markdown --exit-code >>"$GITHUB_STEP_SUMMARY"
-      env:
-        FOLDER: ${{ inputs.report }}
-    - name: New images
+        ORDEAL_ACTION_INPUTS: ${{ toJSON(inputs) }}
+    - name: Finish
       id: images
       if: always() && inputs.report == ''
       shell: bash
-      run: |
-        # A runner without a Docker Engine has no images.
-        built=$(docker images --no-trunc --quiet 'ordeal/*' 2>/dev/null | sort -u) || exit 0
-        key=ordeal-images-$(echo "$built" | sha256sum | cut -c1-16)
-        [ -n "$built" ] && [ "$key" != "$RESTORED" ] || exit 0
-        docker save --output "$IMAGES" $(docker images --format '{{.Repository}}:{{.Tag}}' 'ordeal/*')
-        echo "key=$key" >>"$GITHUB_OUTPUT"
+      run: exec node "$GITHUB_ACTION_PATH/scripts/action.mjs" finish
       env:
-        RESTORED: ${{ steps.cache.outputs.cache-matched-key }}
-        IMAGES: ${{ steps.paths.outputs.images }}
+        ORDEAL_ACTION_INPUTS: ${{ toJSON(inputs) }}
+        RESTORED_KEY: ${{ steps.cache.outputs.cache-matched-key }}
     - if: always() && steps.images.outputs.key != ''
       uses: actions/cache/save@v4
       with:
@@ -87,3 +59,4 @@ runs:
       with:
         name: ${{ inputs.artifact }}
         path: ${{ inputs.report || steps.paths.outputs.out }}
+        include-hidden-files: true

@@ -1,5 +1,5 @@
 name: Stands in for actions/upload-artifact, where there is no server
-inputs: {name: {required: true}, path: {required: true}}
+inputs: {name: {required: true}, path: {required: true}, include-hidden-files: {}}
 runs:
   using: composite
   steps:

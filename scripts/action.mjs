@@ -1,0 +1,111 @@
+/**
+ * The steps of the GitHub action (action.yml): `node scripts/action.mjs prepare | run | finish`.
+ *
+ * Inputs arrive as JSON in ORDEAL_ACTION_INPUTS and never pass through a shell. GitHub cancels a step by sending SIGINT, and
+ * 7.5 s later SIGTERM, to this process only. If ordeal cannot report in that time, `finish` checks the history that it left.
+ */
+import { spawn, spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { appendFileSync, existsSync, mkdirSync, openSync, rmSync } from 'node:fs';
+import { constants } from 'node:os';
+import { join } from 'node:path';
+
+const { env } = process;
+const root = join(import.meta.dirname, '..');
+const program = join(root, 'dist/ordeal.js');
+const inputs = JSON.parse(env.ORDEAL_ACTION_INPUTS);
+const out = join(env.RUNNER_TEMP, inputs.artifact);
+const result = join(out, 'result.json');
+const images = join(env.RUNNER_TEMP, 'ordeal-images.tar');
+const interrupted = 130;
+
+if (inputs.audit && inputs.report) reject('the inputs "audit" and "report" cannot be combined');
+if (/^\.*$|["\\/:<>|*?\r\n]/.test(inputs.artifact)) reject('the input "artifact" must be a plain file name');
+process.exitCode = await { prepare, run, finish }[process.argv[2]]();
+
+async function prepare() {
+  setOutputs({ out, result, images });
+  if (existsSync(program)) return 0;
+  // The job's NODE_ENV=production would omit the build tools.
+  return await execute('npm', ['ci', '--include=dev', '--ignore-scripts=false'], { cwd: root });
+}
+
+async function run() {
+  if (inputs.report) return await report(inputs.report);
+  const command = inputs.audit ? 'audit' : 'run';
+  const words = await wordsOf(command);
+  mkdirSync(out, { recursive: true });
+  rmSync(result, { force: true });
+  // Images that fail to load are built again.
+  if (existsSync(images) && (await execute('docker', ['load', '--quiet', '--input', images])) === interrupted)
+    return interrupted;
+  const reporters = ['github', `json=${result}`, `junit=${out}/junit.xml`, `html=${out}/index.html`];
+  return await ordeal([command, ...words, '--out', out, ...reporters.flatMap(name => ['--reporter', name])]);
+}
+
+async function finish() {
+  // The upload follows links, so the last run would be in the artifact twice.
+  rmSync(join(out, 'latest'), { force: true });
+  if (!existsSync(result) && existsSync(join(out, 'runs'))) await report(out);
+  await saveImages();
+  return 0;
+}
+
+async function wordsOf(input) {
+  const { splitCommand } = await import('../build/config/command.js');
+  const text = inputs[input].replaceAll('\\\n', '');
+  try {
+    return text.trim() === '' ? [] : splitCommand(text);
+  } catch (error) {
+    return reject(`the input "${input}": ${error.message}`);
+  }
+}
+
+async function report(folder) {
+  const status = await ordeal(['report', '--', folder]);
+  if (status !== 0) return status;
+  const stdio = ['ignore', openSync(env.GITHUB_STEP_SUMMARY, 'a'), 'inherit'];
+  return await ordeal(['report', '--format', 'markdown', '--exit-code', '--', folder], { stdio });
+}
+
+async function saveImages() {
+  const format = '{{.Repository}}:{{.Tag}} {{.ID}}';
+  // A runner without a Docker Engine lists nothing.
+  const { stdout } = spawnSync('docker', ['images', '--format', format, 'ordeal/*'], { encoding: 'utf8' });
+  const built = (stdout?.match(/^[^<\n]+$/gm) ?? []).toSorted();
+  const key = `ordeal-images-${createHash('sha256').update(built.join()).digest('hex').slice(0, 16)}`;
+  if (built.length === 0 || key === env.RESTORED_KEY) return;
+  const names = built.map(line => line.split(' ')[0]);
+  if ((await execute('docker', ['save', '--output', images, ...names])) === 0) setOutputs({ key });
+}
+
+function ordeal(words, options) {
+  return execute(process.execPath, [program, ...words], options);
+}
+
+/** Forwards signals to the command, and returns its exit status as a shell would. */
+async function execute(command, words, options = {}) {
+  const child = spawn(command, words, { stdio: 'inherit', ...options });
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  const forward = signal => child.kill(signal);
+  for (const signal of signals) process.on(signal, forward);
+  try {
+    const [status, signal] = await once(child, 'exit');
+    return child.killed ? interrupted : (status ?? 128 + constants.signals[signal]);
+  } catch (error) {
+    console.error(`cannot start ${command}: ${error.message}`);
+    return 127;
+  } finally {
+    for (const signal of signals) process.off(signal, forward);
+  }
+}
+
+function setOutputs(outputs) {
+  for (const [name, value] of Object.entries(outputs)) appendFileSync(env.GITHUB_OUTPUT, `${name}=${value}\n`);
+}
+
+function reject(message) {
+  console.log(`::error::${message}`);
+  process.exit(64);
+}

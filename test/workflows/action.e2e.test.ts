@@ -1,0 +1,66 @@
+/** The steps of action.yml, started and cancelled the way GitHub's runner does it. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
+
+const root = resolve(import.meta.dirname, '../..');
+const action = parse(readFileSync(join(root, 'action.yml'), 'utf8'));
+
+function job(inputs: Record<string, string>) {
+  const cwd = mkdtempSync(join(tmpdir(), 'ordeal-action-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true, maxRetries: 5 }));
+  const defaults = Object.fromEntries(Object.keys(action.inputs).map(name => [name, action.inputs[name].default]));
+  const env = {
+    ...process.env,
+    DOCKER_HOST: `unix://${cwd}/no-engine`,
+    RUNNER_TEMP: cwd,
+    GITHUB_ACTION_PATH: root,
+    GITHUB_OUTPUT: join(cwd, 'outputs'),
+    GITHUB_STEP_SUMMARY: join(cwd, 'summary'),
+    ORDEAL_ACTION_INPUTS: JSON.stringify({ ...defaults, ...inputs }),
+  };
+  const read = (path: string) => (existsSync(join(cwd, path)) ? readFileSync(join(cwd, path), 'utf8') : '');
+  const step = (name: string) => {
+    const { run } = action.runs.steps.find(each => each.name === name);
+    const shell = spawn('bash', ['-e', '-c', run], { cwd, env, stdio: 'ignore', detached: true });
+    onTestFinished(() => void shell.kill());
+    return { pid: shell.pid!, status: once(shell, 'exit').then(([status]) => status) };
+  };
+  const started = () => expect.poll(() => read('ordeal/latest/history.jsonl'), { timeout: 50_000 }).toContain('"ok"');
+  return { read, step, started, list: (path: string) => readdirSync(join(cwd, path)) };
+}
+
+const longRun = 'toy --nodes 1 --nemesis none \\\n --time-limit 2m';
+
+test('a cancelled job writes every report, and its input is not expanded', async () => {
+  const { step, started, read, list } = job({ run: `${longRun} --seed "pr-$(touch ran)"` });
+  const running = step('Run');
+  await started();
+  process.kill(running.pid, 'SIGINT');
+  expect(await running.status).toBe(130);
+  expect(JSON.parse(read('ordeal/latest/plan.json')).seed).toBe('pr-$(touch ran)');
+  expect(await step('Finish').status).toBe(0);
+  expect(list('.')).toEqual(['ordeal', 'summary']);
+  expect(list('ordeal')).toEqual(expect.arrayContaining(['index.html', 'junit.xml', 'result.json']));
+  expect(list('ordeal')).not.toContain('latest');
+});
+
+test('a job that is killed before it can report still gets a page and a summary', async () => {
+  const { step, started, read, list } = job({ run: longRun });
+  const running = step('Run');
+  await started();
+  process.kill(-running.pid, 'SIGKILL');
+  await running.status;
+  expect(await step('Finish').status).toBe(0);
+  expect(list('ordeal')).toContain('index.html');
+  expect(read('summary')).toMatch(/^## /);
+});
+
+test.each([{ run: 'toy --seed "open' }, { audit: 'toy', report: 'night' }, { artifact: '../up' }])(
+  'the inputs %j are a usage error',
+  async inputs => expect(await job(inputs).step('Run').status).toBe(64),
+);
