@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# What .ci/workflows and .ci/swarm have in common. The output of the last command is in $scratch/log.
+# What .ci/workflows, .ci/swarm and .ci/smoke have in common. The output of the last command is in $scratch/log.
 
 # usage: expect WORD COMMAND...; the word is what the runs came to: pass, fail, or unknown when a shard is missing.
 expect() {
@@ -8,6 +8,13 @@ expect() {
   "$@" >"$scratch/log" 2>&1 || status=$?
   echo "$word: $1, $((SECONDS - begin)) s"
   case "$word:$status" in pass:0 | fail:[1-9]* | unknown:[1-9]*) ;; *) complain "expected $word, got exit code $status" ;; esac
+}
+
+# usage: unprivileged COMMAND...; as the user nobody if this is root, since hosted runners and users are not.
+unprivileged() {
+  [ "$(id -u)" = 0 ] || { "$@"; return; }
+  install -d -o nobody "$scratch/home"
+  setpriv --reuid nobody --regid nogroup --clear-groups env "HOME=$scratch/home" "npm_config_cache=$scratch/home/npm" "$@"
 }
 
 # usage: logged PATTERN

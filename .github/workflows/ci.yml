@@ -14,4 +14,5 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
-      - run: bash .ci/run
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo env "PATH=$PATH" CI=true bash .ci/run

@@ -15,7 +15,8 @@ jobs:
       - uses: actions/setup-node@v4.4.0
         with:
           node-version: '24'
-      - run: bash .ci/run
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo env "PATH=$PATH" CI=true bash .ci/run
   publish:
     needs: test
     runs-on: ubuntu-latest

@@ -3,6 +3,7 @@
 #     - local: .gitlab/ordeal-nightly.yml
 #       inputs: {shards: 8}
 # The job "ordeal-report" keeps the whole reports. It fails when a shard found something or did not come back.
+# ordeal must be in the devDependencies of your project (docs/getting-started/installation.md).
 spec:
   inputs:
     run:
@@ -19,7 +20,8 @@ ordeal-shard:
   parallel: $[[ inputs.shards ]]
   timeout: 3h
   script:
-    - npx ordeal run --seed "$CI_PIPELINE_ID" --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" --out "night/shard-${CI_NODE_INDEX:-1}" $[[ inputs.run ]]
+    - npm ci --include=dev
+    - node_modules/.bin/ordeal run --seed "$CI_PIPELINE_ID" --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" --out "night/shard-${CI_NODE_INDEX:-1}" $[[ inputs.run ]]
   artifacts:
     when: always
     paths: [night/]
@@ -31,7 +33,8 @@ ordeal-report:
       when: always
   needs: [ordeal-shard]
   script:
-    - npx ordeal report night --exit-code
+    - npm ci --include=dev
+    - node_modules/.bin/ordeal report night --exit-code
   artifacts:
     when: always
     paths: [night/]

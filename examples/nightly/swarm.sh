@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# A night on a Docker Swarm, one shard on each machine. Call it on a manager, in a folder where "npx ordeal" works.
+# A night on a Docker Swarm, one shard on each machine. Call it on a manager, in a folder where ordeal is installed.
 # It fails when a shard found something or did not come back. Ctrl-C ends the night and reports the shards that are back.
 # usage: swarm.sh IMAGE [what follows "ordeal run"; default: ordeal.yaml --for 2h]
 # variables: SHARDS (one for each machine), DEADLINE_SECONDS (three hours), OUT (a new folder in .ordeal)
 set -euo pipefail
+PATH=$PWD/node_modules/.bin:$PATH
+command -v ordeal >/dev/null || { echo "ordeal is not installed; run npm ci" >&2; exit 69; }
 image=${1:?usage: swarm.sh IMAGE [what follows \"ordeal run\"]}
 shift
 [ $# -gt 0 ] || set -- ordeal.yaml --for 2h
@@ -56,5 +58,5 @@ while [ ${#waiting[@]} -gt 0 ] && [ "$SECONDS" -lt "$deadline" ]; do
 done
 for shard in "${!waiting[@]}"; do echo "gave up waiting for shard $shard of $shards"; done
 
-npx ordeal report "$out" --exit-code
+ordeal report "$out" --exit-code
 [ ${#waiting[@]} -eq 0 ] || exit 2
