@@ -7,6 +7,7 @@
 import { AssertionError } from '../base/assert.ts';
 import type { CodedError, OperationErrorCode } from '../history/error-code.ts';
 import type { Completion, Invocation } from '../history/event.ts';
+import { misconfigurationIn } from './misconfiguration.ts';
 
 export interface InvokeContext {
   /** Aborted at the deadline of the operation. It is created on first use, so a client that ignores it pays nothing. */
@@ -96,9 +97,8 @@ export async function withoutEffect<T>(answer: Promise<T>): Promise<T> {
 
 /** Throws the error of opening a connection as a `DefiniteError`, because nothing was sent. */
 export function couldNotConnect(error: unknown): never {
-  if (error instanceof CodedFailure) throw error;
   throw new CodedFailure(
-    { error: `could not connect: ${messageOf(error)}`, errorCode: 'unreachable' },
+    misconfigurationIn(error) ?? { error: `could not connect: ${messageOf(error)}`, errorCode: 'unreachable' },
     { cause: error },
   );
 }
@@ -107,7 +107,11 @@ export function couldNotConnect(error: unknown): never {
 export function completionOfError(error: unknown): Completion {
   if (error instanceof CodedFailure) return { type: 'fail', error: error.message, errorCode: error.errorCode };
   if (error instanceof CodedUncertainty) return { type: 'info', error: error.message, errorCode: error.errorCode };
-  return { type: error instanceof DefiniteError ? 'fail' : 'info', error: messageOf(error) };
+  return {
+    type: error instanceof DefiniteError ? 'fail' : 'info',
+    error: messageOf(error),
+    ...misconfigurationIn(error),
+  };
 }
 
 /** Returns the text of an error that a client threw. Throws a failed assertion again: it is a bug of ours. */

@@ -16,7 +16,7 @@ import { type CodedError, knownErrorCode } from '../history/error-code.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 import { noAnswer } from '../history/malformed-answer.ts';
 import { type ClientPipe, UnreadableLineError } from '../runtime/processes/client-processes.ts';
-import { type Client, CodedFailure, type Transcript, messageOf } from './client.ts';
+import { type Client, CodedFailure, LoginRejected, type Transcript, messageOf } from './client.ts';
 
 export interface CommandClientOptions {
   /** The client closes it when it is closed, or does not get ready. */
@@ -43,8 +43,8 @@ export async function commandClient(options: CommandClientOptions): Promise<Clie
     const limit = { clock, deadlineMs: readyDeadlineMs, what: 'hello to the client program' };
     const first = await withDeadline(limit, () => lines.next());
     hasEnded = first.done === true;
-    const refusal = first.done === true ? 'the client program exited before it was ready' : notReady(first.value);
-    if (refusal !== null) throw new Error(refusal);
+    if (first.done === true) throw new Error('the client program exited before it was ready');
+    requireReady(first.value);
   } catch (error) {
     const story = await lastStory(pipe, hasEnded);
     if (error instanceof OrdealError) throw error;
@@ -61,12 +61,15 @@ async function lastStory(pipe: ClientPipe, hasEnded: boolean): Promise<string> {
   return story === undefined ? '' : `: ${story}`;
 }
 
-/** Why this is not the answer to `hello`, or null. */
-function notReady(line: string): string | null {
+/** Throws unless the response to `hello` is `ready`. */
+function requireReady(line: string): void {
   const said = parseJsonObject(line);
-  if (said?.['type'] === 'ready') return null;
-  if (said?.['type'] === 'fail' && typeof said['error'] === 'string') return said['error'];
-  return `the client program responded to hello with ${showValue(hide(line).trim(), longestLine)}, not with {"type":"ready"}`;
+  if (said?.['type'] === 'ready') return;
+  if (said?.['type'] === 'fail' && typeof said['error'] === 'string')
+    throw said['errorCode'] === 'login-rejected' ? new LoginRejected(said['error']) : new Error(said['error']);
+  throw new Error(
+    `the client program responded to hello with ${showValue(hide(line).trim(), longestLine)}, not with {"type":"ready"}`,
+  );
 }
 
 interface OpenOperation {
@@ -165,15 +168,18 @@ const outcomes: ReadonlySet<unknown> = new Set(['ok', 'fail', 'info']);
 function answerTo(id: number, line: string): Completion | string {
   const said = parseJsonObject(line);
   if (said === null) return 'not a JSON object';
-  const { type, error } = said;
+  const { type, error, redirect = null } = said;
   if (!outcomes.has(type)) return 'its "type" is not one of ok, fail, info';
   if (said['id'] !== id) return `its "id" is not ${id}`;
   if (error !== undefined && typeof error !== 'string') return 'its "error" is not a string';
   const errorCode = knownErrorCode(said['errorCode']);
+  const isRedirect = errorCode === 'wrong-node' && redirect !== null;
+  if (isRedirect && typeof redirect !== 'string') return 'its "redirect" is not a string';
   return {
     type: type as Completion['type'],
     ...('value' in said ? { value: said['value'] } : {}),
     ...(error === undefined ? {} : { error }),
     ...(errorCode === undefined ? {} : { errorCode }),
+    ...(isRedirect && { redirect: redirect as string }),
   };
 }

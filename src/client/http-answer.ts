@@ -22,13 +22,15 @@ import { notBase64, noValueAt } from '../history/malformed-answer.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';
+import { askAnotherNode } from './routing.ts';
 
 export interface HttpOutcome {
   /**
    * `ok`: the operation took effect. `fail`: it certainly did not. `refused`: it did not, because the condition of a
-   * cas did not hold. `not-found`: a read found nothing; any other operation did not take effect.
+   * cas did not hold. `not-found`: a read found nothing; any other operation did not take effect. `wrong-node`: it did not, and
+   * another node must be asked; `value` locates its address.
    */
-  readonly outcome: 'ok' | 'fail' | 'refused' | 'not-found';
+  readonly outcome: 'ok' | 'fail' | 'refused' | 'not-found' | 'wrong-node';
   /** Statuses to match; an empty list matches all. */
   readonly status: readonly number[];
   /**
@@ -115,6 +117,10 @@ export function completionOf(
     const error = `the outcome after a timeout is unknown, regardless of the configuration: ${said}`;
     return { type: 'info', error };
   }
+  if (matched.outcome === 'wrong-node') {
+    const address = matched.value && valueIn(matched.value, answer, json);
+    return askAnotherNode(said, typeof address === 'string' ? address.trim() : undefined);
+  }
   const reported = !looksAtBody(matched) && reportsError(json());
   if (matched.outcome === 'refused' && !(reported && answer.status < 300)) {
     return { type: 'fail', value: 'refused', error: `refused: ${said}` };
@@ -141,6 +147,7 @@ function doubted(errorCode: keyof typeof doubts, answer: HttpAnswer): Completion
 /** Server errors and timeouts get no code: their outcome is unknown, so the description is right to omit them. */
 function unlisted(answer: HttpAnswer): Completion {
   const { status, body } = answer;
+  if (status === 401) return { type: 'info', error: inWords(answer), errorCode: 'login-rejected' };
   const error = `no declared outcome matches: ${inWords(answer)}`;
   if (status >= 500 || status === 408 || speaksOfTimeout(body)) return { type: 'info', error };
   return { type: 'info', error, errorCode: status < 300 ? 'unlisted-success' : 'unlisted-status' };

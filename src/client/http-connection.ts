@@ -13,12 +13,11 @@ import type { Socket } from 'node:net';
 import { mapValues } from '../base/json-object.ts';
 import { jsonExcess, limits } from '../base/limits.ts';
 import { couldNotConnect } from './client.ts';
-import { type ConnectOptions, connectTo } from './socket.ts';
-import { encrypted, type TlsSpec } from './tls.ts';
+import { type ConnectOptions, connectWithTls } from './socket.ts';
 
 export interface HttpOptions extends ConnectOptions {
-  /** Left out when the connection is not encrypted. */
-  readonly tls?: TlsSpec | undefined;
+  /** Sent with every request that does not set them itself. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 export interface HttpRequest {
@@ -62,10 +61,7 @@ export class HttpConnection implements AsyncDisposable {
   async open(signal?: AbortSignal): Promise<void> {
     this.socket?.destroy();
     const either = AbortSignal.any([this.closed.signal, ...(signal ? [signal] : [])]);
-    const { tls, ...options } = this.options;
-    this.socket = await connectTo({ ...options, signal: either }, async socket =>
-      tls ? await encrypted(socket, tls) : socket,
-    );
+    this.socket = await connectWithTls({ ...this.options, signal: either }, socket => socket);
   }
 
   /** Rejects with a `DefiniteError` when the request was not sent. Does not follow redirects. */
@@ -82,7 +78,7 @@ export class HttpConnection implements AsyncDisposable {
     const { host, port } = this.options.endpoint;
     const length = body === null ? {} : { 'content-length': String(Buffer.byteLength(body)) };
     // Node sends each character of a header as one byte, unless the body is given as text.
-    const bytes = mapValues(headers, text => Buffer.from(text).toString('latin1'));
+    const bytes = mapValues({ ...this.options.headers, ...headers }, text => Buffer.from(text).toString('latin1'));
     return new Promise((resolve, reject) => {
       const request = httpRequest({ agent: this.agent, host, port, method, path, headers: { ...bytes, ...length } });
       // The option `signal` of the request would hide the reason.

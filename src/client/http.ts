@@ -29,11 +29,12 @@ import {
 import { type HttpAnswer, HttpConnection, type HttpOptions, type HttpRequest } from './http-connection.ts';
 import { contentType, type DeclaredRequest, type Parts, partsOf, requestFor } from './http-request.ts';
 import type { TlsSpec } from './tls.ts';
+import { authorizationFor } from './http-login.ts';
 
 /** Plain JSON, because it is part of a plan. */
 export interface HttpClientSpec {
   readonly port: number;
-  /** Omitted when the store speaks plain HTTP. */
+  /** Only in plans from before the `connection` block. */
   readonly tls?: TlsSpec;
   /** Sent with every request. */
   readonly headers: Readonly<Record<string, string>>;
@@ -52,15 +53,15 @@ export interface HttpStep extends DeclaredRequest {
 }
 
 export interface HttpClientOptions extends HttpOptions {
-  /** Where another node of the cluster is reached to which a redirect leads; null when it leads elsewhere. */
+  /** Where another node of the cluster is reached to which a redirect leads; null for the same node. Throws for any other address. */
   readonly redirected?: (to: URL) => Endpoint | null;
   /** What a read returns that finds nothing. @default null */
   readonly empty?: unknown;
 }
 
 /** Rejects when it cannot connect. The signal cancels only the connecting. */
-export async function httpClient(spec: HttpClientSpec, options: Omit<HttpClientOptions, 'tls'>): Promise<Client> {
-  const secured = { ...options, tls: spec.tls };
+export async function httpClient(spec: HttpClientSpec, options: HttpClientOptions): Promise<Client> {
+  const secured = { ...options, tls: spec.tls ?? options.tls, headers: authorizationFor(options) };
   const connection = await HttpConnection.opened(secured);
   let last: Answering | null = null;
 

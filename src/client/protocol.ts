@@ -40,6 +40,12 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
   readonly ports: readonly number[];
   /** The keys of the `connection` block that the client honours. Any other is a configuration error. @default none */
   readonly connectionKeys?: readonly ConnectionKey[];
+  /** Why the client cannot honour these values of its keys; null if it can. */
+  connectionProblem?(this: void, connection: Omit<ConnectionSpec, 'tls'>): string | null;
+  /** Whether `ORDEAL_PASSWORD` applies without a user, too. It must then be harmless to a server that needs none. */
+  readonly takesPasswordAlone?: boolean;
+  /** How long a new node may reject valid logins, if the store creates its first user late. */
+  readonly loginGraceMs?: number;
   /** How long a client waits for one answer. Null: as usual. */
   operationTimeoutMs?(workload: string): number | null;
   /**

@@ -39,7 +39,9 @@ export class SocketConnection<Request, Reply> implements Disposable {
     this.codec = codec;
     socket.on('data', piece => this.take(piece));
     socket.on('end', () => this.end('closed by the server (EOF)'));
-    socket.on('error', (error: NodeJS.ErrnoException) => this.end(`connection lost (${error.code ?? error.message})`));
+    socket.on('error', (error: NodeJS.ErrnoException) =>
+      this.end(`connection lost (${error.code ?? error.message})`, error),
+    );
     socket.on('close', () => this.end('closed'));
   }
 
@@ -59,11 +61,11 @@ export class SocketConnection<Request, Reply> implements Disposable {
   }
 
   /** Closes the connection, and rejects the request that waits for a reply. */
-  end(reason: string): void {
+  end(reason: string, cause?: Error): void {
     if (this.reason !== null) return;
     this.reason = reason;
     this.socket.destroy();
-    this.pending?.reject(new Error(reason));
+    this.pending?.reject(new Error(reason, { cause }));
     this.pending = null;
   }
 

@@ -8,6 +8,7 @@ import { connect, type Socket } from 'node:net';
 import { type Clock, withDeadline } from '../base/time.ts';
 import type { Endpoint } from '../runtime/docker/spec.ts';
 import type { ConnectionSpec } from './connection-spec.ts';
+import { encrypted } from './tls.ts';
 
 export interface ConnectOptions extends ConnectionSpec {
   readonly endpoint: Endpoint;
@@ -42,12 +43,21 @@ export async function connectTo<T>(options: ConnectOptions, greet: (socket: Sock
   });
 }
 
+/** `connectTo` for protocols that start with the TLS handshake, if the options ask for TLS. */
+export function connectWithTls<T>(options: ConnectOptions, greet: (socket: Socket) => T | Promise<T>): Promise<T> {
+  const { tls } = options;
+  return connectTo(options, tls ? async socket => await greet(await encrypted(socket, tls)) : greet);
+}
+
 /** Keeps the deadline of the options for a task that opens a connection, also for that of a driver. */
 export function whileConnecting<T>(
   { endpoint, deadlineMs = 1_000, ...rest }: ConnectOptions,
   task: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  return withDeadline({ ...rest, deadlineMs, what: `connecting to ${endpoint.host}:${endpoint.port}` }, task);
+  return withDeadline(
+    { ...rest, deadlineMs, what: `connecting to ${endpoint.host}:${endpoint.port}${rest.tls ? ' with TLS' : ''}` },
+    task,
+  );
 }
 
 function connected(socket: Socket): Promise<void> {

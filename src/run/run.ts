@@ -27,6 +27,7 @@ import { finalReads, replicaOf } from './final-reads.ts';
 import { type Hit, Hits } from './hits.ts';
 import { Activity } from './liveness/activity.ts';
 import { checkLiveness } from './liveness/liveness.ts';
+import { MisconfigurationWatch } from './misconfiguration-watch.ts';
 import { Ledger } from './nemesis/ledger.ts';
 import { RunningNemesis } from './nemesis/nemesis.ts';
 import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
@@ -121,6 +122,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
   const random = Random.fromSeed(plan.seed);
   const hits = new Hits();
   const activity = new Activity();
+  const misconfiguration = new MisconfigurationWatch();
   const operationsOf = options.system.workloads.includes(workload.name) ? undefined : workload.operationsOf;
   await using recorder = Recorder.create({
     path: directory.history,
@@ -128,6 +130,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
     onEvent(event) {
       hits.see(event);
       activity.see(event);
+      misconfiguration.see(event);
       options.onEvent?.(event);
     },
     onLines: options.onLines,
@@ -147,7 +150,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
   recorder.phase('start');
   await using open = withRole(await openSystem(options, random));
   if (open.environment) writeJson(directory.environment, { version: formatVersion, ...hideIn(open.environment) });
-  const facts = await bothActs({ ...options, recorder, open, random, activity });
+  const facts = await bothActs({ ...options, recorder, open, random, activity, misconfiguration });
   recorder.phase('stop');
   const { signal, enough } = options;
   onResult({
@@ -164,6 +167,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
     },
     recorded: open.tests?.recorded() ?? [],
   });
+  misconfiguration.signal.throwIfAborted();
 }
 
 /** For a dry run: throws what the start of the run would throw on any machine. */
@@ -208,17 +212,18 @@ interface Acts extends RunOptions {
   readonly open: OpenSystem;
   readonly random: Random;
   readonly activity: Activity;
+  readonly misconfiguration: MisconfigurationWatch;
 }
 
 async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
-  const { plan, workload, open, recorder, clock, enough } = given;
+  const { plan, workload, open, recorder, clock, enough, misconfiguration } = given;
   const died = new AbortController();
   let crashed: string | null = null;
   void open.cluster.crashed.then(sentence => {
     crashed = sentence;
     died.abort(new Error(sentence));
   });
-  const signal = AbortSignal.any([given.signal, died.signal, ...(enough ? [enough] : [])]);
+  const signal = AbortSignal.any([given.signal, died.signal, misconfiguration.signal, ...(enough ? [enough] : [])]);
   const acts = { ...given, signal };
 
   const notes = leaderNote(plan, open);
@@ -290,6 +295,7 @@ async function converge(
   acts.recorder.phase('settle');
   const lacking = await settle(acts, acts.plan.convergenceDeadlineMs);
   const agreed = await finalReads({ ...acts, ...used, firstProcess: nextProcess });
+  if (!agreed && !acts.signal.aborted) acts.misconfiguration.requireLogins();
   const unsettled = agreed && lacking !== null ? await neverSettled(acts) : [];
   await tests?.last();
   return { agreed, unsettled };

@@ -55,7 +55,9 @@ INVALID_FAULT: A scheduled fault has invalid [parameters](faults.md).
 INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step.
 INVALID_QUARANTINE: A [quarantine entry](../guides/quarantine.md) has a missing or invalid field.
 INVALID_TEST_TEMPLATE: The commands of an [Antithesis template](../guides/antithesis.md) cannot be run as they are laid out.
+INVALID_TLS_FILE: A certificate or key is unreadable, not PEM, encrypted, or does not match its counterpart.
 INVALID_YAML: A YAML file could not be parsed. The error gives the position.
+LOGIN_REJECTED: A node rejected the credentials or the database, or the TLS handshake failed. Check `system.connection`.
 MALFORMED_HISTORY: A history is corrupt or its events are inconsistent. See the [input rules](../guides/checking-histories.md#input-rules).
 MALFORMED_PLAN: The file is not a valid plan, or a regression plan lacks its `failure`. Use a plan that ordeal wrote.
 MISSING_OPERATIONS: Operations recorded by test commands could not be read from a container.
@@ -136,6 +138,8 @@ UNKNOWN_TARGET: A fault's target is neither a [keyword](../guides/faults.md#targ
 UNKNOWN_WORKLOAD: No such [workload](workloads.md).
 UNREADABLE_PLAN: The plan file is missing, unreadable or not JSON.
 UNRECORDABLE_VALUE: An operation has a value that JSON cannot represent.
+UNRESOLVED_REDIRECT: The store sent a client to an address that belongs to no node.
+UNSUPPORTED_CONNECTION: The client cannot honour a key of `system.connection`.
 UNSUPPORTED_NODES: The store does not support this node count.
 UNSUPPORTED_OPERATION: The model or checker cannot interpret an operation or response. Check that it matches the history.
 UNUSABLE_PATH: A path is missing, inaccessible or of the wrong type.

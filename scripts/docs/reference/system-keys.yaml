@@ -3,6 +3,7 @@ compose: Path of a [Compose file](../guides/docker.md#compose-support).
 name: Name of the system in reports and quarantine files.
 nodes: With `compose` or `--attach`, the services under test. Otherwise the number of nodes (default 3).
 client: "Required. A [protocol](clients.md), an [HTTP client](../guides/http-clients.md), or `{command: [...]}` for a [client program](../client-protocol.md)."
+connection: 'How clients log in: `user`, `password`, `database` and `tls` (`true`, or `ca`, `cert`, `key`, `server-name`, `insecure`).'
 data: "Data directory inside each node, for disk faults. With `compose`, it can differ by node: `{a: /data}`."
 upgrade-to: Image for [rolling upgrades](../guides/maintenance.md#rolling-upgrades).
 backup: The `take` and `restore` [commands](../guides/maintenance.md#backup-and-restore).

@@ -10,9 +10,9 @@
  * How it can mislead: a read returns what the server that was asked holds. The routes decide which server that is.
  */
 import { present } from '../../base/assert.ts';
-import { type Client, DefiniteError, messageOf, withoutEffect, quotaExceeded } from '../client.ts';
+import { type Client, DefiniteError, LoginRejected, messageOf, withoutEffect, quotaExceeded } from '../client.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { isDefinite } from './errors.ts';
+import { isDefinite, isLoginError } from './errors.ts';
 import { type Exchange, exchanges } from './operations.ts';
 import { isErrorReply } from './resp.ts';
 import type { Asking, Route, ServerRoute } from './route.ts';
@@ -56,6 +56,7 @@ async function perform(exchange: Exchange, invocation: Invocation, options: Redi
   if (isErrorReply(reply)) {
     if (route === leaveOnError) leaveOnError.leave();
     if (reply.error.startsWith('OOM ')) throw quotaExceeded(reply.error, { definite: true });
+    if (isLoginError(reply.error)) throw new LoginRejected(reply.error);
     throw isDefinite(reply.error) ? new DefiniteError(reply.error) : new Error(reply.error);
   }
   const completion = exchange.completion(reply);

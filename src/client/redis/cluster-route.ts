@@ -9,6 +9,7 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { couldNotConnect, withoutEffect } from '../client.ts';
+import { type Advertised, advertisedNode, type Resolver } from '../routing.ts';
 import { connectionsBy } from '../socket-connection.ts';
 import type { RedisConnection } from './connection.ts';
 import { texts } from './operations.ts';
@@ -20,8 +21,7 @@ export interface ClusterRouteOptions {
   /** The node to which the client belongs. */
   readonly own: NodeName;
   readonly open: (node: NodeName) => Promise<RedisConnection>;
-  /** The node with this address; null when there is none. */
-  readonly nodeAt: (address: string) => NodeName | null;
+  readonly nodeAt: Resolver;
 }
 
 /** Nodes that disagree may send a client back and forth. */
@@ -42,12 +42,11 @@ export function clusterRoute({ nodes, own, open, nodeAt }: ClusterRouteOptions):
       if (isAsking) await withoutEffect(connection.ask(['ASKING']));
       const reply = await connection.ask(command);
       const redirect = redirectIn(reply);
-      const next = redirect && nodeAt(redirect.address);
-      if (redirect === null || next === null || redirects === mostRedirects) {
+      if (redirect === null || redirects === mostRedirects) {
         if (!isErrorReply(reply) && !isAsking) owners.set(key, node);
         return reply;
       }
-      node = next;
+      node = advertisedNode({ nodeAt }, redirect);
       isAsking = redirect.isAsk;
     }
   }
@@ -67,8 +66,12 @@ function keyOf([name, first = '', , key = '']: readonly string[]): string {
   return name === 'EVAL' ? key : first;
 }
 
-/** `MOVED 3999 10.0.0.2:6379` */
-function redirectIn(reply: Reply): { readonly address: string; readonly isAsk: boolean } | null {
-  const [, kind, address] = (isErrorReply(reply) && /^(MOVED|ASK) \d+ (.*):\d+$/.exec(reply.error)) || [];
-  return address === undefined ? null : { address, isAsk: kind === 'ASK' };
+/**
+ * `MOVED 3999 10.0.0.2:6379`. An empty host means the same machine. The host `?` and the port 0 mean that the node has not learnt
+ * the address yet.
+ */
+function redirectIn(reply: Reply): (Advertised & { readonly isAsk: boolean }) | null {
+  const [, kind, host, port] = (isErrorReply(reply) && /^(MOVED|ASK) \d+ (.*):(\d+)$/.exec(reply.error)) || [];
+  if (host === undefined || host === '?' || port === '0') return null;
+  return { host: host || 'localhost', port: Number(port), isAsk: kind === 'ASK' };
 }

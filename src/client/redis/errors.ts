@@ -70,3 +70,8 @@ const neverBegun = /^ERR (unknown command|max number of clients)/;
 export function isDefinite(reply: string): boolean {
   return neverBegun.test(reply) || isDefiniteIn(redisErrors, /^[A-Z]+(?= |$)/.exec(reply)?.[0]);
 }
+
+/** Whether the credentials or the database are wrong. Servers before Redis 6 report a wrong password as `ERR`. */
+export function isLoginError(reply: string): boolean {
+  return /^(NOAUTH|WRONGPASS|NOPERM|ERR (invalid password|DB index|SELECT is not allowed))\b/.test(reply);
+}

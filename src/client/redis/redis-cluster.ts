@@ -23,6 +23,8 @@ export const redisClusterProtocol = {
   settings,
   workloads: () => ['lin-kv', 'g-set', 'sharded-set'],
   ports: redisProtocol.ports,
+  connectionKeys: ['user', 'password', 'tls'],
+  takesPasswordAlone: true,
   ready: redisProtocol.ready,
   async connect(context) {
     const { nodes, node: own, nodeAt, workload } = context;

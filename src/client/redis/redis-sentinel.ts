@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { withDeadline } from '../../base/time.ts';
 import type { Client } from '../client.ts';
 import { type ConnectContext, portOf, type Protocol } from '../protocol.ts';
+import { advertisedNode } from '../routing.ts';
 import { redisClient } from './client.ts';
 import { openConnection, type RedisConnection } from './connection.ts';
 import { redisPort, redisProtocol } from './redis.ts';
@@ -55,12 +56,11 @@ const connectDeadlineMs = 1_000;
 
 /** Connects to the primary that the sentinel of this client's own node names. Both steps share one deadline. */
 async function openPrimary(context: ConnectContext<Settings>): Promise<RedisConnection> {
-  const { node, nodeAt, clock, signal } = context;
+  const { node, clock, signal } = context;
   const limits = { clock, signal, deadlineMs: connectDeadlineMs, what: `finding the primary through ${node}` };
   return await withDeadline(limits, async stop => {
     const address = await primaryAddress(portOf({ ...context, signal: stop }, sentinelPort));
-    const primary = nodeAt(address);
-    if (primary === null) throw new Error(`the sentinel of ${node} names ${address}, which is not a node`);
+    const primary = advertisedNode(context, address);
     return await openConnection(portOf({ ...context, node: primary, signal: stop }, redisPort));
   });
 }

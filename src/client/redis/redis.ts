@@ -2,6 +2,7 @@
  * The protocol of Redis, spoken to one server; Valkey and others understand it as well.
  */
 import { z } from 'zod';
+import { connectionKeys } from '../connection-spec.ts';
 import { portOf, type Protocol } from '../protocol.ts';
 import { redisClient } from './client.ts';
 import { openConnection } from './connection.ts';
@@ -18,6 +19,9 @@ export const redisProtocol = {
   settings: z.strictObject({}),
   workloads: () => workloads,
   ports: [redisPort],
+  connectionKeys,
+  connectionProblem: ({ database = '0' }) => (/^\d+$/.test(database) ? null : 'database must be a number'),
+  takesPasswordAlone: true,
   // A write may wait for its replicas.
   operationTimeoutMs: () => 1_500,
   ready: context => serverReady(context.node, portOf(context, redisPort)),

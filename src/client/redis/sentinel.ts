@@ -5,19 +5,28 @@
  * of a real cluster are told, so ours are told the same.
  */
 import type { NodeName } from '../../base/names.ts';
+import type { Advertised } from '../routing.ts';
 import type { ConnectOptions } from '../socket.ts';
 import { texts } from './operations.ts';
-import { askOnce } from './probe.ts';
+import { askOnce, plain, probe } from './probe.ts';
 import { isErrorReply, type Reply } from './resp.ts';
 
 /** The name under which the sentinels know the primary. */
 export const primaryName = 'm';
 
 /** The address of the primary according to this sentinel. Rejects when the sentinel does not answer or knows none. */
-export async function primaryAddress(options: ConnectOptions): Promise<string> {
-  const reply = await askOnce(options, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', primaryName);
-  if (Array.isArray(reply) && typeof reply[0] === 'string') return reply[0];
-  throw new Error(`the sentinel knows no primary: ${isErrorReply(reply) ? reply.error : JSON.stringify(reply)}`);
+export function primaryAddress(options: ConnectOptions): Promise<Advertised> {
+  return probe({ ...options, isSentinel: true }, async ask => {
+    const reply = plain(await ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', primaryName));
+    if (Array.isArray(reply) && typeof reply[0] === 'string') return { host: reply[0], port: Number(reply[1]) };
+    // A user's sentinels have their own name for it.
+    const all = await ask('SENTINEL', 'MASTERS');
+    const names = Array.isArray(all) ? (all as readonly Reply[]).map(each => fieldsOf(each).get('name') ?? '') : [];
+    if (names.length === 0) throw new Error('the sentinel knows no primary');
+    if (names.length > 1) throw new Error(`the sentinel monitors several primaries: ${names.join(', ')}`);
+    const [host = '', port] = texts(plain(await ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', ...names)));
+    return { host, port: Number(port) };
+  });
 }
 
 /**
@@ -29,7 +38,7 @@ export async function sentinelMisses(
   options: ConnectOptions,
   nodeCount: number,
 ): Promise<string | null> {
-  const reply = await askOnce(options, 'SENTINEL', 'MASTER', primaryName);
+  const reply = await askOnce({ ...options, isSentinel: true }, 'SENTINEL', 'MASTER', primaryName);
   if (isErrorReply(reply)) return `the sentinel of ${node}: ${reply.error}`;
   const fields = fieldsOf(reply);
   const others = String(nodeCount - 1);

@@ -42,7 +42,7 @@ export function slotControl(context: ClusterContext<unknown>, { withKeys }: Pick
   const ownersOf = (slot: string): Promise<readonly (NodeName | null)[]> =>
     atAll(async ask => {
       const owner = clusterNodes(await ask('CLUSTER', 'NODES')).find(node => node.owns(slot));
-      return nodeAt(owner?.address ?? '');
+      return owner ? nodeAt(owner.address, Number(owner.port)) : null;
     });
   return {
     inUse: async () => [...new Set((await atAll(slotsInUse)).flat())],

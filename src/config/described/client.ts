@@ -32,13 +32,17 @@ export const clientHint = 'client: etcd (a built-in system), {port, functions} (
 /** Reads a client: the name of a built-in system, `{command}`, or HTTP requests. `ports` are those of a node. */
 export function clientOf(field: Field, ports: readonly number[], { directory }: FileContext): DescribedClient {
   if (!isJsonObject(field.value)) return { type: 'built-in', system: someTextOf(field), ports, directory };
+  const misplaced = ['user', 'password', 'database', 'connection']
+    .map(key => memberOf(field, key))
+    .find(({ value }) => value !== undefined);
+  if (misplaced) throw invalidKey(misplaced, 'write connection: {user, password, database, tls} next to client');
   if ('command' in field.value) {
     const command = wordsOf(required(membersOf(field, ['command']), field, 'command'));
     if (command.length === 0) throw invalidValue(field, 'the command is empty');
     return { type: 'command', command, directory };
   }
   if ('system' in field.value) {
-    const members = membersOf(field, ['system', 'ports']);
+    const members = membersOf(field, ['system', 'ports', 'tls']);
     return {
       type: 'built-in',
       system: someTextOf(required(members, field, 'system')),
@@ -46,7 +50,7 @@ export function clientOf(field: Field, ports: readonly number[], { directory }: 
       directory,
     };
   }
-  return { type: 'http', http: httpClientOf(field, directory) };
+  return { type: 'http', http: httpClientOf(field) };
 }
 
 /**

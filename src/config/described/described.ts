@@ -21,6 +21,7 @@ import {
   someTextOf,
 } from '../yaml/field.ts';
 import { clientHint, clientOf, readyDeadlineOf, readyOf, workloadsOf } from './client.ts';
+import { connectionOf } from './connection.ts';
 import { composeNodes, imageNodes, runningNodes } from './nodes.ts';
 import { primaryOf } from './primary.ts';
 import { readyWithVariables, withVariables } from './request-variables.ts';
@@ -40,6 +41,7 @@ const commonKeys = [
   'name',
   'nodes',
   'client',
+  'connection',
   'data',
   'upgrade-to',
   'backup',
@@ -99,7 +101,7 @@ export function describedOf(field: Field, context: FileContext): Described {
       ...(typeof primary === 'object' ? [primary.port] : []),
     ]),
     client,
-    ...withoutUndefined({ ready, primary, setup, readyDeadlineMs }),
+    ...withoutUndefined({ connection: connectionOf(field, context), ready, primary, setup, readyDeadlineMs }),
     workloads: workloadsOf(present.get('workloads'), client, field),
   };
   const choice = environment.storedByName({ name: nodes.name, bugs: [], described });

@@ -17,16 +17,13 @@
  * `client/http-answer.ts` says which outcome counts when several match. Without a match, the operation is `info`; a read is
  * `fail`. An operation may also be a list of steps, which `keep` parts of their answers for later ones.
  */
-import { resolve } from 'node:path';
 import { nearest } from '../../base/by-name.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
-import { readLimited } from '../../base/read-limited.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
 import { type HttpOutcome, type HttpSource, isHttpRead, looksAtBody } from '../../client/http-answer.ts';
 import { type DeclaredRequest, placeholders } from '../../client/http-request.ts';
 import { parseJsonPath } from '../../client/json-path.ts';
-import type { TlsSpec } from '../../client/tls.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import {
   booleanOf,
@@ -48,10 +45,9 @@ import {
 } from '../yaml/field.ts';
 import { type FindMisspelt, refuseMisspelt } from './placeholders.ts';
 
-/** The directory is that of the configuration. */
-export function httpClientOf(field: Field, directory: string): HttpClientSpec {
+/** `connection.ts` reads the key `tls`. */
+export function httpClientOf(field: Field): HttpClientSpec {
   const members = membersOf(field, ['port', 'tls', 'headers', 'functions']);
-  const tls = optional(members, 'tls', each => tlsOf(each, directory));
   const functions = entriesOf(
     required(members, field, 'functions', 'write the request and the outcomes of each operation'),
   );
@@ -59,29 +55,9 @@ export function httpClientOf(field: Field, directory: string): HttpClientSpec {
   for (const [name, member] of functions) if (!known.includes(name)) throw unknownKey(member, name, known);
   return {
     port: portOf(required(members, field, 'port')),
-    ...(tls && { tls }),
     headers: optional(members, 'headers', headersOf) ?? {},
     functions: Object.fromEntries([...functions].map(([name, member]) => [name, stepsOf(member, name)])),
   };
-}
-
-/** Reads `true`, `{ca: FILE}` or `{insecure: true}`. Null means no encryption. */
-function tlsOf(field: Field, directory: string): TlsSpec | null {
-  if (!isJsonObject(field.value)) return booleanOf(field) ? {} : null;
-  const members = membersOf(field, ['ca', 'insecure']);
-  const ca = optional(members, 'ca', each => certificateOf(each, directory));
-  return withoutUndefined({ ca, insecure: optional(members, 'insecure', booleanOf) });
-}
-
-function certificateOf(field: Field, directory: string): string {
-  let text: string;
-  try {
-    text = readLimited(resolve(directory, someTextOf(field)));
-  } catch (error) {
-    throw invalidValue(field, `cannot be read: ${(error as Error).message}`);
-  }
-  if (text.includes('-----BEGIN CERTIFICATE-----')) return text;
-  throw invalidValue(field, 'is not a PEM certificate', 'name the file that begins with -----BEGIN CERTIFICATE-----');
 }
 
 /** The workloads whose operations the client supports, those with the most operations first. */
@@ -92,7 +68,7 @@ export function workloadsFor(functions: readonly string[]): readonly string[] {
     .map(({ name }) => name);
 }
 
-const outcomes = ['ok', 'fail', 'refused', 'not-found'] as const;
+const outcomes = ['ok', 'fail', 'refused', 'not-found', 'wrong-node'] as const;
 
 /** Reads one step, or a list of them. */
 function stepsOf(field: Field, name: string): readonly HttpStep[] {
@@ -235,7 +211,8 @@ function rulesOf(field: Field, outcome: HttpOutcome['outcome']): readonly HttpOu
 }
 
 function ruleOf(field: Field, outcome: HttpOutcome['outcome']): HttpOutcome {
-  const members = membersOf(field, outcome === 'ok' ? ['status', 'json', 'body', 'value'] : ['status', 'json', 'body']);
+  const hasValue = outcome === 'ok' || outcome === 'wrong-node';
+  const members = membersOf(field, hasValue ? ['status', 'json', 'body', 'value'] : ['status', 'json', 'body']);
   const value = members.get('value');
   return { outcome, ...answerOf(members, field), ...(value ? { value: sourceOf(value) } : {}) };
 }

@@ -22,7 +22,6 @@ export function primaryOf(field: Field, client: DescribedClient, ports: readonly
   if (port === undefined) throw invalidValue(field, 'needs a port', 'port: 8080');
   return {
     port,
-    ...(http?.tls && http.port === port ? { tls: http.tls } : {}),
     headers: http?.headers ?? {},
     functions: { role: [{ ...request, outcomes: [{ outcome: 'ok', ...answerOf(members, field) }] }] },
   };

@@ -73,11 +73,11 @@ export function readyWithVariables(ready: DescribedReady, field: Field, environm
   return { ...ready, path: present(functions['steps']?.[0]).path, ...(variables && { variables }) };
 }
 
-function onlyInBraces(text: string): string {
+export function onlyInBraces(text: string): string {
   return text.replaceAll(/\$(?!\$?\{)/g, '$$$$');
 }
 
-function substituted(text: string, lookup: Lookup, field: Field): string {
+export function substituted(text: string, lookup: Lookup, field: Field): string {
   try {
     return interpolate(text, lookup, { required: true });
   } catch (error) {

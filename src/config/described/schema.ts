@@ -3,6 +3,7 @@
  */
 import { z } from 'zod';
 import type { DescribedSystem } from '../../system/described/described.ts';
+import { connectionSchema } from './connection.ts';
 
 const texts = z.record(z.string(), z.string());
 const words = z.array(z.string());
@@ -73,7 +74,7 @@ const source = z.union([
 ]);
 
 const outcome = z.strictObject({
-  outcome: z.enum(['ok', 'fail', 'refused', 'not-found']),
+  outcome: z.enum(['ok', 'fail', 'refused', 'not-found', 'wrong-node']),
   status,
   json: z.record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.null()])).exactOptional(),
   body: z.string().exactOptional(),
@@ -115,6 +116,7 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
     z.strictObject({ type: z.literal('command'), command: words, directory: z.string() }),
     z.strictObject({ type: z.literal('own-tests') }),
   ]),
+  connection: connectionSchema.exactOptional(),
   ready: z
     .union([
       z.strictObject({ type: z.literal('tcp'), port }),

@@ -7,6 +7,7 @@
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
 import { type Clock, nanosPerMs, withDeadline } from '../../base/time.ts';
 import { type Client, completionOfError, type InvokeContext, messageOf } from '../../client/client.ts';
+import { misconfigurationIn } from '../../client/misconfiguration.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 
 export interface ConnectionOptions {
@@ -57,7 +58,7 @@ export class Connection {
     try {
       client = this.client ?? (await this.open(call));
     } catch (error) {
-      return notConnected(messageOf(error));
+      return failedToConnect(error);
     }
     // If the deadline passed while connecting, the operation was recorded as not sent, and must not be sent now.
     if (call.ended) return notConnected('too late');
@@ -119,6 +120,11 @@ export async function closeClient(client: Client, clock: Clock, deadlineMs = clo
 /** The outcome of an operation that was never sent. */
 export function notConnected(reason: string): Completion {
   return { type: 'fail', error: `could not connect: ${reason}`, errorCode: 'unreachable' };
+}
+
+/** The same for an error of `connect`. */
+export function failedToConnect(error: unknown): Completion {
+  return { ...notConnected(messageOf(error)), ...misconfigurationIn(error) };
 }
 
 /** What came of the operation. Rejects only with a failed assertion. */

@@ -5,9 +5,9 @@
 import { OrdealError } from '../../base/errors.ts';
 import type { NodeName, ProcessId } from '../../base/names.ts';
 import { type Clock, DeadlineError, withDeadline } from '../../base/time.ts';
-import { type Client, completionOfError, type Transcript, messageOf } from '../../client/client.ts';
+import { type Client, completionOfError, type Transcript } from '../../client/client.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { closeClient, connectDeadlineMs, notConnected, understood } from '../interpreter/connection.ts';
+import { closeClient, connectDeadlineMs, failedToConnect, understood } from '../interpreter/connection.ts';
 import type { OperationRecorder } from '../interpreter/interpreter.ts';
 
 export interface AskerOptions {
@@ -17,6 +17,8 @@ export interface AskerOptions {
   readonly clock: Clock;
   readonly operationTimeoutMs: number;
   readonly signal: AbortSignal;
+  /** Sees every outcome, and may throw. */
+  readonly onCompletion?: (completion: Completion, node: NodeName) => void;
 }
 
 export interface Attempt {
@@ -56,6 +58,7 @@ export class Asker implements AsyncDisposable {
     recorder?.invoke({ process: asking.process, node, ...invocation });
     const { completion, isLate } = await this.carryOut(asking, node, invocation);
     recorder?.complete(asking.process, completion);
+    this.options.onCompletion?.(completion, node);
     const transcript = asking.client?.transcript?.() ?? null;
     const hasEnded = asking.client === null || asking.client.ended === true;
     if (completion.type === 'info' || hasEnded) await this.leave(node);
@@ -73,7 +76,7 @@ export class Asker implements AsyncDisposable {
       asking.client ??= await this.connect(node, asking.process);
     } catch (error) {
       if (error instanceof OrdealError) throw error;
-      return { completion: notConnected(messageOf(error)), isLate: false };
+      return { completion: failedToConnect(error), isLate: false };
     }
     const { client } = asking;
     const answering = { clock, signal, deadlineMs: operationTimeoutMs, what: invocation.f };

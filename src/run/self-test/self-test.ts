@@ -16,6 +16,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { NodeName, ProcessId } from '../../base/names.ts';
 import { nanosPerMs, sleep } from '../../base/time.ts';
 import type { Client } from '../../client/client.ts';
+import { configurationError, loginGraceMs, misconfigurationOf } from '../../client/misconfiguration.ts';
 import type { SelfTest, Trial } from '../../generator/trial.ts';
 import type { Outcome } from '../../history/event.ts';
 import { Asker, type AskerOptions, type Attempt } from './asker.ts';
@@ -49,7 +50,11 @@ const longestPauseMs = 1_000;
  */
 export async function testClient(options: SelfTestOptions): Promise<ProcessId> {
   const { test, recorder, connectInVain } = options;
-  await using asker = new Asker({ ...options, recorder: test.isRecorded ? recorder : null });
+  await using asker = new Asker({
+    ...options,
+    onCompletion: failOnMisconfiguration(options),
+    recorder: test.isRecorded ? recorder : null,
+  });
   let missed = await firstMissed(options, asker);
   if (missed === null && connectInVain) {
     const connect = (_: NodeName, process: ProcessId): Promise<Client> => connectInVain(process);
@@ -61,6 +66,16 @@ export async function testClient(options: SelfTestOptions): Promise<ProcessId> {
   }
   if (missed !== null && !isSilence(missed.attempt) && !options.signal.aborted) throw mistakeIn(missed);
   return asker.nextProcess;
+}
+
+function failOnMisconfiguration({ clock }: SelfTestOptions): NonNullable<AskerOptions['onCompletion']> {
+  let since: number | undefined;
+  return (completion, node) => {
+    const found = misconfigurationOf(completion);
+    if (found === null) return;
+    since ??= clock.now();
+    if (clock.now() - since >= loginGraceMs * nanosPerMs) throw configurationError(found, node);
+  };
 }
 
 async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Missed | null> {

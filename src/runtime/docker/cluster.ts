@@ -36,7 +36,7 @@ import { Pod } from './pod/pod.ts';
 import { powerControl } from './pod/power-loss.ts';
 import { canMount, stallControl } from './pod/real-disk.ts';
 import { mountedDisk } from './pod/volumes.ts';
-import type { Endpoint, NetworkKind, NetworkWishes } from './spec.ts';
+import type { Endpoint, NetworkKind, NetworkWishes, PodSpec } from './spec.ts';
 import { startInOrder } from './start-order.ts';
 
 type ForAssembly = Pick<AssemblyOptions, 'nodes' | 'pod' | 'support' | 'reach' | 'directory' | 'clock' | 'onNote'>;
@@ -229,6 +229,13 @@ export class DockerCluster implements Cluster {
   /** The addresses of the node: another object as soon as it may have got others. */
   peerOf(name: NodeName): Peer {
     return this.placeOf(name).peer;
+  }
+
+  /** Every node with what is known of its names and ports. */
+  get identities(): readonly (Partial<PodSpec> & { readonly name: NodeName })[] {
+    const { nodes, spared } = this.made.parts;
+    const others = [...(spared?.keys() ?? [])].map(name => ({ name }));
+    return [...nodes.map(({ node, spec }) => ({ ...spec, name: node.name })), ...others];
   }
 
   /** The node with this address, in the containers' network or in the overlay; null when no node has it. */

@@ -12,22 +12,16 @@ import { assert } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
-import type { Client } from '../../client/client.ts';
-import { commandClient } from '../../client/command.ts';
+import { connectionKeys } from '../../client/connection-spec.ts';
+import type { DeclaredConnection } from '../../client/declared-connection.ts';
 import { type HttpClientSpec, httpClient } from '../../client/http.ts';
-import {
-  type ClusterContext,
-  type ConnectContext,
-  type NodeContext,
-  type Protocol,
-  portOf,
-} from '../../client/protocol.ts';
+import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../../client/protocol.ts';
 import type { Role } from '../../history/event.ts';
-import type { Endpoint, NetworkWishes, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
-import type { Program } from '../../runtime/processes/program.ts';
+import type { NetworkWishes, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, PodContext } from '../docker/description.ts';
 import { ownTestsDescription } from '../own-tests/description.ts';
 import type { SystemDefaults } from '../system.ts';
+import { connectHttp, connectProgram, httpLoginProblem } from './own-clients.ts';
 import { fillPod } from './placeholders.ts';
 import { type DescribedReady, isReady } from './ready.ts';
 
@@ -69,6 +63,7 @@ export interface DescribedSystem extends NetworkWishes {
     | { readonly form: 'each'; readonly pods: Readonly<Record<NodeName, PodSpec>> };
   readonly support?: SupportSpec;
   readonly client: DescribedClient;
+  readonly connection?: DeclaredConnection;
   /**
    * @default what the built-in client asks, when all of its ports were given; otherwise that the client's port listens
    */
@@ -122,18 +117,28 @@ export function describedSystem(
   const pods = described.pods.form === 'alike' ? [described.pods.pod] : Object.values(described.pods.pods);
   const talking =
     client.type === 'built-in' ? protocolClient(client, described, protocols) : ownClient(client, described);
+  const clientPorts = client.type === 'command' ? pods.flatMap(({ ports }) => ports.slice(0, 1)) : talking.ports;
   return {
     ...talking,
     name,
     ports: [...new Set([...pods.flatMap(({ ports }) => ports), ...talking.ports])],
+    ready: context => talking.ready(described.ready ? forPort(described.ready.port, clientPorts, context) : context),
     pod: context => podFor(described, context),
     ...(primary === 'client' && { clientTellsRole: true }),
-    ...(typeof primary === 'object' && { role: context => roleOverHttp(primary, context) }),
+    ...(typeof primary === 'object' && {
+      role: context => roleOverHttp(primary, forPort(primary.port, clientPorts, context)),
+    }),
     ...(support ? { support: () => support } : {}),
     networkWishes,
+    connection: described.connection ?? {},
     setup,
     readyDeadlineMs,
   };
+}
+
+/** The `connection` block applies to the ports of the client, and not to a separate port for monitoring. */
+function forPort(port: number, clientPorts: readonly number[], context: NodeContext<Settings>): NodeContext<Settings> {
+  return clientPorts.includes(port) ? context : { ...context, connection: {} };
 }
 
 /** Names of the nodes, in order; null when all nodes are alike, because then the plan decides how many there are. */
@@ -209,14 +214,17 @@ function ownClient(client: OwnClient, described: DescribedSystem): Talking {
     workloads: () => workloads,
     ready: context => (ready ? isReady(ready, context, http) : readyByClient(described, context, http)),
     clientIsProgram: client.type === 'command',
-    connect: context =>
-      client.type === 'command'
-        ? connectProgram(client, described, context)
-        : httpClient(client.http, {
-            ...portOf(context, client.http.port),
-            empty: context.empty,
-            redirected: to => redirected(to, described, context),
-          }),
+    connectionKeys: http ? ['user', 'password', 'tls'] : connectionKeys,
+    connectionProblem: connection => (http ? httpLoginProblem(http, connection) : null),
+    takesPasswordAlone: !http,
+    connect(given) {
+      const context = {
+        ...given,
+        portsOf: (node: NodeName) => portsOf(described, node),
+        declared: described.connection,
+      };
+      return client.type === 'command' ? connectProgram(client, context) : connectHttp(client.http, context);
+    },
   };
 }
 
@@ -243,44 +251,11 @@ function portsOf({ pods }: Pick<DescribedSystem, 'pods'>, node: NodeName): reado
   return (pods.form === 'alike' ? pods.pod : pods.pods[node])?.ports ?? [];
 }
 
-/**
- * Starts a process for each client and tells it where the ports of its node are: `{"endpoints": {"8080":
- * "10.1.2.3:8080"}}`.
- */
-async function connectProgram(
-  program: Program,
-  described: DescribedSystem,
-  context: ConnectContext<Settings>,
-): Promise<Client> {
-  const { node, process, workload, clock } = context;
-  const endpoints = portsOf(described, node).map(inside => {
-    const { host, port } = context.endpoint(node, inside);
-    return [inside, `${host}:${port}`];
-  });
-  return await commandClient({
-    pipe: context.spawn(`client-${process}`, program),
-    clock,
-    hello: { process, node, workload, endpoints: Object.fromEntries(endpoints) },
-  });
-}
-
 /** A node that answers anything else does not lead. Rejects when it does not answer. */
 async function roleOverHttp(primary: HttpClientSpec, context: NodeContext<Settings>): Promise<Role> {
   await using client = await httpClient(primary, portOf(context, primary.port));
   const { type } = await client.invoke({ f: 'role', key: null, value: null }, context);
   return { leads: type === 'ok' };
-}
-
-/** The nodes name each other as their own network does: by name, host name, alias or address. */
-function redirected(to: URL, { pods }: DescribedSystem, context: ConnectContext<Settings>): Endpoint | null {
-  const isCalled = (name: NodeName): boolean => {
-    const { hostname = name, aliases = [] } = pods.form === 'each' ? (pods.pods[name] ?? {}) : {};
-    return [name, hostname, ...aliases].some(each => each.toLowerCase() === to.hostname);
-  };
-  const node = context.nodes.find(isCalled) ?? context.nodeAt(to.hostname);
-  const port = Number(to.port) || (to.protocol === 'https:' ? 443 : 80);
-  const isReached = node !== null && node !== context.node && portsOf({ pods }, node).includes(port);
-  return isReached ? context.endpoint(node, port) : null;
 }
 
 /**

@@ -6,6 +6,9 @@
  */
 import type { HttpClientSpec } from '../../client/http.ts';
 import { getOnce } from '../../client/http-connection.ts';
+import { LoginRejected } from '../../client/client.ts';
+import { authorizationFor } from '../../client/http-login.ts';
+import { misconfigurationIn } from '../../client/misconfiguration.ts';
 import { filledText } from '../../client/http-request.ts';
 import { type NodeContext, portOf } from '../../client/protocol.ts';
 import { connectTo } from '../../client/socket.ts';
@@ -34,14 +37,16 @@ export async function isReady(
     const listening = connectTo(options, socket => void socket.destroy()).then(() => null);
     return await listening.catch((error: Error) => `nothing is listening on ${address} yet: ${error.message}`);
   }
-  const tls = http?.port === ready.port ? http.tls : undefined;
+  const tls = options.tls ?? (http?.port === ready.port ? http.tls : undefined);
   const path = filledText(ready.path, ready.variables ?? {}, encodeURIComponent);
   const url = `${tls ? 'https' : 'http'}://${address}${path}`;
   try {
-    const { status } = await getOnce({ ...options, tls }, path);
+    const { status } = await getOnce({ ...options, tls, headers: http ? authorizationFor(options) : {} }, path);
     if (ready.status.length === 0 || ready.status.includes(status)) return null;
+    if (status === 401) throw new LoginRejected(`${url} responds with status 401`);
     return `${url} responds with status ${status}, not ${ready.status.join(' or ')}`;
   } catch (error) {
+    if (misconfigurationIn(error)) throw error;
     return `${url} does not respond yet: ${(error as Error).message}`;
   }
 }

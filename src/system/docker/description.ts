@@ -9,6 +9,7 @@ import type { z } from 'zod';
 import type { Claims, Tuning } from '../../base/claims.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
+import type { DeclaredConnection } from '../../client/declared-connection.ts';
 import type { ClusterContext, NodeContext, Protocol } from '../../client/protocol.ts';
 import type { Capability } from '../../runtime/cluster.ts';
 import type { NetworkWishes, NodeAddress, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
@@ -32,6 +33,8 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   readonly setup?: readonly string[] | undefined;
   /** Containers that the nodes need, and that faults never touch. */
   support?(settings: z.output<S>, random: Random): SupportSpec;
+  /** Set for every cluster that a user describes. Built-in clusters need no login. */
+  readonly connection?: DeclaredConnection;
   readonly networkWishes?: NetworkWishes;
   /** Faults that do not concern this store, or that it cannot recover from by design, each with the reason. They are not offered for it. */
   readonly without?: Readonly<Partial<Record<Capability, string>>>;

@@ -7,7 +7,10 @@ import { exitCode, OrdealError, throwWithNotes } from '../../base/errors.ts';
 import type { NodeName, ProcessId } from '../../base/names.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
 import type { Client } from '../../client/client.ts';
+import { loadConnection, requireSupported } from '../../client/declared-connection.ts';
+import { followingRedirects } from '../../client/follow-redirects.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
+import { resolverFor } from '../../client/resolver.ts';
 import { type CapabilityOptions, clusterCapabilities } from '../../runtime/docker/capabilities.ts';
 import { DockerCluster, type DockerClusterOptions } from '../../runtime/docker/cluster.ts';
 import { bestKernel } from '../../runtime/docker/network/direct/kernel-capabilities.ts';
@@ -18,6 +21,7 @@ import { missingHealth, ownTests, type RunningTests } from '../own-tests/own-tes
 import type { OpenOptions, OpenSystem, System } from '../system.ts';
 import { clientRoles } from './client-roles.ts';
 import type { DockerDescription, PodContext } from './description.ts';
+import { graceMsWith, watchLogins } from './login.ts';
 import { memberControl } from './membership.ts';
 import { setUp } from './setup.ts';
 import { podsFor } from './usual-pod.ts';
@@ -25,6 +29,7 @@ import { podsFor } from './usual-pod.ts';
 /** Throws the schema's error when a setting is not possible. */
 export function dockerSystem(description: DockerDescription, chosen: Readonly<Record<string, string>> = {}): System {
   const settings = description.settings.parse(chosen);
+  requireSupported(description.connection ?? {}, description);
   return {
     name: description.name,
     summary: description.summary,
@@ -65,32 +70,26 @@ const neverAborted = new AbortController().signal;
 const nowhere: Endpoint = { host: '127.0.0.1', port: 1, proxied: false };
 
 async function open(description: DockerDescription, settings: Settings, options: OpenOptions): Promise<OpenSystem> {
-  const { nodes, workload, empty, random, clock, attach } = options;
-  const contextOf = (of: DockerCluster, signal: AbortSignal): ClusterContext<Settings> => ({
-    nodes,
-    endpoint: (node, port) => of.endpoint(node, port),
-    nodeAt: host => (nodes.includes(host) ? host : of.nodeAt(host)),
-    connection: {},
-    settings,
-    workload,
-    empty,
-    clock,
-    signal,
-  });
+  const { nodes, random, clock, attach } = options;
+  const support = description.support?.(settings, random.fork('support')) ?? {};
+  const logins = watchLogins(clock, () => description.loginGraceMs ?? graceMsWith(support, cluster.identities));
+  const contextOf = contextsFor(description, settings, options);
   const { readyDeadlineMs, role, leadsAlone, replica, shards } = description;
   let libraryNotes: readonly string[] = [];
   const notes: string[] = [];
-  const cluster = await DockerCluster.start({
+  const cluster: DockerCluster = await DockerCluster.start({
     ...options,
     onNote: sentence => notes.push(sentence),
-    support: description.support?.(settings, random.fork('support')) ?? {},
+    support,
     without: notOffered(description, settings),
     readyDeadlineMs,
     ...description.networkWishes,
     ...membersOf(description, { settings, options, contextOf }),
     shards: shards && (of => shards(contextOf(of, neverAborted))),
     ready: (node, of, signal) =>
-      description.hasOwnTests ? missingHealth(of, node) : description.ready({ ...contextOf(of, signal), node }),
+      description.hasOwnTests
+        ? missingHealth(of, node)
+        : logins.ready(node, stop => description.ready({ ...contextOf(of, stop), node }), signal),
     onCreated: async created => {
       if (description.hasOwnTests) libraryNotes = await giveLibrary(created, options);
     },
@@ -106,8 +105,8 @@ async function open(description: DockerDescription, settings: Settings, options:
     const { commands, processes } = cluster;
     const setup = attach === undefined ? (description.setup ?? []) : [];
     await setUp(setup, { commands, processes, node: present(nodes[0]) }, options);
-    await waitUntilFormed(description.name, unprepared, options);
-    await waitUntilFormed(description.name, missing, options);
+    for (const check of [logins.pending, unprepared, missing])
+      await waitUntilFormed(description.name, logins.guarded(check, description.name), options);
     // Many stores do not sync what they install, and people have installed theirs long before the power fails.
     await cluster.sync();
     if (description.hasOwnTests) tests = await ownTests(cluster, { ...options, notes: [...notes, ...libraryNotes] });
@@ -134,6 +133,22 @@ async function open(description: DockerDescription, settings: Settings, options:
     ...(replica && attach === undefined && { replica: async node => await replica({ ...context, node }) }),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
+}
+
+function contextsFor(description: DockerDescription, settings: Settings, options: OpenOptions): Making['contextOf'] {
+  const { nodes, workload, empty, clock, attach } = options;
+  const connection = description.connection || attach ? loadConnection(description.connection ?? {}, description) : {};
+  return (of, signal) => ({
+    nodes,
+    endpoint: (node, port) => of.endpoint(node, port),
+    nodeAt: resolverFor(of.identities, address => of.nodeAt(address)),
+    connection,
+    settings,
+    workload,
+    empty,
+    clock,
+    signal,
+  });
 }
 
 interface Making {
@@ -182,7 +197,7 @@ interface Connecting {
 function connector(description: DockerDescription, cluster: DockerCluster, { context, options }: Connecting) {
   const { random, attach } = options;
   const firstKey = firstFreeKey();
-  return async (node: NodeName, process: ProcessId, { endpoint } = context): Promise<Client> => {
+  const connect = async (node: NodeName, process: ProcessId, { endpoint } = context, suffix = ''): Promise<Client> => {
     const peer = cluster.peerOf(node);
     const client = await description.connect({
       ...context,
@@ -190,10 +205,16 @@ function connector(description: DockerDescription, cluster: DockerCluster, { con
       node,
       process,
       random: random.fork('client', process),
-      spawn: (name, program) => cluster.clientProcesses.spawn(name, program),
+      spawn: (name, program) => cluster.clientProcesses.spawn(name + suffix, program),
     });
     if (attach === undefined) return client;
     return withOwnKeys(client, { firstKey, hasMoved: () => cluster.peerOf(node) !== peer });
+  };
+  return async (node: NodeName, process: ProcessId, reached = context): Promise<Client> => {
+    const own = await connect(node, process, reached);
+    // Negative processes ask a node for its own role.
+    if (process < 0) return own;
+    return followingRedirects(own, { ...context, node, connect: to => connect(to, process, reached, `-${to}`) });
   };
 }
 
@@ -231,6 +252,7 @@ async function missingNow(
     return await withDeadline({ clock, deadlineMs: oneAnswerMs, what: 'the cluster', signal }, missing);
   } catch (error) {
     signal.throwIfAborted();
+    if (error instanceof OrdealError) throw error;
     return (error as Error).message || (error as Error).name;
   }
 }

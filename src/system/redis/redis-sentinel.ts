@@ -127,7 +127,7 @@ async function formed(context: ClusterContext<Settings>): Promise<string | null>
   const missing = await Promise.all(nodes.map(node => sentinelMisses(node, sentinel(node), nodes.length)));
   const sentence = missing.find(found => found !== null);
   if (sentence !== undefined) return sentence;
-  const named = await Promise.all(nodes.map(async node => nodeAt(await primaryAddress(sentinel(node)))));
+  const named = await Promise.all(nodes.map(async node => nodeAt((await primaryAddress(sentinel(node))).host)));
   const [primary = null] = named;
   if (primary === null || named.some(other => other !== primary)) {
     return `the sentinels name different primaries: ${named.map(node => node ?? 'an unknown node').join(', ')}`;
