@@ -20,7 +20,7 @@ import type { OpenOptions, OpenSystem } from '../../../src/system/system.ts';
 import { makeCertificates, serverName } from '../../client/certificates.ts';
 import { type Mode, modes, password, pem, type SecuredServer, type Security, user } from './secured-server.ts';
 
-const quick = 'postgres/mutual';
+const quick = 'redis/mutual';
 
 interface Cell {
   readonly name: string;
@@ -101,9 +101,7 @@ describe.each(selected.map(cell => [cell.name, cell] as const))('%s', (_name, ce
       return;
     }
     // Without the self-test there is no grace period to wait for.
-    const { verdict } = await run(true);
-    expect(verdict, verdict.reasons.join('\n')).toMatchObject({ exitCode: 64 });
-    expect(JSON.stringify(verdict)).toContain('LOGIN_REJECTED');
+    await expect(run(true)).rejects.toMatchObject({ code: 'LOGIN_REJECTED', exit: 64 });
     // Any other result would make the start of a run wait for its deadline.
     const readiness = (): Promise<unknown> =>
       description.ready(lastContext).catch((error: unknown) => (misconfigurationIn(error) ? null : error));
