@@ -25,6 +25,7 @@ export default defineConfig({
         // `npm test`: quick, and needs only Node.
         test: {
           name: 'unit',
+          env: { ORDEAL_COMPOSE: 'builtin' },
           testTimeout: isLong ? 600_000 : 60_000,
           include: ['test/**/*.test.ts'],
           exclude: ['**/*.e2e.test.ts', ...ownProjects],

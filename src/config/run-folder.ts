@@ -12,7 +12,7 @@ import { limits } from '../base/limits.ts';
 import { readLimited } from '../base/read-limited.ts';
 import { inNumericOrder } from '../base/text.ts';
 import { listSystems } from '../system/catalogue.ts';
-import { composeFileIn } from './compose/compose.ts';
+import { composeFileIn } from './compose/project.ts';
 import type { RunCase } from './run-cases.ts';
 import { loadRunFile, type RunFile, type RunFileOptions } from './run-file.ts';
 

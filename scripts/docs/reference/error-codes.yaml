@@ -27,6 +27,7 @@ CLIENT_DOES_NOT_WORK: The client failed its [self-test](../guides/docker.md#choo
 CLIENT_NOT_STARTED: The client program could not be executed. It runs in the configuration's directory.
 CLUSTER_CLOSED: A node was used after teardown began, usually following an interrupt.
 CLUSTER_NOT_FORMED: The nodes started but did not form a cluster in time. See `nodes/` in the run directory.
+COMPOSE_REQUIRED: The project uses override files, `include` or another [feature that needs Docker Compose](../guides/docker.md#compose-support).
 CONFLICTING_FLAGS: The given flags or configuration keys cannot be combined, or one requires another.
 DANGEROUS_VOLUME: A mount would give a container control of the host. Mount only the directories that it needs.
 DISK_UNAVAILABLE: A file-backed disk could not be created. It needs root, e2fsprogs and util-linux.
@@ -142,6 +143,7 @@ UNRESOLVED_REDIRECT: The store sent a client to an address that belongs to no no
 UNSUPPORTED_CONNECTION: The client cannot honour a key of `system.connection`.
 UNSUPPORTED_NODES: The store does not support this node count.
 UNSUPPORTED_OPERATION: The model or checker cannot interpret an operation or response. Check that it matches the history.
+UNTRACKED_SECRET: Docker Compose and ordeal parse a variable's file differently, so its value cannot be redacted.
 UNUSABLE_PATH: A path is missing, inaccessible or of the wrong type.
 UPGRADE_WITHOUT_VOLUME: An upgrade would lose the node's data. Set `system.data`.
 WORKLOAD_NOT_SUPPORTED: The client lacks operations that the workload needs. The hint lists supported workloads.

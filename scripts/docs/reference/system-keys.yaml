@@ -1,5 +1,5 @@
 # Descriptions of the keys under `system`. `npm run docs` fails unless they match the keys that the parser accepts.
-compose: Path of a [Compose file](../guides/docker.md#compose-support).
+compose: Path of a [Compose file](../guides/docker.md#compose-support), or a list of files to merge.
 name: Name of the system in reports and quarantine files.
 nodes: With `compose` or `--attach`, the services under test. Otherwise the number of nodes (default 3).
 client: "Required. A [protocol](clients.md), an [HTTP client](../guides/http-clients.md), or `{command: [...]}` for a [client program](../client-protocol.md)."
@@ -13,6 +13,7 @@ setup: Commands to run once on the first node, after all nodes are ready.
 workloads: Workloads that the client implements.
 image: Image for every node.
 build: Build context, as in Compose.
+platform: Platform of the image, such as `linux/amd64`.
 command: Container command. Accepts [placeholders](../guides/docker.md#one-image-for-all-nodes).
 entrypoint: Container entrypoint. Accepts placeholders.
 environment: Environment variables. Accepts placeholders.

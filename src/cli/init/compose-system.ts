@@ -7,7 +7,8 @@
 import { join } from 'node:path';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf } from '../../base/text.ts';
-import { composeFileIn, loadCompose } from '../../config/compose/compose.ts';
+import { loadCompose } from '../../config/compose/compose.ts';
+import { composeFileIn } from '../../config/compose/project.ts';
 import type { Service } from '../../config/compose/service.ts';
 import { startedWith } from '../../config/compose/started.ts';
 import { UserEnvironment } from '../../config/environment/user-environment.ts';

@@ -7,7 +7,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { orElse } from '../../base/or-else.ts';
 import { countOf } from '../../base/text.ts';
-import { composeFileIn, loadCompose } from '../../config/compose/compose.ts';
+import { loadCompose } from '../../config/compose/compose.ts';
+import { composeFileIn } from '../../config/compose/project.ts';
 import { UserEnvironment } from '../../config/environment/user-environment.ts';
 import { hasOwnTests } from '../../config/own-tests.ts';
 

@@ -1,42 +1,24 @@
 /**
- * Reads compose files as projects publish them. What means nothing in a run is told to the user; a key that does not exist is an
- * error, with its place.
+ * Turns a Compose project into services. Docker Compose resolves the project where it is installed (`resolved.ts`); otherwise a
+ * single file is read directly (`fallback.ts`). Keys that have no effect in a run are reported, and unknown keys are errors.
  *
- * All services share the network of the run and find each other by name. Anchors, merge keys and keys that begin with
- * `x-` are supported.
+ * All services share the network of the run and find each other by name.
  */
-
-import { existsSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
-import { hide } from '../../base/secrets/secrets.ts';
-import { OrdealError, type Place } from '../../base/errors.ts';
+import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
-import type { UserEnvironment } from '../environment/user-environment.ts';
-import { parseYaml, readText } from '../yaml/document.ts';
-import {
-  entriesIfAny,
-  entriesOf,
-  type Field,
-  fieldOf,
-  invalidAt,
-  invalidKey,
-  invalidValue,
-  memberOf,
-  type Members,
-  optional,
-  required,
-  someTextOf,
-  unknownKey,
-  withEachText,
-} from '../yaml/field.ts';
+import { hide } from '../../base/secrets/secrets.ts';
+import { composeCommand } from '../../runtime/docker/engine/compose-command.ts';
 import type { FixedAddresses } from '../../runtime/docker/spec.ts';
-import { interpolate, type Lookup, VariableError } from '../environment/variables.ts';
+import { entriesIfAny, entriesOf, type Field, invalidValue, memberOf, type Members, required } from '../yaml/field.ts';
+import { fallbackModel } from './fallback.ts';
 import { declaredFiles } from './granted-files.ts';
-import { oneFileHint, withInherited } from './inherited.ts';
 import { declaredNetworks, fixedAddressesIn } from './networks.ts';
+import { type ComposeFile, invalidCompose, type Model, type Project, projectName, projectOf } from './project.ts';
 import { type Dependencies, linksOf } from './relations.ts';
+import { resolvedModel } from './resolved.ts';
 import { replicasOf, type Service, type ServiceContext, serviceOf } from './service.ts';
 import { withSharedBuild } from './shared-build.ts';
 import type { WithoutEffect } from './without-effect.ts';
@@ -54,53 +36,47 @@ export interface Compose {
   readonly ipv6: boolean;
   /** Options at the top level that have no effect. */
   readonly withoutEffect: readonly WithoutEffect[];
+  /** How the project was read, where the user may not expect it. */
+  readonly notices: readonly string[];
 }
 
-interface ComposeFile {
-  readonly file: string;
-  /** Its variables override those in the `.env` beside the file. */
-  readonly environment: UserEnvironment;
-  /** Where the file is named. An error about a file that cannot be read points there. */
-  readonly namedAt?: Place;
-}
-
-/** In the order in which Docker Compose looks for them. */
-const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
-
-/** The name of the compose file in a folder; null when there is none. */
-export function composeFileIn(folder: string): string | null {
-  return fileNames.find(name => existsSync(join(folder, name))) ?? null;
-}
-
-const code = 'INVALID_COMPOSE';
-const topKeys = ['services', 'volumes', 'networks', 'configs', 'secrets', 'name', 'version', 'include', 'models'];
-
-/** Throws `CANNOT_READ_COMPOSE`, `INVALID_YAML`, `INVALID_COMPOSE`. */
-export function loadCompose({ file, environment, namedAt = { file } }: ComposeFile): Compose {
-  const text = readText(file, `the compose file ${basename(file)}`, { code: 'CANNOT_READ_COMPOSE', place: namedAt });
-  environment.show(text);
-  const directory = dirname(resolve(file));
-  const defaults = join(directory, '.env');
-  const lookup = lookupWith(defaults, environment);
-  const top = fieldOf(parseYaml(text, file, { merge: true, isCompose: true }), code);
-  const given = optional(entriesOf(top), 'name', field => someTextOf(interpolated(field, lookup)));
-  const name = given === undefined || hide(given) !== given ? basename(directory) : given;
-  const withProject: Lookup = key => lookup(key) ?? (key === 'COMPOSE_PROJECT_NAME' ? projectOf(name) : undefined);
-  const isProject = (word: string) => word === projectOf(given ?? name) || word === withProject('COMPOSE_PROJECT_NAME');
-  const members = new Map<string, Field>();
-  for (const [key, member] of entriesOf(top)) {
-    if (key.startsWith('x-')) continue;
-    if (!topKeys.includes(key)) throw unknownKey(member, key, topKeys);
-    if (key === 'include') throw invalidKey(member, 'include: other files are not read', oneFileHint);
-    members.set(key, interpolated(member, withProject));
+/** Throws `CANNOT_READ_COMPOSE`, `COMPOSE_REQUIRED`, `INVALID_YAML`, `INVALID_COMPOSE`, `UNTRACKED_SECRET`. */
+export function loadCompose(given: ComposeFile): Compose {
+  const project = projectOf(given);
+  const command = composeCommand();
+  if (!command) return composeOf(fallbackModel(project), project);
+  try {
+    return composeOf(resolvedModel(project, command), project);
+  } catch (rejection) {
+    if (!(rejection instanceof OrdealError) || rejection.code !== invalidCompose) throw rejection;
+    // The fallback points at the line of a mistake, and a file that works without Compose must keep working with it.
+    try {
+      const compose = composeOf(fallbackModel(project), project);
+      return { ...compose, notices: [`using the built-in reader (${rejection.message})`] };
+    } catch (error) {
+      throw error instanceof OrdealError && error.code === invalidCompose ? error : rejection;
+    }
   }
+}
+
+function composeOf({ top, members, name: given, lookup }: Model, project: Project): Compose {
+  const {
+    file,
+    files,
+    directory,
+    environment,
+    variableFiles: [defaults],
+  } = project;
+  const name = given === undefined || hide(given) !== given ? basename(directory) : given;
+  const isProject = (word: string): boolean =>
+    word === projectName(given ?? name) || word === (lookup('COMPOSE_PROJECT_NAME') ?? projectName(name));
   const volumes = entriesIfAny(members.get('volumes'));
   const networks = declaredNetworks(members.get('networks'));
   const context = {
     directory,
     environment,
     lookup,
-    defaults,
+    ...(defaults && { defaults }),
     named: new Set(volumes.keys()),
     networks,
     configs: declaredFiles(members.get('configs'), { directory, environment, lookup }),
@@ -108,7 +84,7 @@ export function loadCompose({ file, environment, namedAt = { file } }: ComposeFi
     // The digest in the tag tells images of one name apart, so services that build the same share one.
     imageName: imageName(name),
   };
-  const fields = entriesOf(withInherited(required(members, top, 'services')));
+  const fields = entriesOf(required(members, top, 'services'));
   const replicas = new Map(Array.from(fields, ([service, field]) => [service, replicaNames(service, field)]));
   const services = servicesOf(fields, replicas, context, isProject);
   const fixedAddresses = fixedAddressesIn(fields, networks);
@@ -121,38 +97,13 @@ export function loadCompose({ file, environment, namedAt = { file } }: ComposeFi
     fixedAddresses,
     ipv6: networks.ipv6,
     withoutEffect: [...optionsWithoutEffect(volumes), ...ofNetworks],
+    notices: files.length > 1 ? [`merged ${files.map(path => basename(path)).join(', ')}`] : [],
   };
-}
-
-function projectOf(name: string): string {
-  return name.toLowerCase().replaceAll(/^[^a-z0-9]+|[^\w-]/g, '');
 }
 
 function replicaNames(name: string, field: Field): readonly string[] {
   const length = replicasOf(field);
   return length < 2 ? [name] : Array.from({ length }, (_, index) => `${name}-${index + 1}`);
-}
-
-function lookupWith(defaults: string, environment: UserEnvironment): Lookup {
-  try {
-    return environment.withDefaults(defaults);
-  } catch (error) {
-    throw error instanceof OrdealError
-      ? error
-      : new OrdealError((error as Error).message, { code, place: { file: defaults } });
-  }
-}
-
-/** The field with its variables replaced, except in keys. */
-function interpolated(field: Field, lookup: Lookup): Field {
-  const value = withEachText(field, (text, at) => {
-    try {
-      return interpolate(text, lookup);
-    } catch (error) {
-      throw error instanceof VariableError ? invalidAt(at, error.message, error.hint) : error;
-    }
-  });
-  return { ...field, value };
 }
 
 function optionsWithoutEffect(volumes: Members): readonly WithoutEffect[] {
@@ -172,7 +123,7 @@ export function imageName(text: string): string {
 
 /**
  * All services by the names of their replicas. Each is also found by its name in the file, and by those that `links` of others
- * give it. Throws for an unknown service, and for one that must be healthy but has no health check.
+ * give it. Throws for an unknown service, and for one that must be healthy but disables its health check.
  */
 function servicesOf(
   fields: Members,
@@ -192,9 +143,11 @@ function servicesOf(
         const names = replicas.get(other);
         if (!names) throw invalidValue(place, 'there is no such service', suggestion(other, [...replicas.keys()]));
         const { healthy, hasReplicas } = present(read.find(({ name }) => name === other)).own;
-        if (condition === 'healthy' && healthy === null && hasReplicas) {
+        // Without the key, the image may bring a health check.
+        const isDisabled = healthy === null && memberOf(present(fields.get(other)), 'healthcheck').value;
+        if (condition === 'healthy' && isDisabled && hasReplicas) {
           const hint = `give ${other} a healthcheck, or wait for service_started`;
-          throw invalidValue(place, 'has no healthcheck in this file, so it never becomes healthy', hint);
+          throw invalidValue(place, 'disables its healthcheck, so it never becomes healthy', hint);
         }
         return names.map(name => [name, condition]);
       }),

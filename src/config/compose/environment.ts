@@ -2,6 +2,7 @@
  * The environment of a service: the variables in its files, overridden by its own.
  */
 
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
@@ -21,7 +22,9 @@ import {
   textOf,
 } from '../yaml/field.ts';
 import { type EnvironmentFile, parseEnvironmentFile } from '../environment/env-file.ts';
+import type { UserEnvironment } from '../environment/user-environment.ts';
 import type { Lookup } from '../environment/variables.ts';
+import { invalidCompose } from './project.ts';
 
 /** Its directory is the folder of the compose file. */
 export interface EnvironmentContext extends FileContext {
@@ -29,6 +32,25 @@ export interface EnvironmentContext extends FileContext {
   readonly lookup: Lookup;
   /** The path of that `.env`. */
   readonly defaults?: string;
+  /** The variable files of an included project. */
+  readonly scope?: readonly string[];
+}
+
+/** Looks up a variable in the environment (or in the including project), and then in these files, the last one first. */
+export function lookupIn(files: readonly string[], environment: UserEnvironment, parent?: EnvironmentContext): Lookup {
+  const outer = parent?.lookup ?? environment.lookup;
+  const defaults = parent ? parent.defaults : files[0];
+  return files.reduce<Lookup>((earlier, file, index) => {
+    try {
+      if (!parent && index === 0) return environment.withDefaults(file);
+      const values = parseEnvironmentFile(existsSync(file) ? readLimited(file) : '', earlier);
+      const source = { file, ...(defaults && { defaults }) };
+      return name => outer(name) ?? environment.take(name, values.get(name) ?? undefined, source) ?? earlier(name);
+    } catch (error) {
+      if (error instanceof OrdealError) throw error;
+      throw new OrdealError((error as Error).message, { code: invalidCompose, place: { file } });
+    }
+  }, outer);
 }
 
 /** The variables of `env_file`, overridden by those of `environment`. */
@@ -41,7 +63,8 @@ export function environmentOf(members: Members, context: EnvironmentContext): Re
   return withUser([...set, ...(optional(members, 'environment', written) ?? [])], context.lookup);
 }
 
-function environmentFile(
+/** Reads an `env_file` and registers its values as secrets. */
+export function environmentFile(
   field: Field,
   { directory, environment, lookup, defaults }: EnvironmentContext,
 ): EnvironmentFile {

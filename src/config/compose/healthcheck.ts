@@ -7,7 +7,6 @@ import {
   invalidValue,
   membersOf,
   optional,
-  required,
   textOf,
   wholeNumberOf,
 } from '../yaml/field.ts';
@@ -18,14 +17,19 @@ const keys = ['test', 'interval', 'timeout', 'retries', 'start_period', 'start_i
 export function healthCheckOf(field: Field): HealthCheck | null {
   const members = membersOf(field, keys);
   if (optional(members, 'disable', booleanOf)) return null;
-  const test = testOf(required(members, field, 'test'));
+  const test = optional(members, 'test', testOf);
   if (test === null) return null;
+  // Without a test the image's check is adjusted, and zero keeps the image's value.
+  const usualMs = test ? 30_000 : 0;
+  const startIntervalMs = optional(members, 'start_interval', durationOf);
   return {
-    test,
-    intervalMs: optional(members, 'interval', durationOf) ?? 30_000,
-    timeoutMs: optional(members, 'timeout', durationOf) ?? 30_000,
+    test: test ?? [],
+    intervalMs: optional(members, 'interval', durationOf) ?? usualMs,
+    timeoutMs: optional(members, 'timeout', durationOf) ?? usualMs,
     startPeriodMs: optional(members, 'start_period', durationOf) ?? 0,
-    retries: optional(members, 'retries', retries => wholeNumberOf(retries, { low: 1, high: 10_000 })) ?? 3,
+    retries:
+      optional(members, 'retries', retries => wholeNumberOf(retries, { low: 1, high: 10_000 })) ?? (test ? 3 : 0),
+    ...(startIntervalMs && { startIntervalMs }),
   };
 }
 
@@ -40,7 +44,7 @@ function testOf(field: Field): readonly string[] | null {
 const unitsMs: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
 function durationOf(field: Field): number {
-  const text = textOf(field).trim();
+  const text = textOf(field).trim().replace('µ', 'u');
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(us|ms|s|m|h)/g)];
   if (parts.length > 0 && parts.map(([part]) => part).join('') === text) {
     return parts.reduce((sum, [, count, unit]) => sum + Number(count) * (unitsMs[unit as string] as number), 0);

@@ -4,10 +4,7 @@
  */
 import { isJsonObject } from '../../base/json-object.ts';
 import type { DocumentPath } from '../yaml/document.ts';
-import { type Field, invalidKey, invalidValue, memberOf, someTextOf } from '../yaml/field.ts';
-
-/** What helps against each key that refers to another file. */
-export const oneFileHint = 'merge the files with: docker compose config >whole.yaml';
+import { type Field, invalidValue, memberOf, someTextOf } from '../yaml/field.ts';
 
 /** The map of all services, in which each has what it takes from others. */
 export function withInherited(services: Field): Field {
@@ -17,9 +14,6 @@ export function withInherited(services: Field): Field {
     const from = memberOf(service, 'extends');
     if (!from.value) return service.value;
     const base = isJsonObject(from.value) ? memberOf(from, 'service') : from;
-    if (memberOf(from, 'file').value !== undefined) {
-      throw invalidKey(from, 'extends cannot take a service from another file', oneFileHint);
-    }
     const other = someTextOf(base);
     if (memberOf(services, other).value === undefined) throw invalidValue(base, `there is no service "${other}"`);
     if (waiting.includes(other)) throw invalidValue(base, `${name} and ${other} extend each other`);

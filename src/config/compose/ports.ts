@@ -23,6 +23,17 @@ export function portsOf(members: Members): readonly number[] {
   return [...new Set(['ports', 'expose'].flatMap(key => elementsIfAny(members.get(key))).flatMap(tcpPortsIn))];
 }
 
+/** The TCP ports of the host. A run does not publish them, but a store may advertise them to its clients. */
+export function publishedPortsOf(members: Members): readonly number[] {
+  const entries = elementsIfAny(members.get('ports')).filter(field => tcpPortsIn(field).length > 0);
+  const ports = entries.flatMap(field => {
+    const text = isJsonObject(field.value) ? String(field.value['published']) : textOf(field).split(':').at(-2);
+    const [low = 0, high = low] = (text ?? '').split('-').map(Number);
+    return Array.from({ length: Math.min(maxPorts, high - low + 1) }, (_, index) => low + index);
+  });
+  return [...new Set(ports.filter(port => port >= portRange.low && port <= portRange.high))];
+}
+
 function tcpPortsIn(field: Field): readonly number[] {
   if (isJsonObject(field.value)) {
     const members = membersOf(field, ['target', 'published', 'protocol', 'mode', 'host_ip', 'name', 'app_protocol']);

@@ -30,7 +30,7 @@ import { type EnvironmentContext, environmentOf, pairsOf } from './environment.t
 import { type DeclaredFiles, grantedFiles } from './granted-files.ts';
 import { healthCheckOf } from './healthcheck.ts';
 import { type DeclaredNetworks, namesOf, refuseUndeclared } from './networks.ts';
-import { portsOf } from './ports.ts';
+import { portsOf, publishedPortsOf } from './ports.ts';
 import { invalidImage, refusalOf } from './refusal.ts';
 import { type Dependencies, dependenciesOf } from './relations.ts';
 import { type Mount, mountsOf, tmpfsOf, type VolumeContext } from './volumes.ts';
@@ -75,6 +75,7 @@ export interface Service {
 export const containerKeys = [
   'image',
   'build',
+  'platform',
   'command',
   'entrypoint',
   'environment',
@@ -124,6 +125,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
   );
   const { needs, wishes } = dependenciesOf(present);
   const [hosts, postStart] = [present.get('extra_hosts'), present.get('post_start')];
+  const publishedPorts = publishedPortsOf(present);
   const taken = [...mounts.map(({ target }) => target), ...Object.keys(container.tmpfs ?? {})];
   const all = [...mounts, ...granted.mounts.filter(({ target }) => !taken.includes(target))];
   return {
@@ -131,6 +133,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
       ...container,
       ...(Object.keys(granted.texts).length > 0 ? { files: granted.texts } : {}),
       ...(aliases.length > 0 ? { aliases } : {}),
+      ...(publishedPorts.length > 0 && { publishedPorts }),
       ...(hosts && { extraHosts: extraHostsOf(hosts) }),
       ...(Object.keys(needs).length > 0 ? { dependsOn: needs } : {}),
       ...(postStart ? { postStart: elementsOf(postStart).map(hook => postStartOf(hook, context)) } : {}),
@@ -234,9 +237,16 @@ export function containerOf(
 function imageOf(members: Members, owner: Field, context: ImageContext): ImageSpec {
   const build = members.get('build');
   const image = members.get('image');
-  if (build) return { name: context.imageName, build: buildOf(build, context) };
-  if (image) return { name: textOf(image).trim() };
+  const platform = withoutUndefined({ platform: optional(members, 'platform', platformOf) });
+  if (build) return { name: context.imageName, build: buildOf(build, context), ...platform };
+  if (image) return { name: textOf(image).trim(), ...platform };
   throw invalidValue(owner, 'has neither image nor build', 'image: NAME, or build: FOLDER');
+}
+
+function platformOf(field: Field): string {
+  const text = someTextOf(field).toLowerCase();
+  if (/^[\w.-]+(\/[\w.-]+){0,2}$/.test(text)) return text;
+  throw invalidValue(field, `${JSON.stringify(text)} is not a platform`, 'linux/amd64, linux/arm64');
 }
 
 /** Splits text into words like a shell, but without variables and patterns. */

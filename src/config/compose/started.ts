@@ -18,7 +18,7 @@ export interface Started {
 }
 
 /** Throws when a service that the nodes need cannot be run, or one that is started has no valid image. */
-export function startedWith(nodes: readonly string[], { file, services, withoutEffect }: Compose): Started {
+export function startedWith(nodes: readonly string[], { file, services, withoutEffect, notices }: Compose): Started {
   const needed = neededBy(nodes, services);
   const started = new Map<string, Service>();
   const left = new Map<string, string>();
@@ -34,6 +34,7 @@ export function startedWith(nodes: readonly string[], { file, services, withoutE
   return {
     services: started,
     notices: [
+      ...notices.map(notice => `${shownPath(file)}: ${notice}`),
       ...(left.size > 0 ? [`${shownPath(file)}: not started, because no node needs it: ${out}`] : []),
       ...(keys.length > 0 ? [`${shownPath(file)}: ignored: ${formatWithoutEffect(keys)}`] : []),
     ],

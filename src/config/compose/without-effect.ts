@@ -25,7 +25,7 @@ export const serviceKeysWithoutEffect = reasons(
   'ipc isolation pid userns_mode uts sysctls credential_spec use_api_socket: containers get no privileges on the host',
   'cap_drop security_opt read_only group_add: containers have the default privileges',
   'domainname mac_address dns dns_opt dns_search external_links: the run assigns names and addresses',
-  'platform pull_policy: an image is pulled when it is missing, for the platform of this machine',
+  'pull_policy: an image is pulled when it is missing',
   'annotations attach develop label_file labels logging stdin_open tty: a run does not need it',
 );
 

@@ -24,6 +24,7 @@ import {
   invalidValue,
   type Members,
   membersOf,
+  oneOrMore,
   optional,
   placeOf,
   required,
@@ -89,8 +90,11 @@ export function runningNodes(members: Members): Nodes {
 
 export function composeNodes(members: Members, owner: Field, context: FileContext): Nodes {
   const field = required(members, owner, 'compose');
+  const [file, ...overrides] = oneOrMore(field).map(each => relativeTo(context.directory, someTextOf(each)));
+  if (file === undefined) throw invalidValue(field, 'must name a file');
   const compose = loadCompose({
-    file: relativeTo(context.directory, someTextOf(field)),
+    file,
+    overrides: Array.isArray(field.value) ? overrides : undefined,
     environment: context.environment,
     namedAt: placeOf(field),
   });

@@ -13,6 +13,7 @@ const status = z.array(z.int());
 
 const image = z.strictObject({
   name: z.string().min(1),
+  platform: z.string().exactOptional(),
   build: z
     .strictObject({
       directory: z.string(),
@@ -43,6 +44,7 @@ const container = {
   ulimits: z.array(z.strictObject({ name: z.string(), soft: z.int(), hard: z.int() })).exactOptional(),
   hostname: z.string().exactOptional(),
   aliases: words.exactOptional(),
+  publishedPorts: ports.exactOptional(),
   extraHosts: words.exactOptional(),
   dependsOn: z.record(z.string(), z.enum(['started', 'healthy', 'completed'])).exactOptional(),
   postStart: z.array(z.strictObject({ command: words, ...execution })).exactOptional(),
@@ -52,6 +54,7 @@ const container = {
       intervalMs: z.number(),
       timeoutMs: z.number(),
       startPeriodMs: z.number(),
+      startIntervalMs: z.number().exactOptional(),
       retries: z.int(),
     })
     .exactOptional(),

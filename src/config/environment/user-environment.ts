@@ -36,7 +36,8 @@ export function spellingsOf({ name, value }: Secret): readonly (readonly [text: 
 }
 
 export class UserEnvironment {
-  private readonly variables: Variables;
+  /** Reading these directly registers no secret. */
+  readonly variables: Variables;
   private readonly publicNames: readonly string[];
   private clear = '';
   private readonly taken: Taken[] = [];
@@ -102,6 +103,11 @@ export class UserEnvironment {
     } catch {
       return undefined;
     }
+  }
+
+  /** Whether this value is a secret that has not been registered. */
+  wouldLeak(variable: string, value: string): boolean {
+    return this.isSecret(variable, value) && this.taken.every(other => other.value !== value);
   }
 
   private isSecret(variable: string, value: string): boolean {

@@ -61,7 +61,11 @@ const wholeNumberOfGo: ScalarTag = {
 };
 
 /** Throws `INVALID_YAML`. `file` is the name for the places of errors. `merge` allows merge keys: `<<: *defaults`. */
-export function parseYaml(text: string, file: string, { merge = false, isCompose = false } = {}): YamlDocument {
+export function parseYaml(
+  text: string,
+  file: string,
+  { merge = false, isCompose = false, anyTags = false } = {},
+): YamlDocument {
   const refuse: Refuse = (problem, offset) => {
     const before = text.slice(0, offset);
     throw invalidYaml(problem, { file, line: before.split('\n').length, column: offset - before.lastIndexOf('\n') });
@@ -83,7 +87,7 @@ export function parseYaml(text: string, file: string, { merge = false, isCompose
     const { line, col } = lines.linePos(offset);
     return { file, line, column: col, ...(path.length > 0 ? { key: formatPath(path) } : {}) };
   };
-  const problem = document.errors[0] ?? document.warnings[0];
+  const problem = document.errors[0] ?? document.warnings.find(({ code }) => !anyTags || code !== 'TAG_RESOLVE_FAILED');
   if (problem) {
     const several = problem.code === 'MULTIPLE_DOCS';
     throw invalidYaml(several ? 'a second document begins here' : problem.message, at(problem.pos[0], []));

@@ -81,7 +81,8 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   const network = await createRunNetwork(docker, run, options);
   const supporting = Object.entries(options.support ?? {});
   const names = [...options.nodes, ...supporting.map(([name]) => name)];
-  const addressOf = addressesIn(network.subnet, names, options.fixedAddresses?.of);
+  const addressOf = addressesIn(network.subnet, [...names, harness], options.fixedAddresses?.of);
+  const gateway = await enter(network, present(addressOf.get(harness)), engine);
   const addresses = options.nodes.map((name, index): NodeAddress => {
     const address = present(addressOf.get(name));
     return { name, address, peerAddress: overlay ? overlayAddress(index) : address };
@@ -98,9 +99,9 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   const planned = await Promise.all(
     described.map(async ({ node, spec }) => ({ node, spec, volumes: await createVolumes(node.name, spec, options) })),
   );
-  const { held, direct } = await startHolders(planned, { ...options, network, image: holderNamed });
+  const { held, direct } = await startHolders(planned, { ...options, network, gateway, image: holderNamed });
   await Promise.all(held.map(({ volumes, holder }) => handOver(volumes, holder)));
-  const copies = await copyForRun(containers, { ...options, docker, image: holderNamed });
+  const copies = await copyForRun(containers, { ...options, docker, inside: engine.inside, image: holderNamed });
   const upgradeTo = options.upgrades ? specs.flatMap(spec => spec.upgradeTo ?? []) : [];
   const images = await ensureImages([...containers.map(({ image }) => image), ...upgradeTo], options);
   const inOwnGroup = await canHaveOwnGroups(engine);
@@ -123,7 +124,19 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     ),
     ...support.map(({ name, container }) => ({ node: name, container })),
   ]);
-  return { gateway: network.subnet.gateway, nodes, support, images: used, direct };
+  return { gateway, nodes, support, images: used, direct };
+}
+
+/** Reserves an address for ordeal itself. No service can have this name. */
+const harness = '(ordeal)';
+
+/** Returns our address in the network. The engine's host is its gateway; a container has to join it. */
+async function enter({ name, subnet }: RunNetwork, address: string, { docker, inside }: Engine): Promise<string> {
+  if (!inside?.canJoinNetworks) return subnet.gateway;
+  await docker
+    .getNetwork(name)
+    .connect({ Container: inside.id, EndpointConfig: { IPAMConfig: { IPv4Address: address } } });
+  return address;
 }
 
 /** Names by which containers can be created, by the JSON of the image's specification. */
@@ -157,14 +170,14 @@ type HeldNode = PlannedNode & { readonly holder: Holder };
  */
 async function startHolders(
   planned: readonly PlannedNode[],
-  options: AssemblyOptions & { readonly network: RunNetwork; readonly image: string },
+  options: AssemblyOptions & { readonly network: RunNetwork; readonly gateway: string; readonly image: string },
 ): Promise<{ readonly held: readonly HeldNode[]; readonly direct: boolean }> {
   const { engine, clock, network, reach } = options;
   const overlay = options.overlay ? planned.map(({ node }) => node) : null;
   const common = { ...options, docker: engine.docker, network: network.name, overlay };
   const start = (publishOn: string | null): Promise<readonly HeldNode[]> =>
     Promise.all(planned.map(async one => ({ ...one, holder: await startHolder({ ...common, ...one, publishOn }) })));
-  if (reach !== 'published' && (await hasAddress(network.subnet.gateway))) {
+  if (reach !== 'published' && (await hasAddress(options.gateway))) {
     const held = await start(null);
     if (await answers(present(planned[0]).node.address, clock)) return { held, direct: true };
     for (const { holder } of held) holder[Symbol.dispose]();

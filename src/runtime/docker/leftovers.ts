@@ -91,10 +91,18 @@ export async function removeRun(docker: Docker, run: string): Promise<void> {
   );
   const { networks, volumes } = await allWith(docker, own);
   await Promise.all([
-    ...networks.map(({ Id }) => unless([404], docker.getNetwork(Id).remove())),
+    ...networks.map(({ Id }) => unless([404], removeNetwork(docker.getNetwork(Id)))),
     ...volumes.map(({ Name }) => unless([404], docker.getVolume(Name).remove())),
   ]);
   removeOwnGroups(run);
+}
+
+/** If ordeal runs in a container, that one is still connected. */
+async function removeNetwork(network: Docker.Network): Promise<void> {
+  const { Containers: connected } = await network.inspect();
+  // Another process may disconnect it first; if it stays connected, the removal fails.
+  await Promise.allSettled(Object.keys(connected ?? {}).map(id => network.disconnect({ Container: id, Force: true })));
+  await network.remove();
 }
 
 /** By the clock of the engine, because those of the machines that share it may differ. */

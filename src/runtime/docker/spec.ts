@@ -10,6 +10,8 @@ import type { NodeName } from '../../base/names.ts';
 export interface ImageSpec {
   /** `redis:7.2`. An image that is built is tagged `ordeal/<name>:<digest of its folder>`. */
   readonly name: string;
+  /** `linux/arm64`. @default that of the engine */
+  readonly platform?: string;
   /** How to build the image. If omitted, the image is used as it is, and pulled when the engine does not have it. */
   readonly build?: {
     readonly directory: string;
@@ -68,6 +70,8 @@ export interface ContainerSpec {
   readonly hostname?: string;
   /** Further names under which other containers find this one. */
   readonly aliases?: readonly string[];
+  /** The host ports in its compose file. They identify a node that advertises `localhost`. */
+  readonly publishedPorts?: readonly number[];
   /** Names that this container finds outside of the run, as Docker takes them: `name:address`. */
   readonly extraHosts?: readonly string[];
   /**
@@ -129,11 +133,13 @@ export type SupportSpec = Readonly<Record<string, ContainerSpec>>;
 
 /** As in a compose file. */
 export interface HealthCheck {
-  /** `CMD` and a command, or `CMD-SHELL` and one line for the container's shell. */
+  /** `CMD` and a command, or `CMD-SHELL` and one line for the container's shell. Empty: the image's test. */
   readonly test: readonly string[];
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly startPeriodMs: number;
+  /** Replaces `intervalMs` during the start period. Engines before version 25 ignore it. */
+  readonly startIntervalMs?: number;
   readonly retries: number;
 }
 

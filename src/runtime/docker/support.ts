@@ -67,6 +67,7 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
       support.peer = peerIn(network, name, await container.inspect());
     },
     async reached(condition) {
+      if (condition === 'healthy') await requireHealthCheck(name, container);
       const state = await repeatUntil(
         { clock, signal, withinMs: conditionDeadlineMs, everyMs: askEveryMs },
         async () => (await container.inspect()).State,
@@ -83,6 +84,15 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
     },
   };
   return support;
+}
+
+async function requireHealthCheck(name: string, container: Docker.Container): Promise<void> {
+  const [kind = 'NONE'] = (await container.inspect()).Config.Healthcheck?.Test ?? [];
+  if (kind !== 'NONE') return;
+  throw new OrdealError(`${name} never becomes healthy: neither the compose file nor its image has a health check`, {
+    code: 'SUPPORT_NOT_READY',
+    hint: `give ${name} a healthcheck, or wait for service_started`,
+  });
 }
 
 function holds(condition: DependencyCondition, state: Docker.ContainerInspectInfo['State']): boolean {

@@ -126,6 +126,7 @@ networks: {back: {driver: bridge}}
           },
         },
         entrypoint: ['/bin/web', '-x'],
+        publishedPorts: [8080, 9000, 9001, 1],
         command: ['serve', '--name', 'a b'],
         environment: { A: '1=2', B: 'of the user', C: '' },
         dependsOn: { a: 'healthy', setup: 'completed' },
@@ -195,7 +196,6 @@ services:
     image: a
     container_name: first
     hostname: one
-    platform: linux/amd64
     networks: {net: {ipv4_address: 10.0.0.11}}
     post_start: [{command: mkdir -p /data/bucket, user: root}, {command: [touch, /ready], environment: {A: 1}}]
   n2: {image: a, container_name: n2, hostname: n2, networks: {net: {ipv4_address: 10.0.0.12}}}
@@ -502,8 +502,8 @@ services:
       's: circular dependency between services: s -> t -> s at docker-compose.yml:1:70',
     ],
     [
-      'services: {s: {image: a, depends_on: {t: {condition: service_healthy}}}, t: {image: a}}',
-      't: has no healthcheck in this file, so it never becomes healthy',
+      'services: {s: {image: a, depends_on: {t: {condition: service_healthy}}}, t: {image: a, healthcheck: {disable: true}}}',
+      't: disables its healthcheck, so it never becomes healthy',
     ],
     [
       'services: {s: {image: a, depends_on: {t: {condition: healthy}}}}',
@@ -528,16 +528,8 @@ services:
       'secrets: the content is not in this file at docker-compose.yml:1:36 (key services.s.secrets[0]); declare it at the top level: secrets: {x: {file: ./FILE}}',
     ],
     [
-      'services: {s: {extends: {file: b.yml, service: b}}}',
-      'extends cannot take a service from another file at docker-compose.yml:1:16 (key services.s.extends); merge the files with: docker compose config >whole.yaml',
-    ],
-    [
       'services: {s: {extends: t, image: a}, t: {extends: s}}',
       'extends: t and s extend each other at docker-compose.yml:1:52',
-    ],
-    [
-      'include: [b.yml]\nservices: {s: {image: a}}',
-      'include: other files are not read at docker-compose.yml:1:1 (key include); merge the files with: docker compose config >whole.yaml',
     ],
   ])('%s is refused', (text, expected) => {
     expect(refusal(`${text}\n`)).toContain(`INVALID_COMPOSE: ${expected}`);

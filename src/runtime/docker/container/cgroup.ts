@@ -14,9 +14,9 @@ import type { Engine } from '../engine/engine.ts';
 
 const systemRoot = '/sys/fs/cgroup';
 
-export async function canHaveOwnGroups({ docker, local }: Engine): Promise<boolean> {
+export async function canHaveOwnGroups({ docker, local, inside }: Engine): Promise<boolean> {
   const { CgroupDriver: driver } = (await docker.info()) as { readonly CgroupDriver?: string };
-  return local && driver === 'cgroupfs' && process.getuid?.() === 0 && existsSync(systemRoot);
+  return local && !inside && driver === 'cgroupfs' && process.getuid?.() === 0 && existsSync(systemRoot);
 }
 
 /** `root` is for tests. */

@@ -41,6 +41,7 @@ export async function createContainer(options: ContainerOptions): Promise<Docker
   const container = await docker.createContainer({
     name: options.name,
     Image: options.image,
+    ...(spec.image.platform && !volumesFrom && { platform: spec.image.platform }),
     Labels: labelsOf(belonging),
     Env: variablesOf(environment),
     Entrypoint: spec.entrypoint && [...spec.entrypoint],
@@ -115,6 +116,7 @@ function healthCheck(check: HealthCheck): Docker.HealthConfig {
     Interval: check.intervalMs * nanosPerMs,
     Timeout: check.timeoutMs * nanosPerMs,
     StartPeriod: check.startPeriodMs * nanosPerMs,
+    ...(check.startIntervalMs && { StartInterval: check.startIntervalMs * nanosPerMs }),
     Retries: check.retries,
   };
 }

@@ -9,6 +9,7 @@ import { existsSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { OrdealError } from '../../../base/errors.ts';
 import type { ImageOptions } from '../engine/image.ts';
+import { type OwnContainer, pathOnHost } from '../engine/own-container.ts';
 import { labelsOf } from '../labels.ts';
 import type { ContainerSpec } from '../spec.ts';
 
@@ -19,6 +20,7 @@ export interface CopyOptions extends ImageOptions {
   readonly run: string;
   /** An image with a shell. */
   readonly image: string;
+  readonly inside: OwnContainer | null;
   readonly onNote?: (sentence: string) => void;
 }
 
@@ -31,11 +33,28 @@ export async function copyForRun(specs: readonly ContainerSpec[], options: CopyO
   // Docker would make a folder in place of a missing path, and leave it there.
   const own = volumes.filter(({ source, isReadOnly }) => source.startsWith('/') && !(isReadOnly && existsSync(source)));
   const sources = [...new Set(own.map(({ source }) => source))];
+  const translated = translate(
+    volumes.map(({ source }) => source),
+    options,
+  );
   const copied = sources.map(async (source, index) => {
     const volume = `ordeal-${options.run}-copy-${index + 1}`;
-    return [source, await copy(source, volume, options)] as const;
+    return [source, await copy(translated.get(source) ?? source, volume, options)] as const;
   });
-  return new Map(await Promise.all(copied));
+  return new Map([...translated, ...(await Promise.all(copied))]);
+}
+
+/** When ordeal runs in a container, the engine knows its files by other paths, or not at all. */
+function translate(sources: readonly string[], { inside, onProgress, onNote }: CopyOptions): Copies {
+  const paths = new Map<string, string>();
+  if (!inside) return paths;
+  for (const source of new Set(sources.filter(path => path.startsWith('/')))) {
+    const path = pathOnHost(source, inside);
+    const note = `${source} is not on a volume of ordeal's container, so the nodes get that path of the engine's host`;
+    if (path !== null) paths.set(source, path);
+    else for (const tell of [onProgress, onNote]) tell?.(note);
+  }
+  return paths;
 }
 
 /**

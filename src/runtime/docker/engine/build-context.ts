@@ -13,7 +13,7 @@ import { exitCode, OrdealError } from '../../../base/errors.ts';
 import type { ImageSpec } from '../spec.ts';
 import { ignoredBy } from './docker-ignore.ts';
 
-export type Build = NonNullable<ImageSpec['build']>;
+export type Build = NonNullable<ImageSpec['build']> & Pick<ImageSpec, 'platform'>;
 
 export interface BuildContext extends Build {
   readonly entries: readonly Entry[];

@@ -10,12 +10,15 @@ import { exitCode, OrdealError } from '../../../base/errors.ts';
 import { type Clock, withDeadline } from '../../../base/time.ts';
 import { type EngineInfo, handshake, unavailable } from './handshake.ts';
 import { type EngineLocation, locateEngine } from './locate.ts';
+import { type OwnContainer, ownContainer } from './own-container.ts';
 
 export interface Engine extends EngineInfo {
   readonly docker: Docker;
   /** Where published ports are reached. */
   readonly host: string;
   readonly local: boolean;
+  /** Null unless ordeal runs in a container of this engine. */
+  readonly inside: OwnContainer | null;
 }
 
 const handshakeDeadlineMs = 5_000;
@@ -28,9 +31,11 @@ export async function connectEngine(clock: Clock): Promise<Engine> {
       { clock, deadlineMs: handshakeDeadlineMs, what: `the Docker Engine at ${location.description}` },
       signal => handshake(location, signal),
     );
+    const docker = await clientOf(location, `v${info.apiVersion}`);
     return {
       ...info,
-      docker: await clientOf(location),
+      docker,
+      inside: await ownContainer(docker),
       host: location.host ?? '127.0.0.1',
       local: location.host === null,
     };
@@ -98,15 +103,15 @@ export function nullIfMissing(error: unknown): null {
  * The client library is large, so it is loaded only when there is an engine. It would also read the environment itself,
  * and fail because of files that nobody asked for, so `DOCKER_HOST` is hidden from it.
  */
-async function clientOf({ transport }: EngineLocation): Promise<Docker> {
+async function clientOf({ transport }: EngineLocation, version: string): Promise<Docker> {
   const { default: Client } = await import('dockerode');
   const own = process.env['DOCKER_HOST'];
   delete process.env['DOCKER_HOST'];
   try {
-    if (transport.kind === 'socket') return new Client({ socketPath: transport.socketPath });
+    if (transport.kind === 'socket') return new Client({ socketPath: transport.socketPath, version });
     // With the agent, which the library uses for every request, although its types lack it.
     const { kind: protocol, ...remote } = transport;
-    return new Client({ protocol, ...remote });
+    return new Client({ protocol, ...remote, version });
   } finally {
     if (own !== undefined) process.env['DOCKER_HOST'] = own;
   }

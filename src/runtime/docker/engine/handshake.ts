@@ -15,14 +15,22 @@ import type { EngineLocation, Transport } from './locate.ts';
 export interface EngineInfo {
   /** `20.10.24` */
   readonly version: string;
+  /** The API version of our requests: `1.41`. */
+  readonly apiVersion: string;
   readonly memoryBytes: number;
 }
 
 const oldestApi = { major: 1, minor: 41 };
+/** The newest API that has something we use: the start interval of a health check. */
+const preferredApi = '1.44';
 
 /** Throws `DOCKER_TOO_OLD`, or an error for `unavailable` to explain. */
 export async function handshake(location: EngineLocation, signal: AbortSignal): Promise<EngineInfo> {
-  const version = await ask<{ Version: string; ApiVersion: string }>(location.transport, '/version', signal);
+  const version = await ask<{ Version: string; ApiVersion: string; MinAPIVersion: string }>(
+    location.transport,
+    '/version',
+    signal,
+  );
   const [, major, minor] = /^(\d+)\.(\d+)$/.exec(`${version.ApiVersion}`)?.map(Number) ?? [];
   if (typeof version.Version !== 'string' || major === undefined || minor === undefined) {
     throw new UnexpectedAnswer('its response contains no version');
@@ -33,11 +41,19 @@ export async function handshake(location: EngineLocation, signal: AbortSignal): 
       { code: 'DOCKER_TOO_OLD', hint: 'install version 20.10 or newer', exit: exitCode.unavailable },
     );
   }
-  const info = await ask<{ MemTotal: number }>(location.transport, '/info', signal);
+  const apiVersion = negotiate({ oldest: version.MinAPIVersion, newest: `${major}.${minor}` });
+  const info = await ask<{ MemTotal: number }>(location.transport, `/v${apiVersion}/info`, signal);
   if (typeof info.MemTotal !== 'number') {
     throw new UnexpectedAnswer('its response does not describe its machine');
   }
-  return { version: version.Version, memoryBytes: info.MemTotal };
+  return { version: version.Version, apiVersion, memoryBytes: info.MemTotal };
+}
+
+/** The version in the engine's range that is closest to the preferred one. */
+function negotiate({ oldest = '', newest }: { readonly oldest: string | undefined; readonly newest: string }): string {
+  const order = (version: string): number => version.localeCompare(preferredApi, 'en', { numeric: true });
+  if (order(newest) < 0) return newest;
+  return /^\d+\.\d+$/.test(oldest) && order(oldest) > 0 ? oldest : preferredApi;
 }
 
 /** Something answered that is not a Docker Engine, or an engine that cannot serve us. The message says which. */

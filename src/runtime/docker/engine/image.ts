@@ -19,6 +19,8 @@ import { archiveOf, type BuildContext, contextOf, dockerfileOf } from './build-c
 import { type Builder, buildKitOf } from './buildkit.ts';
 import { messageOfEngine, statusOf } from './engine.ts';
 import { compileGo } from './go-program.ts';
+import { isForPlatform } from './platform.ts';
+import { loginFor, type RegistryLogin, registryOf } from './registry-login.ts';
 
 export interface ImageOptions {
   readonly docker: Docker;
@@ -33,14 +35,14 @@ export interface ImageOptions {
  */
 export async function ensureImage(spec: ImageSpec, options: ImageOptions): Promise<string> {
   options.signal.throwIfAborted();
-  const { go } = spec;
-  const context = spec.build && (await contextOf(spec.build, options.signal));
+  const { go, platform } = spec;
+  const context = spec.build && (await contextOf({ ...spec.build, ...(platform && { platform }) }, options.signal));
   const tag = go?.version ?? context?.digest;
   const name = tag === undefined ? spec.name : `ordeal/${spec.name}:${tag}`;
-  if (await exists(options.docker, name)) return name;
+  if (await exists(options.docker, name, platform)) return name;
   if (go) await compile(name, go, options);
   else if (context) await build(name, context, options);
-  else await pull(name, options);
+  else await pull(spec, options);
   return name;
 }
 
@@ -58,10 +60,10 @@ async function compile(name: string, program: GoProgram, options: ImageOptions):
 }
 
 /** False for a text that cannot be the name of an image. */
-async function exists(docker: Docker, name: string): Promise<boolean> {
+async function exists(docker: Docker, name: string, platform?: string): Promise<boolean> {
   try {
-    await docker.getImage(name).inspect();
-    return true;
+    const image = await docker.getImage(name).inspect();
+    return platform === undefined || isForPlatform(image, platform);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const isNoName = code === 'ERR_UNESCAPED_CHARACTERS' || /invalid reference format/.test(message);
@@ -113,7 +115,8 @@ async function build(name: string, context: BuildContext, options: ImageOptions)
 
 function classicBuilder(options: ImageOptions): Builder {
   return async ({ name, context, labels, onStep }) => {
-    const { sentDockerfile: dockerfile, target, arguments: buildargs } = context;
+    const { sentDockerfile: dockerfile, target, platform, arguments: buildargs } = context;
+    const registryconfig = await loginsOfBuild(context, options.signal);
     let output = '';
     const reason = await follow(options, {
       begin: () =>
@@ -126,6 +129,8 @@ function classicBuilder(options: ImageOptions): Builder {
           // Removes the container of a failed step as well.
           forcerm: true,
           abortSignal: options.signal,
+          registryconfig,
+          ...(platform && { platform }),
           ...(target && { target }),
           ...(buildargs && { buildargs }),
         }),
@@ -140,15 +145,29 @@ function classicBuilder(options: ImageOptions): Builder {
   };
 }
 
-async function pull(name: string, options: ImageOptions): Promise<void> {
+/** The logins for the images that a Dockerfile or its arguments name, by registry. */
+async function loginsOfBuild(context: BuildContext, signal: AbortSignal): Promise<Record<string, RegistryLogin>> {
+  const named = readFileSync(dockerfileOf(context), 'utf8').matchAll(
+    /(?:^\s*FROM\s+(?:--\S+\s+)?|--from=|^\s*ARG\s+\w+="?)([\w.:/-]+)/gim,
+  );
+  const given = Object.values(context.arguments ?? {}).filter(value => hide(value) === value);
+  const images = [...Array.from(named, ([, image = '']) => image), ...given];
+  const onePerRegistry = new Map(images.map(image => [registryOf(image), image]));
+  const logins = await Promise.all(Array.from(onePerRegistry.values(), image => loginFor(image, signal)));
+  return Object.fromEntries(logins.flatMap(login => (login ? [[login.serveraddress, login]] : [])));
+}
+
+async function pull({ name, platform }: ImageSpec, options: ImageOptions): Promise<void> {
   const { docker, onProgress, signal } = options;
   const title = `pulling the image ${name}`;
   onProgress(title);
   // Without a tag the engine would pull all tags.
   const reference = /:[^/]+$|@/.test(name) ? name : `${name}:latest`;
+  const authconfig = await loginFor(name, signal);
   const layers = new Map<string, boolean>();
   const failure = await follow(options, {
-    begin: () => docker.pull(reference, { abortSignal: signal }),
+    begin: () =>
+      docker.pull(reference, { abortSignal: signal, ...(platform && { platform }), ...(authconfig && { authconfig }) }),
     onEvent: ({ id, status }) => {
       if (id === undefined || !/^(Pulling fs layer|Already exists|Pull complete)$/.test(status ?? '')) return;
       layers.set(id, status !== 'Pulling fs layer');
@@ -159,7 +178,7 @@ async function pull(name: string, options: ImageOptions): Promise<void> {
   if (failure === null && (await exists(docker, name))) return;
   throw new OrdealError(`the engine does not have the image ${name} and could not pull it: ${failure ?? noReason}`, {
     code: 'IMAGE_UNAVAILABLE',
-    hint: 'check its name; without a registry, load it with docker load, or build it from a folder',
+    hint: `check its name${authconfig ? ' and your login' : ', or run docker login if it is private'}; without a registry, load it with docker load, or build it from a folder`,
     exit: exitCode.unavailable,
   });
 }
@@ -168,6 +187,8 @@ interface Progress {
   readonly id?: string;
   readonly status?: string;
   readonly stream?: string;
+  readonly errorDetail?: { readonly message?: string };
+  /** Deprecated since API 1.48. */
   readonly error?: string;
 }
 
@@ -186,7 +207,7 @@ async function follow(
         stream,
         error => (error ? reject(error) : resolve()),
         (event: Progress) => {
-          failure ??= event.error ?? null;
+          failure ??= event.errorDetail?.message ?? event.error ?? null;
           onEvent(event);
         },
       );

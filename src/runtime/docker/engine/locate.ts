@@ -95,11 +95,20 @@ function resolve(source: Source, clock: Clock): EngineLocation {
 
 const windowsPipe = '//./pipe/docker_engine';
 
-/** Recent versions of Docker Desktop have the socket in the user's folder. */
-function defaultSocket(): string {
+/** The first socket that exists: Docker Desktop's, Docker's, rootless Docker's, then Podman's (rootless, rootful, machine). */
+export function defaultSocket(exists: (path: string) => boolean = existsSync): string {
   if (process.platform === 'win32') return windowsPipe;
-  const own = join(homedir(), '.docker', 'run', 'docker.sock');
-  return existsSync(own) ? own : '/var/run/docker.sock';
+  const usual = '/var/run/docker.sock';
+  const runtime = process.env['XDG_RUNTIME_DIR'] || `/run/user/${process.getuid?.()}`;
+  const candidates = [
+    join(homedir(), '.docker', 'run', 'docker.sock'),
+    usual,
+    join(runtime, 'docker.sock'),
+    join(runtime, 'podman', 'podman.sock'),
+    '/run/podman/podman.sock',
+    join(homedir(), '.local', 'share', 'containers', 'podman', 'machine', 'podman.sock'),
+  ];
+  return candidates.find(path => exists(path)) ?? usual;
 }
 
 function withoutBrackets(hostname: string): string {

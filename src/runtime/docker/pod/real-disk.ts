@@ -17,8 +17,8 @@ import type { NodeName } from '../../../base/names.ts';
 import type { StallControl } from '../../cluster.ts';
 import type { Engine } from '../engine/engine.ts';
 
-export function canMount({ local }: Pick<Engine, 'local'>): boolean {
-  return local && process.platform === 'linux' && process.getuid?.() === 0;
+export function canMount({ local, inside }: Pick<Engine, 'local' | 'inside'>): boolean {
+  return local && !inside && process.platform === 'linux' && process.getuid?.() === 0;
 }
 
 /** A small journal leaves room for the data. */

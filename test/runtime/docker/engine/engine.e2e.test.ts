@@ -368,13 +368,18 @@ describe('an engine that cannot be used is reported with the reason and what to 
     );
   });
 
-  test.each(['1.41', '1.100', '2.0'])('not when its API version is %s', async ApiVersion => {
-    const info = { MemTotal: 2 ** 30 };
-    at(await answering({ '/version': { Version: '99.1', ApiVersion }, '/info': info }));
+  test.each([
+    ['1.12', '1.41', '1.41'],
+    [undefined, '1.100', '1.44'],
+    ['1.100', '2.0', '1.100'],
+  ])('not when it supports the APIs %s to %s: requests name %s', async (MinAPIVersion, ApiVersion, apiVersion) => {
+    const version = { Version: '99.1', ApiVersion, MinAPIVersion };
+    const versioned = { [`/v${apiVersion}/info`]: { MemTotal: 2 ** 30 }, [`/v${apiVersion}/version`]: version };
+    at(await answering({ '/version': version, ...versioned }));
     // Without TLS the certificates are not read.
     vi.stubEnv('DOCKER_CERT_PATH', join(folder, 'none'));
     const { docker, ...engine } = await connectEngine(clock);
-    expect(engine).toEqual({ version: '99.1', memoryBytes: 2 ** 30, host: '127.0.0.1', local: true });
+    expect(engine).toEqual({ version: '99.1', memoryBytes: 2 ** 30, apiVersion, host: '127.0.0.1', local: true, inside: null });
     expect(await docker.version()).toMatchObject({ Version: '99.1' });
   });
 

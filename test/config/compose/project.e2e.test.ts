@@ -1,0 +1,157 @@
+/** A project is read as Docker Compose reads it. Without Compose it is read the same way, or rejected. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { hide } from '../../../src/base/secrets/secrets.ts';
+import { withValues } from '../../../src/config/environment/user-environment.ts';
+import { parseRunFile } from '../../../src/config/run-file.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'ordeal-project-'));
+afterAll(() => rmSync(root, { recursive: true }));
+afterEach(() => vi.unstubAllEnvs());
+
+function project(files, environment = {}, compose = 'compose.yaml') {
+  const folder = mkdtempSync(join(root, 'p'));
+  for (const [name, text] of Object.entries<string>(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  return (reader = '') => {
+    vi.stubEnv('ORDEAL_COMPOSE', reader);
+    const text = `system: {compose: ${compose}, nodes: [db], client: redis}`;
+    const { choice, notices } = parseRunFile(text, join(folder, 'ordeal.yaml'), { environment }).request.described;
+    const stored = JSON.stringify(choice);
+    const { pods, support } = withValues(JSON.parse(stored), environment).described;
+    return { stored, notices, services: { ...support, ...pods.pods } };
+  };
+}
+
+const base = 'services: {db: {image: kv, command: old}}';
+const changed = 'services: {db: {image: kv, command: new}}';
+const withCode = (code: string) => expect.objectContaining({ code });
+
+test.each([
+  ['an override file', { 'compose.override.yaml': changed }],
+  [
+    'an override with another prefix and a tag',
+    { 'docker-compose.override.yml': 'services: {db: {command: !override [new]}}' },
+  ],
+  ['COMPOSE_FILE in .env', { 'b.yml': changed, '.env': 'COMPOSE_FILE=compose.yaml:b.yml' }],
+  ['a list of files', { 'b.yml': changed }, {}, '[compose.yaml, b.yml]'],
+  ['include', { 'compose.yaml': 'include: [a/b.yml]', 'a/b.yml': changed }],
+  ['extends', { 'compose.yaml': 'services: {db: {extends: {file: b.yml, service: db}}}', 'b.yml': changed }],
+  [
+    'COMPOSE_ENV_FILES',
+    { 'compose.yaml': base.replace('old', '$X'), '.env': 'X=old', b: 'X=new' },
+    { COMPOSE_ENV_FILES: 'b' },
+  ],
+])('%s takes effect, or is rejected without Compose', (_, files, environment, compose) => {
+  const read = project({ 'compose.yaml': base, ...files }, environment, compose);
+  expect(read().services.db.command).toEqual(['new']);
+  expect(() => read('builtin')).toThrow(withCode('COMPOSE_REQUIRED'));
+});
+
+test.each(['', 'builtin'])('a list with one file leaves the override out (reader: %s)', reader => {
+  const read = project({ 'compose.yaml': base, 'compose.override.yaml': changed }, {}, '[compose.yaml]');
+  expect(read(reader).services.db.command).toEqual(['old']);
+});
+
+test('active profiles start, and so do nodes of other profiles', () => {
+  const text =
+    'services: {db: {image: kv, profiles: [c]}, a: {image: kv, profiles: [a]}, b: {image: kv, profiles: [b]}}';
+  const read = project({ 'compose.yaml': text }, { COMPOSE_PROFILES: 'a' });
+  expect(Object.keys(read().services)).toEqual(['a', 'db']);
+  expect(() => read('builtin')).toThrow(withCode('COMPOSE_REQUIRED'));
+});
+
+test('both readers give the same services and notices', () => {
+  const read = project({
+    'compose.yaml': `
+services:
+  zoo: {build: {context: ., args: {A: 1}}, deploy: {replicas: 2}, healthcheck: {interval: 90s, start_interval: 1s}}
+  meta: {image: with-healthcheck, platform: linux/arm64}
+  db:
+    image: kv:\${TAG:-1}
+    command: sh -c "echo $$HOME $$$$"
+    environment: [UNSET, A=1]
+    ports: ['80-81:90-91', 53/udp]
+    ulimits: {core: 0, nofile: {soft: 0, hard: 5}}
+    volumes: [/data, './x:/x:ro', 'logs:/logs']
+    extra_hosts: ['h:10.0.0.1']
+    depends_on: {meta: {condition: service_healthy}}
+volumes: {logs: }`,
+  });
+  const { services, notices } = read();
+  expect(read('builtin')).toEqual({ services, notices, stored: expect.any(String) });
+  expect(Object.keys(services)).toEqual(['zoo-1', 'zoo-2', 'meta', 'db']);
+  expect(services['zoo-1'].healthy).toMatchObject({ test: [], startIntervalMs: 1000 });
+});
+
+const using = (keys: string) => `services: {db: {image: kv, ${keys}}}`;
+const interpolated = using('environment: {KEY: "${KEY}"}');
+const included = { 'compose.yaml': 'include: [a/b.yml]' };
+const line = (value: string) => `KEY='${value}'`;
+
+test.each([
+  ['the environment', KEY => [{ 'compose.override.yaml': interpolated }, { KEY }]],
+  ['a bare name', KEY => [{ 'compose.override.yaml': using('environment: [KEY]') }, { KEY }]],
+  ['.env', KEY => [{ 'compose.override.yaml': interpolated, '.env': line(KEY) }]],
+  ['the .env of an included project', KEY => [{ ...included, 'a/b.yml': interpolated, 'a/.env': line(KEY) }]],
+  ['an included env_file', KEY => [{ ...included, 'a/b.yml': using('env_file: e'), 'a/e': line(KEY) }]],
+  [
+    'an extended env_file',
+    KEY => [
+      {
+        'compose.yaml': using('extends: {file: a/b.yml, service: db}'),
+        'a/b.yml': using('env_file: e'),
+        'a/e': line(KEY),
+      },
+    ],
+  ],
+])('a secret from %s is stored by name, redacted and restored', (_, make) => {
+  const tails = fc.string({ unit: fc.constantFrom('$', '$$', '${A}', '"', ' ', '#', '=', '<', 'é') });
+  fc.assert(
+    fc.property(tails, tail => {
+      const secret = `hunter2-${tail}-x`;
+      const [files, environment] = make(secret);
+      const { stored, services } = project({ 'compose.yaml': base, ...files }, environment)();
+      expect(stored + hide(secret)).not.toContain('hunter2');
+      expect(services.db.environment.KEY).toBe(secret);
+    }),
+    // Each case starts Compose.
+    { numRuns: 4 },
+  );
+});
+
+test.each([
+  [
+    'a raw env_file',
+    { 'compose.yaml': using('env_file: [{path: e, format: raw}]'), e: 'KEY=hunter2$B-x' },
+    'UNTRACKED_SECRET',
+  ],
+  ['a rare escape', { 'compose.yaml': interpolated, '.env': 'KEY="hunter2\\a-x"' }, 'UNTRACKED_SECRET'],
+  [
+    'a split command',
+    { 'compose.yaml': base, 'compose.override.yaml': using('command: a $KEY'), '.env': 'KEY=hunter2 hunter3' },
+    'INVALID_COMPOSE',
+  ],
+])('a secret that %s would expose is rejected', (_, files, code) => {
+  expect(project(files)).toThrow(withCode(code));
+});
+
+test('errors point into the file that has the mistake, and quote no secret', () => {
+  const overridden = (keys: string) =>
+    project({ 'compose.yaml': base, 'compose.override.yaml': `\n${using(keys)}` }, { KEY: 'hunter2-hunter2' });
+  const place = expect.objectContaining({ file: expect.stringContaining('override'), line: 2 });
+  expect(overridden('network_mode: host')).toThrow(expect.objectContaining({ place }));
+  expect(overridden('ports: [$KEY]')).toThrow(
+    expect.objectContaining({ code: 'INVALID_COMPOSE', message: expect.not.stringContaining('hunter2') }),
+  );
+});
+
+test('a file that only Compose rejects keeps working, with a notice', () => {
+  const { services, notices } = project({ 'compose.yaml': using('user: 1000') })();
+  expect([services.db.user, notices.length]).toEqual(['1000', 1]);
+});
