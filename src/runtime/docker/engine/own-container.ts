@@ -23,9 +23,9 @@ export async function ownContainer(docker: Docker): Promise<OwnContainer | null>
     .getContainer(id)
     .inspect()
     .catch(() => null);
-  return (
-    found?.Id === id ? { id, canJoinNetworks: !/^(host|none)$/.test(found.HostConfig.NetworkMode ?? ''), mounts: found.Mounts } : null
-  );
+  return found?.Id === id
+    ? { id, canJoinNetworks: !/^(host|none)$/.test(found.HostConfig.NetworkMode ?? ''), mounts: found.Mounts }
+    : null;
 }
 
 /** Where the engine finds a path of this container. Null if no mount contains it. */

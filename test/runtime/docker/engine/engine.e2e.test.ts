@@ -379,7 +379,14 @@ describe('an engine that cannot be used is reported with the reason and what to 
     // Without TLS the certificates are not read.
     vi.stubEnv('DOCKER_CERT_PATH', join(folder, 'none'));
     const { docker, ...engine } = await connectEngine(clock);
-    expect(engine).toEqual({ version: '99.1', memoryBytes: 2 ** 30, apiVersion, host: '127.0.0.1', local: true, inside: null });
+    expect(engine).toEqual({
+      version: '99.1',
+      memoryBytes: 2 ** 30,
+      apiVersion,
+      host: '127.0.0.1',
+      local: true,
+      inside: null,
+    });
     expect(await docker.version()).toMatchObject({ Version: '99.1' });
   });
 
