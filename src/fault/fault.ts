@@ -46,6 +46,8 @@ export interface FaultKind extends Importable {
   readonly contradiction?: (request: FaultRequest) => string | null;
   /** Why a cluster of this size cannot have the fault; null when it can: `the partition bridge needs 3 nodes`. */
   readonly impossible?: (request: FaultRequest, nodeCount: number) => string | null;
+  /** For link faults: whether only links within the targeted group change, and none to other groups. @default false */
+  readonly dividesGroup?: (parameters: Parameters) => boolean;
   /** Null when there is nothing to do to these targets; `whyNothing` then says why. */
   readonly prepare: (context: FaultContext, parameters: Parameters) => Fault | null;
   readonly whyNothing?: string;
@@ -62,6 +64,8 @@ export type Parameters = Readonly<Record<string, string | number | boolean>>;
 export interface FaultRequest {
   /** A target word or names of nodes; see `target.ts`. */
   readonly target: string;
+  /** The node group to which the target is restricted. */
+  readonly group?: string;
   /** As `schema` returns them. */
   readonly parameters: Parameters;
 }
@@ -74,6 +78,8 @@ export interface FaultContext {
   readonly target: string;
   /** The resolved target nodes, in cluster order. Never empty. */
   readonly targets: readonly NodeName[];
+  /** The nodes among which the targets were chosen, group by group. @default all nodes, as one group */
+  readonly scope?: readonly (readonly NodeName[])[];
   readonly random: Random;
   readonly clock: Clock;
 }
@@ -112,6 +118,8 @@ export interface ScheduledFault {
   readonly kind: string;
   /** A target word or names of nodes (`n1,n3`), resolved when the fault begins; see `target.ts`. */
   readonly target: string;
+  /** The node group to which the target is restricted; see `scope.ts`. */
+  readonly group?: string;
   readonly parameters: Parameters;
   /** The fault waits for `state`, then lasts `forMs`, all between `beginMs` and `endMs`. */
   readonly when?: { readonly state: AwaitedState; readonly forMs: number };

@@ -12,10 +12,11 @@ import { assert, present } from '../base/assert.ts';
 import { OrdealError, type Place } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
+import type { NodeGroup } from '../runtime/cluster.ts';
 import type { AwaitedState } from './awaited-state.ts';
 import type { FaultKind, Parameters, ScheduledFault } from './fault.ts';
 import { faultKind } from './kinds/catalogue.ts';
-import { checkTarget, targetSize } from './target.ts';
+import { checkAim, scopesOf, soleGroup, whyNotIn } from './scope.ts';
 
 /** Includes both bounds. */
 export interface Range {
@@ -30,6 +31,8 @@ export interface WaitStep {
 export interface FaultStep {
   readonly kind: string;
   readonly target: string;
+  /** The node group to which the target is restricted. */
+  readonly group?: string;
   /** How long the fault lasts. */
   readonly forMs: Range;
   /** The state of the system for which the fault waits before it begins. */
@@ -63,7 +66,10 @@ export interface Swarm {
 export interface ExpandOptions {
   readonly random: Random;
   readonly timeLimitMs: number;
+  /** The nodes that faults may hit. */
   readonly nodes: readonly NodeName[];
+  /** @default one group of all nodes */
+  readonly groups?: readonly NodeGroup[] | undefined;
   /** Fault kinds of the user, which the nemesis may name. */
   readonly ownKinds?: readonly FaultKind[];
 }
@@ -121,8 +127,8 @@ function expandSwarm(swarm: Swarm, name: string, options: ExpandOptions): Draft[
 }
 
 function chooseFaults(swarm: Swarm, name: string, options: ExpandOptions): readonly FaultStep[] {
-  const { random, nodes } = options;
-  for (const { target, place } of swarm.faults) checkTarget(target, nodes, place);
+  const { random, nodes, groups = [soleGroup(nodes)] } = options;
+  for (const step of swarm.faults) checkAim(step, groups, step.place);
   const possible = swarm.faults.filter(step => whyImpossible(step, options) === null);
   if (possible.length === 0)
     throw impossible(`no fault of ${name} is possible in a cluster of this size (${nodes.length})`);
@@ -149,14 +155,16 @@ function draftFault(step: FaultStep, { random, timeLimitMs, first, beginMs, ownK
   const drawn = Object.entries(step.parameters).map(([name, value]) => [name, draw(random.fork(name), name, value)]);
   const parameters = faultKind(step.kind, ownKinds).schema.parse(Object.fromEntries(drawn)) as Parameters;
   const when = step.when && { state: step.when, forMs: Math.min(lengthMs, end - begin) };
-  return { beginMs: begin, endMs: end, kind: step.kind, target: step.target, parameters, ...(when && { when }) };
+  const { kind, target, group } = step;
+  return { beginMs: begin, endMs: end, kind, target, ...(group !== undefined && { group }), parameters, ...(when && { when }) };
 }
 
 function requirePossible(step: FaultStep, options: ExpandOptions): void {
-  const { nodes } = options;
-  checkTarget(step.target, nodes, step.place);
+  const { nodes, groups } = options;
+  checkAim(step, groups ?? [soleGroup(nodes)], step.place);
   const why = whyImpossible(step, options);
-  if (why !== null) throw impossible(`${why}; this cluster has ${nodes.length}`, step.place);
+  const sizes = groups?.map(group => `${group.nodes.length} in ${group.name}`).join(', ') ?? nodes.length;
+  if (why !== null) throw impossible(`${why}; this cluster has ${sizes}`, step.place);
 }
 
 function impossible(message: string, place?: Place): OrdealError {
@@ -165,16 +173,16 @@ function impossible(message: string, place?: Place): OrdealError {
 }
 
 /** Whether a fault is possible depends on its words and not on its numbers, so the lowest numbers do. */
-function whyImpossible(step: FaultStep, { nodes, ownKinds }: ExpandOptions): string | null {
+function whyImpossible(step: FaultStep, { nodes, groups = [soleGroup(nodes)], ownKinds }: ExpandOptions): string | null {
   const values = Object.entries(step.parameters).map(([name, value]) => [
     name,
     typeof value === 'object' ? value.low : value,
   ]);
   const kind = faultKind(step.kind, ownKinds);
   const parameters = kind.schema.parse(Object.fromEntries(values)) as Parameters;
-  const why = kind.impossible({ target: step.target, parameters }, nodes.length);
-  if (why !== null || kind.holds === 'clients' || targetSize(step.target, nodes.length) > 0) return why;
-  return `the target ${step.target} selects no node`;
+  const request = { target: step.target, parameters };
+  const reasons = scopesOf(step, groups).map(scope => whyNotIn(scope, { kind, request, nodeCount: nodes.length }));
+  return reasons.includes(null) ? null : (reasons[0] ?? 'no group accepts faults');
 }
 
 /** Parameters that are drawn as whole numbers. */

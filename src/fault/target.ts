@@ -102,6 +102,11 @@ export function checkTarget(target: string, nodes: readonly NodeName[], place?: 
   });
 }
 
+/** Null for a selector. */
+export function namesIn(target: string): readonly NodeName[] | null {
+  return isWord(target) ? null : splitNames(target);
+}
+
 function resolveByRole(target: TargetWord, free: readonly NodeName[], context: TargetContext): Targets {
   const primaries = inOrder(context.primaries, context.nodes);
   if (primaries.length === 0)

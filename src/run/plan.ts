@@ -13,6 +13,7 @@ import type { OtherRuns } from '../checker/properties/properties.ts';
 import type { FaultKind, ScheduledFault } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { LivenessMode } from '../history/liveness.ts';
+import type { NodeGroup } from '../runtime/cluster.ts';
 import type { Latency } from '../runtime/link/link-state.ts';
 import type { DescribedChoice } from '../system/described/described.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
@@ -22,7 +23,10 @@ export interface Plan {
   readonly version: FormatVersion;
   readonly seed: string;
   readonly system: SystemChoice | DescribedChoice;
+  /** The nodes that clients connect to. */
   readonly nodes: readonly NodeName[];
+  /** All nodes by role, including those without clients. Omitted when the system declares no groups. */
+  readonly groups?: readonly NodeGroup[];
   readonly workload: string;
   /** Checkers in addition to the workload's. */
   readonly checkers?: readonly string[];

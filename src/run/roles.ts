@@ -14,7 +14,9 @@ import type { Cluster } from '../runtime/cluster.ts';
 import type { OpenSystem } from '../system/system.ts';
 
 export interface RolesOptions {
-  readonly cluster: Pick<Cluster, 'nodes' | 'processes'>;
+  readonly cluster: Pick<Cluster, 'nodes' | 'groups' | 'processes'>;
+  /** The nodes whose roles are recorded, so that a coordinator's leader does not appear as a second leader. @default all */
+  readonly recorded?: readonly NodeName[];
   readonly role: NonNullable<OpenSystem['role']>;
   readonly recorder: { role(node: NodeName, role: Role): unknown };
   readonly clock: Clock;
@@ -46,12 +48,15 @@ export class Roles implements Disposable {
     this.over.signal.addEventListener('abort', stop);
   }
 
-  /** Asks now. Returns the nodes that say that they lead; when none does, those that are silent and said so last. Never rejects. */
+  /** Asks now. Returns the nodes that say that they lead; in a group where none does, those that are silent and said so last. Never rejects. */
   async ask(): Promise<readonly NodeName[]> {
     const nodes = this.options.cluster.nodes.map(({ name }) => name);
     const roles = await Promise.all(nodes.map(node => this.askNode(node)));
     const leaders = nodes.filter((_, index) => roles[index]?.leads);
-    return leaders.length > 0 ? leaders : nodes.filter(node => this.last.get(node)?.role.leads);
+    return (this.options.cluster.groups ?? [{ nodes }]).flatMap(group => {
+      const own = leaders.filter(node => group.nodes.includes(node));
+      return own.length > 0 ? own : group.nodes.filter(node => this.last.get(node)?.role.leads);
+    });
   }
 
   /** Asks every node now. Returns whether any of them says yes. Never rejects. */
@@ -74,6 +79,7 @@ export class Roles implements Disposable {
     if (role === null || this.over.signal.aborted || (last && last.question > question)) return role;
     this.last.set(node, { question, role });
     if (role.leads === last?.role.leads && role.term === last.role.term) return role;
+    if (this.options.recorded?.includes(node) === false) return role;
     try {
       recorder.role(node, role);
     } catch {

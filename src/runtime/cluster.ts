@@ -258,8 +258,28 @@ export interface ShardControl {
   move(move: ShardMove): Promise<void>;
 }
 
+/** Nodes with the same role, such as storage servers or coordinators. */
+export interface NodeGroup {
+  readonly name: string;
+  readonly nodes: readonly NodeName[];
+  /** Whether clients connect to these nodes. */
+  readonly clients: boolean;
+  /** Whether faults may hit these nodes and their links. */
+  readonly faults: boolean;
+  /** Whether the nodes can be asked which of them leads. @default false */
+  readonly reportsLeader?: boolean;
+}
+
+/** What faults can do to a cluster. With groups, `capabilities` holds what they can do to at least one. */
+export type AvailableFaults = Pick<Cluster, 'capabilities' | 'missing' | 'groups'>;
+
+export interface ClusterGroup extends NodeGroup, Pick<Cluster, 'capabilities' | 'missing'> {}
+
 export interface Cluster extends AsyncDisposable {
+  /** The nodes that faults may hit. */
   readonly nodes: readonly Node[];
+  /** Omitted when the system declares no groups. */
+  readonly groups?: readonly ClusterGroup[];
   /** Members of the network that the nodes may use. They never fail, and a cut only delays what is sent to or by them. */
   readonly services?: readonly NodeName[];
   readonly network: Network;

@@ -14,7 +14,7 @@ const folder = packageFile('nemesis');
 
 /**
  * The nemesis of this name, or in the file at this path (`.yaml`, `.yml`), which may name the user's own kinds of
- * faults. Throws `UNKNOWN_NEMESIS`, `INVALID_NEMESIS`.
+ * faults. `kill-one@etcd` restricts it to a node group. Throws `UNKNOWN_NEMESIS`, `INVALID_NEMESIS`.
  */
 export function nemesisByName(nameOrPath: string, ownKinds?: readonly FaultKind[]): Nemesis {
   if (/\.ya?ml$/i.test(nameOrPath)) {
@@ -22,6 +22,8 @@ export function nemesisByName(nameOrPath: string, ownKinds?: readonly FaultKind[
     const text = readText(nameOrPath, `the nemesis ${nameOrPath}`, { code: 'UNKNOWN_NEMESIS' });
     return parseNemesis({ text, file: nameOrPath, name }, ownKinds);
   }
+  const [, whole, group] = /^(.+)@([^@/]+)$/.exec(nameOrPath) ?? [];
+  if (whole !== undefined && group !== undefined) return restrictedTo(group, nemesisByName(whole, ownKinds));
   const names = nemesisNames();
   if (names.includes(nameOrPath)) return shipped(nameOrPath);
   throw unknownName({ kind: 'nemesis', name: nameOrPath, more: 'or give the path of a .yaml file' }, names);
@@ -30,6 +32,18 @@ export function nemesisByName(nameOrPath: string, ownKinds?: readonly FaultKind[
 /** The nemeses of the package, sorted by name, each with the first sentence of its hypothesis. */
 export function listNemeses(): readonly { readonly name: string; readonly summary: string }[] {
   return nemesisNames().map(name => ({ name, summary: firstSentence(shipped(name).hypothesis) }));
+}
+
+/** Steps that name a group keep theirs. */
+function restrictedTo(group: string, { name, body, ...others }: Nemesis): Nemesis {
+  return {
+    ...others,
+    name: `${name}@${group}`,
+    body:
+      body.type === 'swarm'
+        ? { ...body, faults: body.faults.map(step => ({ group, ...step })) }
+        : { ...body, steps: body.steps.map(step => ('kind' in step ? { group, ...step } : step)) },
+  };
 }
 
 function shipped(name: string): Nemesis {

@@ -12,6 +12,7 @@ import { awaitedStates } from '../../fault/awaited-state.ts';
 import type { FaultKind, Parameters } from '../../fault/fault.ts';
 import { type CompleteFaultKind, faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import type { FaultStep, Nemesis, Range, WaitStep } from '../../fault/schedule.ts';
+import { parseAim } from '../../fault/scope.ts';
 import { parseYaml } from '../yaml/document.ts';
 import {
   booleanOf,
@@ -109,12 +110,12 @@ function faultOf(field: Field, own: readonly FaultKind[]): FaultStep {
   const sample = kind.schema.parse(
     Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, bounds(value)[0]])),
   ) as Parameters;
-  const target = named ?? kind.defaultTarget(sample);
-  const contradiction = kind.contradiction({ target, parameters: sample });
+  const aim = parseAim(named ?? kind.defaultTarget(sample));
+  const contradiction = kind.contradiction({ ...aim, parameters: sample });
   if (contradiction !== null) throw invalidAt(field, contradiction);
   // The target can still be wrong, which shows only when the nodes are known.
   const place = placeOf(members.get('target') ?? field);
-  return { kind: kind.name, target, forMs, parameters, place, ...(when && { when }) };
+  return { kind: kind.name, ...aim, forMs, parameters, place, ...(when && { when }) };
 }
 
 function kindOf(field: Field, own: readonly FaultKind[]): CompleteFaultKind {

@@ -43,6 +43,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
     }),
   ]),
   nodes: names.min(1),
+  groups: z.array(z.strictObject({ name: z.string(), nodes: names, clients: z.boolean(), faults: z.boolean(), reportsLeader: z.boolean().exactOptional() })).exactOptional(),
   workload: z.string(),
   checkers: names.exactOptional(),
   imports: z
@@ -62,6 +63,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
       endMs: milliseconds,
       kind: z.string(),
       target: z.string(),
+      group: z.string().exactOptional(),
       parameters: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
       when: z.strictObject({ state: z.enum(awaitedStates), forMs: milliseconds }).exactOptional(),
       alone: z.literal(true).exactOptional(),

@@ -11,6 +11,7 @@ import { backupKind, restoreKind } from '../../history/backups.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { deathOf, killNode, revive } from '../node-state.ts';
+import { scopeOf } from '../scope.ts';
 import { targetSize } from '../target.ts';
 
 export const backup: FaultKind = {
@@ -39,7 +40,7 @@ export const restore: FaultKind = {
   whyNothing: 'there is no backup, or not all nodes are running',
   prepare(context) {
     const { cluster, targets } = context;
-    return cluster.backups?.hasBackup() && targets.length === cluster.nodes.length ? restoreFault(context) : null;
+    return cluster.backups?.hasBackup() && targets.length === scopeOf(context).flat().length ? restoreFault(context) : null;
   },
 };
 

@@ -6,9 +6,10 @@ import { z } from 'zod';
 import { byName } from '../../base/by-name.ts';
 import { exitCode, OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
-import type { Capability, Cluster } from '../../runtime/cluster.ts';
+import type { AvailableFaults, Capability, NodeGroup } from '../../runtime/cluster.ts';
 import type { FaultKind, ScheduledFault } from '../fault.ts';
-import { checkTarget } from '../target.ts';
+import { checkAim, groupsAimedAt, soleGroup } from '../scope.ts';
+import { namesIn } from '../target.ts';
 import { backup, restore } from './backup.ts';
 import { clock } from './clock.ts';
 import { cpu } from './cpu.ts';
@@ -80,10 +81,11 @@ export function checkSchedule(
   schedule: readonly ScheduledFault[],
   nodes: readonly NodeName[],
   own?: readonly FaultKind[],
+  groups: readonly NodeGroup[] = [soleGroup(nodes)],
 ): void {
-  for (const { id, kind, target, parameters } of schedule) {
+  for (const { id, kind, parameters, ...aim } of schedule) {
     const { schema } = faultKind(kind, own);
-    checkTarget(target, nodes);
+    checkAim(aim, groups);
     const issue = schema.safeParse(parameters).error?.issues[0];
     if (!issue) continue;
     throw new OrdealError(`fault #${id} (${kind}): ${[...issue.path, issue.message].join(': ')}`, {
@@ -100,10 +102,22 @@ export function capabilitiesFor(
   return new Set(schedule.flatMap(({ kind, parameters }) => faultKind(kind, own).needs(parameters)));
 }
 
-/** Throws `FAULT_UNAVAILABLE` (exit 69) when the cluster lacks a capability. */
+/** Throws `FAULT_UNAVAILABLE` (exit 69) when the cluster, or a targeted group, lacks a capability. */
 export function requireCapabilities(
   schedule: readonly ScheduledFault[],
-  { capabilities: available, missing: reasons = new Map() }: Pick<Cluster, 'capabilities' | 'missing'>,
+  available: AvailableFaults,
+  own?: readonly FaultKind[],
+): void {
+  requireOf('this cluster', schedule, available, own);
+  for (const fault of schedule.filter(({ group, target }) => group !== undefined || namesIn(target))) {
+    for (const group of groupsAimedAt(fault, available.groups ?? [])) requireOf(`the group ${group.name}`, [fault], group, own);
+  }
+}
+
+function requireOf(
+  subject: string,
+  schedule: readonly ScheduledFault[],
+  { capabilities: available, missing: reasons = new Map() }: AvailableFaults,
   own?: readonly FaultKind[],
 ): void {
   const missing = new Map<Capability, string>();
@@ -118,7 +132,7 @@ export function requireCapabilities(
     .map(need => (reasons.has(need) ? `${need} (${reasons.get(need)})` : need))
     .join(', ');
   const has = available.size === 0 ? 'it has no capabilities' : `it has: ${[...available].join(', ')}`;
-  throw new OrdealError(`this cluster lacks ${inWords}, which the nemesis needs (${faults})`, {
+  throw new OrdealError(`${subject} lacks ${inWords}, which the nemesis needs (${faults})`, {
     code: 'FAULT_UNAVAILABLE',
     hint: `choose another nemesis; ${has}`,
     exit: exitCode.unavailable,

@@ -10,6 +10,7 @@ import { countOf } from '../../base/text.ts';
 import { repeatUntil, sleep } from '../../base/time.ts';
 import type { ShardMove } from '../../runtime/cluster.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
+import { scopeOf } from '../scope.ts';
 
 export const moveShards: FaultKind = {
   name: 'move-shards',
@@ -27,9 +28,10 @@ const betweenMovesMs = 50;
 /** A move that was interrupted by another fault is finished when that is over. */
 const finishWithinMs = 30_000;
 
-function moveShardsFault({ cluster, targets, random, clock }: FaultContext): Fault {
+function moveShardsFault(context: FaultContext): Fault {
+  const { cluster, targets, random, clock } = context;
   const shards = present(cluster.shards, 'the cluster has the capability move-shards');
-  const nodes = cluster.nodes.map(({ name }) => name);
+  const nodes = scopeOf(context).flat();
   const done = new Map<string, ShardMove>();
   const stop = new AbortController();
   /** A move that has begun, and is perhaps halfway. */

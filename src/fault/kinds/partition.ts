@@ -13,8 +13,9 @@ import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import type { Link } from '../../runtime/cluster.ts';
-import type { FaultKind, FaultRequest } from '../fault.ts';
+import type { FaultContext, FaultKind, FaultRequest } from '../fault.ts';
 import { networkFault } from '../network-fault.ts';
+import { scopeOf } from '../scope.ts';
 import { targetSize } from '../target.ts';
 
 interface Shape {
@@ -22,12 +23,16 @@ interface Shape {
   readonly fewestNodes: number;
   /** Whether the shape cuts off chosen targets; the others concern all nodes. */
   readonly hasTargets: boolean;
+  /** Whether the shape consists of overlapping majorities, which exist only within one node group. */
+  readonly needsQuorum?: true;
 }
 
 export interface ShapeContext {
   /** In the order of the cluster, as `targets`. */
   readonly nodes: readonly NodeName[];
   readonly targets: readonly NodeName[];
+  /** The same nodes, by node group. @default one group */
+  readonly scope?: readonly (readonly NodeName[])[];
   readonly random: Random;
   /** Only for `one-way`. `out` loses what the targets send, `in` what is sent to them. @default random */
   readonly direction?: 'in' | 'out' | 'random' | undefined;
@@ -49,8 +54,8 @@ export const shapes = {
   halves: { cut: cutHalves, fewestNodes: 2, hasTargets: false },
   'random-halves': { cut: cutRandomHalves, fewestNodes: 2, hasTargets: false },
   isolate: { cut: cutIsolate, fewestNodes: 2, hasTargets: true },
-  'majorities-ring': { cut: cutMajoritiesRing, fewestNodes: 3, hasTargets: false },
-  bridge: { cut: cutBridge, fewestNodes: 3, hasTargets: false },
+  'majorities-ring': { cut: cutMajoritiesRing, fewestNodes: 3, hasTargets: false, needsQuorum: true },
+  bridge: { cut: cutBridge, fewestNodes: 3, hasTargets: false, needsQuorum: true },
   'one-way': { cut: cutOneWay, fewestNodes: 2, hasTargets: true },
 } as const satisfies Record<string, Shape>;
 export type ShapeName = keyof typeof shapes;
@@ -87,22 +92,24 @@ export const partition: FaultKind = {
     ...(shape === 'one-way' ? (['one-way'] as const) : []),
     ...(reject === true ? (['reject'] as const) : []),
   ],
-  contradiction({ target, parameters }) {
+  contradiction({ target, group, parameters }) {
     const { shape, direction } = schema.parse(parameters);
     const { hasTargets } = shapes[shape];
     if (direction !== undefined && shape !== 'one-way') return `direction applies to one-way, not to ${shape}`;
     if (target !== 'all' && !hasTargets) return `${shape} affects all nodes and takes no target`;
-    if (target === 'all' && hasTargets) return `${shape} needs other nodes to isolate the targets from`;
+    if (target === 'all' && hasTargets && group === undefined) return `${shape} needs other nodes to isolate the targets from`;
     return null;
   },
   impossible,
+  dividesGroup: parameters => !shapes[schema.parse(parameters).shape].hasTargets,
   whyNothing: 'the targets have no links to other nodes',
   trial: { parameters: { shape: 'isolate' } },
   prepare(context, parameters) {
     const { shape, direction, reject } = schema.parse(parameters);
     const { targets, random } = context;
-    const nodes = context.cluster.nodes.map(node => node.name);
-    const ofNodes = shapes[shape].cut({ nodes, targets, random, direction });
+    const scope = scopeFor(shapes[shape], context);
+    const nodes = scope.flat();
+    const ofNodes = shapes[shape].cut({ nodes, scope, targets, random, direction });
     if (ofNodes.links.length === 0) return null;
     const cut = withServices(ofNodes, context.cluster.services ?? [], random.fork('services').pick(nodes));
     return networkFault({
@@ -115,6 +122,15 @@ export const partition: FaultKind = {
     });
   },
 };
+
+/** Targets are cut off from every group. The other shapes divide the targeted groups. */
+function scopeFor({ hasTargets, needsQuorum, fewestNodes }: Shape, context: FaultContext): readonly (readonly NodeName[])[] {
+  if (hasTargets) return [context.cluster.nodes.map(node => node.name)];
+  const scope = scopeOf(context);
+  const large = scope.filter(group => group.length >= fewestNodes);
+  if (large.length === 0) return [scope.flat()];
+  return needsQuorum ? [context.random.fork('group').pick(large)] : scope;
+}
 
 function impossible({ target, parameters }: FaultRequest, nodeCount: number): string | null {
   const { shape } = schema.parse(parameters);
@@ -140,13 +156,19 @@ function cutAll({ nodes }: ShapeContext): Cut {
   return separate(alone, nodes);
 }
 
-/** Separates the first nodes from the last ones; the first half is never the larger one. */
-function cutHalves({ nodes }: ShapeContext): Cut {
-  return separate(bisect(nodes), nodes);
+/** Separates the first nodes of each group from the last ones; the first half is never the larger one. */
+function cutHalves({ nodes, scope = [nodes] }: ShapeContext): Cut {
+  return separateHalves(scope.map(bisect), nodes);
 }
 
-function cutRandomHalves({ nodes, random }: ShapeContext): Cut {
-  return separate(bisect(random.shuffle(nodes)), nodes);
+/** The majorities of two groups may end up on different sides. */
+function cutRandomHalves({ nodes, scope = [nodes], random }: ShapeContext): Cut {
+  const halves = scope.map(group => bisect(random.shuffle(group)));
+  return separateHalves(halves.map((pair, index) => (index === 0 ? pair : random.shuffle(pair))), nodes);
+}
+
+function separateHalves(pairs: readonly (readonly NodeName[][])[], nodes: readonly NodeName[]): Cut {
+  return separate([0, 1].map(side => pairs.flatMap(pair => present(pair[side]))), nodes);
 }
 
 /** Separates the targets, which can still reach each other, from all other nodes. */

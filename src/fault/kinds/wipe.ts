@@ -10,6 +10,7 @@ import type { NodeName } from '../../base/names.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { deathOf, killNode, revive } from '../node-state.ts';
+import { scopeOf } from '../scope.ts';
 import { targetSize } from '../target.ts';
 
 /** Target words that may stand for a majority. */
@@ -29,7 +30,10 @@ export const wipe: FaultKind = {
       ? null
       : `${target} is not a minority, and no system survives the loss of a majority's data`,
   whyNothing: 'the targets are not a minority, and only a minority may lose its data',
-  prepare: context => (isMinority(context.targets.length, context.cluster.nodes.length) ? wipeFault(context) : null),
+  prepare(context) {
+    const survives = scopeOf(context).every(group => isMinority(group.filter(node => context.targets.includes(node)).length, group.length));
+    return survives ? wipeFault(context) : null;
+  },
 };
 
 function isMinority(size: number, nodeCount: number): boolean {

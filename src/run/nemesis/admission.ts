@@ -18,6 +18,7 @@ import { upgradeFault } from '../../legacy/fault.ts';
 import type { Cluster, ProcessState } from '../../runtime/cluster.ts';
 import { deadlines } from './heal.ts';
 import { type ActiveFault, changesNodes, inTheWay, nameOf, takesDown } from './overlap.ts';
+import { eligibleScopes, leaderCandidates } from './scopes.ts';
 
 /** What the system cannot tell about its leader is left out. */
 export interface AdmissionOptions extends Leadership {
@@ -70,7 +71,7 @@ export class Admission {
   async admit(planned: ScheduledFault): Promise<AdmittedFault | string> {
     const { time, signal } = this.options;
     const latestMs = planned.endMs - lengthOf(planned) / 2;
-    const stateHolds = planned.when ? stateQuestion(planned.when.state, this.options) : null;
+    const stateHolds = planned.when ? stateQuestion(planned.when.state, this.leadershipFor(planned)) : null;
     for (;;) {
       const change = this.change.signal;
       const answer = await this.tryNow(planned, latestMs, stateHolds);
@@ -124,23 +125,44 @@ export class Admission {
     return this.choose({ planned, kind, primaries, states });
   }
 
-  private choose({ planned, kind, primaries, states }: Choice): AdmittedFault | string {
+  /** An election in another group is not what the fault waits for. */
+  private leadershipFor({ group }: ScheduledFault): Leadership {
+    const { cluster, primaries } = this.options;
+    if (!primaries || !cluster.groups) return this.options;
+    const candidates = leaderCandidates(cluster, group);
+    return { ...this.options, primaries: async () => (await primaries()).filter(node => candidates.includes(node)) };
+  }
+
+  /** Tries the eligible groups in an order that the seed chooses. */
+  private choose(choice: Choice): AdmittedFault | string {
+    const { planned, kind } = choice;
+    const { cluster, random } = this.options;
+    let answer: AdmittedFault | string = 'no node group supports this fault';
+    for (const scope of random.fork('group', planned.id).shuffle(eligibleScopes(planned, kind, cluster))) {
+      answer = this.chooseIn(scope.map(({ nodes }) => nodes), choice);
+      if (typeof answer !== 'string') break;
+    }
+    return answer;
+  }
+
+  private chooseIn(scope: readonly (readonly NodeName[])[], { planned, kind, primaries, states }: Choice): AdmittedFault | string {
+    const members = scope.flat();
     const { id, target, parameters } = planned;
     const { cluster, clock, links } = this.options;
     const random = this.options.random.fork('fault', id);
     const harmed = changesNodes(kind.holds) ? [...this.active.values()] : [];
     const down = takesDown(kind.holds) ? harmed.filter(({ holds }) => takesDown(holds)) : [];
     const chosen = resolveTarget(target, {
-      nodes: this.nodes,
+      nodes: members,
       busy: new Set(harmed.flatMap(({ nodes }) => nodes)),
-      down: new Set(down.flatMap(({ nodes }) => nodes)),
+      down: new Set(down.flatMap(({ nodes }) => nodes).filter(node => members.includes(node))),
       primaries,
       random: random.fork('targets'),
     });
     const { targets, note } = onlyRunning(chosen, states);
     if (targets.length === 0) return note ?? kind.whyNothing;
     const fault = upgradeFault(
-      kind.prepare({ cluster, clock, links, target, targets, random: random.fork('fault') }, parameters),
+      kind.prepare({ cluster, clock, links, target, targets, scope, random: random.fork('fault') }, parameters),
     );
     if (!fault) return kind.whyNothing;
     this.active.set(id, { planned, holds: kind.holds, nodes: changesNodes(kind.holds) ? targets : [] });

@@ -19,6 +19,7 @@ import { type Effect, type Fault, type FaultKind, lengthOf, type ScheduledFault 
 import { checkSchedule, requireCapabilities } from '../../fault/kinds/catalogue.ts';
 import { LinkTable } from '../../fault/link-table.ts';
 import { isNotReady } from '../../fault/node-state.ts';
+import { showAim } from '../../fault/scope.ts';
 import type { FaultRecord } from '../../history/event.ts';
 import type { SkippedFault } from '../../history/skipped-fault.ts';
 import { Admission, type AdmissionOptions, type AdmittedFault, overBefore, ScheduleTime } from './admission.ts';
@@ -73,7 +74,7 @@ export class RunningNemesis implements AsyncDisposable {
   /** Starts at once. Throws an `OrdealError` when the schedule is malformed, or needs what the cluster or the system lacks. */
   constructor(options: NemesisOptions) {
     const nodes = options.cluster.nodes.map(node => node.name);
-    checkSchedule(options.schedule, nodes, options.ownKinds);
+    checkSchedule(options.schedule, nodes, options.ownKinds, options.cluster.groups);
     requireCapabilities(options.schedule, options.cluster, options.ownKinds);
     requireStates(options.schedule, state => stateQuestion(state, options) !== null);
     this.options = options;
@@ -249,8 +250,8 @@ export class RunningNemesis implements AsyncDisposable {
     this.options.onChange?.();
   }
 
-  private skip({ id, kind, target }: ScheduledFault, reason: string): void {
-    this.skipped.push({ id, kind, target, reason });
+  private skip({ id, kind, ...aim }: ScheduledFault, reason: string): void {
+    this.skipped.push({ id, kind, target: showAim(aim), reason });
   }
 
   private attempt(failure: string, task: () => unknown): void {
