@@ -43,7 +43,7 @@ export const path: Form<string, string> = {
 };
 export const nameOrPath: Form<string, string> = {
   read: (field, context) =>
-    /\.(ya?ml|[cm]?[jt]s)$/i.test(someTextOf(field)) ? path.read(field, context) : someTextOf(field),
+    /\.(ya?ml(@[\w.-]+)?|[cm]?[jt]s)$/i.test(someTextOf(field)) ? path.read(field, context) : someTextOf(field),
   schema: text.schema,
 };
 

@@ -98,7 +98,7 @@ function systemOf(field: Field): string {
 /** A nemesis of the user's own is named by its path. */
 function nemesisOf(field: Field): string {
   const text = someTextOf(field);
-  if (!/\.ya?ml$/i.test(text)) withPlace(placeOf(field), () => nemesisByName(text));
+  if (!/\.ya?ml(@[\w.-]+)?$/i.test(text)) withPlace(placeOf(field), () => nemesisByName(text));
   return text;
 }
 

@@ -156,7 +156,15 @@ function draftFault(step: FaultStep, { random, timeLimitMs, first, beginMs, ownK
   const parameters = faultKind(step.kind, ownKinds).schema.parse(Object.fromEntries(drawn)) as Parameters;
   const when = step.when && { state: step.when, forMs: Math.min(lengthMs, end - begin) };
   const { kind, target, group } = step;
-  return { beginMs: begin, endMs: end, kind, target, ...(group !== undefined && { group }), parameters, ...(when && { when }) };
+  return {
+    beginMs: begin,
+    endMs: end,
+    kind,
+    target,
+    ...(group !== undefined && { group }),
+    parameters,
+    ...(when && { when }),
+  };
 }
 
 function requirePossible(step: FaultStep, options: ExpandOptions): void {
@@ -173,7 +181,10 @@ function impossible(message: string, place?: Place): OrdealError {
 }
 
 /** Whether a fault is possible depends on its words and not on its numbers, so the lowest numbers do. */
-function whyImpossible(step: FaultStep, { nodes, groups = [soleGroup(nodes)], ownKinds }: ExpandOptions): string | null {
+function whyImpossible(
+  step: FaultStep,
+  { nodes, groups = [soleGroup(nodes)], ownKinds }: ExpandOptions,
+): string | null {
   const values = Object.entries(step.parameters).map(([name, value]) => [
     name,
     typeof value === 'object' ? value.low : value,

@@ -51,7 +51,8 @@ export function checkAim({ target, group }: Aim, groups: readonly NodeGroup[], p
   const spared = groups.find(
     ({ name, nodes, faults }) => !faults && (name === group || nodes.some(node => named?.includes(node))),
   );
-  if (spared) throw refusal(`the group ${spared.name} gets no faults`, 'remove faults: false, or choose another target');
+  if (spared)
+    throw refusal(`the group ${spared.name} gets no faults`, 'remove faults: false, or choose another target');
   const nodes = groups.filter(({ name, faults }) => faults && name === (group ?? name)).flatMap(each => each.nodes);
   if (named && names.includes(target) && !nodes.includes(target)) {
     throw refusal(`${target} is a group and needs a selector`, `write ${target}:one or ${target}:all`);
@@ -78,7 +79,11 @@ export function scopesOf<G extends NodeGroup>(aim: Aim, groups: readonly G[]): r
 /** Why the scope is too small for the fault, or null. `nodeCount` is that of all groups that accept faults. */
 export function whyNotIn(
   scope: readonly NodeGroup[],
-  { kind, request, nodeCount }: { readonly kind: FaultKind; readonly request: FaultRequest; readonly nodeCount: number },
+  {
+    kind,
+    request,
+    nodeCount,
+  }: { readonly kind: FaultKind; readonly request: FaultRequest; readonly nodeCount: number },
 ): string | null {
   const { target } = request;
   const nodes = scope.flatMap(group => group.nodes);

@@ -42,6 +42,7 @@ export function recordOf(
     end: interrupted ? 'interrupted' : endedEarly === undefined ? 'complete' : 'bailed',
     ...(starved !== undefined && { disturbed: starved }),
     passed: results.filter(({ validity }) => validity === 'valid').map(summaryOf),
+    ...(facts.untouched && { untouched: facts.untouched }),
     remarks: traffic?.remarks ?? [],
   };
 }

@@ -11,6 +11,8 @@ export interface RunRecord {
   readonly disturbed?: string;
   /** The summaries of the checks that succeeded. */
   readonly passed?: readonly string[];
+  /** Services that got neither a request nor a fault that took effect. */
+  readonly untouched?: readonly string[];
   /** Observations that may explain a problem. */
   readonly remarks?: readonly string[];
 }

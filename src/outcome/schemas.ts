@@ -25,6 +25,7 @@ export const recordSchema: z.ZodType<RunRecord> = z.object({
   end: z.enum(endings),
   disturbed: text.exactOptional(),
   passed: texts.exactOptional(),
+  untouched: texts.exactOptional(),
   remarks: texts.exactOptional(),
 });
 

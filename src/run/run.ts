@@ -31,6 +31,7 @@ import { MisconfigurationWatch } from './misconfiguration-watch.ts';
 import { Ledger } from './nemesis/ledger.ts';
 import { RunningNemesis } from './nemesis/nemesis.ts';
 import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
+import { leaderCandidates } from './nemesis/scopes.ts';
 import { OwnTestsRun } from './own-tests.ts';
 import { describeSystem, type PlannedRun } from './plan.ts';
 import { addRecorded } from './recorded-operations.ts';
@@ -39,6 +40,7 @@ import { type RunDirectory, writeJson } from './run-directory.ts';
 import { type SafetyOutcome, safetyAct } from './safety-act.ts';
 import { neverSettled, settle } from './settle.ts';
 import { testClient } from './self-test/self-test.ts';
+import { Touched } from './touched.ts';
 
 export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   readonly directory: RunDirectory;
@@ -74,6 +76,8 @@ export interface RunFacts {
   readonly starved?: string;
   /** Faults of the schedule that never began. */
   readonly skipped: readonly SkippedFault[];
+  /** Services that got neither a request nor a fault that took effect. */
+  readonly untouched?: readonly string[];
   /** Notes to show with the verdict, if any. */
   readonly notes?: readonly string[];
   /** Missing for systems whose nodes do not talk through the harness. */
@@ -121,6 +125,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
   const { plan, workload, directory, clock } = options;
   const random = Random.fromSeed(plan.seed);
   const hits = new Hits();
+  const touched = new Touched();
   const activity = new Activity();
   const misconfiguration = new MisconfigurationWatch();
   const operationsOf = options.system.workloads.includes(workload.name) ? undefined : workload.operationsOf;
@@ -129,6 +134,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
     clock,
     onEvent(event) {
       hits.see(event);
+      touched.see(event);
       activity.see(event);
       misconfiguration.see(event);
       options.onEvent?.(event);
@@ -151,12 +157,14 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
   await using open = withRole(await openSystem(options, random));
   if (open.environment) writeJson(directory.environment, { version: formatVersion, ...hideIn(open.environment) });
   const facts = await bothActs({ ...options, recorder, open, random, activity, misconfiguration });
+  const untouched = touched.untouched((await open.services?.()) ?? []);
   recorder.phase('stop');
   const { signal, enough } = options;
   onResult({
     facts: {
       ...hideIn(facts),
       interrupted: signal.aborted,
+      ...(untouched.length > 0 && { untouched }),
       reach: {
         workloads: options.system.workloads,
         capabilities: [...open.cluster.capabilities],
@@ -175,7 +183,10 @@ export function requirePossible({ plan, system, workload, faults }: PlannedRun):
   const { of } = askedOperations(workload, system);
   requireStates(plan.schedule, state => system.states?.includes(state) ?? true);
   // Only Docker knows what containers that run already are made of.
-  const available = plan.attach === undefined ? system.atBest?.({ ...plan, workload: of }) : undefined;
+  const available =
+    plan.attach === undefined
+      ? system.atBest?.({ ...plan, workload: of, needs: capabilitiesFor(plan.schedule, faults) })
+      : undefined;
   if (available) requireCapabilities(plan.schedule, available, faults);
 }
 
@@ -237,7 +248,7 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   recorder.phase('main');
   using ledger = new Ledger(acts.directory.ledger);
   let answer: () => void = () => undefined;
-  using roles = open.role ? new Roles({ cluster: open.cluster, role: open.role.bind(open), recorder, clock }) : null;
+  using roles = watchRoles(acts);
   const leadsAlone = open.leadsAlone?.bind(open);
   const askingReplicas = { open, clock, signal, deadlineMs: replicaMs };
   await using nemesis = new RunningNemesis({
@@ -284,6 +295,12 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
     ...(traffic && { traffic }),
     ...(notes.length > 0 ? { notes } : {}),
   };
+}
+
+function watchRoles({ open, recorder, clock }: Acts): Roles | null {
+  if (!open.role) return null;
+  const { cluster } = open;
+  return new Roles({ cluster, recorded: leaderCandidates(cluster), role: open.role.bind(open), recorder, clock });
 }
 
 /** The second act. `unsettled` says what is missing if the nodes never worked together again. */

@@ -270,6 +270,14 @@ export interface NodeGroup {
   readonly reportsLeader?: boolean;
 }
 
+/** The groups as faults see them when only these nodes may be hit, as in a cluster that was already running. */
+export function withFaultsOn(allowed: readonly NodeName[], groups: readonly NodeGroup[]): readonly NodeGroup[] {
+  return groups.map(group => {
+    const nodes = group.nodes.filter(node => allowed.includes(node));
+    return nodes.length > 0 ? { ...group, nodes } : { ...group, faults: false };
+  });
+}
+
 /** What faults can do to a cluster. With groups, `capabilities` holds what they can do to at least one. */
 export type AvailableFaults = Pick<Cluster, 'capabilities' | 'missing' | 'groups'>;
 

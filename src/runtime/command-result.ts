@@ -36,3 +36,6 @@ export function outcomeOf({ code, output }: CommandResult): string {
 export function requireSuccess(command: string, result: CommandResult): void {
   if (result.code !== 0) throw new Error(hide(`\`${command}\` ${outcomeOf(result)}`));
 }
+
+/** How much of the end of a command's output is kept: enough to explain its failure. */
+export const keptCharacters = 4_000;

@@ -15,7 +15,7 @@ import type { AwaitedState } from '../fault/awaited-state.ts';
 import type { Role } from '../history/event.ts';
 import type { ReportedText } from '../history/own-tests/recorded-operations.ts';
 import type { TestCommand } from '../history/own-tests/test-command.ts';
-import type { Capability, Cluster } from '../runtime/cluster.ts';
+import type { AvailableFaults, Capability, Cluster } from '../runtime/cluster.ts';
 import type { RuntimeEnvironment } from '../runtime/environment.ts';
 import type { Latency } from '../runtime/link/link-state.ts';
 import type { TopologyName } from './maelstrom/topology.ts';
@@ -47,11 +47,11 @@ export interface System extends Importable {
    * For dry runs: the fault capabilities on an ideal host. Starts nothing, but rejects the same options as `open`. If
    * omitted, capabilities are known only after opening.
    */
-  atBest?(options: DryOptions): Pick<Cluster, 'capabilities' | 'missing'>;
+  atBest?(options: DryOptions): AvailableFaults;
   open(options: OpenOptions): Promise<OpenSystem>;
 }
 
-export type DryOptions = Pick<OpenOptions, 'nodes' | 'workload' | 'network'>;
+export type DryOptions = Pick<OpenOptions, 'nodes' | 'workload' | 'network' | 'needs'>;
 
 export interface OpenOptions {
   readonly nodes: readonly NodeName[];
@@ -79,7 +79,7 @@ export interface OpenOptions {
   /** What the faults of the run need: some of it is there only if it was prepared. @default nothing */
   readonly needs?: ReadonlySet<Capability>;
   /** Called when it is known what faults can do here, if possible before the nodes start. May throw, which ends the start. */
-  readonly onCapabilities?: (available: Pick<Cluster, 'capabilities' | 'missing'>) => void;
+  readonly onCapabilities?: (available: AvailableFaults) => void;
   /** Called with a sentence about what takes long: an image is built, a node is waited for. */
   readonly onProgress?: (sentence: string) => void;
 }
@@ -90,6 +90,8 @@ export interface OpenSystem extends AsyncDisposable {
   readonly environment?: RuntimeEnvironment;
   /** What a reader of the run must know about the cluster, in sentences. */
   readonly notes?: readonly string[];
+  /** The names of all nodes and supporting services that run now. @default the nodes */
+  services?(): Promise<readonly NodeName[]>;
   /** Set if the system is tested by its own test commands instead of clients. */
   readonly tests?: OwnTests;
   connect(node: NodeName, process: ProcessId): Promise<Client>;

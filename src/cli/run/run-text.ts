@@ -12,6 +12,7 @@ import { runAgain } from '../../report/commands.ts';
 import { titleOf } from '../../report/run-report/run-report.ts';
 import { missedBug, remarksOn } from '../../report/terminal/remarks.ts';
 import { textReport } from '../../report/terminal/terminal.ts';
+import { showAim } from '../../fault/scope.ts';
 import { describeSystem, type Plan } from '../../run/plan.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
 import type { FinishedRun } from '../../session/session.ts';
@@ -23,7 +24,7 @@ export function planLine(plan: Plan): string {
   const faults =
     plan.nemesis.length === 0 ? 'no faults' : `${countOf(plan.schedule.length, 'fault')} (${plan.nemesis.join(', ')})`;
   return [
-    `${describeSystem(plan)}: ${countOf(plan.nodes.length, 'node')}`,
+    `${describeSystem(plan)}: ${plan.groups?.map(({ name, nodes }) => countOf(nodes.length, `${name} node`)).join(', ') ?? countOf(plan.nodes.length, 'node')}`,
     ...(plan.attach === undefined ? [] : [`attached to ${plan.attach}`]),
     ...(plan.network === 'overlay' ? ['overlay network'] : []),
     `workload ${plan.workload}`,
@@ -92,13 +93,13 @@ export function originsTable(origins: readonly Origin[]): string {
 export function scheduleTable({ schedule }: Plan): string {
   const seconds = (timeMs: number): string => (timeMs / 1000).toFixed(2);
   return inColumns(
-    schedule.map(({ id, beginMs, endMs, kind, target, parameters, when }) => {
+    schedule.map(({ id, beginMs, endMs, kind, parameters, when, ...aim }) => {
       const settings = Object.entries(parameters).map(([name, value]) => `, ${name} ${value}`);
       if (when) settings.push(`, when ${when.state}, for ${seconds(when.forMs)} s`);
       return [
         `  #${id}`,
         `${seconds(beginMs)} s to ${seconds(endMs)} s`,
-        `${kind}, target ${target}${settings.join('')}`,
+        `${kind}, target ${showAim(aim)}${settings.join('')}`,
       ];
     }),
   );

@@ -57,8 +57,12 @@ export function clientOf(field: Field, ports: readonly number[], { directory }: 
  * Reads when a node is ready: `8080` (the port accepts connections), `/health` (it answers with 200), or a map:
  * `{http: /health, port: 8080, status: [200]}`, `{tcp: 8080}`. Undefined for a map that only says how long it may take.
  */
-export function readyOf(field: Field, client: DescribedClient, ports: readonly number[]): DescribedReady | undefined {
-  const usual = client.type === 'http' ? client.http.port : ports[0];
+export function readyOf(
+  field: Field,
+  client: DescribedClient | null,
+  ports: readonly number[],
+): DescribedReady | undefined {
+  const usual = client?.type === 'http' ? client.http.port : ports[0];
   const portFor = (given: Field | undefined): number => {
     if (given) return portOf(given);
     if (usual === undefined) throw invalidValue(field, 'needs a port', '{http: /health, port: 8080}');
@@ -68,7 +72,7 @@ export function readyOf(field: Field, client: DescribedClient, ports: readonly n
   if (typeof field.value === 'string') {
     return { type: 'http', port: portFor(undefined), path: urlPath(field), status: [200] };
   }
-  const members = membersOf(field, ['http', 'tcp', 'port', 'status', 'within']);
+  const members = membersOf(field, ['http', 'tcp', 'port', 'status', 'command', 'within']);
   if (members.size === 1 && members.has('within')) return undefined;
   const [http, tcp, port, status] = ['http', 'tcp', 'port', 'status'].map(key => members.get(key));
   if (tcp) {

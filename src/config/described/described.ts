@@ -2,29 +2,18 @@
  * Reads the description of a user's own system: an image for all nodes, or a compose file, and a client.
  */
 
-import { mapValues, withoutUndefined } from '../../base/json-object.ts';
+import { withoutUndefined } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
-import type { PodSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedChoice, DescribedSystem } from '../../system/described/described.ts';
 import { containerKeys } from '../compose/service.ts';
 import type { FileContext } from '../forms.ts';
-import {
-  entriesOf,
-  type Field,
-  invalidKey,
-  invalidValue,
-  memberOf,
-  membersOf,
-  oneOrMore,
-  optional,
-  required,
-  someTextOf,
-} from '../yaml/field.ts';
-import { clientHint, clientOf, readyDeadlineOf, readyOf, workloadsOf } from './client.ts';
+import { entriesOf, type Field, invalidKey, invalidValue, memberOf, membersOf, required } from '../yaml/field.ts';
+import { clientHint, clientOf, workloadsOf } from './client.ts';
 import { connectionOf } from './connection.ts';
+import { groupKeys } from './groups.ts';
+import { layoutOf, usualPorts } from './layout.ts';
 import { composeNodes, imageNodes, runningNodes } from './nodes.ts';
-import { primaryOf } from './primary.ts';
-import { readyWithVariables, withVariables } from './request-variables.ts';
+import { withVariables } from './request-variables.ts';
 
 export interface Described {
   readonly choice: DescribedChoice;
@@ -37,20 +26,8 @@ export interface Described {
   readonly faultsOn?: readonly NodeName[];
 }
 
-const commonKeys = [
-  'name',
-  'nodes',
-  'client',
-  'connection',
-  'data',
-  'upgrade-to',
-  'backup',
-  'ready',
-  'primary',
-  'setup',
-  'workloads',
-] as const;
-const imageKeys = [...containerKeys, 'files'] as const;
+const commonKeys = ['name', 'groups', ...groupKeys, 'client', 'connection', 'workloads'] as const;
+const imageKeys = [...containerKeys.filter(key => key !== 'ports'), 'files'] as const;
 
 export const describedKeys = ['compose', ...commonKeys, ...imageKeys] as const;
 
@@ -71,45 +48,43 @@ export function describedOf(field: Field, context: FileContext): Described {
     const message = `${misplaced} cannot be combined with compose: write it in the compose file`;
     throw invalidKey(memberOf(field, misplaced), message);
   }
+  if (members.has('groups') && !byCompose && !isRunning) {
+    throw invalidKey(
+      memberOf(field, 'groups'),
+      'groups needs a compose file, with a service for each node',
+      'compose: compose.yaml',
+    );
+  }
   const present = membersOf(field, [...commonKeys, ...(byCompose ? ['compose'] : isRunning ? [] : imageKeys)]);
   const read = isRunning ? runningNodes : byCompose ? composeNodes : imageNodes;
   const nodes = read(present, field, context);
   const clientField = required(present, field, 'client', clientHint);
-  const written = clientOf(clientField, nodes.ports, context);
+  const ports = usualPorts(nodes);
+  const written = clientOf(clientField, ports, context);
   const client =
     written.type === 'http' ? { ...written, http: withVariables(written.http, clientField, environment) } : written;
-  const setup = optional(present, 'setup', oneOrMore)?.map(someTextOf);
-  const ready = optional(present, 'ready', each => {
-    const asked = readyOf(each, client, nodes.ports);
-    return asked && readyWithVariables(asked, each, environment);
-  });
-  const readyDeadlineMs = optional(present, 'ready', readyDeadlineOf);
-  const primary = optional(present, 'primary', each => {
-    const asked = primaryOf(each, written, nodes.ports);
-    return asked === 'client' ? asked : withVariables(asked, each, environment);
-  });
-  if (!isRunning && client.type === 'command' && nodes.ports.length === 0 && !ready) {
+  const clientPorts = [
+    ...(client.type === 'http' ? [client.http.port] : []),
+    ...(client.type === 'built-in' ? client.ports : []),
+  ];
+  const layout = layoutOf(nodes, { client: written, clientPorts, environment });
+  const { ready } = layout.described.groups?.find(({ clients }) => clients) ?? layout.described;
+  if (!isRunning && client.type === 'command' && ports.length === 0 && !ready) {
     const hint = byCompose ? 'add expose: [7000] to each of its services' : 'add ports: [7000] next to client';
     throw invalidValue(clientField, 'the client program cannot reach the store, because no port is declared', hint);
   }
   const described: DescribedSystem = {
     ...nodes.containers,
-    pods: withPorts(nodes.containers.pods, [
-      ...(client.type === 'http' ? [client.http.port] : []),
-      ...(client.type === 'built-in' ? client.ports : []),
-      ...(ready ? [ready.port] : []),
-      ...(typeof primary === 'object' ? [primary.port] : []),
-    ]),
+    ...layout.described,
     client,
-    ...withoutUndefined({ connection: connectionOf(field, context), ready, primary, setup, readyDeadlineMs }),
+    ...withoutUndefined({ connection: connectionOf(field, context) }),
     workloads: workloadsOf(present.get('workloads'), client, field),
   };
   const choice = environment.storedByName({ name: nodes.name, bugs: [], described });
-  return { choice, nodes: nodes.names, notices: nodes.notices, ...(isRunning && { isRunning }) };
-}
-
-function withPorts(pods: DescribedSystem['pods'], ports: readonly number[]): DescribedSystem['pods'] {
-  const more = (pod: PodSpec): PodSpec => ({ ...pod, ports: [...new Set([...pod.ports, ...ports])] });
-  if (pods.form === 'alike') return { ...pods, pod: more(pods.pod) };
-  return { form: 'each', pods: mapValues(pods.pods, more) };
+  return {
+    choice,
+    nodes: layout.nodes,
+    notices: [...nodes.notices, ...layout.notices],
+    ...(isRunning && { isRunning }),
+  };
 }

@@ -3,10 +3,12 @@
  *
  * Some services of the compose file are the nodes. The others support them and are not affected by faults.
  */
-import { basename, posix, resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
+import { present } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
-import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
+import { isJsonObject } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
+import { soleGroup } from '../../fault/scope.ts';
 import type { PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedSystem } from '../../system/described/described.ts';
 import { misspeltPlaceholder } from '../../system/described/placeholders.ts';
@@ -18,9 +20,7 @@ import { mountText } from '../compose/volumes.ts';
 import type { FileContext } from '../forms.ts';
 import {
   elementsOf,
-  entriesOf,
   type Field,
-  invalidKey,
   invalidValue,
   type Members,
   membersOf,
@@ -29,19 +29,18 @@ import {
   placeOf,
   required,
   someTextOf,
-  textOf,
   wholeNumberOf,
 } from '../yaml/field.ts';
+import { type WrittenGroup, writtenGroups } from './groups.ts';
+import { absoluteOf, filesOf, withMaintenance } from './maintenance.ts';
 import { refuseMisspelt } from './placeholders.ts';
 
 type Containers = Pick<DescribedSystem, 'pods' | 'support' | 'fixedAddresses' | 'ipv6'>;
 
 export interface Nodes {
   readonly name: string;
-  readonly names: readonly NodeName[];
+  readonly groups: readonly WrittenGroup[];
   readonly containers: Containers;
-  /** The ports of the first node in the file. */
-  readonly ports: readonly number[];
   readonly notices: readonly string[];
 }
 
@@ -66,11 +65,11 @@ export function imageNodes(members: Members, owner: Field, context: FileContext)
   const pod: PodSpec = {
     ...withVolumes({ container, mounts }, data ? absoluteOf(data) : null),
     ...(files ? { files: filesOf(files) } : {}),
-    ...maintenanceOf(members),
     ports,
   };
   const names = Array.from({ length: size }, (_, index) => `n${index + 1}`);
-  return { name, names, containers: { pods: { form: 'alike', pod, count: size } }, ports, notices: [] };
+  const pods = { form: 'alike', pod: withMaintenance(pod, members), count: size } as const;
+  return { name, groups: [{ ...soleGroup(names), members }], containers: { pods }, notices: [] };
 }
 
 /** As the user wrote it, or the folder from which the image is built. */
@@ -82,10 +81,13 @@ function shownName(members: Members, directory: string): string {
 }
 
 /** What else is known of them is asked when the project that runs is known. */
-export function runningNodes(members: Members): Nodes {
-  const names = optional(members, 'nodes', elementsOf)?.map(someTextOf) ?? [];
+export function runningNodes(members: Members, owner: Field): Nodes {
+  const isListed = members.has('nodes') || members.has('groups');
+  const groups = isListed
+    ? writtenGroups(members, owner, field => elementsOf(field).map(someTextOf))
+    : [{ ...soleGroup([]), members }];
   const containers: Containers = { pods: { form: 'each', pods: {} } };
-  return { name: optional(members, 'name', someTextOf) ?? '', names, containers, ports: [], notices: [] };
+  return { name: optional(members, 'name', someTextOf) ?? '', groups, containers, notices: [] };
 }
 
 export function composeNodes(members: Members, owner: Field, context: FileContext): Nodes {
@@ -98,15 +100,15 @@ export function composeNodes(members: Members, owner: Field, context: FileContex
     environment: context.environment,
     namedAt: placeOf(field),
   });
-  const names = nodeNames(required(members, owner, 'nodes', 'list the services that are nodes: [a, b, c]'), compose);
-  const data = optional(members, 'data', each => dataOf(each, names));
+  const groups = writtenGroups(members, owner, listed => nodeNames(listed, compose));
+  const names = groups.flatMap(({ nodes }) => nodes);
   const { services, notices } = startedWith(names, compose);
-  const containers = composeContainers({ ...compose, services }, names, (name, service) => ({
-    ...podOf(service, data?.get(name) ?? null),
-    ...maintenanceOf(members),
-  }));
-  const ports = compose.services.get(names[0] ?? '')?.ports ?? [];
-  return { name: optional(members, 'name', someTextOf) ?? compose.name, names, containers, ports, notices };
+  const containers = composeContainers({ ...compose, services }, names, (name, service) => {
+    const group = present(groups.find(({ nodes }) => nodes.includes(name)));
+    const data = optional(group.members, 'data', each => dataOf(each, group.nodes));
+    return withMaintenance(podOf(service, data?.get(name) ?? null), group.members);
+  });
+  return { name: optional(members, 'name', someTextOf) ?? compose.name, groups, containers, notices };
 }
 
 /** A pod for each service that is a node; all others support them. */
@@ -128,23 +130,6 @@ export function composeContainers(
     ...(fixedAddresses && { fixedAddresses }),
     ...(ipv6 && { ipv6 }),
   };
-}
-
-function maintenanceOf(members: Members): Pick<PodSpec, 'upgradeTo' | 'backup'> {
-  const refusal = invalidImage(members.get('upgrade-to'));
-  if (refusal) throw refusal;
-  return withoutUndefined({
-    upgradeTo: optional(members, 'upgrade-to', image => ({ name: someTextOf(image) })),
-    backup: optional(members, 'backup', field => backupOf(field, members)),
-  });
-}
-
-function backupOf(field: Field, members: Members): PodSpec['backup'] {
-  if (!members.has('data'))
-    throw invalidValue(field, 'needs the folder that a restore replaces', 'set data next to backup');
-  const commands = membersOf(field, ['take', 'restore']);
-  const command = (key: 'take' | 'restore'): string => someTextOf(required(commands, field, key));
-  return { take: command('take'), restore: command('restore') };
 }
 
 /** In the current folder the path stays as the user wrote it, so that errors name the file in the same way. */
@@ -172,12 +157,6 @@ function dataOf(field: Field, nodes: readonly NodeName[]): ReadonlyMap<string, s
   return new Map(entries.map(([name, path]) => [name, absoluteOf(path)]));
 }
 
-function absoluteOf(field: Field): string {
-  const path = someTextOf(field);
-  if (/^\/+[^/]/.test(path)) return posix.resolve(path);
-  throw invalidValue(field, `${JSON.stringify(path)} is not an absolute path in the container`);
-}
-
 export function podOf({ container, mounts, ports, healthy }: Service, data: string | null): PodSpec {
   return { ...withVolumes({ container, mounts }, data), ports, ...(healthy ? { healthy } : {}) };
 }
@@ -192,13 +171,4 @@ function withVolumes({ container, mounts }: Pick<Service, 'container' | 'mounts'
     ...(others.length > 0 ? { volumes: others } : {}),
     ...(data === null ? {} : { data: { path: data } }),
   };
-}
-
-function filesOf(field: Field): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    [...entriesOf(field)].map(([path, text]) => {
-      if (path.startsWith('/')) return [path, textOf(text)];
-      throw invalidKey(text, `${JSON.stringify(path)} is not an absolute path in the container`);
-    }),
-  );
 }

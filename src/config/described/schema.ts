@@ -64,6 +64,7 @@ const pod = z.strictObject({
   ...container,
   ports,
   data: z.strictObject({ path: z.string(), sizeBytes: z.int().exactOptional() }).exactOptional(),
+  faketimeLibrary: z.string().exactOptional(),
   upgradeTo: image.exactOptional(),
   backup: z.strictObject({ take: z.string(), restore: z.string() }).exactOptional(),
   mayEnd: z.boolean().exactOptional(),
@@ -105,6 +106,36 @@ const http = z.strictObject({
   ),
 });
 
+const script = z.string().exactOptional();
+
+const traits = {
+  nodePorts: z.record(z.string(), ports).exactOptional(),
+  guessedPorts: z.record(z.string(), ports).exactOptional(),
+  ready: z
+    .union([
+      z.strictObject({ type: z.literal('tcp'), port }),
+      z.strictObject({ type: z.literal('http'), port, path: z.string(), status, variables: texts.exactOptional() }),
+    ])
+    .exactOptional(),
+  primary: z.union([z.literal('client'), http]).exactOptional(),
+  setup: words.exactOptional(),
+  readyDeadlineMs: z.number().positive().exactOptional(),
+  readyCommand: script,
+  primaryCommand: script,
+  formed: script,
+  membership: z
+    .strictObject({
+      list: z.string(),
+      drain: script,
+      stopsFirst: z.boolean().exactOptional(),
+      remove: z.string(),
+      files: texts.exactOptional(),
+      add: script,
+      replicate: script,
+    })
+    .exactOptional(),
+};
+
 export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
   pods: z.union([
     z.strictObject({ form: z.literal('alike'), pod, count: z.int().positive() }),
@@ -120,14 +151,18 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
     z.strictObject({ type: z.literal('own-tests') }),
   ]),
   connection: connectionSchema.exactOptional(),
-  ready: z
-    .union([
-      z.strictObject({ type: z.literal('tcp'), port }),
-      z.strictObject({ type: z.literal('http'), port, path: z.string(), status, variables: texts.exactOptional() }),
-    ])
+  ...traits,
+  groups: z
+    .array(
+      z.strictObject({
+        name: z.string(),
+        nodes: words.min(1),
+        clients: z.boolean(),
+        faults: z.boolean(),
+        protocol: z.string().exactOptional(),
+        ...traits,
+      }),
+    )
     .exactOptional(),
-  primary: z.union([z.literal('client'), http]).exactOptional(),
-  setup: words.exactOptional(),
-  readyDeadlineMs: z.number().positive().exactOptional(),
   workloads: words,
 });

@@ -38,11 +38,18 @@ export async function attachedRequest(request: RunRequest): Promise<RunRequest> 
   const containers = await findProject(docker, project);
   await requireUnused(docker, containers, project);
   const isKnown = choice.described.pods.form === 'each' && Object.keys(choice.described.pods.pods).length > 0;
-  const named = choice.described.pods.form === 'each' ? (described?.nodes ?? []) : [];
+  const { groups } = choice.described;
+  const gets = (node: string, what: 'clients' | 'faults'): boolean =>
+    groups?.find(group => group.nodes.includes(node))?.[what] ?? true;
+  const named =
+    choice.described.pods.form === 'each' ? (groups?.flatMap(group => group.nodes) ?? described?.nodes ?? []) : [];
   const nodes = chooseNodes(containers, { project, port: description.ports[0], named });
   const running = nodes.map(({ name, inspection, ports }): [string, PodSpec] => [
     name,
-    { image: { name: inspection.Config.Image }, ports: [...new Set([...ports, ...description.ports])] },
+    {
+      image: { name: inspection.Config.Image },
+      ports: [...new Set([...ports, ...(gets(name, 'clients') ? description.ports : [])])],
+    },
   ]);
   const complete: DescribedChoice = isKnown
     ? choice
@@ -52,12 +59,17 @@ export async function attachedRequest(request: RunRequest): Promise<RunRequest> 
         described: { ...choice.described, pods: { form: 'each', pods: Object.fromEntries(running) } },
       };
   const { system: _, ...others } = request;
-  const faultsOn = nodes.filter(({ mayFail }) => mayFail).map(({ name }) => name);
+  const faultsOn = nodes.filter(({ name, mayFail }) => mayFail && gets(name, 'faults')).map(({ name }) => name);
   return {
     ...others,
     workload,
     nemesis: chooseNemesis(request, faultsOn.length),
-    described: { choice: complete, nodes: nodes.map(({ name }) => name), notices: sparedNotice(nodes), faultsOn },
+    described: {
+      choice: complete,
+      nodes: nodes.map(({ name }) => name).filter(name => gets(name, 'clients')),
+      notices: sparedNotice(nodes),
+      faultsOn,
+    },
   };
 }
 

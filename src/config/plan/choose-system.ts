@@ -6,6 +6,7 @@ import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { Plan } from '../../run/plan.ts';
 import { descriptionOf, systemDefaults, systemFor } from '../../system/catalogue.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
+import { declaredGroups, groupsOf } from '../../system/docker/groups.ts';
 import type { System, SystemDefaults } from '../../system/system.ts';
 import { splitCommand } from '../command.ts';
 import { atPlace, type RunRequest } from '../request.ts';
@@ -15,6 +16,8 @@ export interface ChosenSystem {
   readonly system: Plan['system'];
   readonly defaults: SystemDefaults;
   readonly inDocker: boolean;
+  /** All nodes by role, given those with clients. */
+  readonly groupsFor?: (nodes: Plan['nodes']) => Plan['groups'];
   /** What the clients of this workload may rely on, as isolation levels; empty or left out when nothing is known. */
   readonly promises?: (workload: string) => readonly string[];
 }
@@ -60,6 +63,7 @@ function inDocker(description: DockerDescription, system: Plan['system'], reques
     },
     defaults: { ...(operationTimeoutMs === null ? {} : { operationTimeoutMs }), ...defaults },
     inDocker: true,
+    groupsFor: nodes => declaredGroups(groupsOf(description, parsed, nodes)),
     promises: name => description.promises?.(parsed, name) ?? [],
   };
 }

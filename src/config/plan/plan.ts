@@ -19,6 +19,7 @@ import { parseThreshold } from '../../outcome/thresholds.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { workloadByName, workloads } from '../../workloads/catalogue.ts';
 import type { Plan } from '../../run/plan.ts';
+import { withFaultsOn } from '../../runtime/cluster.ts';
 import type { Latency } from '../../runtime/link/link-state.ts';
 import { describedNodes } from '../../system/described/described.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
@@ -37,8 +38,9 @@ import { loadPlan } from './load-plan.ts';
  */
 export function makePlan(request: RunRequest, stores?: readonly DockerDescription[]): Plan {
   if (request.plan !== undefined) return loadPlan(request);
-  const { system, defaults, inDocker, promises } = chooseSystem(request, stores);
+  const { system, defaults, inDocker, promises, groupsFor } = chooseSystem(request, stores);
   const nodes = atPlace(request, 'nodes', () => chooseNodes(request, defaults));
+  const groups = atPlace(request, 'described', () => groupsFor?.(nodes));
   const named = request.workload ?? defaults.workload;
   const workload = atPlace(request, 'workload', () => (typeof named === 'object' ? named : workloadByName(named)));
   const nemesis = request.nemesis?.length === 0 ? ['none'] : (request.nemesis ?? defaults.nemesis);
@@ -51,13 +53,24 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     seed,
     system,
     nodes,
+    ...(groups && { groups }),
     workload: workload.name,
     ...thresholdsOf(request),
     ...importsOf(request),
     nemesis,
     schedule: atPlace(request, 'nemesis', () => {
-      const mayFail = request.described?.faultsOn ?? nodes;
-      const faults = schedule({ nemesis, seed, nodes: mayFail, timeLimitMs, ownKinds, slower, overlap });
+      const mayFail =
+        request.described?.faultsOn ?? groups?.flatMap(group => (group.faults ? group.nodes : [])) ?? nodes;
+      const faults = schedule({
+        nemesis,
+        seed,
+        nodes: mayFail,
+        groups: groups && withFaultsOn(mayFail, groups),
+        timeLimitMs,
+        ownKinds,
+        slower,
+        overlap,
+      });
       for (const { kind } of faults) requireChecker(faultKind(kind, ownKinds), workload);
       return faults;
     }),

@@ -43,7 +43,17 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
     }),
   ]),
   nodes: names.min(1),
-  groups: z.array(z.strictObject({ name: z.string(), nodes: names, clients: z.boolean(), faults: z.boolean(), reportsLeader: z.boolean().exactOptional() })).exactOptional(),
+  groups: z
+    .array(
+      z.strictObject({
+        name: z.string(),
+        nodes: names,
+        clients: z.boolean(),
+        faults: z.boolean(),
+        reportsLeader: z.boolean().exactOptional(),
+      }),
+    )
+    .exactOptional(),
   workload: z.string(),
   checkers: names.exactOptional(),
   imports: z

@@ -40,7 +40,9 @@ export const restore: FaultKind = {
   whyNothing: 'there is no backup, or not all nodes are running',
   prepare(context) {
     const { cluster, targets } = context;
-    return cluster.backups?.hasBackup() && targets.length === scopeOf(context).flat().length ? restoreFault(context) : null;
+    return cluster.backups?.hasBackup() && targets.length === scopeOf(context).flat().length
+      ? restoreFault(context)
+      : null;
   },
 };
 

@@ -110,7 +110,8 @@ export function requireCapabilities(
 ): void {
   requireOf('this cluster', schedule, available, own);
   for (const fault of schedule.filter(({ group, target }) => group !== undefined || namesIn(target))) {
-    for (const group of groupsAimedAt(fault, available.groups ?? [])) requireOf(`the group ${group.name}`, [fault], group, own);
+    for (const group of groupsAimedAt(fault, available.groups ?? []))
+      requireOf(`the group ${group.name}`, [fault], group, own);
   }
 }
 

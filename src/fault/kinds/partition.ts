@@ -97,7 +97,8 @@ export const partition: FaultKind = {
     const { hasTargets } = shapes[shape];
     if (direction !== undefined && shape !== 'one-way') return `direction applies to one-way, not to ${shape}`;
     if (target !== 'all' && !hasTargets) return `${shape} affects all nodes and takes no target`;
-    if (target === 'all' && hasTargets && group === undefined) return `${shape} needs other nodes to isolate the targets from`;
+    if (target === 'all' && hasTargets && group === undefined)
+      return `${shape} needs other nodes to isolate the targets from`;
     return null;
   },
   impossible,
@@ -124,7 +125,10 @@ export const partition: FaultKind = {
 };
 
 /** Targets are cut off from every group. The other shapes divide the targeted groups. */
-function scopeFor({ hasTargets, needsQuorum, fewestNodes }: Shape, context: FaultContext): readonly (readonly NodeName[])[] {
+function scopeFor(
+  { hasTargets, needsQuorum, fewestNodes }: Shape,
+  context: FaultContext,
+): readonly (readonly NodeName[])[] {
   if (hasTargets) return [context.cluster.nodes.map(node => node.name)];
   const scope = scopeOf(context);
   const large = scope.filter(group => group.length >= fewestNodes);
@@ -164,11 +168,17 @@ function cutHalves({ nodes, scope = [nodes] }: ShapeContext): Cut {
 /** The majorities of two groups may end up on different sides. */
 function cutRandomHalves({ nodes, scope = [nodes], random }: ShapeContext): Cut {
   const halves = scope.map(group => bisect(random.shuffle(group)));
-  return separateHalves(halves.map((pair, index) => (index === 0 ? pair : random.shuffle(pair))), nodes);
+  return separateHalves(
+    halves.map((pair, index) => (index === 0 ? pair : random.shuffle(pair))),
+    nodes,
+  );
 }
 
 function separateHalves(pairs: readonly (readonly NodeName[][])[], nodes: readonly NodeName[]): Cut {
-  return separate([0, 1].map(side => pairs.flatMap(pair => present(pair[side]))), nodes);
+  return separate(
+    [0, 1].map(side => pairs.flatMap(pair => present(pair[side]))),
+    nodes,
+  );
 }
 
 /** Separates the targets, which can still reach each other, from all other nodes. */

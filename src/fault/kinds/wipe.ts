@@ -31,7 +31,9 @@ export const wipe: FaultKind = {
       : `${target} is not a minority, and no system survives the loss of a majority's data`,
   whyNothing: 'the targets are not a minority, and only a minority may lose its data',
   prepare(context) {
-    const survives = scopeOf(context).every(group => isMinority(group.filter(node => context.targets.includes(node)).length, group.length));
+    const survives = scopeOf(context).every(group =>
+      isMinority(group.filter(node => context.targets.includes(node)).length, group.length),
+    );
     return survives ? wipeFault(context) : null;
   },
 };

@@ -139,13 +139,19 @@ export class Admission {
     const { cluster, random } = this.options;
     let answer: AdmittedFault | string = 'no node group supports this fault';
     for (const scope of random.fork('group', planned.id).shuffle(eligibleScopes(planned, kind, cluster))) {
-      answer = this.chooseIn(scope.map(({ nodes }) => nodes), choice);
+      answer = this.chooseIn(
+        scope.map(({ nodes }) => nodes),
+        choice,
+      );
       if (typeof answer !== 'string') break;
     }
     return answer;
   }
 
-  private chooseIn(scope: readonly (readonly NodeName[])[], { planned, kind, primaries, states }: Choice): AdmittedFault | string {
+  private chooseIn(
+    scope: readonly (readonly NodeName[])[],
+    { planned, kind, primaries, states }: Choice,
+  ): AdmittedFault | string {
     const members = scope.flat();
     const { id, target, parameters } = planned;
     const { cluster, clock, links } = this.options;

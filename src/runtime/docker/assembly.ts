@@ -24,6 +24,7 @@ import { answers, hasAddress } from './network/reach.ts';
 import { createRunNetwork, type RunNetwork } from './network/run-network.ts';
 import { addressesIn, overlayAddress } from './network/subnet.ts';
 import { clockFile } from './pod/controls.ts';
+import { withFaketimeFound } from './pod/faketime.ts';
 import { type Holder, holderClock, startHolder } from './pod/holder.ts';
 import { holderImage } from './pod/holder-image.ts';
 import type { PodParts } from './pod/pod.ts';
@@ -187,12 +188,13 @@ async function startHolders(
 }
 
 async function createNode(
-  { node, spec, volumes, holder }: HeldNode,
+  { node, spec: given, volumes, holder }: HeldNode,
   options: AssemblyOptions & { readonly images: Images; readonly copies: Copies; readonly inOwnGroup: boolean },
 ): Promise<PodParts> {
   const { engine, run, directory, images, copies, inOwnGroup, upgrades } = options;
   const { docker } = engine;
   const { name } = node;
+  const spec = await withFaketimeFound(given, { docker, run, image: imageIn(images, given.image) });
   const common = { docker, copies, inOwnGroup, network: { mode: `container:${holder.container.id}` } };
   const system = {
     ...common,

@@ -2,7 +2,8 @@
  * What faults can do to a cluster in Docker. It depends on the kernel for links, and on the parts of the nodes for the
  * rest.
  */
-import type { Capability, Cluster } from '../cluster.ts';
+import type { NodeName } from '../../base/names.ts';
+import { type AvailableFaults, type Capability, type Cluster, type NodeGroup, withFaultsOn } from '../cluster.ts';
 import type { KernelCapabilities } from './network/direct/kernel-capabilities.ts';
 import { overlayCapabilities } from './network/overlay/overlay-network.ts';
 import type { PodSpec } from './spec.ts';
@@ -28,6 +29,36 @@ const needsData = 'the store has no data folder on a volume of its own';
 const needsRealDisk =
   'it needs a Docker Engine on this machine, ordeal as root, and a store with a data folder on a volume of its own';
 
+export interface GroupedOptions extends Omit<CapabilityOptions, 'specs' | 'members'> {
+  /** The nodes that faults may hit. */
+  readonly specs: ReadonlyMap<NodeName, PodSpec>;
+  readonly groups: readonly NodeGroup[] | undefined;
+  /** The nodes that can leave the store and join it. */
+  readonly replaceable: readonly NodeName[];
+}
+
+/** A fault is available if any group can have it. */
+export function groupedCapabilities({
+  specs,
+  groups,
+  replaceable,
+  ...options
+}: GroupedOptions): Available & AvailableFaults {
+  const of = (nodes: readonly NodeName[], hasClients: boolean): Available =>
+    clusterCapabilities({
+      ...options,
+      specs: nodes.flatMap(node => specs.get(node) ?? []),
+      members: nodes.some(node => replaceable.includes(node)),
+      hasShards: options.hasShards && hasClients,
+    });
+  if (!groups) return of([...specs.keys()], true);
+  const each = withFaultsOn([...specs.keys()], groups).map(group => ({ ...group, ...of(group.nodes, group.clients) }));
+  const faulted = each.filter(({ faults }) => faults);
+  const capabilities = new Set(faulted.flatMap(group => [...group.capabilities]));
+  const missing = faulted.flatMap(group => [...group.missing]).filter(([name]) => !capabilities.has(name));
+  return { capabilities, missing: new Map(missing), groups: each };
+}
+
 export function clusterCapabilities(options: CapabilityOptions): Available {
   const { specs, kernel, overlay, realDisks, members, hasShards, without } = options;
   const all = (part: keyof PodSpec): boolean => specs.every(spec => spec[part] !== undefined);
@@ -39,9 +70,17 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
     ['stall', realDisks && all('data'), needsRealDisk],
     ['power', realDisks && all('data'), needsRealDisk],
     ['upgrade', all('upgradeTo'), 'no other version is known: choose one with upgrade-to'],
-    ['members', members && all('data'), 'the system does not define how a node leaves and rejoins the cluster'],
+    [
+      'members',
+      members && all('data'),
+      'the system does not define how a node leaves and rejoins the cluster: set membership and data',
+    ],
     ['backup', all('backup') && all('data'), 'the system does not define a backup procedure or a data directory'],
-    ['clock', all('faketimeLibrary'), "the store's image has no libfaketime"],
+    [
+      'clock',
+      all('faketimeLibrary'),
+      'no libfaketime is known in the image: install it, and set faketime to true or to its path',
+    ],
     ['move-shards', hasShards, 'the store has no shards, or ordeal cannot move them'],
   ];
   const possible: readonly Capability[] = [

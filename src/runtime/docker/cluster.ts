@@ -11,13 +11,23 @@ import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import { compiledFile } from '../../base/package-files.ts';
 import type { Random } from '../../base/random.ts';
-import type { Capability, Cluster, MemberControl, Node, ProcessControl, ShardControl } from '../cluster.ts';
+import type {
+  AvailableFaults,
+  Capability,
+  Cluster,
+  ClusterGroup,
+  MemberControl,
+  Node,
+  NodeGroup,
+  ProcessControl,
+  ShardControl,
+} from '../cluster.ts';
 import type { RuntimeEnvironment } from '../environment.ts';
 import { LocalClientProcesses } from '../processes/client-processes.ts';
 import { type Reaper, startReaper } from '../processes/start-reaper.ts';
 import { type AssemblyOptions, assemble, type Parts } from './assembly.ts';
 import { attach } from './attach/attach.ts';
-import { clusterCapabilities } from './capabilities.ts';
+import { groupedCapabilities } from './capabilities.ts';
 import { ContainerFiles } from './container/container-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from './container/give-file.ts';
 import { connectEngine, type Engine, lossOf, refusalOf } from './engine/engine.ts';
@@ -59,9 +69,13 @@ export interface DockerClusterOptions extends NetworkWishes, ForAssembly {
   readonly signal?: AbortSignal;
   readonly onProgress?: (sentence: string) => void;
   /** Called before the nodes start. May throw, which ends the start. */
-  readonly onCapabilities?: (available: Pick<Cluster, 'capabilities' | 'missing'>) => void;
+  readonly onCapabilities?: (available: AvailableFaults) => void;
   /** How nodes leave the store and join it. Left out when that is not known. */
   readonly membership?: ((cluster: DockerCluster) => MemberControl) | undefined;
+  /** The nodes to which `membership` applies. @default all */
+  readonly replaceable?: readonly NodeName[];
+  /** @default all nodes have one role and get faults */
+  readonly groups?: readonly NodeGroup[] | undefined;
   /** Called when all containers exist and none has started. */
   readonly onCreated?: (cluster: DockerCluster) => Promise<void>;
   /** How long a node may take to get ready, at first and after each fault. @default 60_000 */
@@ -82,8 +96,9 @@ const onRealDisk: readonly Capability[] = ['stall', 'power'];
 const noNode: KernelCapabilities = { available: [], missing: new Map() };
 
 export class DockerCluster implements Cluster {
-  /** Those that faults may hit. Clients may use others as well, when the containers were there before the run. */
+  /** Those that faults may hit. Clients may use others as well. */
   readonly nodes: readonly Node[];
+  readonly groups?: readonly ClusterGroup[];
   /** All containers, also those that only support the nodes. */
   readonly containers: readonly NodeName[];
   readonly network: Cluster['network'];
@@ -161,8 +176,10 @@ export class DockerCluster implements Cluster {
     this.readyDeadlineMs = readyDeadlineMs;
     this.run = made.run;
     this.environment = { runtime: 'docker', engine: engine.version, images: parts.images };
-    this.nodes = parts.nodes.map(({ node: { name, address } }) => ({ name, address }));
-    this.containers = [...this.nodes, ...parts.support].map(({ name }) => name);
+    const spared = options.groups?.flatMap(({ nodes, faults }) => (faults ? [] : nodes)) ?? [];
+    const faulted = parts.nodes.filter(({ node }) => !spared.includes(node.name));
+    this.nodes = faulted.map(({ node: { name, address } }) => ({ name, address }));
+    this.containers = [...parts.nodes.map(({ node }) => node), ...parts.support].map(({ name }) => name);
     const direct = new DirectNetwork({
       holders: parts.nodes.map(({ holder }) => holder),
       publishedOn: parts.direct ? null : engine.host,
@@ -205,17 +222,19 @@ export class DockerCluster implements Cluster {
     this.backups = backupControl({ find, cluster: this, docker: engine.docker, clock });
     this.clientProcesses = new LocalClientProcesses(clock, join(options.directory, 'clients'));
     if (options.shards) this.shards = options.shards(this);
-    const available = clusterCapabilities({
-      specs: parts.nodes.map(({ spec }) => spec),
+    const available = groupedCapabilities({
+      specs: new Map(faulted.map(({ node, spec }) => [node.name, spec])),
+      groups: options.groups,
       kernel,
       overlay: overlay !== null,
       realDisks,
-      members: options.membership !== undefined,
+      replaceable: options.membership ? (options.replaceable ?? options.nodes) : [],
       hasShards: options.shards !== undefined,
       without: { ...without, ...parts.without },
     });
     this.capabilities = available.capabilities;
     this.missing = available.missing;
+    if (available.groups) this.groups = available.groups;
   }
 
   /** Where a client reaches this port of the node. */
@@ -256,6 +275,14 @@ export class DockerCluster implements Cluster {
     const { parts, realDisks } = this.made;
     const nodes = realDisks ? parts.nodes.filter(({ spec }) => spec.data) : [];
     await Promise.all(nodes.map(({ holder }) => holder.shell.run(`sync --file-system ${holderData}`)));
+  }
+
+  /** The nodes and the other containers that run now. Jobs that have finished are left out. */
+  async running(): Promise<readonly NodeName[]> {
+    const { support, spared } = this.made.parts;
+    const states = await Promise.all(support.map(({ name }) => this.stateOf(name).catch(() => null)));
+    const alive = support.filter((_, index) => states[index]?.Running !== false).map(({ name }) => name);
+    return [...this.pods.keys(), ...alive, ...(spared?.keys() ?? [])];
   }
 
   /** Of a node or a supporting container, in the engine's own terms. */

@@ -95,6 +95,9 @@ export interface PostStart extends Pick<ContainerSpec, 'user' | 'workingDirector
  */
 export type DependencyCondition = 'started' | 'healthy' | 'completed';
 
+/** As `faketimeLibrary`: search the usual folders of the image. */
+export const findFaketime = 'find';
+
 /** A node. */
 export interface PodSpec extends ContainerSpec {
   /**

@@ -22,7 +22,7 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { countOf } from '../../base/text.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
-import { faultKind } from '../../fault/kinds/catalogue.ts';
+import { capabilitiesFor, faultKind } from '../../fault/kinds/catalogue.ts';
 import { deadlines } from '../../run/nemesis/heal.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { ownPart, withOwnKeys } from '../../system/own-keys.ts';
@@ -38,7 +38,9 @@ export function clusterKind(planned: PlannedRun): string | null {
   const { plan, system, workload, faults } = planned;
   if (!system.isReusable || !workload.isKeyed || mustRunAlone(planned)) return null;
   if (plan.schedule.some(({ kind }) => faultKind(kind, faults).needsFreshCluster)) return null;
-  return canonicalJson([plan.system, plan.nodes, plan.workload, plan.network ?? null, plan.latency]);
+  // A user's nodes load libfaketime only for runs with clock faults.
+  const fakesTime = 'described' in plan.system && capabilitiesFor(plan.schedule, faults).has('clock');
+  return canonicalJson([fakesTime, plan.system, plan.nodes, plan.workload, plan.network ?? null, plan.latency]);
 }
 
 export function mustRunAlone({ plan, system }: PlannedRun): boolean {

@@ -16,14 +16,17 @@ import { connectionKeys } from '../../client/connection-spec.ts';
 import type { DeclaredConnection } from '../../client/declared-connection.ts';
 import { type HttpClientSpec, httpClient } from '../../client/http.ts';
 import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../../client/protocol.ts';
+import { soleGroup } from '../../fault/scope.ts';
 import type { Role } from '../../history/event.ts';
 import type { NetworkWishes, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
-import type { DockerDescription, PodContext } from '../docker/description.ts';
+import type { DockerDescription, GroupDescription, PodContext } from '../docker/description.ts';
 import { ownTestsDescription } from '../own-tests/description.ts';
 import type { SystemDefaults } from '../system.ts';
 import { connectHttp, connectProgram, httpLoginProblem } from './own-clients.ts';
+import { groupDescription, type Queries } from './groups.ts';
 import { fillPod } from './placeholders.ts';
-import { type DescribedReady, isReady } from './ready.ts';
+import { isReady } from './ready.ts';
+import type { DescribedGroup, GroupTraits } from './traits.ts';
 
 /** A custom system in a plan, in place of a built-in system's `SystemChoice`. */
 export interface DescribedChoice {
@@ -52,7 +55,7 @@ export interface StoredSecret {
   };
 }
 
-export interface DescribedSystem extends NetworkWishes {
+export interface DescribedSystem extends NetworkWishes, GroupTraits {
   /**
    * `alike`: every node is this pod, with placeholders in its command, entrypoint, environment and files; there are
    * `count` nodes unless the user asks for another number. `each`: the pods by the names of their nodes, without
@@ -64,19 +67,8 @@ export interface DescribedSystem extends NetworkWishes {
   readonly support?: SupportSpec;
   readonly client: DescribedClient;
   readonly connection?: DeclaredConnection;
-  /**
-   * @default what the built-in client asks, when all of its ports were given; otherwise that the client's port listens
-   */
-  readonly ready?: DescribedReady;
-  /**
-   * Leader detection: `client` queries the client program; otherwise the function `role` returns `ok` on the leader.
-   * @default that of the built-in client
-   */
-  readonly primary?: 'client' | HttpClientSpec;
-  /** Commands that run once, in the first node, when all nodes are ready. */
-  readonly setup?: readonly string[];
-  /** How long a node may take to get ready. */
-  readonly readyDeadlineMs?: number;
+  /** Omitted when all nodes have the same role. */
+  readonly groups?: readonly DescribedGroup[];
   /** Workloads that the client can run, the default first. Empty: those of the built-in client. */
   readonly workloads: readonly string[];
 }
@@ -108,30 +100,23 @@ export function describedSystem(
   { name, described }: DescribedChoice,
   protocols: readonly Protocol[],
 ): DockerDescription {
-  const { client, support, fixedAddresses, ipv6, primary, setup, readyDeadlineMs } = described;
+  const { client, support, fixedAddresses, ipv6, readyDeadlineMs } = described;
   const networkWishes = { fixedAddresses, ipv6 };
   if (client.type === 'own-tests') {
     assert(described.pods.form === 'each', 'services with tests of their own differ');
     return { ...ownTestsDescription(described.pods.pods, { name, support }), networkWishes };
   }
-  const pods = described.pods.form === 'alike' ? [described.pods.pod] : Object.values(described.pods.pods);
-  const talking =
-    client.type === 'built-in' ? protocolClient(client, described, protocols) : ownClient(client, described);
-  const clientPorts = client.type === 'command' ? pods.flatMap(({ ports }) => ports.slice(0, 1)) : talking.ports;
+  const talking = talkingTo(described, protocols);
   return {
     ...talking,
     name,
-    ports: [...new Set([...pods.flatMap(({ ports }) => ports), ...talking.ports])],
-    ready: context => talking.ready(described.ready ? forPort(described.ready.port, clientPorts, context) : context),
+    ports: [...new Set([...podsOf(described).flatMap(({ ports }) => ports), ...talking.ports])],
     pod: context => podFor(described, context),
-    ...(primary === 'client' && { clientTellsRole: true }),
-    ...(typeof primary === 'object' && {
-      role: context => roleOverHttp(primary, forPort(primary.port, clientPorts, context)),
-    }),
+    groups: nodes => describedGroups(described, nodes, protocols),
+    isCustom: true,
     ...(support ? { support: () => support } : {}),
     networkWishes,
     connection: described.connection ?? {},
-    setup,
     readyDeadlineMs,
   };
 }
@@ -147,6 +132,66 @@ export function describedNodes({ pods }: DescribedSystem): readonly NodeName[] |
 }
 
 type Talking = Omit<DockerDescription, 'name' | 'pod' | 'support'>;
+
+function talkingTo(described: DescribedSystem, protocols: readonly Protocol[]): Talking {
+  const { client } = described;
+  assert(client.type !== 'own-tests', 'the system has a client');
+  const usual =
+    client.type === 'built-in' ? protocolClient(client, described, protocols) : ownClient(client, described);
+  const clientPorts =
+    client.type === 'command' ? podsOf(described).flatMap(({ ports }) => ports.slice(0, 1)) : usual.ports;
+  return withOwnQueries(usual, described, clientPorts);
+}
+
+function describedGroups(
+  described: DescribedSystem,
+  nodes: readonly NodeName[],
+  protocols: readonly Protocol[],
+): readonly GroupDescription[] {
+  const groups: readonly DescribedGroup[] = described.groups ?? [{ ...described, ...soleGroup(nodes) }];
+  const declaredPorts = (node: NodeName): readonly number[] => portsOf(described, node);
+  return groups.map(group => {
+    const own = { ...described, ...group };
+    const queries = group.clients
+      ? talkingTo(own, protocols)
+      : withOwnQueries(withoutClients(own, protocols), group, []);
+    return groupDescription(group, { groups, declaredPorts, queries });
+  });
+}
+
+/** The settings and credentials of the store's client do not apply to such a group. */
+function withoutClients(group: DescribedSystem & DescribedGroup, protocols: readonly Protocol[]): Queries {
+  const {
+    ready,
+    protocol,
+    nodes: [first = ''],
+  } = group;
+  if (protocol === undefined) {
+    return { ports: [], ready: context => (ready ? isReady(ready, context) : readyByClient(group, context)) };
+  }
+  const named = protocolNamed(protocol, protocols);
+  const settings = named.settings.parse({});
+  const plain = withContext(named, context => ({ ...context, nodes: group.nodes, settings, connection: {} }));
+  const { pods, workloads } = group;
+  const client = { type: 'built-in', system: protocol, ports: portsOf(group, first) } as const;
+  return protocolClient(client, { pods, client, workloads, ...(ready && { ready }) }, [plain]);
+}
+
+/** Applies `ready` and `primary` of the configuration. */
+function withOwnQueries<Q extends Queries>(
+  usual: Q,
+  { ready, primary }: GroupTraits,
+  clientPorts: readonly number[],
+): Q {
+  const own: Partial<Queries> = {
+    ready: context => usual.ready(ready ? forPort(ready.port, clientPorts, context) : context),
+    ...(primary === 'client' && { clientTellsRole: true }),
+    ...(typeof primary === 'object' && {
+      role: context => roleOverHttp(primary, forPort(primary.port, clientPorts, context)),
+    }),
+  };
+  return { ...usual, ...own };
+}
 
 function protocolClient(
   { system, ports, directory }: Extract<DescribedClient, { readonly type: 'built-in' }>,
@@ -228,11 +273,12 @@ function ownClient(client: OwnClient, described: DescribedSystem): Talking {
   };
 }
 
-function defaultsOf({ pods, workloads }: DescribedSystem, ofProtocol: readonly string[] = []): SystemDefaults {
+function defaultsOf({ pods, groups, workloads }: DescribedSystem, ofProtocol: readonly string[] = []): SystemDefaults {
   const nodes = pods.form === 'each' ? Object.keys(pods.pods).length : pods.count;
+  const faulted = groups?.flatMap(group => (group.faults ? group.nodes : [])).length ?? nodes;
   return {
     workload: workloads[0] ?? ofProtocol[0] ?? 'lin-kv',
-    nemesis: nodes > 1 ? ['partition-random-halves'] : ['kill-one'],
+    nemesis: [faulted > 1 ? 'partition-random-halves' : faulted === 1 ? 'kill-one' : 'none'],
     nodes,
   };
 }
@@ -245,6 +291,10 @@ function podFor({ pods }: DescribedSystem, context: PodContext<Settings>): PodSp
     code: 'UNKNOWN_NODE',
     hint: `its nodes are ${Object.keys(pods.pods).join(', ')}`,
   });
+}
+
+function podsOf({ pods }: DescribedSystem): readonly PodSpec[] {
+  return pods.form === 'alike' ? [pods.pod] : Object.values(pods.pods);
 }
 
 function portsOf({ pods }: Pick<DescribedSystem, 'pods'>, node: NodeName): readonly number[] {

@@ -8,10 +8,13 @@
 import type { z } from 'zod';
 import type { Claims, Tuning } from '../../base/claims.ts';
 import { OrdealError } from '../../base/errors.ts';
+import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import type { DeclaredConnection } from '../../client/declared-connection.ts';
 import type { ClusterContext, NodeContext, Protocol } from '../../client/protocol.ts';
-import type { Capability } from '../../runtime/cluster.ts';
+import type { Role } from '../../history/event.ts';
+import type { Capability, NodeGroup } from '../../runtime/cluster.ts';
+import type { CommandResult } from '../../runtime/command-result.ts';
 import type { NetworkWishes, NodeAddress, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { SystemDefaults } from '../system.ts';
 
@@ -27,6 +30,10 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   readonly tuning?: Tuning;
   /** `workload` is the one that the user chose, if any. */
   defaults(settings: z.output<S>, workload?: string): SystemDefaults;
+  /** All nodes by role, given those that clients connect to. @default one group, which gets clients and faults */
+  groups?(nodes: readonly NodeName[], settings: z.output<S>): readonly GroupDescription<z.output<S>>[];
+  /** Whether the user made the cluster, so that neither its first leader nor the content of its images is known. @default false */
+  readonly isCustom?: boolean;
   /** How one node is made. Pure. */
   pod(context: PodContext<z.output<S>>): NodeSpec;
   /** Commands that run once, in the first node, when all nodes are ready and before `formed` is asked. */
@@ -54,6 +61,31 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   readonly clientTellsRole?: boolean;
 }
 
+/** A group with clients takes whatever it omits from the store's description. */
+export interface GroupDescription<S = Readonly<Record<string, unknown>>> extends Omit<NodeGroup, 'reportsLeader'> {
+  /** The TCP ports of the node that ordeal connects to. */
+  ports?(node: NodeName): readonly number[];
+  /** Where the ports that the client asks for really are. A second map is a guess, used if the node is ready only there. */
+  portMaps?(node: NodeName): readonly PortMap[];
+  /** See `Protocol.ready`. @default ready once it runs */
+  ready?(context: ProbeContext<S>): Promise<string | null>;
+  role?(context: ProbeContext<S>): Promise<Role | null>;
+  readonly clientTellsRole?: boolean;
+  /** Commands that run once, in the group's first node. */
+  readonly setup?: readonly string[];
+  /** Asked at the group's first node: null when the group works as a whole, otherwise what is missing. */
+  formed?(context: ProbeContext<S>): Promise<string | null>;
+  readonly membership?: Membership<S>;
+}
+
+/** A port that is not listed is the node's own. */
+export type PortMap = ReadonlyMap<number, { readonly node: NodeName; readonly port: number }>;
+
+export interface ProbeContext<S = Readonly<Record<string, unknown>>> extends NodeContext<S> {
+  /** Runs a read-only command in the node. It may be polled; see `probes.ts`. */
+  readonly probe: (command: string) => Promise<CommandResult>;
+}
+
 /**
  * The steps by which a member is replaced, in their order. Each is given to the node of the context, and speaks of another one. A
  * rejection lets the next node be asked, and then all of them again, so every step is idempotent.
@@ -79,7 +111,7 @@ export interface Membership<S> {
 
 export interface MemberContext<S> extends NodeContext<S> {
   /** Runs a command in the node, and returns what it printed. Rejects when it fails. */
-  readonly run: (command: string) => Promise<string>;
+  readonly run: (command: string, environment?: Readonly<Record<string, string>>) => Promise<string>;
 }
 
 export interface Expected {
@@ -97,7 +129,7 @@ export type NodeSpec = Omit<PodSpec, 'ports'>;
 
 export interface PodContext<S> {
   readonly node: NodeAddress;
-  /** All nodes in the order of the cluster, including this one. */
+  /** The nodes of its group in order, including this one. */
   readonly nodes: readonly NodeAddress[];
   readonly settings: S;
   readonly workload: string;

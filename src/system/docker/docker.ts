@@ -3,40 +3,41 @@
  * it has formed, and connects clients to it.
  */
 import { present } from '../../base/assert.ts';
-import { exitCode, OrdealError, throwWithNotes } from '../../base/errors.ts';
+import { throwWithNotes } from '../../base/errors.ts';
 import type { NodeName, ProcessId } from '../../base/names.ts';
-import { repeatUntil, withDeadline } from '../../base/time.ts';
 import type { Client } from '../../client/client.ts';
 import { loadConnection, requireSupported } from '../../client/declared-connection.ts';
 import { followingRedirects } from '../../client/follow-redirects.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import { resolverFor } from '../../client/resolver.ts';
-import { type CapabilityOptions, clusterCapabilities } from '../../runtime/docker/capabilities.ts';
-import { DockerCluster, type DockerClusterOptions } from '../../runtime/docker/cluster.ts';
+import { type CapabilityOptions, groupedCapabilities } from '../../runtime/docker/capabilities.ts';
+import { DockerCluster } from '../../runtime/docker/cluster.ts';
 import { bestKernel } from '../../runtime/docker/network/direct/kernel-capabilities.ts';
 import type { Endpoint } from '../../runtime/docker/spec.ts';
 import { firstFreeKey, withOwnKeys } from '../own-keys.ts';
 import { giveLibrary } from '../own-tests/library.ts';
 import { missingHealth, ownTests, type RunningTests } from '../own-tests/own-tests.ts';
 import type { OpenOptions, OpenSystem, System } from '../system.ts';
-import { clientRoles } from './client-roles.ts';
-import type { DockerDescription, PodContext } from './description.ts';
+import type { DockerDescription } from './description.ts';
 import { graceMsWith, watchLogins } from './login.ts';
-import { memberControl } from './membership.ts';
-import { setUp } from './setup.ts';
-import { podsFor } from './usual-pod.ts';
+import { missingNow, preparation, waitUntilFormed } from './formation.ts';
+import { groupsOf, reportsLeader } from './groups.ts';
+import { membersOf } from './members.ts';
+import { RunningGroups } from './running-groups.ts';
+import { dryCluster } from './usual-pod.ts';
 
 /** Throws the schema's error when a setting is not possible. */
 export function dockerSystem(description: DockerDescription, chosen: Readonly<Record<string, string>> = {}): System {
   const settings = description.settings.parse(chosen);
+  const hasLeader = groupsOf(description, settings, []).some(reportsLeader);
   requireSupported(description.connection ?? {}, description);
   return {
     name: description.name,
     summary: description.summary,
     workloads: description.workloads(settings),
     states: [
-      ...(description.role || description.clientTellsRole ? (['new-primary'] as const) : []),
-      ...(description.role && description.replica ? (['primary-ahead'] as const) : []),
+      ...(hasLeader ? (['new-primary'] as const) : []),
+      ...(hasLeader && description.replica ? (['primary-ahead'] as const) : []),
       ...(description.leadsAlone ? (['primary-alone'] as const) : []),
     ],
     isReusable: !description.hasOwnTests,
@@ -44,12 +45,11 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
     // Images may have to be built or pulled first.
     openDeadlineMs: 15 * 60_000 + (description.readyDeadlineMs ?? 0),
     atBest: options =>
-      clusterCapabilities({
-        specs: podsFor(description, settings, options).map(pod => ({ ...pod, ports: description.ports })),
+      groupedCapabilities({
+        ...dryCluster(description, settings, options),
         kernel: bestKernel,
         overlay: options.network === 'overlay',
         realDisks: true,
-        members: description.membership !== undefined,
         hasShards: description.shards !== undefined,
         without: notOffered(description, settings),
       }),
@@ -73,8 +73,10 @@ async function open(description: DockerDescription, settings: Settings, options:
   const { nodes, random, clock, attach } = options;
   const support = description.support?.(settings, random.fork('support')) ?? {};
   const logins = watchLogins(clock, () => description.loginGraceMs ?? graceMsWith(support, cluster.identities));
-  const contextOf = contextsFor(description, settings, options);
-  const { readyDeadlineMs, role, leadsAlone, replica, shards } = description;
+  const groups = new RunningGroups(groupsOf(description, settings, nodes), clock);
+  const { control, ...members } = membersOf(description, settings, options);
+  const contextOf = contextsFor(description, settings, { ...options, groups });
+  const { readyDeadlineMs, leadsAlone, replica, shards } = description;
   let libraryNotes: readonly string[] = [];
   const notes: string[] = [];
   const cluster: DockerCluster = await DockerCluster.start({
@@ -84,29 +86,26 @@ async function open(description: DockerDescription, settings: Settings, options:
     without: notOffered(description, settings),
     readyDeadlineMs,
     ...description.networkWishes,
-    ...membersOf(description, { settings, options, contextOf }),
+    ...members,
+    membership: members.replaceable.length > 0 ? of => control(of, signal => contextOf(of, signal)) : undefined,
     shards: shards && (of => shards(contextOf(of, neverAborted))),
     ready: (node, of, signal) =>
       description.hasOwnTests
         ? missingHealth(of, node)
-        : logins.ready(node, stop => description.ready({ ...contextOf(of, stop), node }), signal),
+        : logins.ready(node, stop => groups.ready(of, { ...contextOf(of, stop), node }), signal),
     onCreated: async created => {
       if (description.hasOwnTests) libraryNotes = await giveLibrary(created, options);
     },
   }).catch((error: unknown) => throwWithNotes(notes, error));
-  const unprepared = async (signal: AbortSignal): Promise<string | null> => {
-    await description.prepare?.(contextOf(cluster, signal));
-    return null;
-  };
+  const unprepared = preparation(description, signal => contextOf(cluster, signal));
   const missing = async (signal: AbortSignal): Promise<string | null> =>
-    (await description.formed?.(contextOf(cluster, signal))) ?? null;
+    (await description.formed?.(contextOf(cluster, signal))) ??
+    (await groups.formed(cluster, contextOf(cluster, signal)));
   let tests: RunningTests | null = null;
   try {
-    const { commands, processes } = cluster;
-    const setup = attach === undefined ? (description.setup ?? []) : [];
-    await setUp(setup, { commands, processes, node: present(nodes[0]) }, options);
+    if (attach === undefined) await groups.setUp(cluster, options);
     for (const check of [logins.pending, unprepared, missing])
-      await waitUntilFormed(description.name, logins.guarded(check, description.name), options);
+      await waitUntilFormed(description, logins.guarded(check, description.name), options);
     // Many stores do not sync what they install, and people have installed theirs long before the power fails.
     await cluster.sync();
     if (description.hasOwnTests) tests = await ownTests(cluster, { ...options, notes: [...notes, ...libraryNotes] });
@@ -125,22 +124,28 @@ async function open(description: DockerDescription, settings: Settings, options:
     ...(description.clientIsProgram && {
       connectInVain: process => connect(present(nodes[0]), process, { ...context, endpoint: () => nowhere }),
     }),
-    ...(description.formed && { settled: signal => missingNow(missing, { clock, signal }) }),
-    ...(description.clientTellsRole && { role: clientRoles(nodes, connect) }),
-    ...(role && { role: async (node, signal) => await role({ ...context, node, signal }) }),
-    ...(leadsAlone && { leadsAlone: async (node, signal) => await leadsAlone({ ...context, node, signal }) }),
+    ...((description.formed || groups.tellsFormed) && { settled: signal => missingNow(missing, { clock, signal }) }),
+    ...groups.roles(cluster, context, connect),
+    services: () => cluster.running(),
+    ...(leadsAlone && {
+      leadsAlone: async (node, signal) => nodes.includes(node) && (await leadsAlone({ ...context, node, signal })),
+    }),
     // The copies of a cluster that was there before contain more than this run has written.
     ...(replica && attach === undefined && { replica: async node => await replica({ ...context, node }) }),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
 }
 
-function contextsFor(description: DockerDescription, settings: Settings, options: OpenOptions): Making['contextOf'] {
-  const { nodes, workload, empty, clock, attach } = options;
+function contextsFor(
+  description: DockerDescription,
+  settings: Settings,
+  options: OpenOptions & { readonly groups: RunningGroups },
+): (of: DockerCluster, signal: AbortSignal) => ClusterContext<Settings> {
+  const { groups, nodes, workload, empty, clock, attach } = options;
   const connection = description.connection || attach ? loadConnection(description.connection ?? {}, description) : {};
   return (of, signal) => ({
     nodes,
-    endpoint: (node, port) => of.endpoint(node, port),
+    endpoint: groups.ports.translate((node, port) => of.endpoint(node, port)),
     nodeAt: resolverFor(of.identities, address => of.nodeAt(address)),
     connection,
     settings,
@@ -149,30 +154,6 @@ function contextsFor(description: DockerDescription, settings: Settings, options
     clock,
     signal,
   });
-}
-
-interface Making {
-  readonly settings: Settings;
-  readonly options: OpenOptions;
-  readonly contextOf: (of: DockerCluster, signal: AbortSignal) => ClusterContext<Settings>;
-}
-
-/** How nodes are made, and how they leave the cluster and join it again. */
-function membersOf(
-  description: DockerDescription,
-  { settings, options: { workload, random }, contextOf }: Making,
-): Pick<DockerClusterOptions, 'pod' | 'membership'> {
-  const { membership } = description;
-  const pods = new Map<NodeName, PodContext<Settings>>();
-  return {
-    pod(node, nodes) {
-      const context = { node, nodes, settings, workload, random: random.fork('pod', node.name) };
-      pods.set(node.name, context);
-      return { ...description.pod(context), ports: description.ports };
-    },
-    membership:
-      membership && (of => memberControl({ membership, cluster: of, pods, context: signal => contextOf(of, signal) })),
-  };
 }
 
 function withTests(cluster: DockerCluster, tests: RunningTests): OpenSystem {
@@ -216,43 +197,4 @@ function connector(description: DockerDescription, cluster: DockerCluster, { con
     if (process < 0) return own;
     return followingRedirects(own, { ...context, node, connect: to => connect(to, process, reached, `-${to}`) });
   };
-}
-
-type Missing = (signal: AbortSignal) => Promise<string | null>;
-
-const formDeadlineMs = 30_000;
-const oneAnswerMs = 3_000;
-const askEveryMs = 50;
-
-async function waitUntilFormed(name: string, missing: Missing, options: OpenOptions): Promise<void> {
-  const { clock, signal } = options;
-  const limits = { clock, signal, withinMs: formDeadlineMs, everyMs: askEveryMs };
-  const left = await repeatUntil(
-    limits,
-    () => missingNow(missing, options),
-    answer => answer === null,
-  );
-  if (left === null) return;
-  throw new OrdealError(
-    `the nodes of ${name} run, but have not formed a cluster after ${formDeadlineMs / 1000} s: ${left}`,
-    {
-      code: 'CLUSTER_NOT_FORMED',
-      hint: 'the logs of the nodes are in the run directory',
-      exit: exitCode.usage,
-    },
-  );
-}
-
-/** A question that fails or is not answered in time counts as something missing. */
-async function missingNow(
-  missing: Missing,
-  { clock, signal }: Pick<OpenOptions, 'clock' | 'signal'>,
-): Promise<string | null> {
-  try {
-    return await withDeadline({ clock, deadlineMs: oneAnswerMs, what: 'the cluster', signal }, missing);
-  } catch (error) {
-    signal.throwIfAborted();
-    if (error instanceof OrdealError) throw error;
-    return (error as Error).message || (error as Error).name;
-  }
 }

@@ -44,9 +44,9 @@ export function memberControl({ membership, cluster, context, pods }: MemberOpti
   const contextOf = (node: NodeName, signal: AbortSignal): MemberContext<Settings> => ({
     ...context(signal),
     node,
-    async run(command) {
+    async run(command, environment = {}) {
       signal.throwIfAborted();
-      const { code, output } = await cluster.commands.run(node, command, answerMs, { signal });
+      const { code, output } = await cluster.commands.run(node, command, answerMs, { signal, environment });
       if (code !== 0) throw new Error(`${command} failed in ${node}: ${output}`);
       return output;
     },

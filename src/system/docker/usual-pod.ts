@@ -3,28 +3,36 @@
  */
 import { present } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
+import type { GroupedOptions } from '../../runtime/docker/capabilities.ts';
 import type { DryOptions } from '../system.ts';
 import type { DockerDescription, NodeSpec } from './description.ts';
+import { membersOf } from './members.ts';
 
 /** The first node of a cluster with the default settings, apart from those chosen. */
 export function usualPod(store: DockerDescription, chosen: object = {}): NodeSpec {
   const settings = store.settings.parse(chosen);
   const { workload, nodes: count = 5 } = store.defaults(settings);
   const nodes = Array.from({ length: count }, (_, index) => `n${index + 1}`);
-  return present(podsFor(store, settings, { nodes, workload })[0]);
+  return present(dryCluster(store, settings, { nodes, workload }).specs.get('n1'));
 }
 
-/** With addresses that are made up. */
-export function podsFor(
+/** The nodes, with addresses that are made up. */
+export function dryCluster(
   store: DockerDescription,
   settings: Readonly<Record<string, unknown>>,
-  { nodes: names, workload }: DryOptions,
-): readonly NodeSpec[] {
+  options: DryOptions,
+): Pick<GroupedOptions, 'specs' | 'groups' | 'replaceable'> {
+  const {
+    nodes: names,
+    groups,
+    replaceable,
+    pod,
+  } = membersOf(store, settings, { ...options, random: Random.fromSeed('usual') });
   const nodes = names.map((name, index) => {
     const address = `10.0.0.${index + 1}`;
     return { name, address, peerAddress: address };
   });
-  return nodes.map(node => store.pod({ node, nodes, settings, workload, random: Random.fromSeed('usual') }));
+  return { specs: new Map(nodes.map(node => [node.name, pod(node, nodes)])), groups, replaceable };
 }
 
 /** The capabilities, devices and security options that any of its containers asks for. */

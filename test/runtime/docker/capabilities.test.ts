@@ -29,9 +29,9 @@ test('what is missing has a reason, and the overlay is named where it would help
     power:
       'it needs a Docker Engine on this machine, ordeal as root, and a store with a data folder on a volume of its own',
     upgrade: 'no other version is known: choose one with upgrade-to',
-    members: 'the system does not define how a node leaves and rejoins the cluster',
+    members: expect.stringContaining('membership'),
     backup: 'the system does not define a backup procedure or a data directory',
-    clock: "the store's image has no libfaketime",
+    clock: expect.stringContaining('faketime'),
     'move-shards': 'the store has no shards, or ordeal cannot move them',
   };
   expect(reasons(false)).toEqual({

@@ -8,7 +8,7 @@ import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import type { NodeName } from '../../../base/names.ts';
 import { type Clock, DeadlineError, withDeadline } from '../../../base/time.ts';
-import type { CommandControl, CommandOptions, CommandResult } from '../../command-result.ts';
+import { type CommandControl, type CommandOptions, type CommandResult, keptCharacters } from '../../command-result.ts';
 import { exitCodeOf, variablesOf } from '../container/container.ts';
 import type { Pod } from './pod.ts';
 
@@ -94,9 +94,6 @@ interface Shell {
   readonly group: Promise<string>;
   readonly printed: () => string;
 }
-
-/** Enough of what a command printed to explain its failure. */
-const keptCharacters = 4_000;
 
 async function start(
   container: Docker.Container,

@@ -20,7 +20,10 @@ export function planBlock(plan: Plan): HTMLElement | null {
       ['workload', plan.workload],
       ['consistency model', plan.consistency],
       ['nemesis', plan.nemesis.length === 0 ? 'none' : plan.nemesis.join(', ')],
-      ['nodes', plan.nodes.join(', ')],
+      [
+        'nodes',
+        plan.groups?.map(({ name, nodes }) => `${name}: ${nodes.join(', ')}`).join('; ') ?? plan.nodes.join(', '),
+      ],
       ['clients', plan.concurrency],
       ['rate', plan.rate === 0 ? 'unlimited' : `${plan.rate} operations/s`],
       ['time limit', showMs(plan.timeLimitMs)],
@@ -44,7 +47,7 @@ function systemPairs({ system }: Plan): readonly Pair[] {
 export function scheduleBlock(plan: Plan, { faults, run }: ReportData): HTMLElement | null {
   if (plan.schedule.length === 0) return null;
   const skipped = run?.facts.skipped ?? [];
-  const rows = plan.schedule.map(({ id, beginMs, endMs, kind, target, parameters, when }) => {
+  const rows = plan.schedule.map(({ id, beginMs, endMs, kind, target, group, parameters, when }) => {
     const fault = faults.find(one => one.id === id);
     const reason = skipped.find(one => one.id === id)?.reason;
     const settings = Object.entries(parameters).map(([name, value]) => `${name} ${value}`);
@@ -53,7 +56,7 @@ export function scheduleBlock(plan: Plan, { faults, run }: ReportData): HTMLElem
       numberCell(`${showMs(beginMs)}${when ? `, when ${when.state}` : ''}`),
       numberCell(showMs(when?.forMs ?? endMs - beginMs)),
       element('strong', {}, showForeign(kind, 60)),
-      showForeign(target, 100),
+      showForeign(group === undefined ? target : `${group}:${target}`, 100),
       showForeign(settings.join(', ')),
       element('td', { class: fault?.tookEffect ? '' : 'doubtful' }, resultWords(fault, reason)),
     );

@@ -1,0 +1,52 @@
+/**
+ * Interprets a plain list of nodes in which some services declare other ports than the client's. With another image, such a service
+ * has another role and gets only faults. With the same image, it may have a port of its own.
+ */
+import type { NodeName } from '../../base/names.ts';
+import type { PodSpec } from '../../runtime/docker/spec.ts';
+import type { DescribedGroup } from '../../system/described/traits.ts';
+
+interface Declared {
+  readonly pods: Readonly<Record<NodeName, PodSpec>>;
+  readonly clientPorts: readonly number[];
+}
+
+export function inferredGroups(group: DescribedGroup, { pods, clientPorts }: Declared): readonly DescribedGroup[] {
+  const portsOf = (node: NodeName): readonly number[] => pods[node]?.ports ?? [];
+  const productOf = (node: NodeName): string => {
+    const { name = '', build } = pods[node]?.image ?? {};
+    return build
+      ? JSON.stringify([build.directory, build.dockerfile, build.target])
+      : name.replace(/(:[^/@]*)?(@.*)?$/, '');
+  };
+  const usual = group.nodes.filter(node => portsOf(node).some(port => clientPorts.includes(port)));
+  const [model] = usual;
+  if (group.nodePorts || model === undefined) return [group];
+  const odd = group.nodes.filter(node => portsOf(node).length > 0 && !usual.includes(node));
+  const foreign = odd.filter(node => !usual.map(productOf).includes(productOf(node)));
+  const guessed = odd
+    .filter(node => !foreign.includes(node))
+    .map(node => [node, clientPorts.map(port => portsOf(node)[portsOf(model).indexOf(port)] ?? port)] as const);
+  const main = { ...group, ...(guessed.length > 0 && { guessedPorts: Object.fromEntries(guessed) }) };
+  if (foreign.length === 0) return [main];
+  const { readyDeadlineMs } = group;
+  const roles = [...new Set(foreign.map(productOf))].map(product => ({
+    nodes: foreign.filter(node => productOf(node) === product),
+    clients: false,
+    faults: true,
+    ...(readyDeadlineMs !== undefined && { readyDeadlineMs }),
+  }));
+  const groups = [{ ...main, nodes: group.nodes.filter(node => !foreign.includes(node)) }, ...roles];
+  const stem = ([first = '']: readonly NodeName[]): string => first.replace(/(?<=\D)[-_]?\d+$/, '');
+  const areDistinct = new Set(groups.map(({ nodes }) => stem(nodes))).size === groups.length;
+  return groups.map(each => ({ ...each, name: areDistinct ? stem(each.nodes) : (each.nodes[0] ?? '') }));
+}
+
+export function inferenceNotices(groups: readonly DescribedGroup[]): readonly string[] {
+  return groups
+    .filter(({ clients }) => !clients)
+    .map(
+      ({ name, nodes }) =>
+        `the group ${name} (${nodes.join(', ')}) gets faults but no clients, because its image and ports differ; set groups or ports to override this`,
+    );
+}

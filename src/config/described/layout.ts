@@ -1,0 +1,96 @@
+/** Combines the nodes, their groups and the client into the part of a description that says which node is reached where. */
+import { present } from '../../base/assert.ts';
+import { withoutUndefined } from '../../base/json-object.ts';
+import type { NodeName } from '../../base/names.ts';
+import { soleGroup } from '../../fault/scope.ts';
+import type { PodSpec } from '../../runtime/docker/spec.ts';
+import type { DescribedClient, DescribedSystem } from '../../system/described/described.ts';
+import type { DescribedGroup, GroupTraits, PortsByNode } from '../../system/described/traits.ts';
+import type { UserEnvironment } from '../environment/user-environment.ts';
+import { optional, someTextOf } from '../yaml/field.ts';
+import { nodePortsOf, traitsOf } from './group-traits.ts';
+import type { WrittenGroup } from './groups.ts';
+import { inferenceNotices, inferredGroups } from './inferred-groups.ts';
+import type { Nodes } from './nodes.ts';
+
+type Pods = DescribedSystem['pods'];
+
+export interface Layout {
+  readonly described: Pick<DescribedSystem, 'pods' | 'groups'> & GroupTraits;
+  /** The nodes that clients connect to. */
+  readonly nodes: readonly NodeName[];
+  readonly notices: readonly string[];
+}
+
+export interface LayoutContext {
+  /** As written, without variables. */
+  readonly client: DescribedClient;
+  readonly clientPorts: readonly number[];
+  readonly environment: UserEnvironment;
+}
+
+/** The ports of the first node with clients, which the client uses unless it names others. */
+export function usualPorts({ groups, containers }: Nodes): readonly number[] {
+  return firstPorts(present(groups.find(({ clients }) => clients)), containers.pods);
+}
+
+export function layoutOf({ groups: written, containers: { pods } }: Nodes, context: LayoutContext): Layout {
+  const given = written.map(group => groupOf(group, pods, context));
+  const isPlain = given.every(({ name, faults }) => faults && name === soleGroup([]).name);
+  const groups =
+    isPlain && pods.form === 'each' ? inferredGroups(present(given[0]), { ...context, pods: pods.pods }) : given;
+  const { name: _name, nodes: _nodes, clients: _clients, faults: _faults, ...traits } = present(groups[0]);
+  return {
+    described: {
+      pods: withPorts(pods, groups, context.clientPorts),
+      ...(isPlain && groups.length === 1 ? traits : { groups, ...longestDeadline(groups) }),
+    },
+    nodes: groups.flatMap(({ nodes, clients }) => (clients ? nodes : [])),
+    notices: isPlain ? inferenceNotices(groups) : [],
+  };
+}
+
+function groupOf(group: WrittenGroup, pods: Pods, { client, environment }: LayoutContext): DescribedGroup {
+  const { members, ...plain } = group;
+  return {
+    ...plain,
+    ...withoutUndefined({ nodePorts: givenPorts(group, pods), protocol: optional(members, 'protocol', someTextOf) }),
+    ...traitsOf(members, { client: group.clients ? client : null, ports: firstPorts(group, pods), environment }),
+  };
+}
+
+/** With one image for all nodes, `ports` belongs to the container. */
+function givenPorts({ members, nodes }: WrittenGroup, { form }: Pods): PortsByNode | undefined {
+  return form === 'alike' ? undefined : optional(members, 'ports', field => nodePortsOf(field, nodes));
+}
+
+function firstPorts(group: WrittenGroup, pods: Pods): readonly number[] {
+  const [first = ''] = group.nodes;
+  return pods.form === 'alike' ? pods.pod.ports : (givenPorts(group, pods)?.[first] ?? pods.pods[first]?.ports ?? []);
+}
+
+/** Groups wait for each other, so the cluster has one deadline. */
+function longestDeadline(groups: readonly DescribedGroup[]): Pick<GroupTraits, 'readyDeadlineMs'> {
+  const given = groups.flatMap(({ readyDeadlineMs }) => readyDeadlineMs ?? []);
+  return given.length > 0 ? { readyDeadlineMs: Math.max(...given) } : {};
+}
+
+function withPorts(pods: Pods, groups: readonly DescribedGroup[], clientPorts: readonly number[]): Pods {
+  const complete = (pod: PodSpec, node: NodeName): PodSpec => {
+    const { clients, ready, primary, nodePorts, guessedPorts } = present(
+      groups.find(({ nodes }) => nodes.includes(node)),
+    );
+    const asked = [
+      ...(clients && !guessedPorts?.[node] ? clientPorts : []),
+      ...(ready ? [ready.port] : []),
+      ...(typeof primary === 'object' ? [primary.port] : []),
+    ];
+    const own = nodePorts?.[node];
+    return { ...pod, ports: [...new Set(own ? [...own, ...pod.ports] : [...pod.ports, ...asked])] };
+  };
+  if (pods.form === 'alike') return { ...pods, pod: complete(pods.pod, present(groups[0]?.nodes[0])) };
+  return {
+    form: 'each',
+    pods: Object.fromEntries(Object.entries(pods.pods).map(([node, pod]) => [node, complete(pod, node)])),
+  };
+}

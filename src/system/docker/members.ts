@@ -1,0 +1,58 @@
+/** How the nodes of all groups are made, and how they leave their group and join it again. */
+import { present } from '../../base/assert.ts';
+import type { NodeName } from '../../base/names.ts';
+import type { ClusterContext } from '../../client/protocol.ts';
+import type { MemberControl } from '../../runtime/cluster.ts';
+import type { DockerCluster, DockerClusterOptions } from '../../runtime/docker/cluster.ts';
+import { findFaketime } from '../../runtime/docker/spec.ts';
+import type { OpenOptions } from '../system.ts';
+import type { DockerDescription, PodContext } from './description.ts';
+import { declaredGroups, groupsOf, groupWith } from './groups.ts';
+import { memberControl } from './membership.ts';
+
+type Settings = Readonly<Record<string, unknown>>;
+
+export interface Members extends Required<Pick<DockerClusterOptions, 'nodes' | 'groups' | 'replaceable' | 'pod'>> {
+  /** To be called once the pods are made. */
+  readonly control: (
+    cluster: DockerCluster,
+    context: (signal: AbortSignal) => ClusterContext<Settings>,
+  ) => MemberControl;
+}
+
+export function membersOf(
+  description: DockerDescription,
+  settings: Settings,
+  { nodes, workload, random, needs }: Pick<OpenOptions, 'nodes' | 'workload' | 'random' | 'needs'>,
+): Members {
+  const groups = groupsOf(description, settings, nodes);
+  const pods = new Map<NodeName, PodContext<Settings>>();
+  const clocks = description.isCustom && needs?.has('clock') ? { faketimeLibrary: findFaketime } : {};
+  return {
+    nodes: groups.flatMap(group => group.nodes),
+    groups: declaredGroups(groups),
+    replaceable: groups.flatMap(group => (group.membership ? group.nodes : [])),
+    pod(node, all) {
+      const group = groupWith(node.name, groups);
+      const peers = all.filter(({ name }) => group.nodes.includes(name));
+      const context = { node, nodes: peers, settings, workload, random: random.fork('pod', node.name) };
+      pods.set(node.name, context);
+      return { ...clocks, ...description.pod(context), ports: group.ports?.(node.name) ?? [] };
+    },
+    control(cluster, context) {
+      const controls = groups.map(
+        ({ membership, nodes: peers }) =>
+          membership &&
+          memberControl({ membership, cluster, pods, context: signal => ({ ...context(signal), nodes: peers }) }),
+      );
+      const of = (node: NodeName): MemberControl =>
+        present(controls[groups.indexOf(groupWith(node, groups))], `${node} can be replaced`);
+      return {
+        has: node => of(node).has(node),
+        remove: node => of(node).remove(node),
+        add: node => of(node).add(node),
+        replicate: node => of(node).replicate(node),
+      };
+    },
+  };
+}
