@@ -4,6 +4,7 @@
  */
 import { absent, type OperationColumns } from '../history/columns/columns.ts';
 import { errorCodeId, type OperationErrorCode } from '../history/error-code.ts';
+import { saysWrongNode } from './history-wrong-node.ts';
 
 /** The first match decides. */
 const patterns: readonly (readonly [RegExp, OperationErrorCode])[] = [
@@ -39,7 +40,11 @@ export function deriveErrorCodes({ error, errors, errorCode }: OperationColumns)
 }
 
 export function codeOfOldError(text: string): OperationErrorCode | undefined {
-  return patterns.find(([pattern]) => pattern.test(text))?.[1] ?? codeOfUnlisted(text);
+  return (
+    patterns.find(([pattern]) => pattern.test(text))?.[1] ??
+    codeOfUnlisted(text) ??
+    (saysWrongNode(text) ? 'wrong-node' : undefined)
+  );
 }
 
 function codeOfUnlisted(text: string): OperationErrorCode | undefined {

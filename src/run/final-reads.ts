@@ -14,12 +14,14 @@
  */
 import type { Key, NodeName, ProcessId } from '../base/names.ts';
 import { type Deadline, nanosPerMs, sleep, withDeadline } from '../base/time.ts';
+import type { Leadership } from '../checker/convergence/leadership.ts';
 import {
   type Copies,
   createStandings,
   haveAgreed,
   type Standings,
   unansweredReads,
+  type Wanted,
 } from '../checker/convergence/standings.ts';
 import type { Accounts } from '../generator/accounts.ts';
 import type { Generator } from '../generator/generator.ts';
@@ -27,7 +29,7 @@ import { until } from '../generator/limits.ts';
 import { done } from '../generator/step.ts';
 import { eachThread } from '../generator/threads.ts';
 import type { Workload } from '../generator/workload.ts';
-import type { Invocation, InvokeEvent } from '../history/event.ts';
+import type { Completion, Invocation, InvokeEvent } from '../history/event.ts';
 import type { OpenSystem } from '../system/system.ts';
 import { isFailure } from './interpreter/backoff.ts';
 import { deadlines } from './nemesis/heal.ts';
@@ -39,6 +41,8 @@ export interface FinalReadsOptions extends Stage {
   /** What the answers must show. @default it is enough that they agree */
   readonly accounts?: Accounts | null;
   readonly firstProcess: number;
+  /** Sees every recorded event. @default no node may leave a read to a leader */
+  readonly leadership?: Leadership;
 }
 
 const pauseMs = 250;
@@ -53,7 +57,11 @@ export async function finalReads(options: FinalReadsOptions): Promise<boolean> {
   const reads = options.workload.finalReads(options.keys);
   if (reads.length === 0) return true;
   recorder.phase('final-reads');
-  const wanted = { nodes: plan.nodes, reads };
+  const wanted: Wanted = {
+    nodes: plan.nodes,
+    reads,
+    defers: (node, read) => options.leadership?.defers(node, read) ?? false,
+  };
   const longestRoundMs = mostFailures * plan.operationTimeoutMs + pauseMs;
   const standings = createStandings(options.workload.answers);
   let { firstProcess } = options;
@@ -105,6 +113,7 @@ async function askEveryNode(options: FinalReadsOptions, round: Round): Promise<n
   return await askClients(options, {
     generator: eachThread(() => untilSilent(toTheEnd(reads, inTime))),
     threads: plan.nodes.length,
+    isFailure: isSilent,
     signal,
     firstProcess,
     onEvent(event) {
@@ -135,10 +144,15 @@ function toTheEnd(reads: readonly Invocation[], readOn: ReadOn, asked?: Invocati
   return self;
 }
 
+/** A node that names another one is responding, and may lead the next key. */
+function isSilent(completion: Completion): boolean {
+  return isFailure(completion) && completion.errorCode !== 'wrong-node';
+}
+
 function untilSilent(reads: Generator<Invocation>): Generator<Invocation> {
   let failures = 0;
   return until(completion => {
-    failures = isFailure(completion) ? failures + 1 : 0;
+    failures = isSilent(completion) ? failures + 1 : 0;
     return failures === mostFailures;
   }, reads);
 }

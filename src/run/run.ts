@@ -12,6 +12,7 @@ import type { ProcessId } from '../base/names.ts';
 import { Random } from '../base/random.ts';
 import { hideIn } from '../base/secrets/secrets.ts';
 import { type Clock, wallTime, withDeadline } from '../base/time.ts';
+import { Leadership } from '../checker/convergence/leadership.ts';
 import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
 import type { SelfTest } from '../generator/trial.ts';
@@ -25,6 +26,7 @@ import type { OpenSystem, Traffic } from '../system/system.ts';
 import { askedOperations, carryOutBy } from './carried-out.ts';
 import { finalReads, replicaOf } from './final-reads.ts';
 import { type Hit, Hits } from './hits.ts';
+import { watchLeadership } from './leadership-watch.ts';
 import { Activity } from './liveness/activity.ts';
 import { checkLiveness } from './liveness/liveness.ts';
 import { MisconfigurationWatch } from './misconfiguration-watch.ts';
@@ -128,6 +130,8 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
   const touched = new Touched();
   const activity = new Activity();
   const misconfiguration = new MisconfigurationWatch();
+  const leadership = new Leadership();
+  const seeLeadership = watchLeadership(leadership);
   const operationsOf = options.system.workloads.includes(workload.name) ? undefined : workload.operationsOf;
   await using recorder = Recorder.create({
     path: directory.history,
@@ -137,6 +141,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
       touched.see(event);
       activity.see(event);
       misconfiguration.see(event);
+      seeLeadership(event);
       options.onEvent?.(event);
     },
     onLines: options.onLines,
@@ -156,7 +161,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
   recorder.phase('start');
   await using open = withRole(await openSystem(options, random));
   if (open.environment) writeJson(directory.environment, { version: formatVersion, ...hideIn(open.environment) });
-  const facts = await bothActs({ ...options, recorder, open, random, activity, misconfiguration });
+  const facts = await bothActs({ ...options, recorder, open, random, activity, misconfiguration, leadership });
   const untouched = touched.untouched((await open.services?.()) ?? []);
   recorder.phase('stop');
   const { signal, enough } = options;
@@ -223,6 +228,7 @@ interface Acts extends RunOptions {
   readonly open: OpenSystem;
   readonly random: Random;
   readonly activity: Activity;
+  readonly leadership: Leadership;
   readonly misconfiguration: MisconfigurationWatch;
 }
 

@@ -27,7 +27,7 @@ import { createFlaws, type Flaw } from '../flaws/flaws.ts';
 import { atNode, moment, showKey } from '../flaws/words.ts';
 import { lackingElements } from './compare-answers.ts';
 import { finalOperations, finalStatements } from './final-reads.ts';
-import { confirmedFollowers } from './followers.ts';
+import { confirmedFollowers, leadershipIn } from './followers.ts';
 import { findSilence, type Silence, type Unreadable } from './silence.ts';
 import {
   createStandings,
@@ -62,7 +62,8 @@ export const convergence: Checker = {
 
 function check(history: History): CheckResult {
   const flaws = createFlaws('convergence', kinds);
-  const followers = confirmedFollowers(history);
+  const leadership = leadershipIn(history);
+  const followers = confirmedFollowers(history, leadership);
   const nodes = history.header.nodes.filter(node => !followers.includes(node));
   const kind = answersOf(history);
   const standings = createStandings(kind);
@@ -70,7 +71,7 @@ function check(history: History): CheckResult {
   for (const statement of statements) standings.take(statement);
   const differing = [...standings.subjects.values()].filter(({ isSplit }) => isSplit);
   const asked = finalOperations(history).filter(({ node }) => node !== null && !followers.includes(node));
-  const { silent, unreadable, untested } = findSilence(history, asked, standings);
+  const { silent, unreadable, untested } = findSilence(history, asked, { ...standings, leadership });
   const isCutShort = history.truncated !== null && differing.length + silent.length + unreadable.length > 0;
   if (!isCutShort) {
     if (differing.length > 0) flaws.add('not-converged', () => disagreement(differing, nodes, kind));
@@ -91,9 +92,11 @@ function check(history: History): CheckResult {
     summary: [
       followers.length > 0
         ? `only ${enumerate(nodes)} serves reads, so no reads of ${enumerate(followers)} were compared`
-        : nodes.length === 1
-          ? 'the only replica responded'
-          : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
+        : asked.some(read => leadership.defers(read.node, read))
+          ? 'only the leader of a key serves it, so not all replicas were compared'
+          : nodes.length === 1
+            ? 'the only replica responded'
+            : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
       ...notes,
     ].join('; '),
     missing: isCutShort

@@ -1,56 +1,58 @@
 /**
- * Recognises a store in which only the leader serves reads. Its followers owe no response to the final reads.
+ * The followers of a store in which only a leader serves reads. They owe no result to the final reads.
  *
- * Roles come from the last final read of each node, because an election may follow healing. Exactly one node serves it, and no two
- * nodes ever served side by side outside a fault. A follower can be reached and definitely rejects it. If it served earlier,
- * leadership must have moved: the present leader was rejecting reads then.
+ * Only the error code `wrong-node` makes a follower. Any other failure may just as well come from a dead replica.
  */
+import { countWhile } from '../../base/bisect.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { finalOperations } from './final-reads.ts';
+import { Leadership } from './leadership.ts';
 
+/** Leaves out the nodes that deferred final reads to a leader and were still responding at the end. */
 export function withoutFollowers(history: History, nodes: readonly NodeName[]): readonly NodeName[] {
-  const followers = nodes.length === 0 ? [] : followersIn(history);
-  return nodes.filter(node => !followers.includes(node));
+  if (nodes.length === 0) return nodes;
+  const [finals, leadership] = [finalOperations(history), leadershipIn(history)];
+  return nodes.filter(node => {
+    const own = finals.filter(read => read.node === node);
+    const last = own.at(-1);
+    const responds = last?.outcome === 'ok' || last?.errorCode === 'wrong-node';
+    return !(responds && own.some(read => leadership.defers(node, read)));
+  });
 }
 
-/** None in a history without a liveness phase: older releases did not record whether a node that failed could be reached. */
-export function confirmedFollowers(history: History): readonly NodeName[] {
-  return history.liveness ? followersIn(history) : [];
-}
-
-function followersIn(history: History): readonly NodeName[] {
+/** The nodes that deferred every final read that they were sent. */
+export function confirmedFollowers(history: History, leadership = leadershipIn(history)): readonly NodeName[] {
   const finals = finalOperations(history);
-  const last = [...new Map(finals.map(read => [read.node, read])).values()];
-  const [leader, ...others] = last.filter(({ outcome }) => outcome === 'ok').map(({ node }) => node);
-  const rejecting = history.header.nodes.filter(name => last.some(read => read.node === name && isRejection(read)));
-  if (!leader || others.length > 0 || rejecting.length === 0) return [];
+  return history.header.nodes.filter(node => {
+    const own = finals.filter(read => read.node === node);
+    return own.length > 0 && own.every(read => leadership.defers(node, read));
+  });
+}
+
+export function leadershipIn(history: History): Leadership {
+  const leadership = new Leadership();
+  const finals = finalOperations(history);
+  const [first] = finals;
+  if (!first || finals.every(({ outcome }) => outcome !== 'fail')) return leadership;
   const functions = new Set(finals.map(({ f }) => f));
-  const reads = [...history.operations].filter(({ f }) => functions.has(f));
-  if (servedSideBySide(history, reads)) return [];
-  const hasLeaderMoved = reads.some(read => read.node === leader && isRejection(read));
-  return rejecting.filter(
-    name => hasLeaderMoved || !reads.some(({ node, outcome }) => node === name && outcome === 'ok'),
-  );
-}
-
-/** The ordinary errors of a store have no code. */
-function isRejection({ outcome, errorCode }: Operation): boolean {
-  return outcome === 'fail' && errorCode === undefined;
-}
-
-/** Whether another node served a read between two successive successes of one node, with no fault in that time. */
-function servedSideBySide({ faults }: History, reads: readonly Operation[]): boolean {
-  const previous = new Map<Operation['node'], Operation>();
-  let lastServed: Operation | undefined;
-  for (const read of reads) {
-    const before = previous.get(read.node);
-    previous.set(read.node, read);
-    if (read.outcome !== 'ok') continue;
-    const isInterleaved = before?.outcome === 'ok' && before !== lastServed;
-    if (isInterleaved && !faults.some(({ begin, end }) => begin < read.return && end > before.call)) return true;
-    lastServed = read;
+  const reads: Operation[] = [];
+  for (const each of history.operations) if (functions.has(each.f)) reads.push(each);
+  const before = (edge: 'begin' | 'end'): ((index: number) => number) => {
+    const indices = Float64Array.from(history.faults, fault => fault[edge]).toSorted();
+    return index => countWhile(indices.length, at => indices[at]! < index);
+  };
+  const [begunBefore, endedBefore] = [before('begin'), before('end')];
+  // An operation with an unknown outcome never returns.
+  const endOf = ({ call, return: end }: Operation): number => (Number.isFinite(end) ? end : call);
+  for (const read of reads.toSorted((left, right) => endOf(left) - endOf(right))) {
+    const ended = endedBefore(read.call);
+    leadership.see({
+      ...read,
+      calmPeriod: begunBefore(endOf(read)) === ended ? ended : null,
+      isFinal: read.id >= first.id,
+    });
   }
-  return false;
+  return leadership;
 }

@@ -19,6 +19,7 @@ import { hidesResult } from '../../history/error-code.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { frequentError } from '../measure/frequent-error.ts';
+import type { Leadership } from './leadership.ts';
 import { type Standings, subjectName } from './standings.ts';
 
 export interface Silence {
@@ -45,15 +46,24 @@ export interface Silences {
 }
 
 /** `asked`: the final reads, each of which names its node. */
-export function findSilence(history: History, asked: readonly Operation[], { subjects }: Standings): Silences {
-  const unanswered = asked.filter(read => !subjects.get(subjectName(read))?.said.has(read.node ?? ''));
+export function findSilence(
+  history: History,
+  asked: readonly Operation[],
+  { subjects, leadership }: Pick<Standings, 'subjects'> & { readonly leadership: Leadership },
+): Silences {
+  const unanswered = asked.filter(
+    read => !subjects.get(subjectName(read))?.said.has(read.node ?? '') && !leadership.defers(read.node, read),
+  );
   const silent: Silence[] = [];
   const late: NodeName[] = [];
   const never: NodeName[] = [];
-  const unjudged = unanswered.filter(({ errorCode }) => hidesResult(errorCode));
+  const unjudged = unanswered.filter(
+    ({ errorCode }) => hidesResult(errorCode) || errorCode === 'login-rejected' || errorCode === 'unresolved-redirect',
+  );
   const unclear = [...new Set(unjudged.map(({ node }) => node ?? ''))];
+  const unconfirmed = possibleFollowers(history, unanswered, leadership);
   for (const [node, missing] of groupBy(unanswered, read => read.node ?? '')) {
-    if (unclear.includes(node)) continue;
+    if (unclear.includes(node) || unconfirmed.includes(node)) continue;
     const functions = new Set(missing.map(({ f }) => f));
     const before =
       asked.find(read => read.node === node && read.outcome === 'ok') ?? lastAnswer(history, node, functions);
@@ -67,12 +77,43 @@ export function findSilence(history: History, asked: readonly Operation[], { sub
     untested: [
       ...(unclear.length === 0 ? [] : [`the responses of ${enumerate(unclear)} could not be checked`]),
       ...frequentError(unjudged),
+      ...(unconfirmed.length === 0
+        ? []
+        : [`${enumerate(unconfirmed)} rejected the final reads, so nothing was tested there`]),
       ...(late.length === 0 ? [] : [`${enumerate(late)} recovered too late to repeat every final read`]),
       ...(never.length === 0 ? [] : [neverWorked(never, inVain)]),
       // If no node answered, the coverage says why.
       ...(never.length === history.header.nodes.length ? [] : frequentError(inVain)),
+      ...(unconfirmed.length > 0 || inVain.some(read => isPlainRejection(read, leadership)) ? [followerAdvice] : []),
     ],
   };
+}
+
+const followerAdvice = 'if only the leader serves reads, the client must report the others as wrong-node';
+
+function isPlainRejection(read: Operation, leadership: Leadership): boolean {
+  const rejection = leadership.rejection(read.node, read);
+  return rejection !== null && rejection.errorCode === undefined;
+}
+
+/**
+ * Where every node has rejected reads at some time, and one at a time serves them, a node that rejects them now may be a former
+ * leader or dead. Without an error code, it is neither blamed nor excused.
+ */
+function possibleFollowers(
+  history: History,
+  unanswered: readonly Operation[],
+  leadership: Leadership,
+): readonly NodeName[] {
+  const rejecting = [...groupBy(unanswered, read => read.node ?? '')].filter(([, reads]) =>
+    isPlainRejection(present(reads.at(-1)), leadership),
+  );
+  if (rejecting.length === 0) return [];
+  const functions = new Set(unanswered.map(({ f }) => f));
+  const others = new Set<NodeName | null>(history.header.nodes);
+  for (const { f, node, outcome, errorCode } of history.operations)
+    if (functions.has(f) && outcome === 'fail' && errorCode === undefined) others.delete(node);
+  return others.size === 0 ? rejecting.map(([node]) => node) : [];
 }
 
 /** Tells keys that nobody can read from nodes that do not answer. */

@@ -139,13 +139,15 @@ function answerNumbers(kind: AnswerKind): (value: unknown) => number {
 export interface Wanted {
   readonly nodes: readonly NodeName[];
   readonly reads: readonly Subject[];
+  /** Whether the node leaves this read to a leader. @default never */
+  readonly defers?: (node: NodeName, read: Subject) => boolean;
 }
 
 /** How many answers are missing: those of each node to each read that it has never answered. */
-export function unansweredReads({ subjects }: Standings, { nodes, reads }: Wanted): number {
+export function unansweredReads({ subjects }: Standings, { nodes, reads, defers }: Wanted): number {
   const missing = reads.map(read => {
     const said = subjects.get(subjectName(read))?.said;
-    return nodes.filter(node => !said?.has(node)).length;
+    return nodes.filter(node => !said?.has(node) && !defers?.(node, read)).length;
   });
   return sum(missing);
 }

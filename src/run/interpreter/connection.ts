@@ -9,6 +9,7 @@ import { type Clock, nanosPerMs, withDeadline } from '../../base/time.ts';
 import { type Client, completionOfError, type InvokeContext, messageOf } from '../../client/client.ts';
 import { misconfigurationIn } from '../../client/misconfiguration.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
+import { withWrongNodeCode } from '../../legacy/history-wrong-node.ts';
 
 export interface ConnectionOptions {
   /** The clock of the recorder. */
@@ -63,7 +64,7 @@ export class Connection {
     // If the deadline passed while connecting, the operation was recorded as not sent, and must not be sent now.
     if (call.ended) return notConnected('too late');
     call.sent = true;
-    return await outcomeOf(client, call);
+    return withWrongNodeCode(await outcomeOf(client, call));
   }
 
   /** Some clients need longer to get ready than an operation may take. The next operation then waits for the same one. */

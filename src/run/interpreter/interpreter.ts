@@ -41,6 +41,8 @@ export interface InterpreterOptions extends ConnectionOptions {
   readonly firstProcess?: ProcessId;
   /** Called with every event after it was recorded. */
   readonly onEvent?: (event: InvokeEvent | CompletionEvent) => void;
+  /** Which outcomes make a thread back off. @default all that have no result */
+  readonly isFailure?: (completion: Completion) => boolean;
 }
 
 export interface InterpreterResult {
@@ -226,7 +228,7 @@ class Interpretation {
 
   /** Makes the thread available again: at once, or after a pause if its operations fail repeatedly. */
   private free({ thread, begun }: InFlight, completion: Completion): void {
-    if (completion.type === 'ok' || !isFailure(completion)) {
+    if (completion.type === 'ok' || !(this.options.isFailure ?? isFailure)(completion)) {
       thread.failuresInARow = 0;
       this.idle.push(thread);
       return;
