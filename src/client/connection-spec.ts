@@ -14,3 +14,8 @@ export interface ConnectionSpec {
 
 export const connectionKeys = ['user', 'password', 'database', 'tls'] as const;
 export type ConnectionKey = (typeof connectionKeys)[number];
+
+/** The `connectionProblem` of a protocol that has no default user. */
+export function passwordWithoutUser({ user, password }: ConnectionSpec): string | null {
+  return password && user === undefined ? 'this client needs a user for the password' : null;
+}

@@ -147,7 +147,9 @@ function doubted(errorCode: keyof typeof doubts, answer: HttpAnswer): Completion
 /** Server errors and timeouts get no code: their outcome is unknown, so the description is right to omit them. */
 function unlisted(answer: HttpAnswer): Completion {
   const { status, body } = answer;
-  if (status === 401) return { type: 'info', error: inWords(answer), errorCode: 'login-rejected' };
+  // nginx completes the TLS handshake, and then responds with 400.
+  const isTlsError = status === 400 && /SSL certificate|HTTP request (was sent )?to (an )?HTTPS/.test(body);
+  if (status === 401 || isTlsError) return { type: 'info', error: inWords(answer), errorCode: 'login-rejected' };
   const error = `no declared outcome matches: ${inWords(answer)}`;
   if (status >= 500 || status === 408 || speaksOfTimeout(body)) return { type: 'info', error };
   return { type: 'info', error, errorCode: status < 300 ? 'unlisted-success' : 'unlisted-status' };

@@ -2,6 +2,7 @@
  * AMQP 0-9-1, spoken to one node of RabbitMQ or of another broker.
  */
 import { z } from 'zod';
+import { connectionKeys } from '../connection-spec.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { amqpClient, queue } from './client.ts';
 import { openConnection } from './connection.ts';
@@ -25,6 +26,7 @@ export const amqpProtocol = {
   settings,
   workloads: () => ['queue'],
   ports: [amqpPort],
+  connectionKeys,
   // A confirmation waits for the replicas, and they for a node that does not answer.
   operationTimeoutMs: () => 3_000,
   async ready(context: NodeContext<unknown>) {

@@ -5,8 +5,10 @@
  * reason is kept here.
  */
 import type Amqp from 'amqplib';
+import { LoginRejected } from '../client.ts';
 import { driver } from '../driver.ts';
 import { type ConnectOptions, whileConnecting } from '../socket.ts';
+import { tlsOptions } from '../tls.ts';
 
 export interface AmqpConnection extends AsyncDisposable {
   readonly channel: Amqp.ConfirmChannel;
@@ -24,7 +26,7 @@ const openingMs = 4_000;
 
 /** Rejects when there is no connection: nothing of an operation was sent. */
 export async function openConnection(options: ConnectOptions): Promise<AmqpConnection> {
-  const { endpoint, directory } = options;
+  const { endpoint, directory, user = 'guest', password = 'guest', database = '/', tls } = options;
   const { connect } = driver('amqplib', directory) as typeof Amqp;
   const cut = new AbortController();
   let ending: Error | null = null;
@@ -34,10 +36,20 @@ export async function openConnection(options: ConnectOptions): Promise<AmqpConne
   };
   try {
     return await whileConnecting({ ...options, deadlineMs: openingMs }, async () => {
-      const address = { hostname: endpoint.host, port: endpoint.port, heartbeat: heartbeatSeconds };
+      const address = {
+        hostname: endpoint.host,
+        port: endpoint.port,
+        heartbeat: heartbeatSeconds,
+        protocol: tls ? 'amqps' : 'amqp',
+        username: user,
+        password,
+        vhost: encodeURIComponent(database),
+      };
       // A socket of Node takes the signal, which is the only way to end a connection that does not answer.
-      const socket = { noDelay: true, signal: cut.signal };
-      const connection = await connect(address, socket);
+      const socket = { noDelay: true, signal: cut.signal, ...(tls && tlsOptions(tls)) };
+      const connection = await connect(address, socket).catch((error: Error) => {
+        throw classified(error, database);
+      });
       connection.on('error', end).on('close', end);
       const channel = await connection.createConfirmChannel();
       channel.on('error', end).on('close', end);
@@ -61,4 +73,14 @@ export async function openConnection(options: ConnectOptions): Promise<AmqpConne
     cut.abort();
     throw ending ?? error;
   }
+}
+
+/** The driver reports a failed handshake only as text. */
+function classified(cause: Error, vhost: string): Error {
+  if (cause.message.startsWith('Handshake terminated by server: 403'))
+    return new LoginRejected(cause.message, { cause });
+  // The default virtual host exists, so there this means that it is still recovering.
+  if (vhost !== '/' && cause.message.startsWith('Expected ConnectionOpenOk'))
+    return new LoginRejected(`no access to the virtual host ${vhost}`, { cause });
+  return cause;
 }

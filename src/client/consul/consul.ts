@@ -5,9 +5,10 @@ import { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';
 import type { Role } from '../../history/event.ts';
 import { connectedClient } from '../connected-client.ts';
-import { getOnce, HttpConnection } from '../http-connection.ts';
+import { getOnce, HttpConnection, type HttpOptions } from '../http-connection.ts';
 import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { operations, pairs } from './client.ts';
+import { refusal } from './errors.ts';
 
 const consulPort = 8500;
 
@@ -26,9 +27,16 @@ export const consulProtocol = {
   settings,
   workloads: () => Object.keys(operations),
   ports: [consulPort],
-  ready: context => stats(context).then(() => null),
+  connectionKeys: ['password', 'tls'],
+  takesPasswordAlone: true,
+  // Needs neither a leader nor a token.
+  async ready(context) {
+    const answer = await getOnce(portOf(context, consulPort), '/v1/status/leader');
+    if (answer.status !== 200) throw refusal(answer);
+    return null;
+  },
   async connect(context) {
-    const connection = await HttpConnection.opened(portOf(context, consulPort));
+    const connection = await HttpConnection.opened(agentOf(context));
     return connectedClient({ connection, workload: context.workload, reads: context.settings.reads }, operations);
   },
   async role(context): Promise<Role> {
@@ -37,17 +45,23 @@ export const consulProtocol = {
   },
   async replica(context) {
     const { workload } = context;
-    await using connection = new HttpConnection(portOf(context, consulPort));
+    await using connection = new HttpConnection(agentOf(context));
     const held = await pairs({ connection, reads: 'stale' }, `${workload}/`);
     return Object.fromEntries(held.map(({ name, value }) => [name, workload === 'g-set' ? true : value]));
   },
 } satisfies Protocol<typeof settings>;
 
+/** The password is an ACL token. */
+function agentOf(context: NodeContext<unknown>): HttpOptions {
+  const { password } = context.connection;
+  return { ...portOf(context, consulPort), headers: password ? { 'x-consul-token': password } : {} };
+}
+
 type Stats = Readonly<Record<string, Readonly<Record<string, string>> | undefined>>;
 
 /** What the server says of itself, with or without a leader. */
 async function stats(context: NodeContext<unknown>): Promise<Stats> {
-  const { status, body } = await getOnce(portOf(context, consulPort), '/v1/agent/self');
+  const { status, body } = await getOnce(agentOf(context), '/v1/agent/self');
   const found = parseJsonObject(body)?.['Stats'];
   if (status !== 200 || !found) throw new Error(`${context.node} responds with HTTP ${status}: ${body.slice(0, 100)}`);
   return found as Stats;
@@ -56,7 +70,7 @@ async function stats(context: NodeContext<unknown>): Promise<Stats> {
 /** Null when every server can read through the leader; otherwise it rejects with what a server says. */
 export async function leaderMissing(context: ClusterContext<unknown>): Promise<string | null> {
   for (const node of context.nodes) {
-    await using connection = new HttpConnection(portOf({ ...context, node }, consulPort));
+    await using connection = new HttpConnection(agentOf({ ...context, node }));
     await pairs({ connection, reads: 'consistent' }, 'none/');
   }
   return null;

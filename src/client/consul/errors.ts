@@ -6,7 +6,7 @@
  *
  * Sources are in Consul 1.7.3 and hashicorp/raft 1.1.2.
  */
-import { DefiniteError, type KnownError } from '../client.ts';
+import { DefiniteError, type KnownError, LoginRejected } from '../client.ts';
 import type { HttpAnswer } from '../http-connection.ts';
 
 /** By a part of the text. */
@@ -37,5 +37,6 @@ const consulErrors: readonly KnownError<string>[] = [
 export function refusal({ status, body }: HttpAnswer): Error {
   const isDefinite = consulErrors.some(({ code, definite }) => definite && body.includes(code));
   const message = `${body.trim().slice(0, 200)} (HTTP ${status})`;
+  if (status === 403 || body.startsWith('Client sent an HTTP request')) return new LoginRejected(message);
   return isDefinite ? new DefiniteError(message) : new Error(message);
 }

@@ -6,14 +6,13 @@
 import type { JsonObject } from '../../base/json-object.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import type { Connected, Operations } from '../connected-client.ts';
-import type { HttpConnection } from '../http-connection.ts';
 import { parsed } from '../stored-json.ts';
-import { call } from './gateway.ts';
+import { call, type Gateway } from './gateway.ts';
 import { guard } from './guard.ts';
 import { base64, everything, keyValues, prefixes } from './keys.ts';
 
 export interface EtcdClientOptions extends Connected {
-  readonly connection: HttpConnection;
+  readonly connection: Gateway;
   readonly reads: 'linearizable' | 'serializable';
   readonly adds: 'plain' | 'guarded';
 }
@@ -58,13 +57,13 @@ function register(key: Invocation['key']): string {
   return base64(`${prefixes['lin-kv']}${key}`);
 }
 
-async function put(connection: HttpConnection, key: string, value: string): Promise<Completion> {
+async function put(connection: Gateway, key: string, value: string): Promise<Completion> {
   await call(connection, 'kv/put', { key, value });
   return { type: 'ok' };
 }
 
 /** False when the comparison did not hold; then nothing was written. */
-async function putIf(connection: HttpConnection, compare: JsonObject, pair: JsonObject): Promise<boolean> {
+async function putIf(connection: Gateway, compare: JsonObject, pair: JsonObject): Promise<boolean> {
   const { succeeded } = await call(connection, 'kv/txn', { compare: [compare], success: [{ request_put: pair }] });
   return succeeded === true;
 }

@@ -11,7 +11,7 @@
  * Sources are below `server/etcdserver` of etcd, at commit c34dc7ee0.
  */
 import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
-import { DefiniteError, type KnownError, quotaExceeded } from '../client.ts';
+import { DefiniteError, type KnownError, LoginRejected, quotaExceeded } from '../client.ts';
 import type { HttpAnswer } from '../http-connection.ts';
 
 const early = 'refused before it is proposed to the other members';
@@ -75,12 +75,25 @@ export const etcdErrors: readonly (KnownError<number> & { readonly text: string;
   { code: 2, text: 'context deadline exceeded', definite: false, meaning: unpromised },
 ];
 
+/** The last two come from the HTTP layer: the port requires TLS, or the gateway rejects a certificate with a common name. */
+const loginErrors =
+  /^(authentication (failed|is not enabled)|user name is empty|permission denied|Client sent an HTTP request|CommonName of client)/;
+
+/** A member forgets its tokens when it restarts, and any change of users outdates them. */
+export function isStaleToken(answer: HttpAnswer): boolean {
+  return (
+    answer.status !== 200 &&
+    /^(auth: )?(invalid auth token|revision (of auth store|in header) is old)$/.test(errorIn(answer).text)
+  );
+}
+
 /** What an answer that is no success says: a `DefiniteError` only if the table promises it. */
 export function refusal(answer: HttpAnswer): Error {
   const { code, text } = errorIn(answer);
   const known = etcdErrors.find(error => error.code === code && error.text === text);
   const message = `${text} (HTTP ${answer.status}${code === null ? '' : `, gRPC ${code}`})`;
   if (known?.isQuota) return quotaExceeded(message, known);
+  if (loginErrors.test(text)) return new LoginRejected(message);
   return known?.definite ? new DefiniteError(message) : new Error(message);
 }
 

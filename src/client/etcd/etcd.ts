@@ -16,6 +16,7 @@ import { operations } from './client.ts';
 import { call } from './gateway.ts';
 import { guardTransactions } from './guard.ts';
 import { type EtcdWorkload, everything, keyValues, prefixes } from './keys.ts';
+import { withLogin } from './login.ts';
 
 export const etcdPort = 2379;
 
@@ -46,6 +47,7 @@ export const etcdProtocol = {
   settings,
   workloads: () => Object.keys(prefixes),
   ports: [etcdPort],
+  connectionKeys: ['user', 'password', 'tls'],
   operationTimeoutMs: workload => (workload in lockDeadlinesMs ? lockedTimeoutMs : null),
   ready,
   prepare,
@@ -72,6 +74,10 @@ async function ready(context: NodeContext<Settings>): Promise<string | null> {
 }
 
 async function prepare(context: ClusterContext<Settings>): Promise<void> {
+  const { user, password } = context.connection;
+  // Logs in to every member now, while there is a quorum.
+  for (const member of (user ?? password) ? context.nodes : [])
+    await ask({ ...context, node: member }, 'maintenance/status', {}, 2500);
   const [node] = context.nodes;
   if (node === undefined || context.workload !== 'g-set' || context.settings.adds === 'plain') return;
   await Promise.all(guardTransactions().map(transaction => ask({ ...context, node }, 'kv/txn', transaction, 5000)));
@@ -81,7 +87,7 @@ async function connect(context: ConnectContext<Settings>): Promise<Client> {
   const { workload, settings: chosen } = context;
   const lockDeadlineMs = lockDeadlinesMs[workload];
   if (lockDeadlineMs !== undefined) return await connectToProcess(context, lockDeadlineMs);
-  const connection = await HttpConnection.opened(portOf(context, etcdPort));
+  const connection = withLogin(await HttpConnection.opened(portOf(context, etcdPort)), context);
   return connectedClient({ connection, workload, reads: chosen.reads, adds: chosen.adds }, operations);
 }
 
@@ -96,6 +102,7 @@ async function connectToProcess(context: ConnectContext<Settings>, lockDeadlineM
       process: id,
       node,
       endpoint: context.endpoint(node, etcdPort),
+      connection: context.connection,
       fenced: chosen.lock === 'fenced',
       lockDeadlineMs,
       seed: random.integer(0, 0x7fff_ffff),
@@ -132,6 +139,6 @@ export async function ask(
   deadlineMs: number,
 ): Promise<JsonObject> {
   const { node, clock, signal } = context;
-  await using connection = new HttpConnection(portOf(context, etcdPort));
+  await using connection = withLogin(new HttpConnection(portOf(context, etcdPort)), context);
   return await withDeadline({ clock, deadlineMs, what: node, signal }, stop => call(connection, path, body, stop));
 }

@@ -6,15 +6,14 @@
 import type { JsonObject } from '../../base/json-object.ts';
 import { type Clock, nanosPerMs, sleep, withDeadline, yieldToEventLoop } from '../../base/time.ts';
 import { withoutEffect } from '../client.ts';
-import type { HttpConnection } from '../http-connection.ts';
-import { call } from './gateway.ts';
+import { call, type Gateway } from './gateway.ts';
 import { base64 } from './keys.ts';
 
 export interface LockOptions {
   /** For the lock and what it guards. */
-  readonly work: HttpConnection;
+  readonly work: Gateway;
   /** For keeping the lease alive. */
-  readonly keeper: HttpConnection;
+  readonly keeper: Gateway;
   readonly clock: Clock;
   /** Counted from the start of the operation: a client that does not have the lock by then gives up. */
   readonly lockDeadlineMs: number;

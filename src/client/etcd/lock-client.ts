@@ -10,14 +10,18 @@ import { Random } from '../../base/random.ts';
 import { systemClock } from '../../base/time.ts';
 import type { Invocation } from '../../history/event.ts';
 import { completionOfError } from '../client.ts';
+import type { ConnectionSpec } from '../connection-spec.ts';
 import { HttpConnection } from '../http-connection.ts';
 import { type HeldLocks, invokeLock } from './held-locks.ts';
 import { invokeLockedList, type LockedListOptions } from './locked-list.ts';
+import type { Gateway } from './gateway.ts';
+import { withLogin } from './login.ts';
 
 const hello = z.object({
   type: z.literal('hello'),
   ordeal: z.literal(1),
   endpoint: z.object({ host: z.string(), port: z.int(), proxied: z.boolean() }),
+  connection: z.custom<ConnectionSpec>().default({}),
   fenced: z.boolean(),
   lockDeadlineMs: z.number(),
   seed: z.number(),
@@ -49,9 +53,11 @@ function begin(line: string): LockedListOptions | null {
     say({ type: 'fail', error: z.prettifyError(read.error) });
     return null;
   }
-  const { endpoint, fenced, lockDeadlineMs, seed } = read.data;
+  const { endpoint, connection, fenced, lockDeadlineMs, seed } = read.data;
   const clock = systemClock();
-  const [work, keeper] = [new HttpConnection({ endpoint, clock }), new HttpConnection({ endpoint, clock })];
+  const open = (): Gateway =>
+    withLogin(new HttpConnection({ ...connection, endpoint, clock }), { node: endpoint.host, connection });
+  const [work, keeper] = [open(), open()];
   say({ type: 'ready' });
   return { work, keeper, clock, random: Random.fromSeed(seed), fenced, lockDeadlineMs };
 }

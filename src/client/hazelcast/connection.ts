@@ -2,8 +2,11 @@
  * The driver of Hazelcast (npm `hazelcast-client`), tied to one member: it knows no other, does not connect again, and sends nothing twice.
  */
 import type Hazelcast from 'hazelcast-client';
+import { LoginRejected } from '../client.ts';
+import { misconfigurationIn } from '../misconfiguration.ts';
 import { driver } from '../driver.ts';
-import { type ConnectOptions, whileConnecting } from '../socket.ts';
+import { type ConnectOptions, connectWithTls, whileConnecting } from '../socket.ts';
+import { tlsOptions } from '../tls.ts';
 
 export interface HazelcastConnection extends AsyncDisposable {
   readonly client: Hazelcast.Client;
@@ -23,19 +26,28 @@ const retryingMs = -1;
 
 /** Rejects when there is no member, or when it has not joined its cluster yet. */
 export async function openConnection(options: ConnectOptions, clusterName: string): Promise<HazelcastConnection> {
-  const { endpoint, directory } = options;
-  const { Client, ReconnectMode } = driver('hazelcast-client', directory) as typeof Hazelcast;
+  const { endpoint, directory, user, password = '', tls } = options;
+  const { AuthenticationError, Client, ReconnectMode } = driver('hazelcast-client', directory) as typeof Hazelcast;
+  // The driver only logs why it could not connect.
+  let rejection: unknown;
+  const log = (...parts: readonly unknown[]): void => {
+    const cause = parts.find(part => part instanceof Error);
+    if (cause instanceof AuthenticationError) rejection = new LoginRejected(cause.message, { cause });
+    else if (misconfigurationIn(cause)) rejection = cause;
+  };
   const opening = Client.newHazelcastClient({
     clusterName,
+    customLogger: { log, error: log, warn: log, info: log, debug: log, trace: log },
+    ...(user !== undefined && { security: { usernamePassword: { username: user, password } } }),
     network: {
       clusterMembers: [`${endpoint.host}:${endpoint.port}`],
+      ...(tls && { ssl: { enabled: true, sslOptions: tlsOptions(tls) } }),
       smartRouting: false,
       redoOperation: false,
       connectionTimeout: connectingMs,
     },
     connectionStrategy: { reconnectMode: ReconnectMode.OFF, connectionRetry: { clusterConnectTimeoutMillis: 0 } },
     properties: {
-      'hazelcast.logging.level': 'OFF',
       'hazelcast.client.heartbeat.interval': silenceMs / 3,
       'hazelcast.client.heartbeat.timeout': silenceMs,
       'hazelcast.client.invocation.timeout.millis': retryingMs,
@@ -53,6 +65,8 @@ export async function openConnection(options: ConnectOptions, clusterName: strin
   } catch (error) {
     // It may still succeed, after we have gone.
     opening.then(client => client.shutdown()).catch(() => undefined);
-    throw error;
+    // A failed handshake is logged as text. Repeating it throws the error itself.
+    if (tls && !rejection) await connectWithTls(options, socket => socket.destroy());
+    throw rejection ?? error;
   }
 }

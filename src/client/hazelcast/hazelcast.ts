@@ -3,6 +3,7 @@
  */
 import { z } from 'zod';
 import { connectedClient } from '../connected-client.ts';
+import { connectionKeys, passwordWithoutUser } from '../connection-spec.ts';
 import { type ClusterContext, type NodeContext, portOf, type Protocol } from '../protocol.ts';
 import { atomicReferences, mapEntries, operations } from './client.ts';
 import { type HazelcastConnection, openConnection } from './connection.ts';
@@ -10,7 +11,11 @@ import { type HazelcastConnection, openConnection } from './connection.ts';
 export const hazelcastPort = 5701;
 
 const settings = z.strictObject({
-  'cluster-name': z.string().min(1).default('dev').describe('the name of the cluster, which clients must know'),
+  'cluster-name': z
+    .string()
+    .min(1)
+    .default('dev')
+    .describe('the name of the cluster, unless connection.database sets it'),
   data: z
     .enum(['cp', 'map'])
     .default('cp')
@@ -26,6 +31,8 @@ export const hazelcastProtocol = {
   settings,
   workloads: ({ data }) => (data === 'cp' ? ['lin-kv', 'lock'] : ['lin-kv']),
   ports: [hazelcastPort],
+  connectionKeys,
+  connectionProblem: passwordWithoutUser,
   operationTimeoutMs: () => 3_000,
   async ready(context) {
     await using _ = await connectTo(context);
@@ -39,7 +46,10 @@ export const hazelcastProtocol = {
 } satisfies Protocol<typeof settings>;
 
 function connectTo(context: NodeContext<Settings>): Promise<HazelcastConnection> {
-  return openConnection(portOf(context, hazelcastPort), context.settings['cluster-name']);
+  return openConnection(
+    portOf(context, hazelcastPort),
+    context.connection.database ?? context.settings['cluster-name'],
+  );
 }
 
 /** Null when every member knows all others and can read; until the CP subsystem has begun, nobody can read from it. */

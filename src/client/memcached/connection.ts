@@ -6,7 +6,8 @@
  *
  * Source: doc/protocol.txt of memcached 1.6.18.
  */
-import { type ConnectOptions, connectTo } from '../socket.ts';
+import { LoginRejected } from '../client.ts';
+import { type ConnectOptions, connectWithTls } from '../socket.ts';
 import { SocketConnection } from '../socket-connection.ts';
 
 /** The lines of a request, without the line breaks: `get 3`, or `set 3 0 0 1` and `5`. */
@@ -23,12 +24,24 @@ export type MemcachedConnection = SocketConnection<Request, Reply>;
 
 /** Rejects when there is no server: nothing of an operation was sent. */
 export async function openConnection(options: ConnectOptions): Promise<MemcachedConnection> {
-  return await connectTo(options, async socket => {
+  return await connectWithTls(options, async socket => {
     const connection = new SocketConnection(socket, { encode, push: replyReader() });
     // A proxy accepts connections for a server that is not there: only an answer proves that the server is.
-    await connection.ask(['version']);
+    const { status } = await connection.ask(['version']);
+    if (status.startsWith('CLIENT_ERROR unauthenticated')) await logIn(connection, options);
+    // A server without authentication would store the credentials as a value.
+    else if (options.user !== undefined && status.startsWith('VERSION'))
+      throw new LoginRejected('the server has no --auth-file');
     return connection;
   });
+}
+
+/** The login of the text protocol (`--auth-file`) is a `set` of any key. */
+async function logIn(connection: MemcachedConnection, { user, password = '' }: ConnectOptions): Promise<void> {
+  if (user === undefined) throw new LoginRejected('a user and a password are required');
+  const credentials = `${user} ${password}`;
+  const { status } = await connection.ask([`set login 0 0 ${Buffer.byteLength(credentials)}`, credentials]);
+  if (status !== 'STORED') throw new LoginRejected(status);
 }
 
 function encode(request: Request): string {

@@ -2,6 +2,7 @@
  * The text protocol of memcached, spoken to one server.
  */
 import { z } from 'zod';
+import { passwordWithoutUser } from '../connection-spec.ts';
 import { portOf, type Protocol } from '../protocol.ts';
 import { memcachedClient } from './client.ts';
 import { openConnection } from './connection.ts';
@@ -14,6 +15,8 @@ export const memcachedProtocol = {
   settings: z.strictObject({}),
   workloads: () => ['lin-kv'],
   ports: [memcachedPort],
+  connectionKeys: ['user', 'password', 'tls'],
+  connectionProblem: passwordWithoutUser,
   async ready(context) {
     using _ = await openConnection(portOf(context, memcachedPort));
     return null;

@@ -3,32 +3,36 @@
  */
 import { connect } from 'node:net';
 import type Mysql from 'mysql2';
-import { DefiniteError } from '../client.ts';
+import { LoginRejected, DefiniteError } from '../client.ts';
 import { driver } from '../driver.ts';
 import type { ConnectOptions } from '../socket.ts';
 import { type Driven, opened, type Result, type SqlConnection } from '../sql/connection.ts';
-import { passwordOf, type SqlSettings } from '../sql/settings.ts';
-import { deadlock, isDefinite } from './errors.ts';
+import { loginOf, type SqlSettings } from '../sql/settings.ts';
+import type { TlsSpec } from '../tls.ts';
+import { deadlock, isLoginError, isDefinite } from './errors.ts';
 
 /** Rejects as `opened` does. `database` may be empty. */
 export async function openConnection(
   options: ConnectOptions,
-  { user, database }: Pick<SqlSettings, 'user' | 'database'>,
+  settings: Pick<SqlSettings, 'user' | 'database'>,
 ): Promise<SqlConnection> {
   const { createConnection } = driver('mysql2', options.directory) as typeof Mysql;
+  const { user, password, database } = loginOf(options, settings);
   const { host, port } = options.endpoint;
   const socket = connect({ host, port, noDelay: true });
   const client = createConnection({
     stream: socket,
     user: user || 'root',
-    password: passwordOf(user),
+    password,
+    ...(options.tls && sslOptions(options.tls)),
     database,
     rowsAsArray: true,
   });
   const driven: Driven = {
     socket,
     ended: false,
-    connect: () => new Promise((resolve, reject) => client.connect(error => (error ? reject(error) : resolve()))),
+    connect: () =>
+      new Promise((resolve, reject) => client.connect(error => (error ? reject(classified(error)) : resolve()))),
     query: (statement, values) =>
       new Promise((resolve, reject) => {
         client.query(statement, [...values], (error, answer) => {
@@ -46,6 +50,16 @@ export async function openConnection(
   };
   for (const event of ['error', 'end']) client.on(event, () => (driven.ended = true));
   return await opened(driven, options);
+}
+
+/** The driver verifies the name in `host`, and does not connect to it because it is given a socket. */
+function sslOptions({ serverName, insecure = false, ...pem }: TlsSpec): Mysql.ConnectionOptions {
+  const ssl = { ...pem, rejectUnauthorized: !insecure, verifyIdentity: serverName !== undefined };
+  return serverName === undefined ? { ssl } : { ssl, host: serverName };
+}
+
+function classified(cause: Mysql.QueryError): Error {
+  return isLoginError(cause) ? new LoginRejected(cause.message, { cause }) : cause;
 }
 
 /** False for a server without Galera, which names no provider. */

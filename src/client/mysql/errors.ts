@@ -70,3 +70,16 @@ const mysqlErrors: readonly KnownError<number>[] = [
 export function isDefinite(number: number | undefined): boolean {
   return isDefiniteIn(mysqlErrors, number);
 }
+
+/** Access denied to the database, user or host; an unknown database; an expired or locked account; TLS required. */
+const loginErrors: ReadonlySet<unknown> = new Set([1044, 1045, 1049, 1130, 1698, 1862, 3118, 3159, 4151]);
+
+/** For an error of connecting. The driver overwrites the code of a TLS error, even that of a lost connection. */
+export function isLoginError({
+  errno,
+  code,
+  message,
+}: Error & { readonly errno?: number | undefined; readonly code: string }): boolean {
+  if (code === 'HANDSHAKE_SSL_ERROR') return /cert|alert/i.test(message);
+  return code === 'HANDSHAKE_NO_SSL_SUPPORT' || loginErrors.has(errno);
+}

@@ -2,11 +2,12 @@
  * The protocol of MySQL and MariaDB, spoken to the node that the client belongs to.
  */
 import { z } from 'zod';
+import { connectionKeys } from '../connection-spec.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { isSingle, sqlClient, sqlWorkloads } from '../sql/client.ts';
 import { type Dialect, giveUp, type SqlConnection } from '../sql/connection.ts';
 import { createTables } from '../sql/rows.ts';
-import { sqlSettings } from '../sql/settings.ts';
+import { loginOf, sqlSettings } from '../sql/settings.ts';
 import { openConnection } from './connection.ts';
 
 const mysqlPort = 3306;
@@ -47,6 +48,7 @@ export const mysqlProtocol = {
   workloads: () => sqlWorkloads,
   promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],
   ports: [mysqlPort],
+  connectionKeys,
   // Transactions wait for the locks of others.
   operationTimeoutMs: () => 3_000,
   async ready(context) {
@@ -55,7 +57,7 @@ export const mysqlProtocol = {
     return null;
   },
   async prepare(context) {
-    const { database } = context.settings;
+    const { database } = loginOf(context.connection, context.settings);
     using connection = await connectTo(atFirstNode(context), database);
     // An ordinary user may not create one.
     if (!database) {
@@ -68,7 +70,7 @@ export const mysqlProtocol = {
   },
   async connect(context) {
     const { settings: chosen, workload, clock, random } = context;
-    const connection = await connectTo(context, chosen.database || usualDatabase);
+    const connection = await connectTo(context, loginOf(context.connection, chosen).database || usualDatabase);
     const level = chosen.isolation.replace('-', ' ').toUpperCase();
     await connection
       .query(`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`)

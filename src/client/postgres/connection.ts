@@ -2,18 +2,20 @@
  * One connection to PostgreSQL. The driver is pg, which neither retries nor connects again.
  */
 import { Socket } from 'node:net';
-import { DefiniteError } from '../client.ts';
+import { CodedFailure, DefiniteError, LoginRejected } from '../client.ts';
 import { driver } from '../driver.ts';
 import type { ConnectOptions } from '../socket.ts';
 import { type Driven, opened, type SqlConnection } from '../sql/connection.ts';
-import { passwordOf, type SqlSettings } from '../sql/settings.ts';
-import { isDefinite, onlyReads, unreplicated } from './errors.ts';
+import { loginOf, type SqlSettings } from '../sql/settings.ts';
+import { tlsOptions } from '../tls.ts';
+import { isDefinite, isLoginError, onlyReads, unreplicated } from './errors.ts';
 
 /** What is used of the driver. */
 interface Pg {
   readonly Client: new (options: Readonly<Record<string, unknown>>) => PgClient;
 }
 interface PgClient {
+  readonly connection: { readonly stream: Socket };
   connect(): Promise<void>;
   query(query: Readonly<Record<string, unknown>>): Promise<{
     readonly command: string;
@@ -29,15 +31,17 @@ const administrator = 'postgres';
 /** Rejects as `opened` does. */
 export async function openConnection(
   options: ConnectOptions,
-  { user, database }: Pick<SqlSettings, 'user' | 'database'>,
+  settings: Pick<SqlSettings, 'user' | 'database'>,
 ): Promise<SqlConnection> {
   const { Client } = driver('pg', options.directory) as Pg;
+  const { user, password, database } = loginOf(options, settings);
   const socket = new Socket();
   const client = new Client({
     host: options.endpoint.host,
     port: options.endpoint.port,
     user: user || administrator,
-    password: passwordOf(user),
+    password,
+    ...(options.tls && { ssl: tlsOptions(options.tls) }),
     database: database || administrator,
     stream: socket,
   });
@@ -56,7 +60,17 @@ function drivenBy(client: PgClient, socket: Socket): Driven {
   const driven: Driven = {
     socket,
     ended: false,
-    connect: () => client.connect(),
+    async connect() {
+      await client.connect().catch((cause: Problem) => {
+        throw isLoginError(cause)
+          ? new LoginRejected(cause.message.replace(/^SASL: .*/, 'a password is required'), { cause })
+          : cause;
+      });
+      // Before the driver reads it. With TLS, this stream is the decrypted one.
+      client.connection.stream.prependListener('data', bytes => {
+        if (endings.some(ending => bytes.includes(ending))) driven.ended = true;
+      });
+    },
     async query(statement, values) {
       let count = 0;
       const text = statement.replaceAll('?', () => `$${++count}`);
@@ -71,14 +85,12 @@ function drivenBy(client: PgClient, socket: Socket): Driven {
         const { code, severity, message } = error as Problem;
         const isOver = driven.ended || severity === 'FATAL' || severity === 'PANIC';
         if (isOver || code === onlyReads) driven.ended = true;
+        if (!isOver && code === onlyReads)
+          throw new CodedFailure({ error: `${message} (${code})`, errorCode: 'wrong-node' });
         throw !isOver && isDefinite(code) ? new DefiniteError(`${message} (${code})`) : error;
       }
     },
   };
-  // Before the driver reads it.
-  socket.on('data', bytes => {
-    if (endings.some(ending => bytes.includes(ending))) driven.ended = true;
-  });
   for (const event of ['error', 'end'] as const) client.on(event, () => (driven.ended = true));
   client.on('notice', notice => {
     if (notice?.code === unreplicated) warning = notice.message;

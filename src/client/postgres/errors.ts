@@ -50,3 +50,8 @@ export const onlyReads = '25006';
  * transaction outlives the loss of the primary.
  */
 export const unreplicated = '01000';
+
+/** An error of connecting: a wrong user, password or database. The driver's own errors have no code. */
+export function isLoginError({ code = '', message }: { readonly code?: string; readonly message: string }): boolean {
+  return /^(28|3D|42501)/.test(code) || /client password must be|does not support SSL/.test(message);
+}

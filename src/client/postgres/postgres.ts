@@ -2,7 +2,10 @@
  * PostgreSQL's own protocol, spoken to the node that the client belongs to.
  */
 import { z } from 'zod';
+import { type Client, withoutEffect } from '../client.ts';
+import { connectionKeys } from '../connection-spec.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import { askAnotherNode } from '../routing.ts';
 import { isSingle, sqlClient, sqlWorkloads } from '../sql/client.ts';
 import { type Dialect, giveUp, type SqlConnection } from '../sql/connection.ts';
 import { createTables } from '../sql/rows.ts';
@@ -16,6 +19,10 @@ const settings = z.strictObject({
     .enum(['serializable', 'repeatable-read', 'read-committed'])
     .default('serializable')
     .describe("the isolation level of all transactions; read-committed is PostgreSQL's default"),
+  reads: z
+    .enum(['any', 'primary'])
+    .default('any')
+    .describe('which nodes serve reads: standbys too, which may lag, or only the primary'),
   ...sqlSettings,
 });
 type Settings = z.output<typeof settings>;
@@ -44,6 +51,8 @@ export const postgresProtocol = {
   workloads: () => sqlWorkloads,
   promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],
   ports: [postgresPort],
+  connectionKeys,
+  takesPasswordAlone: true,
   // Transactions wait for the locks of others.
   operationTimeoutMs: () => 3_000,
   async ready(context) {
@@ -58,7 +67,12 @@ export const postgresProtocol = {
   async connect(context) {
     const { settings: chosen, workload, clock, random } = context;
     const connection = await connectTo(context);
-    await setIsolation(connection, chosen.isolation).catch((error: unknown) => giveUp(connection, error));
+    try {
+      if (chosen.reads === 'primary' && (await isStandby(connection))) return standbyClient(connection);
+      await setIsolation(connection, chosen.isolation);
+    } catch (error) {
+      giveUp(connection, error);
+    }
     return sqlClient({ connection, dialect, workload, settings: chosen, clock, random });
   },
   async role(context) {
@@ -69,6 +83,20 @@ export const postgresProtocol = {
 
 function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {
   return openConnection(portOf(context, postgresPort), context.settings);
+}
+
+/** Sends no operation, and ends when its node is promoted. */
+function standbyClient(connection: SqlConnection): Client {
+  return {
+    get ended() {
+      return connection.ended;
+    },
+    async invoke() {
+      if (!(await withoutEffect(isStandby(connection)))) connection[Symbol.dispose]();
+      return askAnotherNode('the node is a standby');
+    },
+    [Symbol.asyncDispose]: async () => connection[Symbol.dispose](),
+  };
 }
 
 async function setIsolation(connection: SqlConnection, wanted: Settings['isolation']): Promise<void> {

@@ -2,9 +2,8 @@
  * Settings of every client that speaks SQL. The password is none of them, because settings are stored and shown.
  */
 import { z } from 'zod';
-import { keepSecret } from '../../base/secrets/secrets.ts';
-
-const passwordVariable = 'ORDEAL_PASSWORD';
+import type { ConnectionSpec } from '../connection-spec.ts';
+import { passwordFromEnvironment, passwordVariable } from '../declared-connection.ts';
 
 const number = z.string().regex(/^\d{1,5}$/, 'must be an integer, such as 10');
 
@@ -21,19 +20,24 @@ export const sqlSettings = {
     .string()
     .default('')
     .describe(
-      `the name of the user, whose password is taken from the variable ${passwordVariable}; empty: the administrator, without a password`,
+      `overrides connection.user; the password defaults to ${passwordVariable}, and the user to the administrator`,
     ),
   database: z
     .string()
     .default('')
-    .describe('an existing database, in which the tables are created; empty: the default database'),
+    .describe('overrides connection.database: an existing database, in which the tables are created'),
 };
 export type SqlSettings = z.output<z.ZodObject<typeof sqlSettings>>;
 
-/** From the environment. The administrator of a store that ordeal starts has none, and would be refused with one. */
-export function passwordOf(user: string): string {
-  if (!user) return '';
-  const password = process.env[passwordVariable] ?? '';
-  keepSecret(passwordVariable, password);
-  return password;
+/** The settings `user` and `database` override the `connection` block. An empty text means the default. */
+export function loginOf(
+  connection: ConnectionSpec,
+  { user, database }: Pick<SqlSettings, 'user' | 'database'>,
+): Readonly<Record<'user' | 'password' | 'database', string>> {
+  return {
+    user: user || (connection.user ?? ''),
+    // The administrator of a built-in store has no password, and would be rejected with one.
+    password: connection.password ?? (user ? passwordFromEnvironment() : undefined) ?? '',
+    database: database || (connection.database ?? ''),
+  };
 }

@@ -14,8 +14,8 @@ import { nameIsTaken, notRenamed, refusalOf } from './errors.ts';
 export interface WebHdfsOptions {
   /** It is closed together with the client. */
   readonly nameNode: HttpConnection;
-  /** A new connection; null if this host is not one of the nodes. */
-  readonly dataNodeAt: (host: string) => HttpConnection | null;
+  /** A new connection; throws if this address is not that of a node. */
+  readonly dataNodeAt: (address: string) => HttpConnection;
   readonly unusedName: () => string;
   readonly writes: 'rename' | 'in-place';
   readonly user: string;
@@ -97,9 +97,8 @@ function askNameNode({ method, file, query }: Request, { nameNode, user, signal 
 
 /** Writes the body, or reads if there is none. A DataNode closes the connection after each answer. */
 async function follow(redirect: HttpAnswer, body: string | null, { dataNodeAt, signal }: Context): Promise<HttpAnswer> {
-  const { hostname, pathname, search } = new URL(redirect.headers.location ?? '');
-  await using dataNode = dataNodeAt(hostname);
-  if (!dataNode) throw new DefiniteError(`the NameNode redirects to ${hostname}, which is not one of the nodes`);
+  const { host, pathname, search } = new URL(redirect.headers.location ?? '');
+  await using dataNode = dataNodeAt(host);
   const method = body === null ? 'GET' : 'PUT';
   return await dataNode.exchange({ method, path: pathname + search, headers: {}, body }, signal);
 }

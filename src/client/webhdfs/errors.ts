@@ -9,6 +9,7 @@
  */
 import { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';
+import { LoginRejected } from '../client.ts';
 import type { HttpAnswer } from '../http-connection.ts';
 
 /** That which was to be created exists, or is being written. */
@@ -25,10 +26,13 @@ export interface Refusal {
 
 const remote = z.object({ RemoteException: z.object({ exception: z.string(), message: z.string() }) });
 
+/** Throws `LoginRejected` if the server requires Kerberos, or the user has no access. */
 export function refusalOf({ status, body }: HttpAnswer): Refusal {
+  if (status === 401) throw new LoginRejected('HTTP 401 (Kerberos is not supported)');
   const { data } = remote.safeParse(parseJsonObject(body));
   if (!data) return { exception: '', text: `HTTP ${status}` };
   const { exception, message } = data.RemoteException;
+  if (exception === 'AccessControlException') throw new LoginRejected(message.replace(/\n.*/s, ''));
   // A stack trace may follow.
   return { exception, text: `${exception}: ${message.split('\n')[0]}` };
 }

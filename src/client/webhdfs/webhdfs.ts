@@ -6,7 +6,8 @@
 import { z } from 'zod';
 import type { Client } from '../client.ts';
 import { HttpConnection } from '../http-connection.ts';
-import { atFirstNode, type ClusterContext, type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import { advertisedNode } from '../routing.ts';
 import { webHdfsClient } from './client.ts';
 import { refusalOf } from './errors.ts';
 
@@ -18,7 +19,11 @@ const settings = z.strictObject({
     .enum(['rename', 'in-place'])
     .default('rename')
     .describe('rename: a file is written under another name first; in-place: it is empty until it is written'),
-  user: z.string().min(1).default('root').describe('the user name of the clients; needs write access to /ordeal'),
+  user: z
+    .string()
+    .min(1)
+    .default('root')
+    .describe('the user name of the clients, unless connection.user sets it; needs write access to /ordeal'),
 });
 
 export const webHdfsProtocol = {
@@ -27,6 +32,7 @@ export const webHdfsProtocol = {
   settings,
   workloads: () => ['file-register'],
   ports: Object.values(ports),
+  connectionKeys: ['user', 'tls'],
   operationTimeoutMs: () => 5_000,
   async ready(context) {
     // The NameNode starts WebHDFS when it is first asked, which is slow.
@@ -50,11 +56,9 @@ function clientOf(context: ClusterContext<z.output<typeof settings>>, name: stri
   const { clock } = context;
   return webHdfsClient({
     ...context.settings,
+    user: context.connection.user ?? context.settings.user,
     nameNode: connectionTo(atFirstNode(context)),
-    dataNodeAt(host) {
-      const node = nodeKnownAs(context, host);
-      return node === null ? null : connectionTo({ ...context, node });
-    },
+    dataNodeAt: address => connectionTo({ ...context, node: advertisedNode(context, address) }),
     unusedName: () => `draft-${name}-${clock.now()}`,
   });
 }

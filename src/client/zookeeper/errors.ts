@@ -63,3 +63,7 @@ export function zooKeeperError(code: number): ZooKeeperError {
 export function showError(code: number): string {
   return `${zooKeeperError(code).name} (${code})`;
 }
+
+export function isLoginError(code: number): boolean {
+  return ['NOAUTH', 'SESSIONCLOSEDREQUIRESASLAUTH'].includes(zooKeeperError(code).name);
+}

@@ -9,12 +9,13 @@
  */
 import type { Socket } from 'node:net';
 import { type Clock, every } from '../../base/time.ts';
-import { DefiniteError, messageOf } from '../client.ts';
+import { DefiniteError, LoginRejected, messageOf } from '../client.ts';
 import { Frames } from '../frames.ts';
-import { type ConnectOptions, connectTo } from '../socket.ts';
+import { type ConnectOptions, connectWithTls } from '../socket.ts';
 import { ProtocolError, SocketConnection } from '../socket-connection.ts';
 import { int32, Reader } from '../wire.ts';
-import { connectRequest, frame, requests, xids } from './wire.ts';
+import { isLoginError, showError } from './errors.ts';
+import { connectRequest, frame, requests, text, xids } from './wire.ts';
 
 export interface Reply {
   /** 0, or a code of `errors.ts`. */
@@ -30,9 +31,10 @@ const closeDeadlineMs = 300;
 
 /** Rejects when there is no session: then nothing was asked that could have an effect. */
 export async function openSession(options: ConnectOptions): Promise<Session> {
-  return await connectTo({ deadlineMs: openDeadlineMs, ...options }, async socket => {
+  return await connectWithTls({ deadlineMs: openDeadlineMs, ...options }, async socket => {
     const session = new Session(socket, options.clock);
     await session.begin();
+    if (options.user !== undefined) await session.logIn(`${options.user}:${options.password ?? ''}`);
     return session;
   });
 }
@@ -87,7 +89,18 @@ export class Session implements AsyncDisposable {
     }
     this.xid = this.xid === 0x7fff_ffff ? 1 : this.xid + 1;
     this.awaited = this.xid;
-    return await this.connection.ask(frame(int32(this.xid), int32(type), ...body));
+    const reply = await this.connection.ask(frame(int32(this.xid), int32(type), ...body));
+    if (isLoginError(reply.error)) throw new LoginRejected(showError(reply.error));
+    return reply;
+  }
+
+  /** The scheme `digest` accepts any password. A wrong one shows when an access list denies a request. */
+  async logIn(credentials: string): Promise<void> {
+    this.awaited = xids.auth;
+    const { error } = await this.connection.ask(
+      frame(int32(xids.auth), int32(requests.auth), int32(0), text('digest'), text(credentials)),
+    );
+    if (error !== 0) throw new LoginRejected(showError(error));
   }
 
   /** Tells the server, so that it ends the session now and not after its timeout. */

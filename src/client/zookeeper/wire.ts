@@ -17,11 +17,12 @@ export const requests = {
   getChildren: 8,
   sync: 9,
   ping: 11,
+  auth: 100,
   closeSession: -11,
 } as const;
 
-/** Ids of frames that do not answer a request of the client. */
-export const xids = { watchEvent: -1, ping: -2 } as const;
+/** Ids of frames that do not answer a numbered request of the client. */
+export const xids = { watchEvent: -1, ping: -2, auth: -4 } as const;
 
 /** Makes `setData` succeed for any version. */
 export const anyVersion = -1;

@@ -7,8 +7,9 @@
 import { buffer } from 'node:stream/consumers';
 import { z } from 'zod';
 import { connectedClient } from '../connected-client.ts';
+import { passwordWithoutUser } from '../connection-spec.ts';
 import { type NodeContext, type Protocol, portOf } from '../protocol.ts';
-import { connectTo } from '../socket.ts';
+import { connectWithTls } from '../socket.ts';
 import { childrenOfRoot, localValue, operations } from './client.ts';
 import { elementsIn, keysIn } from './nodes.ts';
 import { openSession, type Session } from './session.ts';
@@ -31,6 +32,8 @@ export const zooKeeperProtocol = {
   settings,
   workloads: () => Object.keys(operations),
   ports: [zooKeeperPort],
+  connectionKeys: ['user', 'password', 'tls'],
+  connectionProblem: passwordWithoutUser,
   ready: context => askMember(context).then(() => null),
   async connect(context) {
     const connection = await openSession(portOf(context, zooKeeperPort));
@@ -51,7 +54,7 @@ const probeMs = 500;
  * answer is empty, which is what a proxy gives for a server that is not there.
  */
 export function askMember(context: NodeContext<unknown>): Promise<string> {
-  return connectTo({ ...portOf(context, zooKeeperPort), deadlineMs: probeMs }, async socket => {
+  return connectWithTls({ ...portOf(context, zooKeeperPort), deadlineMs: probeMs }, async socket => {
     socket.write('srvr');
     const answer = (await buffer(socket)).toString();
     if (answer === '') throw new Error('closed the connection without a response');

@@ -9,6 +9,7 @@
 import { readdirSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { present } from '../../../src/base/assert.ts';
+import { mapValues } from '../../../src/base/json-object.ts';
 import { protocols } from '../../../src/client/catalogue.ts';
 import type { ConnectionSpec } from '../../../src/client/connection-spec.ts';
 import { misconfigurationIn } from '../../../src/client/misconfiguration.ts';
@@ -20,7 +21,7 @@ import type { OpenOptions, OpenSystem } from '../../../src/system/system.ts';
 import { makeCertificates, serverName } from '../../client/certificates.ts';
 import { type Mode, modes, password, pem, type SecuredServer, type Security, user } from './secured-server.ts';
 
-const quick = 'redis/mutual';
+const quick = 'redis/mutual,postgres/mutual';
 
 interface Cell {
   readonly name: string;
@@ -132,7 +133,8 @@ function descriptionOf({ server, protocol, security }: Cell): DockerDescription 
     pod(context) {
       const builtIn = store.pod(context);
       const pod = { ...builtIn, ...server.configure(security)(builtIn, context) };
-      return { ...pod, files: { ...pod.files, ...files } };
+      const beside = mapValues(pod.beside ?? {}, each => ({ ...each, files: { ...each.files, ...files } }));
+      return { ...pod, beside, files: { ...pod.files, ...files } };
     },
   };
 }
