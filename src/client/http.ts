@@ -34,7 +34,7 @@ import { authorizationFor } from './http-login.ts';
 /** Plain JSON, because it is part of a plan. */
 export interface HttpClientSpec {
   readonly port: number;
-  /** Only in plans from before the `connection` block. */
+  /** From `client.tls`. @default that of the `connection` block */
   readonly tls?: TlsSpec;
   /** Sent with every request. */
   readonly headers: Readonly<Record<string, string>>;

@@ -16,6 +16,7 @@ export interface Request {
 export type Store = (reference: Reference) => (request: Request) => Completion | null;
 
 export const unavailable: Completion = { type: 'fail', error: 'unavailable' };
+export const wrongNode: Completion = { type: 'fail', errorCode: 'wrong-node' };
 
 /** A correct store, except where `intercept` returns a response or null. */
 export function except(intercept: (request: Request, reference: Reference) => Completion | null | undefined): Store {
@@ -96,5 +97,5 @@ export const healthyStores = {
   'read-only replicas': except(({ node, hit, writes }) =>
     writes && node !== (hit ? 'n2' : 'n1') ? unavailable : undefined,
   ),
-  'only the leader responds': except(({ node, hit }) => (node === (hit ? 'n2' : 'n1') ? undefined : unavailable)),
+  'only the leader responds': except(({ node, hit }) => (node === (hit ? 'n2' : 'n1') ? undefined : wrongNode)),
 } satisfies Record<string, Store>;

@@ -2,6 +2,7 @@
 import { Random } from '../../src/base/random.ts';
 import { systemClock } from '../../src/base/time.ts';
 import type { ConnectContext, Protocol } from '../../src/client/protocol.ts';
+import { resolverFor } from '../../src/client/resolver.ts';
 
 export type Surroundings = Pick<ConnectContext<never>, 'endpoint'> &
   Partial<Omit<ConnectContext<never>, 'settings'>> & { readonly settings?: Readonly<Record<string, string>> };
@@ -14,7 +15,10 @@ export function contextOf({ settings: schema }: Protocol, surroundings: Surround
     nodes: ['n1', 'n2', 'n3'],
     workload: 'g-set',
     settings: schema.parse(settings) as never,
-    nodeAt: () => null,
+    nodeAt: resolverFor(
+      (rest.nodes ?? ['n1', 'n2', 'n3']).map(name => ({ name })),
+      () => null,
+    ),
     connection: {},
     process: 0,
     random: Random.fromSeed('test'),

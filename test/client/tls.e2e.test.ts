@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { misconfigurationIn } from '../../src/client/misconfiguration.ts';
 import { httpClientOf } from '../../src/config/described/http-client.ts';
 import { parseYaml } from '../../src/config/yaml/document.ts';
 import { fieldOf } from '../../src/config/yaml/field.ts';
@@ -56,7 +57,7 @@ async function answerWith(tls: string): Promise<unknown> {
     [],
   );
   const context = contextOf(description, { endpoint: () => ({ host: '127.0.0.1', port, proxied: false }) });
-  const ready = await description.ready(context);
+  const ready = await description.ready(context).catch(misconfigurationIn);
   try {
     await using client = await description.connect(context);
     const { signal } = new AbortController();
@@ -66,9 +67,7 @@ async function answerWith(tls: string): Promise<unknown> {
     }
     return [ready, ...answers];
   } catch (error) {
-    expect(ready).toBe(
-      `https://127.0.0.1:${port}/ does not respond yet: could not connect: ${(error as Error).message}`,
-    );
+    expect(ready).toMatchObject({ errorCode: 'login-rejected' });
     return (error as Error).message;
   }
 }
@@ -83,5 +82,4 @@ test('a store is asked, and found ready, when the given authority signed its cer
 test('a file that is no certificate is refused with its place', () => {
   expect(complaint(() => specFor('{ca: missing.pem}'))).toContain('INVALID_CONFIGURATION: ca: cannot be read: ENOENT');
   expect(complaint(() => specFor('{ca: store.key}'))).toContain('ca: is not a PEM certificate at run.yaml:1:');
-  expect(complaint(() => specFor('{ca: store.pem, cert: x}'))).toContain('unknown key "cert"');
 });

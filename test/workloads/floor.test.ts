@@ -34,6 +34,7 @@ test.each([
 describe('a node that serves no final read', () => {
   const responses: Record<string, Told> = {
     serves: { output: [1] },
+    defers: { outcome: 'fail', errorCode: 'wrong-node' },
     rejects: { outcome: 'fail' },
     hangs: { outcome: 'info' },
     down: { outcome: 'fail', error: 'connection refused', errorCode: 'unreachable' },
@@ -54,8 +55,10 @@ describe('a node that serves no final read', () => {
   }
 
   test.each([
-    ['serves rejects, serves rejects', 'valid'],
-    ['rejects serves, serves rejects', 'valid'],
+    ['serves defers, serves defers', 'valid'],
+    ['serves rejects, serves rejects', 'unknown no-data'],
+    ['defers serves, serves defers', 'valid'],
+    ['rejects serves, serves rejects', 'unknown no-data'],
     ['serves down, serves down', 'unknown no-data'],
     ['rejects serves, serves down', 'never-answered'],
     ['rejects serves, serves hangs', 'never-answered'],
@@ -75,7 +78,11 @@ test.each([
   const story = new Story('g-set', ['n1', 'n2']).run('n2', 'add', { input: 1 });
   const read = outcomes =>
     outcomes.forEach((outcome, at) =>
-      story.run(`n${at + 1}`, 'read', { outcome, ...(outcome === 'ok' && { output: [1] }) }),
+      story.run(`n${at + 1}`, 'read', {
+        outcome,
+        ...(outcome === 'fail' && { errorCode: 'wrong-node' }),
+        ...(outcome === 'ok' && { output: [1] }),
+      }),
     );
   read(['fail', 'ok']);
   story.phase('final-reads');

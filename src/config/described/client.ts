@@ -50,7 +50,7 @@ export function clientOf(field: Field, ports: readonly number[], { directory }: 
       directory,
     };
   }
-  return { type: 'http', http: httpClientOf(field) };
+  return { type: 'http', http: httpClientOf(field, directory) };
 }
 
 /**

@@ -8,6 +8,8 @@ import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { readLimited } from '../../base/read-limited.ts';
 import { connectionKeys } from '../../client/connection-spec.ts';
 import { type DeclaredConnection, type DeclaredTls, loadTls } from '../../client/declared-connection.ts';
+import type { TlsSpec } from '../../client/tls.ts';
+import type { DescribedClient } from '../../system/described/described.ts';
 import type { Lookup } from '../environment/variables.ts';
 import type { FileContext } from '../forms.ts';
 import {
@@ -49,13 +51,15 @@ interface Reading {
 }
 
 /** `system` is the map that holds the block. `client.tls` is an alias of `connection.tls`. */
-export function connectionOf(system: Field, context: FileContext): DeclaredConnection | undefined {
+export function connectionOf(
+  system: Field,
+  client: DescribedClient,
+  context: FileContext,
+): DeclaredConnection | undefined {
   const [block, alias] = [memberOf(system, 'connection'), memberOf(system, 'client', 'tls')];
   const members = new Map(isSet(block) ? membersOf(block, connectionKeys) : []);
-  if (isSet(alias)) {
-    if (members.has('tls')) throw invalidKey(alias, 'tls is already set in connection');
-    members.set('tls', alias);
-  }
+  if (isSet(alias) && members.has('tls')) throw invalidKey(alias, 'tls is already set in connection');
+  if (isSet(alias) && !(client.type === 'http' && client.http.tls)) members.set('tls', alias);
   if (members.size === 0) return undefined;
   const lookup = variablesOf(system, context);
   const read = (field: Field): string => {
@@ -66,20 +70,22 @@ export function connectionOf(system: Field, context: FileContext): DeclaredConne
   };
   return withoutUndefined({
     user: optional(members, 'user', read) || undefined,
-    password: optional(members, 'password', field => read(asPassword(field))),
+    password: optional(members, 'password', read),
     database: optional(members, 'database', read) || undefined,
     tls: optional(members, 'tls', field => tlsOf(field, { directory: context.directory, read })),
   });
 }
 
-function isSet({ value }: Field): boolean {
-  return value !== undefined && value !== null;
+/** The `tls` of an HTTP client, if it has only `ca` and `insecure`. Its plan holds the certificate, and runs without the file. */
+export function embeddedTlsOf(field: Field, directory: string): TlsSpec | undefined {
+  if (isJsonObject(field.value) && Object.keys(field.value).some(key => key !== 'ca' && key !== 'insecure'))
+    return undefined;
+  const declared = tlsOf(field, { directory, read: someTextOf });
+  return declared && loadTls(declared);
 }
 
-/** YAML would turn `007` into 7. The error does not quote the value. */
-function asPassword(field: Field): Field {
-  if (typeof field.value === 'string') return field;
-  throw invalidValue(field, 'must be a string', 'put it in quotes, or write ${VARIABLE}');
+function isSet({ value }: Field): boolean {
+  return value !== undefined && value !== null;
 }
 
 /** The environment, and then the `.env` of the compose project, as for the services. */

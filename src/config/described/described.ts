@@ -77,7 +77,7 @@ export function describedOf(field: Field, context: FileContext): Described {
     ...nodes.containers,
     ...layout.described,
     client,
-    ...withoutUndefined({ connection: connectionOf(field, context) }),
+    ...withoutUndefined({ connection: connectionOf(field, client, context) }),
     workloads: workloadsOf(present.get('workloads'), client, field),
   };
   const choice = environment.storedByName({ name: nodes.name, bugs: [], described });

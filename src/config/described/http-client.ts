@@ -43,11 +43,13 @@ import {
   unknownKey,
   wholeNumberOf,
 } from '../yaml/field.ts';
+import { embeddedTlsOf } from './connection.ts';
 import { type FindMisspelt, refuseMisspelt } from './placeholders.ts';
 
-/** `connection.ts` reads the key `tls`. */
-export function httpClientOf(field: Field): HttpClientSpec {
+/** The directory is that of the configuration. */
+export function httpClientOf(field: Field, directory: string): HttpClientSpec {
   const members = membersOf(field, ['port', 'tls', 'headers', 'functions']);
+  const tls = optional(members, 'tls', each => embeddedTlsOf(each, directory));
   const functions = entriesOf(
     required(members, field, 'functions', 'write the request and the outcomes of each operation'),
   );
@@ -55,6 +57,7 @@ export function httpClientOf(field: Field): HttpClientSpec {
   for (const [name, member] of functions) if (!known.includes(name)) throw unknownKey(member, name, known);
   return {
     port: portOf(required(members, field, 'port')),
+    ...(tls && { tls }),
     headers: optional(members, 'headers', headersOf) ?? {},
     functions: Object.fromEntries([...functions].map(([name, member]) => [name, stepsOf(member, name)])),
   };

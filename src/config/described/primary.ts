@@ -26,6 +26,7 @@ export function primaryOf(
   if (port === undefined) throw invalidValue(field, 'needs a port', 'port: 8080');
   return {
     port,
+    ...(http?.tls && http.port === port ? { tls: http.tls } : {}),
     headers: http?.headers ?? {},
     functions: { role: [{ ...request, outcomes: [{ outcome: 'ok', ...answerOf(members, field) }] }] },
   };

@@ -66,7 +66,8 @@ describe('an operation certainly had no effect', () => {
       'fail: TRYAGAIN Multiple keys request during rehashing of slot',
     ],
     ['-CLUSTERDOWN The cluster is down', 'fail: CLUSTERDOWN The cluster is down'],
-    ['-MOVED 866 10.0.0.9:6379', 'fail: MOVED 866 10.0.0.9:6379'],
+    ['-MOVED 866 10.0.0.9:6379', 'fail: redirected to 10.0.0.9:6379, which is not a node'],
+    ['-MOVED 866 ?:6379', 'fail: MOVED 866 ?:6379'],
     ['-MOVED 866 10.0.0.3:6379', 'fail: could not connect: connect ECONNREFUSED HOST'],
     ['-ASK 866 10.0.0.3:6379', 'fail: could not connect: connect ECONNREFUSED HOST'],
   ])('when the node says %j', async (reply, expected) => {

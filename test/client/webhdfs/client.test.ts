@@ -55,7 +55,7 @@ describe('a client that writes and renames', () => {
       'follows no redirect out of the cluster',
       read,
       [redirect('far')],
-      'fail: the NameNode redirects to far, which is not one of the nodes',
+      'fail: redirected to far:9864, which is not a node',
     ],
     [
       'is refused a name that is taken',

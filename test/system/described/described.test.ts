@@ -14,6 +14,7 @@ import { type DescribedSystem, describedSystem } from '../../../src/system/descr
 import { fillText, misspeltPlaceholder } from '../../../src/system/described/placeholders.ts';
 import type { DockerDescription } from '../../../src/system/docker/description.ts';
 import { contextOf } from '../../client/context.ts';
+import { resolverFor } from '../../../src/client/resolver.ts';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -201,7 +202,7 @@ test.each([
   ['an alias', 'second', 'ok'],
   ['its address', '10.0.0.2', 'ok'],
   ['the name of the node that was asked', 'n1', 'fail'],
-  ['a name that no node has', 'elsewhere', 'fail'],
+  ['a name that no node has', 'elsewhere', 'unresolved-redirect'],
 ])('a redirect to %s', async (_, host, expected) => {
   const port = await listening();
   const redirecting = createServer((_request, response) => {
@@ -225,11 +226,20 @@ test.each([
   const surroundings = {
     nodes: ['n1', 'n2'],
     endpoint: (node: string) => ({ host: '127.0.0.1', port: node === 'n2' ? port : asked, proxied: false }),
-    nodeAt: (address: string) => (address === '10.0.0.2' ? 'n2' : null),
+    nodeAt: resolverFor(
+      [{ name: 'n1' }, { name: 'n2', hostname: 'store-2', aliases: ['second'] }],
+      (address: string) => (address === '10.0.0.2' ? 'n2' : null),
+    ),
   };
   await using client = await description.connect(contextOf(description, surroundings));
   const { signal } = new AbortController();
-  expect((await client.invoke({ f: 'read', key: 1, value: null }, { signal })).type).toBe(expected);
+  expect(
+    (
+      await client
+        .invoke({ f: 'read', key: 1, value: null }, { signal })
+        .catch((error: { errorCode: string }) => ({ type: error.errorCode }))
+    ).type,
+  ).toBe(expected);
 });
 
 const sets = workloads.filter(({ answers }) => answers === 'set' || answers === 'messages');
@@ -278,6 +288,8 @@ test('a client program gets its node, the ports and the workload', async () => {
     node: 'n1',
     workload: 'g-set',
     endpoints: { 80: '127.0.0.1:80' },
+    nodes: Object.fromEntries(['n1', 'n2', 'n3'].map(node => [node, { 80: '127.0.0.1:80' }])),
+    connection: {},
   });
 });
 

@@ -239,10 +239,8 @@ describe('a client', () => {
         (error: unknown) => (error as Error).message,
       );
     };
-    expect(await named(encodeReply(['10.0.0.9', '6379']))).toBe(
-      'the sentinel of n1 names 10.0.0.9, which is not a node',
-    );
-    expect(await named('*-1')).toBe('the sentinel knows no primary: null');
+    expect(await named(encodeReply(['10.0.0.9', '6379']))).toBe('redirected to 10.0.0.9:6379, which is not a node');
+    expect(await named('*-1')).toBe('the sentinel knows no primary');
     expect(await named('-ERR No such master with that name')).toBe(
       'the sentinel knows no primary: ERR No such master with that name',
     );
