@@ -1,0 +1,15 @@
+# npx ordeal run examples/zeromq/ordeal.yaml                       passes
+# REPLICATION=pubsub npx ordeal run examples/zeromq/ordeal.yaml    the replicas diverge
+system:
+  compose: compose.yaml
+  nodes: [a, b, c]
+  data: /data
+  client:
+    port: 8080
+    functions:
+      add: {request: {method: POST, path: /elements, body: {element: '{value}'}}, ok: 204}
+      read: {request: GET /elements, ok: {status: 200, value: $.elements}}
+workload: g-set
+nemesis: [kill-one, partition-random-halves]
+time-limit: 10s
+converge-within: 10s
