@@ -30,7 +30,7 @@ import { build } from 'esbuild';
 
 /** What users start and import. Programs and workers that the source starts itself are found in the source. */
 const entryPoints = {
-  ordeal: 'src/cli/main.ts',
+  ordeal: 'src/cli/launch.ts',
   index: 'src/index.ts',
   check: 'src/checker/check.ts',
   models: 'src/model/catalogue.ts',
@@ -64,7 +64,7 @@ linkCommand();
 
 async function buildAll() {
   for (const folder of ['build', 'dist']) rmSync(folder, { recursive: true, force: true });
-  const [, , packages] = await Promise.all([compileModules(), bundleViewer(), bundlePackage()]);
+  const [, , packages] = await Promise.all([compileModules(), bundleViewer(), bundlePackage(), bundleCheckScript()]);
   for (const path of named.data) cpSync(path, join('dist', path), { recursive: true });
   cpSync('build/report/viewer', 'dist/report/viewer', { recursive: true });
   copyTypes();
@@ -124,7 +124,11 @@ async function bundleViewer() {
 async function bundlePackage() {
   const started = named.modules.map(path => [path.replace(/\.js$/, ''), `src/${path.replace(/\.js$/, '.ts')}`]);
   const { metafile } = await build({
-    entryPoints: { ...entryPoints, ...Object.fromEntries(started) },
+    entryPoints: {
+      ...entryPoints,
+      ...Object.fromEntries(started),
+      'chunks/store-promises': 'src/config/store-promises.ts',
+    },
     outdir: 'dist',
     chunkNames: 'chunks/[hash]',
     bundle: true,
@@ -144,6 +148,38 @@ async function bundlePackage() {
   chmodSync('dist/ordeal.js', 0o755);
   const folders = Object.keys(metafile.inputs).flatMap(path => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
   return new Set(folders);
+}
+
+/**
+ * `ordeal check` as one function expression, which `src/cli/code-cache.ts` calls. The script has its own copy of every
+ * module, so what it imports from the rest of the package must return plain data.
+ */
+async function bundleCheckScript() {
+  const setup = ({ onResolve }) =>
+    onResolve({ filter: /\/store-promises\.ts$/ }, () => ({ path: './store-promises.js', external: true }));
+  const { outputFiles } = await build({
+    entryPoints: ['src/cli/check/main.ts'],
+    bundle: true,
+    write: false,
+    format: 'cjs',
+    platform: 'node',
+    target: 'node20.19',
+    minifySyntax: true,
+    minifyWhitespace: true,
+    lineLimit: 160,
+    legalComments: 'none',
+    define: { 'import.meta.url': 'scriptUrl' },
+    logLevel: 'warning',
+    plugins: [{ name: 'clients', setup }],
+  });
+  const code = outputFiles[0].text
+    // Code that comes from V8's cache cannot use `import()`.
+    .replaceAll(/\bimport\(/g, 'loadModule(')
+    // esbuild escapes strings, but not regular expressions.
+    .replaceAll(/[\u0080-\uffff]/g, character => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  const script = `(function (require, loadModule, scriptUrl) {'use strict';\n${code}})`;
+  mkdirSync('dist/chunks', { recursive: true });
+  writeFileSync('dist/chunks/check-script.js', `// ${createHash('sha1').update(script).digest('hex')}\n${script}\n`);
 }
 
 /** CommonJS packages load the modules of Node with `require`, which does not exist in an ES module. */

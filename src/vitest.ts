@@ -20,6 +20,7 @@ import { judgeInMemory } from './judge/judge.ts';
 import type { Judgement } from './judge/judging.ts';
 import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
+import { storePromises } from './config/store-promises.ts';
 import { asUserMeans } from './session/judge-file.ts';
 import { isStuckInFinalReads } from './simulation/final-reads.ts';
 import { withExpectedVisibility } from './simulation/liveness.ts';
@@ -97,7 +98,10 @@ function judged(recorded: Recorded, asked: Asked): { readonly history: History; 
       isReplicated: asked.checkers.some(name => name === 'convergence' || name === 'linearizable'),
       hasCustomModel: typeof asked.model === 'object',
     });
-    return { history, judgement: judgeInMemory(history, asUserMeans({ file: 'the history', ...asked })) };
+    return {
+      history,
+      judgement: judgeInMemory(history, asUserMeans({ file: 'the history', ...asked }, storePromises())),
+    };
   } catch (error) {
     const lacksModel = error instanceof OrdealError && error.code === 'NO_MODEL';
     const hint = "name one: toBeLinearizable('register'), or toPassCheckers('causal', { model: 'register' })";

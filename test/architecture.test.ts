@@ -106,6 +106,7 @@ interface Import {
   /** A path in `src/`, or the name of a package. */
   readonly target: string;
   readonly isTypeOnly: boolean;
+  readonly isLazy: boolean;
 }
 
 const files = readdirSync(source, { recursive: true, encoding: 'utf8' })
@@ -137,6 +138,21 @@ describe('the architecture', () => {
           .filter(({ target, isTypeOnly }) => /^(run|judge|runtime)\//.test(target) && !isTypeOnly)
           .map(({ target }) => `${path} imports more than types from ${target}`),
       );
+    expect(offences).toEqual([]);
+  });
+
+  test('check loads no library but its flag parser, and nothing that runs a cluster', () => {
+    const loaded = new Set(['cli/check/main.ts', 'cli/check/check-session.ts', 'judge/worker.ts']);
+    const forbidden = /^(client|system|fault|runtime|run|simulation)\/|^(?!node:|commander$|.*\.ts$)/;
+    const offences: string[] = [];
+    for (const path of loaded) {
+      for (const { target, isTypeOnly, isLazy } of files.find(file => file.path === path)?.imports ?? []) {
+        if (isTypeOnly || isLazy) continue;
+        if (forbidden.test(target)) offences.push(`${path} imports ${target}`);
+        else loaded.add(target);
+      }
+    }
+    expect(loaded).toContain('checker/linearizable/search/search.ts');
     expect(offences).toEqual([]);
   });
 
@@ -182,6 +198,7 @@ describe('the architecture', () => {
     const withoutSecrets: Readonly<Record<string, string>> = {
       'application/recording-file.ts': 'runs in the process of the application, which has no configuration of ours',
       'cli/check/page.ts': 'keeps a copy of what the user gave it',
+      'cli/code-cache.ts': 'our own bytecode, and the names of flags and models',
       'cli/convert.ts': 'made from a history, in which they are hidden',
       'cli/record.ts': 'an empty file',
       'report/page/page.ts': 'made from the files of a run, in which they are hidden',
@@ -272,10 +289,10 @@ function folderOf(path: string): string {
 function importsOf(path: string, text: string): readonly Import[] {
   const statements = text.matchAll(/^(?:import|export)(?<type> type)?\b[^;]*?\bfrom '(?<name>[^']+)'/gm);
   const calls = text.matchAll(/\bimport\('(?<name>[^']+)'\)/g);
-  return Array.from([...statements, ...calls], ({ groups = {} }) => {
+  return Array.from([...statements, ...calls], ({ 0: statement, groups = {} }) => {
     const name = groups['name'] as string;
     const target = name.startsWith('.') ? posix.join(posix.dirname(path), name) : name;
-    return { target, isTypeOnly: groups['type'] !== undefined };
+    return { target, isTypeOnly: groups['type'] !== undefined, isLazy: statement.startsWith('import(') };
   });
 }
 

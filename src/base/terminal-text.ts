@@ -8,6 +8,7 @@ import { styleText } from 'node:util';
 
 /** Extra parameters at the start of our colour sequences; empty until a filter is installed that removes them. */
 let tag = '';
+let isFiltered = false;
 
 const colours = /\u001b\[[\d;:]*m/g;
 /** Includes line separators and the characters that reorder text. GitLab's section markers need CR and ESC. */
@@ -20,13 +21,16 @@ const contextLength = '##teamcity['.length;
 
 /** Like `styleText`, but the colours pass through a `TerminalFilter`. */
 export function styled(...[format, text, options]: Parameters<typeof styleText>): string {
-  const [open, close] = styleText(format, ' ', options).replaceAll('[', `[${tag}`).split(' ');
+  const sample = styleText(format, ' ', options);
+  // Not drawn earlier, because `crypto` is slow to load.
+  if (isFiltered && sample !== ' ') tag ||= `${crypto.getRandomValues(new Uint8Array(12)).join(';')};`;
+  const [open, close] = sample.replaceAll('[', `[${tag}`).split(' ');
   return `${open}${text}${close}`;
 }
 
 /** Call this only when all output goes through a `TerminalFilter`. */
 export function tagOwnColours(): void {
-  tag ||= `${crypto.getRandomValues(new Uint8Array(12)).join(';')};`;
+  isFiltered = true;
 }
 
 /** Filters one stream. It remembers the end of the last write, because a command may be split over several. */

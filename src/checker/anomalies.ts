@@ -19,3 +19,10 @@ export function otherFailures(result: CheckResult): readonly (JudgedLevel & Requ
 export function decisiveIn(result: CheckResult): readonly Anomaly[] {
   return result.validity === 'invalid' ? result.anomalies : [];
 }
+
+/** A witness was replayed where it was found, and is as long as the history: not worth a second copy on disk. */
+export function withoutWitness(result: CheckResult): CheckResult {
+  if (result.validity !== 'valid') return result;
+  const { witness: _, ...rest } = result;
+  return rest;
+}

@@ -15,6 +15,8 @@ export interface Budget {
   readonly timeMs: number;
   /** Configurations that a search may keep. Each takes about 100 bytes. */
   readonly states: number;
+  /** @default one per processor, up to 8 */
+  readonly threads?: number;
 }
 
 export const defaultBudget: Budget = { timeMs: 60_000, states: 5_000_000 };
@@ -135,6 +137,9 @@ export type CheckResult = {
     }
 );
 
+/** Reports a final verdict before optional work on it. This result counts if that work runs out of time or memory. */
+export type Announce = (result: CheckResult) => void;
+
 export interface Checker extends Importable {
   /** One line for `list checkers`. */
   readonly summary: string;
@@ -148,5 +153,5 @@ export interface Checker extends Importable {
   readonly anomalies?: readonly Anomaly['kind'][];
   /** By the name that a threshold has: `latency_p99`. */
   readonly metrics?: Readonly<Record<string, Metric>>;
-  check(history: History, budget: Budget): CheckResult;
+  check(history: History, budget: Budget, announce?: Announce): CheckResult;
 }

@@ -7,10 +7,9 @@
  * How it can mislead: when the process is killed while it removes them, the reapers of the runtime go on, unless they are
  * killed too.
  */
+import { endingSignals, lastTasks } from '../base/ending.ts';
 import { exitCode } from '../base/errors.ts';
 import { nanosPerMs, systemClock, withDeadline } from '../base/time.ts';
-import { endingSignals } from '../runtime/processes/foreground.ts';
-import { reapNow } from '../runtime/processes/start-reaper.ts';
 
 /** Disposed of when the command has done its work. Signals are still handled then, because nodes may still be stopping. */
 export interface Interrupt extends Disposable {
@@ -62,7 +61,9 @@ export function stopListening(): void {
 async function endNow(): Promise<never> {
   process.stderr.write('interrupted again: removing the nodes and exiting without a verdict\n');
   try {
-    await withDeadline({ clock: systemClock(), deadlineMs: removalMs, what: 'removing the nodes' }, reapNow);
+    await withDeadline({ clock: systemClock(), deadlineMs: removalMs, what: 'removing the nodes' }, () =>
+      Promise.all(Array.from(lastTasks, task => task())),
+    );
   } catch {
     process.stderr.write('some nodes may be left; remove them with: ordeal doctor --clean\n');
   }

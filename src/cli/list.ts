@@ -6,7 +6,7 @@ import { wrap } from '../base/text.ts';
 import { checkers } from '../checker/catalogue.ts';
 import { consistencies } from '../checker/consistency/levels.ts';
 import { violations, violationTitle } from '../checker/violations.ts';
-import { storePromises } from '../config/consistency.ts';
+import { storePromises } from '../config/store-promises.ts';
 import { listNemeses } from '../config/nemesis/nemesis.ts';
 import { protocols } from '../client/catalogue.ts';
 import { settingLines } from '../client/protocol.ts';

@@ -1,17 +1,12 @@
-#!/usr/bin/env node
 /**
- * The command line. This file knows the names of the commands and how errors end. A command is loaded when it is called,
+ * The command line. This file knows the names of the commands. A command is loaded when it is called,
  * and the library that parses its flags with it, so `--help` answers at once.
  */
-import { once } from 'node:events';
-import nodeModule from 'node:module';
 import type { Command } from 'commander';
 import { unknownName } from '../base/by-name.ts';
 import { exitCode } from '../base/errors.ts';
 import { ordealVersion } from '../base/package-files.ts';
-import { ifStillRunning } from '../base/time.ts';
-import { printError, printStray } from './failure.ts';
-import { exitWhenWritten, makeSafe, outliveOutput } from './output.ts';
+import { runCommand, runProgram } from './program.ts';
 
 interface CommandEntry {
   readonly summary: string;
@@ -73,9 +68,6 @@ Exit codes:
   130 interrupted: the partial history is saved and checked
 `;
 
-const removalMs = 15_000;
-const closingMs = 1_000;
-
 async function main([name, ...flags]: readonly string[]): Promise<void> {
   if (name === 'help' && flags.length > 0) return await main([...flags, '--help']);
   if (name === 'test') return await main(['run', ...(await import('./run/maelstrom-flags.ts')).asTest(flags)]);
@@ -91,32 +83,8 @@ async function main([name, ...flags]: readonly string[]): Promise<void> {
     if (!entry) throw unknownName({ kind: 'command', name }, Object.keys(commands));
     const { subcommand } = await entry.load();
     const words = name === 'run' ? (await import('./run/maelstrom-flags.ts')).fromMaelstrom(flags) : flags;
-    await subcommand
-      .name(`ordeal ${name}`)
-      .showHelpAfterError(`(ordeal ${name} --help explains every flag)`)
-      .exitOverride(({ exitCode: status }) => process.exit(status === 0 ? exitCode.pass : exitCode.usage))
-      .parseAsync(words, { from: 'user' });
+    await runCommand(subcommand, words, name);
   }
 }
 
-// Node 22.1 and newer can keep compiled code from one start to the next.
-(nodeModule as { readonly enableCompileCache?: () => void }).enableCompileCache?.();
-
-for (const stream of [process.stdout, process.stderr]) makeSafe(stream);
-outliveOutput();
-// Also for a rejection that nothing handles. Node would exit with 1, which means "fail". The reapers remove the nodes.
-process.on('uncaughtException', error => process.exit(printStray(error)));
-try {
-  const stuck = once(process, 'beforeExit').then(() => {
-    throw new Error('the command is waiting for a promise that can never settle');
-  });
-  await Promise.race([main(process.argv.slice(2)), stuck]);
-  // A module of the user's may still hold a socket or a timer.
-  ifStillRunning(closingMs, exitWhenWritten);
-} catch (error) {
-  process.exitCode = printError(error);
-  // The nodes may still be removed. But an engine that does not answer any more would keep this process alive for ever.
-  ifStillRunning(removalMs, exitWhenWritten);
-}
-// Left to end by itself, Node removes the handlers of signals first, and a signal in that moment would replace the exit code.
-process.on('beforeExit', () => process.exit());
+await runProgram(() => main(process.argv.slice(2)));

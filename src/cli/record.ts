@@ -15,7 +15,8 @@ import { shellWord } from '../base/text.ts';
 import { noticeSignals } from '../base/time.ts';
 import { decideSuite, recordingExit } from '../outcome/suite.ts';
 import { makeFolder } from '../run/make-folder.ts';
-import { endingSignals, type ForegroundEnding, runInForeground } from '../runtime/processes/foreground.ts';
+import { endingSignals } from '../base/ending.ts';
+import { type ForegroundEnding, runInForeground } from '../runtime/processes/foreground.ts';
 import { checkSession } from './check/check-session.ts';
 import { printError } from './failure.ts';
 

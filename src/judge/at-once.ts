@@ -4,7 +4,7 @@
  * The guarantees are those of a worker: what takes long is ended here and judged by a worker under the whole budget, so
  * the caller's event loop never stands still for longer than `limitMs`.
  */
-import { runInNewContext } from 'node:vm';
+import { type RunningScriptOptions, runInThisContext } from 'node:vm';
 import { sizeOnDisk } from '../history/read/blocks.ts';
 import { type CheckerByName, type Judgement, type JudgeTask, judgementOf, judging } from './judging.ts';
 
@@ -27,12 +27,37 @@ export function judgeAtOnce(task: JudgeTask, checkerByName: CheckerByName): Judg
   return isDecided && !mayNeedMoreTime ? judgement : null;
 }
 
+/** About 150,000 operations. */
+const mediumBytes = 24 * 1024 * 1024;
+const usualCompression = 10;
+/** SIGTERM waits this long at most. */
+const blockingMs = 3_000;
+
+/**
+ * For a caller with nothing else to do: judges a medium history under its whole budget. Returns null when the history is
+ * larger, after `blockingMs`, and on Ctrl-C, which the listeners of the process then receive.
+ */
+export function judgeBlocking(task: JudgeTask, checkerByName: CheckerByName): Judgement | null {
+  if (sizeOnDisk(task.file) * (task.file.endsWith('.gz') ? usualCompression : 1) > mediumBytes) return null;
+  // Helper threads would outlive an attempt that is ended. A budget of nearly nothing still decides what `judgeAtOnce` does.
+  const alone = { ...task.budget, timeMs: Math.max(task.budget.timeMs, budget.timeMs), threads: 1 };
+  const limit = { timeout: blockingMs, breakOnSigint: true };
+  return withinLimit(() => judgementOf(judging({ ...task, budget: alone }, checkerByName)), limit);
+}
+
 /** Returns null when the task was ended. Only code that is started by `vm` can be ended from outside. */
-function withinLimit<T>(task: () => T): T | null {
+function withinLimit<T>(task: () => T, limit: RunningScriptOptions = { timeout: limitMs }): T | null {
+  // A new context could hold the task, but takes milliseconds to create.
+  const name = Symbol.for('ordeal.task');
+  Reflect.set(globalThis, name, task);
   try {
-    return runInNewContext('task()', { task }, { timeout: limitMs }) as T;
+    return runInThisContext("globalThis[Symbol.for('ordeal.task')]()", limit) as T;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
-    throw error;
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED') process.emit('SIGINT', 'SIGINT');
+    else if (code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    return null;
+  } finally {
+    Reflect.deleteProperty(globalThis, name);
   }
 }

@@ -15,7 +15,7 @@ import { type Budget, type Checker, defaultBudget } from '../checker/checker.ts'
 import type { Expectation } from '../checker/measure/coverage.ts';
 import type { History } from '../history/history.ts';
 import type { Model } from '../model/model.ts';
-import { judgeAtOnce } from './at-once.ts';
+import { judgeAtOnce, judgeBlocking } from './at-once.ts';
 import {
   type CheckerByName,
   type Judgement,
@@ -63,8 +63,9 @@ export async function judge(request: JudgeRequest, options: JudgeOptions = {}): 
   const { task, checkerByName } = taskOf(request);
   options.signal?.throwIfAborted();
   if (task.imports.some(isOutOfReach)) return judgementOf(judging(task, checkerByName));
-  const judgement = judgeAtOnce(task, checkerByName);
+  const judgement = (options.mayBlock ? judgeBlocking : judgeAtOnce)(task, checkerByName);
   if (judgement) return judgement;
+  options.signal?.throwIfAborted();
   return await judgeInWorkers(task, options).catch((error: unknown) => {
     if (error instanceof OrdealError && error.code === 'CANNOT_IMPORT')
       return judgementOf(judging(task, checkerByName));

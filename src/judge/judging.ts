@@ -9,7 +9,7 @@ import { OrdealError } from '../base/errors.ts';
 import type { Import } from '../base/imports.ts';
 import { anomaliesIn } from '../checker/anomalies.ts';
 import type { CheckerOptions } from '../checker/catalogue.ts';
-import type { Budget, Checker, CheckResult } from '../checker/checker.ts';
+import type { Announce, Budget, Checker, CheckResult } from '../checker/checker.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
 import { liveness } from '../checker/liveness.ts';
 import { type Availability, availabilityOf } from '../checker/measure/availability.ts';
@@ -50,6 +50,8 @@ export interface JudgeTask {
   readonly budget: Budget;
   /** What an earlier worker has found; the checkers of these results are not run again. */
   readonly earlier: readonly CheckResult[];
+  /** Set inside a worker. Receives a verdict that its checker is still explaining. */
+  readonly onDecided?: (step: JudgingStep) => void;
 }
 
 export type Reading = Omit<ReadOptions, 'header'>;
@@ -104,10 +106,9 @@ export function* judgingHistory(
   yield { kind: 'loaded', facts: { ...factsOf(history, task.expectation), notes }, checkers: names };
   const results = [...task.earlier];
   for (const checker of checkers.slice(results.length)) {
-    const result = resultOf(checker, history, task);
+    const result = resultOf(checker, history, task, early => task.onDecided?.(resultStep(history, early)));
     results.push(result);
-    const cited = anomaliesIn(result).flatMap(({ operations }) => operations);
-    yield { kind: 'result', result, operations: operationsOf(history, cited) };
+    yield resultStep(history, result);
   }
   try {
     const diagnosis = diagnose(history, results);
@@ -127,6 +128,11 @@ export function* judgingHistory(
   } catch (error) {
     yield { kind: 'result', result: withoutVerdict('diagnosis', failureOf(error)), operations: [] };
   }
+}
+
+function resultStep(history: History, result: CheckResult): JudgingStep {
+  const cited = anomaliesIn(result).flatMap(({ operations }) => operations);
+  return { kind: 'result', result, operations: operationsOf(history, cited) };
 }
 
 function diagnosisStep(history: History, diagnosis: Diagnosis): JudgingStep {
@@ -212,12 +218,14 @@ function factsOf(history: History, expectation: Expectation): Omit<HistoryFacts,
   };
 }
 
-function resultOf(checker: Checker, history: History, { file, budget }: JudgeTask): CheckResult {
-  try {
-    const result = wellFormed(checker.check(history, budget), history);
+function resultOf(checker: Checker, history: History, { file, budget }: JudgeTask, announce?: Announce): CheckResult {
+  const complete = (result: CheckResult): CheckResult => {
     // A checker of the user may leave these out.
-    const { checker: name, summary, stats } = result as Partial<CheckResult>;
+    const { checker: name, summary, stats } = wellFormed(result, history) as Partial<CheckResult>;
     return { ...result, checker: name ?? checker.name, summary: summary ?? result.validity, stats: stats ?? {} };
+  };
+  try {
+    return complete(checker.check(history, budget, early => announce?.(complete(early))));
   } catch (error) {
     if (error instanceof UnsupportedOperation) throw error.in(fileName(file), history);
     if (error instanceof OrdealError) throw error;

@@ -7,17 +7,18 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../base/assert.ts';
 import { OrdealError } from '../base/errors.ts';
 import { importObject } from '../base/imports.ts';
-import { failureOf, type JudgeTask, judging, withoutVerdict } from './judging.ts';
+import { failureOf, type JudgeTask, type JudgingStep, judging, withoutVerdict } from './judging.ts';
 import { catalogueWith } from './own.ts';
 import type { WorkerMessage } from './workers.ts';
 
 const port = present(parentPort);
 const task = workerData as JudgeTask;
 const send = (message: WorkerMessage): void => port.postMessage(message);
+const onDecided = (step: JudgingStep): void => send({ kind: 'decided', step });
 
 try {
   const own = await Promise.all(task.imports.map(importObject));
-  for (const step of judging(task, catalogueWith(own))) {
+  for (const step of judging({ ...task, onDecided }, catalogueWith(own))) {
     try {
       send(step);
     } catch (error) {

@@ -3,7 +3,7 @@
  * own verdict and no other.
  *
  * One worker at a time holds the history, which may be large. When a worker is lost, the checker that it was running is
- * `unknown` with the reason, and a fresh worker reads the history again and runs the rest. Checkers are not asked to
+ * `unknown` with the reason, unless it had announced its verdict, and a fresh worker reads the history again and runs the rest. Checkers are not asked to
  * stop; their thread is ended.
  */
 import { Worker } from 'node:worker_threads';
@@ -18,6 +18,8 @@ import { type Judgement, type JudgeTask, judgementOf, type Loss, type JudgingSte
 export interface JudgeOptions {
   /** Cancels the check; the promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;
+  /** Whether the check may block this thread for a few seconds, to save starting a worker. The caller must listen for SIGINT. @default false */
+  readonly mayBlock?: boolean;
   readonly clock?: Clock;
   /** How much longer than its budget a checker may take before its thread is ended. @default 10000 */
   readonly graceMs?: number;
@@ -28,6 +30,8 @@ export interface JudgeOptions {
 /** Sent by a worker: each step when it is done, or the user's error that ended it, as the arguments of `OrdealError`. */
 export type WorkerMessage =
   | JudgingStep
+  /** The running checker has decided, and is now explaining. */
+  | { readonly kind: 'decided'; readonly step: JudgingStep }
   | { readonly kind: 'refused'; readonly error: readonly [string, OrdealErrorOptions] };
 
 /** Errors: those of `judging`, and `HISTORY_TOO_LARGE`. */
@@ -36,7 +40,10 @@ export async function judgeInWorkers(task: JudgeTask, options: JudgeOptions): Pr
   const steps: JudgingStep[] = [];
   for (;;) {
     const stepsBefore = steps.length;
-    const { refusal, loss } = await runWorker({ ...task, earlier: resultsIn(steps) }, steps, { ...options, memoryMb });
+    const { refusal, loss, decided } = await runWorker({ ...task, earlier: resultsIn(steps) }, steps, {
+      ...options,
+      memoryMb,
+    });
     const [loaded] = steps;
     if (refusal && (!loaded || steps.length > stepsBefore)) throw refusal;
     if (loaded?.kind !== 'loaded') throw lossOfHistory(present(loss), { file: task.file, memoryMb });
@@ -46,7 +53,7 @@ export async function judgeInWorkers(task: JudgeTask, options: JudgeOptions): Pr
     const running = loaded.checkers[resultsIn(steps).length];
     // The verdict does not need the diagnosis.
     if (running === undefined) return judgementOf(steps);
-    steps.push({ kind: 'result', result: withoutVerdict(running, reason), operations: [] });
+    steps.push(decided ?? { kind: 'result', result: withoutVerdict(running, reason), operations: [] });
   }
 }
 
@@ -58,6 +65,8 @@ interface WorkerEnd {
   readonly refusal: OrdealError | null;
   /** Why the next checker has no result. Null when the worker ended before that checker started. */
   readonly loss: Loss | null;
+  /** The verdict that this checker had reached before. */
+  readonly decided: JudgingStep | null;
 }
 
 /** Appends the steps of one worker, and resolves when it has exited. */
@@ -78,8 +87,11 @@ function runWorker(
     let refusal: OrdealError | null = null;
     let loss: Loss | null = crash('its thread exited without a result');
     let isLate = false;
+    let decided: JudgingStep | null = null;
     let stopWatch = (): void => undefined;
     worker.on('message', (message: WorkerMessage) => {
+      decided = message.kind === 'decided' ? message.step : null;
+      if (message.kind === 'decided') return;
       stopWatch();
       if (message.kind === 'refused') {
         refusal = new OrdealError(...message.error);
@@ -101,7 +113,7 @@ function runWorker(
       stopWatch();
       signal?.removeEventListener('abort', end);
       if (signal?.aborted) reject(signal.reason as Error);
-      else resolve({ refusal, loss });
+      else resolve({ refusal, loss, decided });
     });
     signal?.addEventListener('abort', end, { once: true });
   });

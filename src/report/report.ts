@@ -2,6 +2,7 @@
  * Makes the report of a history from its verdict and from what is known of its run. Nothing is judged here: the verdict
  * is given, and everything else is measured in the history.
  */
+import { withoutWitness } from '../checker/anomalies.ts';
 import type { Nanos } from '../base/names.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import type { CheckResult } from '../checker/checker.ts';
@@ -84,13 +85,6 @@ function withFewAnomalies(results: readonly CheckResult[]): {
     return { ...result, anomalies: [first, ...kept] };
   });
   return { results: few, leftOut };
-}
-
-/** A witness was replayed where it was found, and is as long as the history: not worth a second copy on disk. */
-export function withoutWitness(result: CheckResult): CheckResult {
-  if (result.validity !== 'valid') return result;
-  const { witness: _, ...rest } = result;
-  return rest;
 }
 
 /** Replaces numbers of events by times, for a history without times. */

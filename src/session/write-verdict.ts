@@ -4,16 +4,16 @@
 import type { OrdealError } from '../base/errors.ts';
 import { formatVersion } from '../base/format-version.ts';
 import { orElse } from '../base/or-else.ts';
-import { nanosPerMs, wallTime } from '../base/time.ts';
+import { wallTime } from '../base/time.ts';
 import type { Policy } from '../outcome/policy.ts';
 import type { RunRecord } from '../outcome/record.ts';
 import { decideRun, type Decision } from '../outcome/run.ts';
 import type { Verdict } from '../outcome/verdict.ts';
 import type { Judgement } from '../judge/judging.ts';
-import { withoutWitness } from '../report/report.ts';
 import type { StoredVerdict } from '../report/run-report/run-report.ts';
 import type { RunFacts } from '../run/run.ts';
 import { makeOutput, type RunDirectory, writeJson } from '../run/run-directory.ts';
+import { verdictRecord } from './verdict-record.ts';
 
 export interface JudgedRun {
   readonly facts: RunFacts;
@@ -29,24 +29,6 @@ export function writePolicy({ path, policy: file }: RunDirectory, policy: Policy
 
 export function writeVerdict(path: string, { facts, record, ...judged }: JudgedRun): void {
   writeJson(path, { version: formatVersion, ...verdictRecord(judged), facts, record });
-}
-
-/** What is known of a history, as plain data. */
-export function verdictRecord({ judgement, verdict }: Omit<JudgedRun, 'facts'>): Omit<StoredVerdict, 'facts'> {
-  const { operationCount, duration, phases, header, truncated, notes } = judgement;
-  const begin = phases.find(({ name }) => name === 'main')?.time ?? 0;
-  return {
-    ...verdict,
-    history: {
-      operations: operationCount,
-      durationMs: (duration - begin) / nanosPerMs,
-      startedAt: header.startedAt,
-      ...(truncated === null ? {} : { truncated }),
-      ...(notes.length === 0 ? {} : { notes }),
-    },
-    diagnosis: judgement.diagnosis,
-    results: judgement.results.map(withoutWitness),
-  };
 }
 
 /** For a run without a history to check. A report would otherwise take it for a killed one. */

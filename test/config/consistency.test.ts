@@ -2,7 +2,10 @@
  * What a user may ask a history to keep to.
  */
 import { expect, test } from 'vitest';
-import { consistencyOf } from '../../src/config/consistency.ts';
+import { consistencyOf as resolved } from '../../src/config/consistency.ts';
+import { storePromises } from '../../src/config/store-promises.ts';
+
+const consistencyOf = (text: string) => resolved(text, storePromises());
 
 test('levels have names of their own, and those that a store gives them', () => {
   expect(consistencyOf('sequential, linearizable')).toBe('sequential,linearizable');

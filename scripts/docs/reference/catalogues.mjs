@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { checkers } from '../../../build/checker/catalogue.js';
 import { consistencies } from '../../../build/checker/consistency/levels.js';
 import { staleOrLost, violations } from '../../../build/checker/violations.js';
-import { storePromises } from '../../../build/config/consistency.js';
+import { storePromises } from '../../../build/config/store-promises.js';
 import { nemesisByName, nemesisNames } from '../../../build/config/nemesis/nemesis.js';
 import { faultKinds } from '../../../build/fault/kinds/catalogue.js';
 import { metricsOf } from '../../../build/outcome/thresholds.js';

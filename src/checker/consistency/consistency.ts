@@ -11,7 +11,7 @@ import { type Clock, nanosPerMs } from '../../base/time.ts';
 import type { History } from '../../history/history.ts';
 import { beginningOf } from '../../model/beginning.ts';
 import type { Model } from '../../model/model.ts';
-import type { Budget, CheckResult, Stats } from '../checker.ts';
+import type { Announce, Budget, CheckResult, Stats } from '../checker.ts';
 import { type Counterexample, counterexample, type Refuted, type Rules } from '../counterexample/counterexample.ts';
 import { orderFault } from '../counterexample/replay.ts';
 import { onKey } from '../flaws/words.ts';
@@ -44,7 +44,7 @@ export interface Consistency<R> extends Rules {
   /** Shares the keys out among threads. Null when that is not worth it. */
   readonly crew?: ((history: History, work: DecideOptions<KeySearch & R>) => Decided<R> | null) | undefined;
   readonly initial?: unknown;
-  /** Replaces the counterexample by a single sentence. */
+  /** A single sentence, for when there is no counterexample. */
   readonly briefly?: (part: Part, refuted: R) => Counterexample;
 }
 
@@ -53,11 +53,12 @@ export interface Means {
   readonly clock: Clock;
   /** Whether the first invalid key ends the search. @default false: all invalid keys are counted */
   readonly bail?: boolean;
+  /** Whether an `invalid` comes with minimised counterexamples. @default true */
+  readonly explain?: boolean;
+  readonly announce?: Announce | undefined;
 }
 
-/** How long a counterexample may be made smaller, whatever is left of the budget. */
-const minimiseMs = 3_000;
-/** How long counterexamples are made, if there are several, and for how many keys. */
+/** The deadline that all counterexamples share, whatever is left of the budget, and for how many keys they are made. */
 const explainMs = 3_000;
 const mostExplained = 200;
 
@@ -70,7 +71,16 @@ export function judgeKeys<R>(model: Model, recorded: History, consistency: Consi
   const { judged, states } = decided.tally;
   const algorithm = algorithmWords(decided.tally);
   const stats: Stats = { operations: history.operations.length, judged, parts: parts.length, states, algorithm };
-  if (decided.invalid.length > 0) return invalid(model, consistency, { decided, clock: means.clock, stats });
+  if (decided.invalid.length > 0) {
+    const smallest = decided.invalid.toSorted((one, other) => one.part.size - other.part.size).slice(0, mostExplained);
+    const found = smallest.map(
+      ({ part, search }) => consistency.briefly?.(part, search) ?? unexplained(model, consistency, part),
+    );
+    const brief = invalid(model, consistency, { decided, stats, found });
+    if (means.explain === false) return brief;
+    means.announce?.(brief);
+    return invalid(model, consistency, { decided, stats, found: explained(model, consistency, smallest, means.clock) });
+  }
   if (decided.undecided.length > 0) {
     const { reason, words } = hardness(decided, means.budget);
     const detail = `${words}; raise the budget, or run with more keys, fewer clients, fewer faults, or values that are written only once`;
@@ -105,30 +115,43 @@ export function workOf<R>(
   };
 }
 
-/**
- * Explains as many keys as there is time for, those with the fewest operations first. The shortest counterexample becomes the
- * first anomaly, because it is the easiest to follow.
- */
-function invalid<R>(
+/** Explains as many keys as there is time for. */
+function explained<R>(
   model: Model,
   consistency: Consistency<R>,
-  { decided, clock, stats }: { readonly decided: Decided<R>; readonly clock: Clock; readonly stats: Stats },
+  keys: Decided<R>['invalid'],
+  clock: Clock,
+): readonly Counterexample[] {
+  const deadline = clock.now() + explainMs * nanosPerMs;
+  const isOver = (): boolean => clock.now() >= deadline;
+  const found: Counterexample[] = [];
+  for (const { part, search } of keys) {
+    const next = counterexample(model, consistency, { part, beginnings: consistency.beginnings(search), isOver });
+    // One that was cut short is worth showing only if there is no other.
+    if (isOver()) return found.length > 0 ? found : [next];
+    found.push(next);
+  }
+  return found;
+}
+
+function unexplained(model: Model, { name, precedence }: Rules, { key }: Part): Counterexample {
+  const explanation = `The operations${onKey(key)} are not ${adjectives[precedence]}.`;
+  const signature = `${name}:${model.name}:unexplained`;
+  return { anomaly: { kind: `not-${name}`, key, signature, explanation, operations: [] }, stats: {} };
+}
+
+/** The shortest counterexample becomes the first anomaly, because it is the easiest to follow. */
+function invalid<R>(
+  model: Model,
+  { name, precedence, initial }: Consistency<R>,
+  {
+    decided,
+    found,
+    stats,
+  }: { readonly decided: Decided<R>; readonly found: readonly Counterexample[]; readonly stats: Stats },
 ): CheckResult {
-  const { name, precedence, beginnings, briefly, initial } = consistency;
   const { holds = 'other' } = knownOf(beginningOf(model)?.model ?? model);
   const adjective = adjectives[precedence];
-  const explainUntil = clock.now() + explainMs * nanosPerMs;
-  const found: Counterexample[] = [];
-  for (const { part, search } of decided.invalid.toSorted((one, other) => one.part.size - other.part.size)) {
-    if (found.length > 0 && (clock.now() >= explainUntil || found.length === mostExplained)) break;
-    const deadline = clock.now() + minimiseMs * nanosPerMs;
-    const isOver = () => clock.now() >= deadline;
-    found.push(
-      briefly
-        ? briefly(part, search)
-        : counterexample(model, consistency, { part, beginnings: beginnings(search), isOver }),
-    );
-  }
   const [best, ...others] = found.toSorted(
     (one, other) => one.anomaly.operations.length - other.anomaly.operations.length,
   );

@@ -44,18 +44,19 @@ export function consistent(
     name: asked.join(','),
     summary: `the history is ${asked.join(' or ')}`,
     anomalies: asked.map(name => `not-${name}`),
-    check(history, budget) {
+    check(history, budget, announce) {
       const data = chosen ?? modelOf(history);
       const beginning = begun(data);
       refuseOtherData(asked, data);
       const holding = holdingOf(data);
-      if (holding) return isolation(holding, asked.map(isolationLevel)).check(history, budget);
+      if (holding) return isolation(holding, asked.map(isolationLevel)).check(history, budget, announce);
       const checkers = consistencyModels
         .filter(({ name }) => asked.includes(name))
         .map(({ name }) => {
           if (isGuarantee(name)) return guarantee(name, data, beginning);
           return name === 'linearizable' ? linearizable(beginning, { crew, bail }) : sequential(beginning);
         });
+      if (checkers.length === 1) return present(checkers[0]).check(history, budget, announce);
       return strongest(checkers, history, budget);
     },
   };

@@ -59,8 +59,9 @@ export function counterexample(model: Model, rules: Rules, { part, beginnings, i
   const isImpossible: Questions['isImpossible'] = (operations, from, steps = stepsPerQuestion) => {
     const starts = startsOf(model, { operations, from });
     if (starts === null) return false;
-    const search = rules.search(operations, from === 'initial' ? null : starts);
-    const outcome = isOver() ? 'paused' : search.run(steps, isOver);
+    const outcome = isOver()
+      ? 'paused'
+      : rules.search(operations, from === 'initial' ? null : starts).run(steps, isOver);
     if (outcome === 'paused') isMinimal = false;
     return outcome === 'invalid';
   };
@@ -105,7 +106,7 @@ function shortest(model: Model, beginnings: Refuted['beginnings'], means: Omit<M
     // Without hints nothing can be left out.
     const core = model.hints ? minimise(model, { ...means, found }) : found;
     if (best === null || core.operations.length < best.operations.length) best = core;
-    if (best.operations.length <= easyToFollow) break;
+    if (best.operations.length <= easyToFollow || means.isOver()) break;
   }
   return present(best);
 }

@@ -44,12 +44,13 @@ export function linearizable(given: Model, options: LinearizableOptions = {}): C
   const consistency: Consistency<Refuted> = {
     ...linearizability(model),
     crew: crew && ((history, work) => crew(model, history, work)),
-    ...(explain ? {} : { briefly: (part, refuted) => briefly(model, part, refuted) }),
+    briefly: (part, refuted) => briefly(model, part, refuted),
   };
   return {
     name: 'linearizable',
     summary: `each operation on the ${model.name} appears to take effect atomically between its invocation and its completion`,
-    check: (history, budget) => judgeKeys(model, history, consistency, { budget, clock, bail }),
+    check: (history, budget, announce) =>
+      judgeKeys(model, history, consistency, { budget, clock, bail, explain, announce }),
   };
 }
 

@@ -58,7 +58,7 @@ export function lastOperations(
   const latest = call[events[until]! >> 1]!;
   for (let length = fewEvents; ; length *= 2) {
     const begin = quietest(subhistory, { after: latest - 2 * length, until: latest - length });
-    const states = reachedStates(model, subhistory, begin);
+    const states = reachedStates(model, subhistory, begin, isOver);
     if (states === null) return null;
     const operations = windowOf(model, subhistory, { from: begin, to: until, keepInfos: true });
     const from = begin === 0 ? 'initial' : { states, earlier: returns.filter(rank => rank < begin).length };

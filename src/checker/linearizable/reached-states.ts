@@ -23,7 +23,12 @@ const effort = 2_000_000;
 const mostConfigurations = 4_000;
 
 /** Before the event of this rank. Null: it would take too long to tell. */
-export function reachedStates(model: Model, subhistory: Subhistory, rank: number): readonly unknown[] | null {
+export function reachedStates(
+  model: Model,
+  subhistory: Subhistory,
+  rank: number,
+  isOver: () => boolean = () => false,
+): readonly unknown[] | null {
   const { events, operation } = subhistory;
   const open = new Map<number, Operation>();
   let configurations: readonly Configuration[] = [{ state: model.initial, done: new Set() }];
@@ -44,7 +49,7 @@ export function reachedStates(model: Model, subhistory: Subhistory, rank: number
         continue;
       }
       steps += open.size;
-      if (steps > effort || agenda.size > mostConfigurations) return null;
+      if (steps > effort || agenda.size > mostConfigurations || isOver()) return null;
       for (const [next, candidate] of open) {
         if (done.has(next)) continue;
         for (const successor of model.step(state, candidate)) {

@@ -21,7 +21,8 @@ export function sequential(model: Model, clock: Clock = systemClock()): Checker 
   return {
     name: 'sequential',
     summary: `on each key, operations on the ${model.name} appear to run in a single order that respects process order`,
-    check: (history, budget) => judgeKeys(model, history, sequentialConsistency(model), { budget, clock }),
+    check: (history, budget, announce) =>
+      judgeKeys(model, history, sequentialConsistency(model), { budget, clock, announce }),
   };
 }
 

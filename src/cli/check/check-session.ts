@@ -6,7 +6,7 @@ import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { noticeSignals } from '../../base/time.ts';
 import { decisiveIn } from '../../checker/anomalies.ts';
-import { defaultBudget } from '../../checker/checker.ts';
+import { type Budget, defaultBudget } from '../../checker/checker.ts';
 import { recordOf } from '../../outcome/problems.ts';
 import { decideRun } from '../../outcome/run.ts';
 import { decideSuite, type SuiteDecision, type SuiteRun } from '../../outcome/suite.ts';
@@ -16,7 +16,7 @@ import { fileName } from '../../history/read/read.ts';
 import { judgeFile } from '../../session/judge-file.ts';
 import type { Judgement } from '../../judge/judging.ts';
 import { suiteLine, textReport } from '../../report/terminal/terminal.ts';
-import { verdictRecord } from '../../session/write-verdict.ts';
+import { verdictRecord } from '../../session/verdict-record.ts';
 import { printError } from '../failure.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { type ReadingFlags, readingOf } from '../reading.ts';
@@ -52,7 +52,7 @@ export async function checkSession(
       hint: 'use a number and a unit: 500ms, 15s, 2m',
     });
   }
-  const budget = { ...defaultBudget, timeMs };
+  const budget = budgetOf(timeMs);
   const reading = readingOf(flags);
   const initial = flags.initial === undefined ? undefined : initialOf(flags.initial);
   // Loaded only for a page: it needs much that a verdict does not.
@@ -63,7 +63,7 @@ export async function checkSession(
     const { bail = false, model, consistency, checker } = flags;
     const checkers = checker.length === 0 ? {} : { checkers: checker };
     const request = { file, reading, budget, bail, initial, model, consistency, ...checkers };
-    const judgement = await judgeFile(request, { signal: interrupt.signal }).catch((error: unknown) => {
+    const judgement = await judgeFile(request, { signal: interrupt.signal, mayBlock: true }).catch((error: unknown) => {
       throw file === name ? error : renamed(error, { file, name: fileName(name) });
     });
     await noticeSignals();
@@ -95,6 +95,12 @@ export async function checkSession(
   if (!flags.json && !recording && (files.length > 1 || interrupt.signal.aborted))
     process.stdout.write(suiteLine(suite, { colour: usesColour(), noun: 'file' }));
   return suite;
+}
+
+/** More time also allows more configurations, up to about 2 GB. */
+function budgetOf(timeMs: number): Budget {
+  const factor = Math.min(Math.max(timeMs / defaultBudget.timeMs, 1), 4);
+  return { timeMs, states: Math.round(factor * defaultBudget.states) };
 }
 
 /** The error without the name of a file of ours, which says nothing to the user. */

@@ -11,6 +11,7 @@ import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { imported, planRun } from '../../config/plan/plan-run.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { policyOf } from '../../config/policy.ts';
+import { storePromises } from '../../config/store-promises.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { waivedSignatures } from '../../outcome/quarantine.ts';
 import { runAgain } from '../../report/commands.ts';
@@ -67,13 +68,16 @@ export async function minimiseSession(target: string, flags: MinimiseFlags): Pro
 
 async function minimiseFile(file: string, flags: MinimiseFlags, { signal, budget }: Limits): Promise<void> {
   const { model, consistency, checker, out = '.' } = flags;
-  const request = asUserMeans({
-    file,
-    reading: readingOf(flags),
-    model,
-    consistency,
-    ...(checker && { checkers: await Promise.all(checker.map(name => imported<Checker>('checker', name))) }),
-  });
+  const request = asUserMeans(
+    {
+      file,
+      reading: readingOf(flags),
+      model,
+      consistency,
+      ...(checker && { checkers: await Promise.all(checker.map(name => imported<Checker>('checker', name))) }),
+    },
+    storePromises(),
+  );
   process.stdout.write(await smallestHistory(request, { out: writable(out), signal, budget, reproduce: null }));
 }
 

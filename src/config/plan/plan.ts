@@ -27,6 +27,7 @@ import type { SystemDefaults } from '../../system/system.ts';
 import type { Model } from '../../model/model.ts';
 import { holdingOf } from '../../model/transactional.ts';
 import { consistencyOf } from '../consistency.ts';
+import { storePromises } from '../store-promises.ts';
 import { nemesisByName } from '../nemesis/nemesis.ts';
 import { atPlace, type RunRequest } from '../request.ts';
 import { type ChosenSystem, chooseSystem } from './choose-system.ts';
@@ -163,7 +164,7 @@ function consistency(
 }
 
 function levelsFor(model: Model | null, asked: string): string {
-  const levels = consistencyOf(asked);
+  const levels = consistencyOf(asked, storePromises());
   if (model !== null) refuseOtherData(levels.split(','), model);
   return levels;
 }

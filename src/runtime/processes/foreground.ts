@@ -9,6 +9,7 @@
  */
 import { constants } from 'node:os';
 import { present } from '../../base/assert.ts';
+import { endingSignals } from '../../base/ending.ts';
 import { exitCode, OrdealError } from '../../base/errors.ts';
 import { repeatUntil, sleep, systemClock } from '../../base/time.ts';
 import { processStatus, processTree, sendSignal } from './process-group.ts';
@@ -18,8 +19,6 @@ export interface ForegroundEnding {
   readonly status: number;
   readonly isInterrupted: boolean;
 }
-
-export const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** How long the processes that got a signal are waited for. The command itself may take longer. */
 const graceMs = 10_000;

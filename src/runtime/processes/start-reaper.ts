@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { execa } from 'execa';
 import { assert } from '../../base/assert.ts';
+import { lastTasks } from '../../base/ending.ts';
 
 /** Resolves when the process has ended. */
 export interface Reaper extends PromiseLike<unknown> {
@@ -26,6 +27,7 @@ export function startReaper(program: string, ...words: readonly string[]): Reape
     stdio: ['pipe', 'ignore', 'ignore'],
   });
   running.add(reaper);
+  lastTasks.add(reapNow);
   void reaper.then(() => running.delete(reaper));
   // The harness must not keep running only because its reaper does.
   reaper.unref();
@@ -34,7 +36,7 @@ export function startReaper(program: string, ...words: readonly string[]): Reape
 }
 
 /** Lets all reapers begin, as if this process had ended, and resolves when they have finished. */
-export async function reapNow(): Promise<void> {
+async function reapNow(): Promise<void> {
   for (const reaper of running) reaper.stdin.end();
   await Promise.all(running);
 }

@@ -53,7 +53,7 @@ type Found = Decided<Refuted>;
 
 /** Returns null if the work cannot be distributed. */
 export function crew(model: Model, { operations }: History, work: Work): Found | null {
-  const threads = Math.min(availableParallelism(), mostThreads);
+  const threads = work.budget.threads ?? Math.min(availableParallelism(), mostThreads);
   if (!(operations instanceof ColumnOperations) || model.spansKeys === true) return null;
   const { columns } = operations;
   const grouped = work.parts[0]?.grouped;

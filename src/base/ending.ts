@@ -1,0 +1,7 @@
+/**
+ * What concerns the early end of this process. It is apart from the runtime, so that a command without nodes need not load that.
+ */
+export const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** The clean-up that a forced exit still waits for. */
+export const lastTasks = new Set<() => Promise<void>>();

@@ -1,0 +1,99 @@
+/**
+ * Runs a script of the build with V8's bytecode from an earlier start.
+ *
+ * The cache is in the user's cache folder, so the installation may be read-only. V8 trusts what it is given, so a
+ * file is used only if it is for this script and this Node, is intact, and nobody else can write it. Any problem
+ * with the cache means that the script is compiled as usual.
+ *
+ * Node's modules are not imported, because an import also loads their lazy parts.
+ */
+import type { Script } from 'node:vm';
+
+const fs = process.getBuiltinModule('node:fs');
+const path = process.getBuiltinModule('node:path');
+
+interface Cache {
+  /** V8 compiles only the functions that run, so each new kind of usage extends the cache. */
+  readonly usages: readonly string[];
+  readonly code: Buffer;
+}
+
+/** The value of the script; see `scripts/build.mjs`. */
+type Start = (require: (name: string) => unknown, load: (name: string) => Promise<unknown>, url: string) => void;
+
+const mostUsages = 64;
+const mostFiles = 8;
+
+/** The script is ASCII, and its first line is a comment with its hash. */
+export function runCached(url: URL, usage: string): void {
+  const source = fs.readFileSync(url, 'latin1');
+  const file = cacheFile(source.slice('// '.length, source.indexOf('\n')));
+  const cache = file === null ? null : readCache(file);
+  const vm = process.getBuiltinModule('node:vm');
+  const script = new vm.Script(source, { filename: url.href, ...(cache && { cachedData: cache.code }) });
+  const usages = cache && !script.cachedDataRejected ? cache.usages : [];
+  process.on('exit', status => {
+    const now = `${status} ${usage}`;
+    if (file !== null && usages.length < mostUsages && !usages.includes(now))
+      writeCache(file, script, [...usages, now]);
+  });
+  (script.runInThisContext() as Start)(builtIn, name => import(new URL(name, url).href), url.href);
+}
+
+/** Modules that few checks need are loaded on first use. */
+function builtIn(name: string): unknown {
+  const load = (): object => process.getBuiltinModule(name) ?? {};
+  if (!/child_process|crypto|zlib|worker_threads|:os$|:module$/.test(name)) return load();
+  return new Proxy({}, { get: (_, member) => Reflect.get(load(), member) as unknown });
+}
+
+function cacheFile(hash: string): string | null {
+  const { XDG_CACHE_HOME, HOME, NODE_DISABLE_COMPILE_CACHE } = process.env;
+  const root = XDG_CACHE_HOME || path.join(HOME ?? '', '.cache');
+  if (NODE_DISABLE_COMPILE_CACHE || !path.isAbsolute(root)) return null;
+  return path.join(root, 'ordeal', 'code', `${hash}-${process.version}-${process.platform}-${process.arch}`);
+}
+
+/** The file holds a checksum of the rest, a line of JSON with the usages, and the code. */
+function readCache(file: string): Cache | null {
+  let descriptor: number | undefined;
+  try {
+    descriptor = fs.openSync(file, 'r');
+    const { uid, mode } = fs.fstatSync(descriptor);
+    if (uid !== process.getuid?.() || (mode & 0o022) !== 0) return null;
+    const bytes = fs.readFileSync(descriptor);
+    const content = bytes.subarray(4);
+    if (!checksumOf(content).equals(bytes.subarray(0, 4))) return null;
+    const end = content.indexOf('\n');
+    return { usages: JSON.parse(content.toString('utf8', 0, end)) as string[], code: content.subarray(end + 1) };
+  } catch {
+    return null;
+  } finally {
+    if (descriptor !== undefined) fs.closeSync(descriptor);
+  }
+}
+
+function writeCache(file: string, script: Script, usages: readonly string[]): void {
+  const folder = path.dirname(file);
+  try {
+    // Not `recursive`, which never returns below /proc, and would create a missing home directory.
+    for (const each of [path.join(folder, '../..'), path.join(folder, '..'), folder]) {
+      if (!fs.existsSync(each)) fs.mkdirSync(each, 0o700);
+    }
+    const newestFirst = fs
+      .readdirSync(folder)
+      .map(name => path.join(folder, name))
+      .toSorted((one, other) => fs.statSync(other).mtimeMs - fs.statSync(one).mtimeMs);
+    for (const old of newestFirst.slice(mostFiles - 1)) fs.unlinkSync(old);
+    const content = Buffer.concat([Buffer.from(`${JSON.stringify(usages)}\n`), script.createCachedData()]);
+    const partial = `${file}.${process.pid}`;
+    fs.writeFileSync(partial, Buffer.concat([checksumOf(content), content]), { mode: 0o600, flag: 'wx' });
+    fs.renameSync(partial, file);
+  } catch {
+    // The next start is only slower.
+  }
+}
+
+function checksumOf(bytes: Buffer): Buffer {
+  return Buffer.from(Uint32Array.of(process.getBuiltinModule('node:zlib').crc32(bytes)).buffer);
+}

@@ -1,0 +1,20 @@
+#!/usr/bin/env node
+/**
+ * The executable. `check` often has less to do than Node needs to load its modules, so the build also packs it into
+ * one script, which starts from a code cache. Every other command is an ordinary module.
+ */
+import { runCached } from './code-cache.ts';
+
+// Node 22.1 and newer can cache ordinary modules too.
+const enableCompileCache = (): void =>
+  (process.getBuiltinModule('node:module') as { readonly enableCompileCache?: () => void }).enableCompileCache?.();
+
+const [command, ...words] = process.argv.slice(2);
+if (command === 'check') {
+  // The flags and the model decide which functions run.
+  const usage = words.filter((word, at) => word.startsWith('-') || /^(-m|--model)$/.test(words[at - 1] ?? ''));
+  runCached(new URL('chunks/check-script.js', import.meta.url), usage.map(word => word.split('=')[0]).join(' '));
+} else {
+  enableCompileCache();
+  await import('./main.ts');
+}
