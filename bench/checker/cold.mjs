@@ -1,99 +1,123 @@
 /**
- * What a user waits for: `ordeal check FILE` from its start to its end, beside Porcupine on the same file. Twelve histories
- * of 85 to 100,000 operations. Needs Go and bash, and a build.
+ * What a user waits for: `ordeal check FILE` from start to exit, beside Porcupine on the same file. Prints the section
+ * "From file to verdict" of `docs/evidence/benchmarks.md`. Needs Go, bash and GNU time.
  *
- *     npm run build && node bench/checker/cold.mjs [rounds=11]
+ *     npm run build && node bench/checker/cold.mjs [start] [compared] [hard] [growth]
  *
- * Prints a table in Markdown: medians of whole processes that take turns. Processor time is that of all threads, user and
- * system. `node -e 0` takes its turn as well, for it is what no program in Node can fall below.
- *
- * How it can mislead: of a history that is not linearizable, ours also finds and explains a small counterexample.
+ * A wrong verdict ends the benchmark.
  */
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { availableParallelism, cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { writeHistory } from './histories.mjs';
+import { compared, growing, hard, registers } from './cold-cases.mjs';
+import { writeForeignHistory } from './histories.mjs';
 import { modelOf } from './objects.mjs';
 import { buildPorcupine } from './rival.mjs';
 import { temporaryDirectory } from './temporary.mjs';
 
-const rounds = Number(process.argv[2] ?? 11);
 const directory = temporaryDirectory();
+const file = join(directory, 'history.jsonl');
 const ordeal = fileURLToPath(new URL('../../dist/ordeal.js', import.meta.url));
-const porcupine = buildPorcupine(directory);
-/** Seconds that Porcupine may search. */
-const limit = 10;
+// Loading extra certificates triples the cost of `node -e 0`.
+const { NODE_EXTRA_CA_CERTS: _, ...env } = { ...process.env, XDG_CACHE_HOME: directory, LC_ALL: 'C' };
+const limitSeconds = 10;
+const count = number => Math.round(number).toLocaleString('en');
+const ms = ({ seconds }) => count(1_000 * seconds);
+const sizeOf = ({ name, operations, clients }) => [name, count(operations), clients];
 
-const histories = [
-  { kind: 'cas', operations: 85, clients: 5 },
-  recorded('raft-under-swarm', 130),
-  recorded('stale-read', 151),
-  { kind: 'cas', operations: 200, clients: 5 },
-  { kind: 'cas', operations: 1_000, clients: 10, validity: 'stale', values: 20 },
-  { kind: 'queue', operations: 1_000, clients: 5 },
-  { kind: 'register', operations: 3_000, clients: 10 },
-  { kind: 'cas', operations: 10_000, clients: 5 },
-  { kind: 'register', operations: 10_000, clients: 10, info: 0.01 },
-  { kind: 'lock', operations: 10_000, clients: 30 },
-  { kind: 'cas', operations: 100_000, clients: 5 },
-  { kind: 'kv', operations: 100_000, clients: 30 },
-];
+const sections = { start, compared: comparison, hard: hardHistories, growth };
+const chosen = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(sections);
+for (const name of chosen) assert(name in sections, `the sections are ${Object.keys(sections).join(', ')}`);
+console.log(`## From file to verdict
 
-const floor = medians([[process.execPath, '-e', '0']])[0];
-console.log(`\`node -e 0\`: ${ms(floor.cpu)} ms of processor time, ${ms(floor.wall)} ms\n`);
-console.log('| history | operations | ordeal: processor | of `node -e 0` | wall | Porcupine: processor | wall |');
-console.log('| --- | ---: | ---: | ---: | ---: | ---: | ---: |');
-for (const history of histories) {
-  const { name, path, model, operations } = onDisk(history);
-  const [empty, ours, theirs] = medians([
-    [process.execPath, '-e', '0'],
-    [process.execPath, ordeal, 'check', path, '--model', model],
-    [porcupine, '-once', '-timeout', `${limit}s`, '-model', model, path],
-  ]);
-  const ratio = (ours.cpu / empty.cpu).toFixed(1);
-  const rival = theirs.wall >= limit ? ['none', `in ${limit} s`] : [`${ms(theirs.cpu)} ms`, `${ms(theirs.wall)} ms`];
-  const cells = [name, operations.toLocaleString('en'), `${ms(ours.cpu)} ms`, ratio, `${ms(ours.wall)} ms`, ...rival];
-  console.log(`| ${cells.join(' | ')} |`);
+\`node bench/checker/cold.mjs\` prints this section. Times are CPU time of whole processes, with \`NODE_EXTRA_CA_CERTS\` unset; short runs are medians of five. Machine: ${availableParallelism()} cores of ${cpus()[0].model}, Node ${process.versions.node}, load average ${loadavg()[0].toFixed(1)} at the start.`);
+for (const name of chosen) console.log(`\n${sections[name]()}`);
+
+function start() {
+  const command = checkOf(compared[0]);
+  const commands = [[process.execPath, '-e', '0'], command, ['env', 'NODE_DISABLE_COMPILE_CACHE=1', ...command]];
+  const rounds = Array.from({ length: 15 }, () => commands.map(each => once(each)));
+  const [node, cached, uncached] = commands.map((each, at) => median(rounds.map(round => round[at])));
+  assert.equal(cached.status, 0);
+  const ratio = ({ seconds }) => (seconds / node.seconds).toFixed(1);
+  return `Checking 200 operations takes ${ms(cached)} ms, **${ratio(cached)} times \`node -e 0\`** (${ratio(uncached)} times without the code cache).`;
 }
 
-/** One of the gallery in `histories/`. */
-function recorded(name, operations) {
-  const path = fileURLToPath(new URL(`../../histories/${name}.jsonl`, import.meta.url));
-  return { name: `recorded: ${name}`, path, model: 'cas-register', operations };
+function comparison() {
+  const porcupine = buildPorcupine(directory);
+  const ratios = [];
+  const rows = compared.map(spec => {
+    const ours = measured(checkOf(spec));
+    const theirs = measured([porcupine, '-once', '-timeout', '10m', '-model', modelOf[spec.kind], file]);
+    const isValid = spec.validity === 'valid';
+    assert.equal(ours.status, isValid ? 0 : 1, spec.name);
+    const cells = [...sizeOf(spec), `${ms(ours)} / ${count(ours.megabytes)}`];
+    if (theirs.isKilled) return [...cells, `Over ${limitSeconds} s`, ''];
+    assert.match(theirs.stdout, isValid ? /"valid"/ : /"invalid"/, spec.name);
+    ratios.push(ours.seconds / theirs.seconds);
+    return [...cells, `${ms(theirs)} / ${count(theirs.megabytes)}`, ratios.at(-1).toFixed(2)];
+  });
+  const mean = Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
+  return `${table(['History', 'Operations', 'Clients', 'ordeal (ms / MB)', 'Porcupine (ms / MB)', 'Ratio'], rows)}
+
+On the ${ratios.length} that both finish, the geometric mean is **${mean.toFixed(2)} times Porcupine**, which is faster on small, easy histories. Its times include parsing with Go's \`encoding/json\`; ordeal's include explaining failures.`;
 }
 
-function onDisk(history) {
-  if (history.path !== undefined) return history;
-  const spec = { info: 0, validity: 'valid', values: 5, seed: 1, ...history };
-  const path = join(directory, 'history.jsonl');
-  writeHistory(spec, path);
-  const details = [`${spec.clients} clients`, ...(spec.info > 0 ? [`${100 * spec.info} % crashed`] : [])];
-  const wrong = spec.validity === 'valid' ? '' : ', one stale read';
-  return { ...spec, name: `${spec.kind}, ${details.join(', ')}${wrong}`, path, model: modelOf[spec.kind] };
+function hardHistories() {
+  const decided = registers.filter(spec => {
+    const { status, seconds } = once(checkOf(spec), 3);
+    assert(status !== 1 || spec.faulty > 0, 'a correct register was rejected');
+    return status <= 1 && seconds <= 2;
+  });
+  const rows = hard.map(spec => {
+    const result = measured(checkOf(spec));
+    assert.notEqual(result.status, 1, spec.name);
+    return [...sizeOf(spec), result.status === 0 ? ms(result) : 'Undecided'];
+  });
+  return `**${decided.length} of ${registers.length}** CAS histories (five values, 1,000–10,000 operations, 10–20 clients, 10% timeouts, 0–50% stale reads in the second half) are decided within 2 s.
+
+${table(['Hard history', 'Operations', 'Clients', 'ms'], rows)}`;
 }
 
-/** Of each command, started in turn. Where one takes long, a few rounds are enough. */
-function medians(commands) {
-  const times = commands.map(() => []);
-  const begin = performance.now();
-  for (let round = 0; round < rounds && (round < 3 || performance.now() - begin < 30_000); round++) {
-    commands.forEach((command, index) => times[index].push(timesOf(command)));
-  }
-  return times.map(all => ({ wall: median(all.map(({ wall }) => wall)), cpu: median(all.map(({ cpu }) => cpu)) }));
+function growth() {
+  const rows = growing.map(spec => {
+    const [small, large] = [1, 10].map(factor => measured(checkOf({ ...spec, operations: factor * spec.operations }), 30));
+    for (const { status } of [small, large]) assert.equal(status, spec.faulty > 0 || spec.validity !== 'valid' ? 1 : 0, spec.name);
+    const factor = name => `×${(large[name] / small[name]).toFixed(1)}`;
+    return [spec.name, count(spec.operations), factor('seconds'), factor('megabytes')];
+  });
+  return table(['Ten times the operations', 'From', 'Time', 'Memory'], rows);
 }
 
-/** In seconds. Bash is told by the kernel what its child has used, which Node does not pass on. */
-function timesOf(command) {
-  const script = `TIMEFORMAT='%3R %3U %3S'; time "$@" >/dev/null 2>&1`;
-  const { stderr } = spawnSync('bash', ['-c', script, 'bash', ...command], { encoding: 'utf8' });
-  const [wall, user, system] = stderr.trim().split(' ').map(Number);
-  return { wall, cpu: user + system };
+/** Writes the history, and returns the command that checks it. */
+function checkOf(spec) {
+  writeForeignHistory(spec, file);
+  return [process.execPath, ordeal, 'check', file, '--model', modelOf[spec.kind], ...(spec.flags ?? [])];
 }
 
-function median(numbers) {
-  return numbers.toSorted((one, other) => one - other)[numbers.length >> 1];
+function measured(command, limit) {
+  const runs = [once(command, limit)];
+  while (runs[0].seconds < 0.8 && runs.length < 5) runs.push(once(command, limit));
+  return median(runs);
 }
 
-function ms(seconds) {
-  return Math.round(seconds * 1000).toLocaleString('en');
+/** Bash reports CPU time in milliseconds, and GNU time the peak memory. */
+function once(command, limit = limitSeconds) {
+  const script = `ulimit -t ${limit}; TIMEFORMAT='%3U %3S'; time "$@"`;
+  const words = ['-qf', '%M', 'bash', '-c', script, 'bash', ...command];
+  const { status, stdout, stderr, error } = spawnSync('time', words, { env, encoding: 'utf8' });
+  if (error) throw new Error('GNU time could not be run', { cause: error });
+  const [user, system, kilobytes] = stderr.trim().split(/\s+/).slice(-3).map(Number);
+  return { status, stdout, isKilled: status > 128, seconds: user + system, megabytes: (kilobytes * 1_024) / 1e6 };
+}
+
+function median(runs) {
+  return runs.toSorted((one, other) => one.seconds - other.seconds)[runs.length >> 1];
+}
+
+function table(titles, rows) {
+  const lines = [titles, ...rows].map(cells => `| ${cells.join(' | ')} |`);
+  return lines.toSpliced(1, 0, `|---|${'--:|'.repeat(titles.length - 1)}`).join('\n');
 }

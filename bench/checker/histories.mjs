@@ -14,7 +14,7 @@
  * - `values`: how many different values are written, for kinds that do not write unique values.
  */
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { encodeEvent, encodeHeader, encodeTrailer } from '../../build/history/record/codec.js';
 import { createObject, modelOf } from './objects.mjs';
 import { randomFrom } from './random.mjs';
@@ -121,6 +121,25 @@ export function writeHistory(spec, path) {
   writeSync(file, trailer);
   closeSync(file);
   return events;
+}
+
+/** Writes the history as Jepsen would: without a header, and a completion repeats its invocation. */
+export function writeForeignHistory(spec, path) {
+  const file = openSync(path, 'w');
+  const calls = new Map();
+  let text = '';
+  for (const event of eventsOf(spec)) {
+    const { process, type, time } = event;
+    if (type === 'invoke') calls.set(process, event);
+    const { f, key, value: argument } = calls.get(process);
+    const value = type === 'ok' && 'value' in event ? event.value : argument;
+    text += `${JSON.stringify({ process, type, f, key: key ?? undefined, value, time })}\n`;
+    if (text.length < 1 << 20) continue;
+    writeFileSync(file, text);
+    text = '';
+  }
+  writeFileSync(file, text);
+  closeSync(file);
 }
 
 function completion({ process, fate, f, to, refused, result }, index) {

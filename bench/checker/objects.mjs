@@ -15,6 +15,7 @@
  * - `fates(operation)`: what can happen to the operation if its client crashes: `now`, `late`, `never`.
  * - `owes(last)`: whether the client needs another operation after this one, even if the history has enough operations.
  */
+import { stores } from './stores.mjs';
 
 /** The names of the models that judge each kind. */
 export const modelOf = {
@@ -27,9 +28,11 @@ export const modelOf = {
   queue: 'queue',
   stack: 'stack',
   lock: 'mutex',
+  ...Object.fromEntries(Object.entries(stores).map(([kind, { model }]) => [kind, model])),
 };
 
 export function createObject(spec, random) {
+  if (spec.kind in stores) return stores[spec.kind].create(spec, random);
   switch (spec.kind) {
     case 'register':
     case 'unique':
@@ -60,7 +63,7 @@ const anyFate = ['now', 'now', 'late', 'never'];
  */
 function cells(spec, random) {
   const isSet = spec.kind === 'contains';
-  const count = spec.kind === 'kv' || isSet ? 100 : 1;
+  const count = spec.kind === 'kv' || isSet ? 100 : (spec.keys ?? 1);
   const follows = spec.validity !== 'valid';
   const all = Array.from({ length: count }, () => ({
     value: isSet ? false : null,
@@ -84,7 +87,7 @@ function cells(spec, random) {
         const f = elements[random.below(3)];
         return f === 'contains' ? { f, value: number, cell } : { f, value: number, cell, to: f === 'add' };
       }
-      const key = spec.kind === 'kv' ? `k${number}` : null;
+      const key = count > 1 ? `k${number}` : null;
       const choice = spec.kind === 'cas' ? random.below(3) : random.below(2);
       if (choice === 0) return { f: 'read', key, cell };
       const to = anyValue();

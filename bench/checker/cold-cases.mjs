@@ -1,0 +1,56 @@
+/**
+ * The histories of `cold.mjs`, as specs for `histories.mjs`. `flags` are added to `ordeal check`.
+ */
+
+function history(name, kind, [operations, clients], more = {}) {
+  return { name, kind, operations, clients, info: 0, validity: 'valid', values: 5, faulty: 0, seed: 1, ...more };
+}
+
+const [timeouts, invalid] = [{ info: 0.02 }, { validity: 'stale' }];
+
+export const compared = [
+  history('CAS', 'cas', [200, 5]),
+  history('CAS, timeouts, invalid', 'cas', [200, 10], { ...timeouts, ...invalid }),
+  history('CAS, invalid', 'cas', [1_000, 10], invalid),
+  history('CAS, timeouts', 'cas', [1_000, 20], timeouts),
+  history('Register, three values', 'register', [2_000, 50], { values: 3 }),
+  history('Queue', 'queue', [2_000, 5]),
+  history('KV, 10 keys, invalid', 'texts', [5_000, 10], { keys: 10, ...invalid }),
+  history('CAS', 'cas', [10_000, 5]),
+  history('CAS, invalid', 'cas', [10_000, 10], invalid),
+  history('Register, unique values, timeouts, invalid', 'unique', [10_000, 10], { ...timeouts, ...invalid }),
+  history('Mutex', 'lock', [10_000, 30]),
+  history('CAS, 100 keys, timeouts', 'cas', [20_000, 30], { keys: 100, ...timeouts }),
+  history('KV, 50 keys', 'texts', [100_000, 50], { keys: 50 }),
+  history('CAS', 'cas', [100_000, 5]),
+  history('CAS, 200 keys, timeouts, invalid', 'cas', [100_000, 50], { keys: 200, ...timeouts, ...invalid }),
+  history('CAS, 1,000 keys', 'cas', [1_000_000, 30], { keys: 1_000 }),
+];
+
+export const registers = [1_000, 2_000, 5_000, 10_000].flatMap(operations =>
+  [10, 15, 20].flatMap(clients =>
+    [0, 0.02, 0.1, 0.5].map((faulty, seed) => history('CAS', 'lagging', [operations, clients], { info: 0.1, faulty, seed })),
+  ),
+);
+
+const lagging = level => ({ info: 0.05, faulty: 0.3, flags: ['--consistency', level] });
+
+/** All of these are valid. */
+export const hard = [
+  history('KV, one key', 'texts', [1_000, 20]),
+  history('Queue, five values', 'repeating-queue', [200, 5]),
+  history('Queue, five values, timeouts', 'repeating-queue', [1_000, 10], { info: 0.05 }),
+  history('Stack, five values', 'repeating-stack', [1_000, 10]),
+  history('Stack, timeouts', 'stack', [300, 10], { info: 0.05 }),
+  history('Register transactions, stale snapshots, `serializable`', 'rw-register', [2_000, 50], lagging('serializable')),
+  history('The same, `read-committed`', 'rw-register', [10_000, 50], lagging('read-committed')),
+];
+
+/** Each is also measured with ten times the operations. */
+export const growing = [
+  history('CAS', 'cas', [40_000, 10], timeouts),
+  history('Register, invalid', 'unique', [40_000, 10], invalid),
+  history('Set, invalid', 'lossy', [40_000, 10], { info: 0.01, faulty: 0.1 }),
+  history('List transactions, invalid', 'list-append', [10_000, 10], { faulty: 0.1 }),
+  history('Register transactions, invalid', 'rw-register', [10_000, 10], { faulty: 0.1 }),
+];
