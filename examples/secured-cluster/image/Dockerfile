@@ -1,0 +1,5 @@
+FROM debian:bookworm-slim
+RUN echo 'deb http://deb.debian.org/debian bookworm-backports main' > /etc/apt/sources.list.d/backports.list \
+ && apt-get update \
+ && apt-get install -y --no-install-recommends valkey-server \
+ && rm -rf /var/lib/apt/lists/*
