@@ -1,5 +1,5 @@
 /**
- * Every protocol that ordeal speaks. A new one is a folder beside this file and a line here.
+ * Every protocol that ordeal speaks. A new one is a folder beside this file and a line here and in `signatures.ts`.
  */
 import { amqpProtocol } from './amqp/amqp.ts';
 import { cassandraProtocol } from './cassandra/cassandra.ts';
@@ -41,20 +41,3 @@ export const protocols: readonly Protocol[] = [
   filesProtocol,
   webHdfsProtocol,
 ];
-
-/**
- * The protocol that a service probably speaks, judging by the name of its image (`quay.io/coreos/etcd:v3.5.17`), and otherwise by
- * its ports. `port` is where its clients usually connect.
- */
-export function likelyProtocol(
-  image: string | null,
-  ports: readonly number[],
-): { readonly name: string; readonly port: number } | null {
-  const [last = ''] = (image?.split('/').at(-1) ?? '').split(/[:@]/);
-  const [byName] = protocols
-    .filter(({ name, alike = [] }) => [name, ...alike].some(word => last.includes(word)))
-    .toSorted((left, right) => right.name.length - left.name.length);
-  const found = byName ?? protocols.find(protocol => ports.includes(protocol.ports[0] ?? 0));
-  const port = found?.ports[0];
-  return found && port !== undefined ? { name: found.name, port } : null;
-}

@@ -22,7 +22,7 @@ import type { ConnectOptions } from './socket.ts';
 /** `S` is the schema of the settings: `--set reads=serializable`. */
 export interface Protocol<S extends z.ZodObject = z.ZodObject> {
   readonly name: string;
-  /** Other stores that speak it: `client: valkey`. They also stand in the names of images. */
+  /** Other stores that speak it: `client: valkey`. */
   readonly alike?: readonly string[];
   /** One line for `ordeal list clients`. */
   readonly summary: string;

@@ -115,6 +115,7 @@ RECORDING_INCOMPLETE: Some transactions could not be saved, so races may be miss
 RUNNER: Recorded in `verdict.json` when a fault could not be injected or undone.
 RUN_GOES_ON: The run is still active or was killed moments ago. Wait and retry.
 SECRET_TOO_LONG: Secrets exceed 32,000 bytes in total. Mount large ones as files.
+SELF_TEST_FAILED: The configuration that `ordeal init --observe` wrote did not pass a run without faults.
 SETUP_FAILED: A `setup` command failed or its node died. See the printed output and the node's log.
 SPLIT_SECRET: A command would split a secret into words, defeating redaction. Write the command as a list.
 STORE_NOT_SET_UP: The self-test found existing data, or nodes that do not see each other's writes.

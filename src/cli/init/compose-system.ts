@@ -1,75 +1,111 @@
-/**
- * Describes the system of a compose file: which services are its nodes, and how a client talks to them.
- *
- * This is a guess that the user can correct. Services that share an image are taken for the nodes, and of several such groups the
- * largest, then one that publishes a port, then a known store; the others support them.
- */
-import { join } from 'node:path';
-import { groupBy } from '../../base/group-by.ts';
+/** Writes the `system` of a Compose project. Every line that was not observed carries a `# guess:` comment with its reason. */
+import { basename, isAbsolute, join } from 'node:path';
+import { OrdealError } from '../../base/errors.ts';
 import { countOf } from '../../base/text.ts';
-import { loadCompose } from '../../config/compose/compose.ts';
-import { composeFileIn } from '../../config/compose/project.ts';
-import type { Service } from '../../config/compose/service.ts';
+import { type Compose, loadCompose } from '../../config/compose/compose.ts';
+import { composeFileIn, invalidCompose, settingsIn } from '../../config/compose/project.ts';
 import { startedWith } from '../../config/compose/started.ts';
 import { UserEnvironment } from '../../config/environment/user-environment.ts';
-import { likelyProtocol } from '../../client/catalogue.ts';
+import { type Candidate, candidatesOf } from './candidates.ts';
+import { connectionBlock } from './connection-block.ts';
 import { describedClient } from './described-client.ts';
-import { type FoundSystem, inYaml } from './found-system.ts';
+import { type FoundSystem, guess, inYaml } from './found-system.ts';
+import { type Group, type Layout, layoutOf } from './layout.ts';
 
-/** Null when there is no compose file. Throws when ordeal cannot run it. */
-export function composeSystem(folder: string): FoundSystem | null {
-  const file = composeFileIn(folder);
-  if (file === null) return null;
-  const compose = loadCompose({ file: join(folder, file), environment: new UserEnvironment(process.env) });
-  const nodes = likelyNodes([...compose.services]);
-  const own = nodes.map(([name]) => name);
-  const others = [...startedWith(own, compose).services.keys()].filter(name => !own.includes(name));
-  const support = others.length === 0 ? '' : `, supported by ${others.join(', ')}`;
-  const client = describedClient(imageOf(nodes), portsOf(nodes));
+export interface FoundProject {
+  /** As the configuration names them. */
+  readonly files: readonly string[];
+  readonly compose: Compose;
+  readonly environment: UserEnvironment;
+  readonly candidates: readonly Candidate[];
+  /** Whether a run without faults has passed. */
+  readonly isProven?: boolean;
+}
+
+/** Null when no file is given and the folder has none. */
+export function findProject(folder: string, given: readonly string[] = []): FoundProject | null {
+  const usual = [settingsIn(folder, process.env).listed, composeFileIn(folder) ?? []].map(names => [names].flat());
+  const files = [given, ...usual].find(names => names.length > 0) ?? [];
+  const [file, ...others] = files.map(name => (isAbsolute(name) ? name : join(folder, name)));
+  if (file === undefined) return null;
+  const environment = new UserEnvironment(process.env);
+  const compose = loadCompose({ file, overrides: others.length > 0 ? others : undefined, environment });
+  if (compose.services.size > 0) return { files, compose, environment, candidates: candidatesOf(compose) };
+  throw new OrdealError(`${basename(file)} has no services`, { code: invalidCompose, place: { file } });
+}
+
+/** Throws when ordeal cannot run the nodes. */
+export function composeSystem({ files, compose, environment, candidates, isProven }: FoundProject): FoundSystem {
+  const layout = layoutOf(candidates);
+  const { front, behind } = layout;
+  const [own, others] = [namesOf(front), behind.flatMap(({ members }) => namesOf(members))];
+  const nodes = [...own, ...others];
+  const support = [...startedWith(nodes, compose).services.keys()].filter(name => !nodes.includes(name));
+  const sample = front.find(({ known }) => known) ?? front.find(({ port }) => port);
+  const client = describedClient({
+    known: sample?.known ?? null,
+    speaks: sample?.speaks,
+    isVariant: front.some(({ isVariant }) => isVariant),
+    port: sample?.port,
+    portDoubt: portDoubt(front),
+  });
+  const connection = connectionBlock(front, environment);
+  const lines = [
+    `compose: ${inYaml(files.length > 1 ? files : files[0])}`,
+    ...nodeLines(layout),
+    ...(connection.line ? [connection.line + guess(isProven ? null : "from the nodes' settings and defaults")] : []),
+  ];
+  const more = (words: string, names: readonly string[]): string =>
+    names.length > 0 ? `, ${words} ${names.join(', ')}` : '';
   return {
-    found: `${file} with ${countOf(own.length, 'node')}: ${own.join(', ')}${support}${client.found}`,
-    system: `system:
-  compose: ${file}
-  nodes: ${inYaml(own)}  # long-running services; faults never affect other services
-  # data: {${own[0]}: /data}  # the data directory of a node, if the compose file has no volume for it
-${client.system}`,
-    todo: client.todo,
+    found: `${files.join(', ')} with ${countOf(own.length, 'node')}: ${own.join(', ')}${more('with faults also on', others)}${more('supported by', support)}${client.found}`,
+    system: `system:\n${indented(lines).join('\n')}\n${client.system}`,
+    todo: [client.todo ?? [], connection.todo].flat().join('\nto do: ') || undefined,
+    isTemplate: client.isTemplate,
   };
 }
 
-type Named = readonly [string, Service];
-
-const endsAtOnce = /^((\/usr)?\/bin\/)?((ba)?sh -c )?(true|echo|exit)( [^;&|\n]*)?$/;
-
-/** Services that cannot be run are nodes only if there is no other one; then the error says why. A job may share the nodes' image. */
-function likelyNodes(services: readonly Named[]): readonly Named[] {
-  const isJob = ([name, { container: own }]: Named): boolean =>
-    endsAtOnce.test([own.entrypoint ?? [], own.command ?? []].flat().join(' ')) ||
-    services.some(([, { container }]) => container.dependsOn?.[name] === 'completed');
-  const usable = services.filter(
-    each => each[1].refusal === null && each[1].hasReplicas && !each[1].onDemand && !isJob(each),
-  );
-  const groups = groupBy(usable.length > 0 ? usable : services, ([, { container }]) => JSON.stringify(container.image));
-  const [nodes = []] = [...groups.values()].toSorted(
-    (left, right) =>
-      right.length - left.length ||
-      Number(portsOf(right).length > 0) - Number(portsOf(left).length > 0) ||
-      Number(isKnown(right)) - Number(isKnown(left)),
-  );
-  return nodes;
+function nodeLines({ front, behind, rivals }: Layout): readonly string[] {
+  const unseen = portDoubt(front) && 'from images, commands and depends_on';
+  const doubt = rivals.length > 0 ? `the store could also be ${namesOf(rivals).join(', ')}` : unseen;
+  const ports = portsOf(front);
+  const lines = [
+    `nodes: ${inYaml(namesOf(front))}${guess(doubt ?? (behind.length > 0 ? 'these serve the clients' : null))}`,
+    ...(typeof ports === 'object' ? [`ports: ${inYaml(ports)}${guess(portDoubt(front))}`] : []),
+    "# data: /data  # a node's data directory, for disk faults",
+  ];
+  if (behind.length === 0) return lines;
+  const name = behind.some(group => group.name === 'store') ? 'front' : 'store';
+  return ['groups:', ...indented([`${name}:`, ...indented(lines), ...behind.map(groupLine)])];
 }
 
-function isKnown(group: readonly Named[]): boolean {
-  return likelyProtocol(imageOf(group), portsOf(group)) !== null;
+function groupLine({ name, members, protocol }: Group): string {
+  const group = { nodes: namesOf(members), clients: false, protocol, ports: portsOf(members) };
+  return `${inYaml(name || 'others')}: ${inYaml(group)}${guess('the store depends on these')}`;
 }
 
-/** Null for an image that is built here. */
-function imageOf([first]: readonly Named[]): string | null {
-  const image = first?.[1].container.image;
-  return !image || image.build ? null : image.name;
+/** One number if the nodes agree. A node that declares no port gets that of the others. */
+function portsOf(nodes: readonly Candidate[]): number | Readonly<Record<string, number>> | undefined {
+  const [first, ...others] = new Set(nodes.flatMap(({ port }) => port ?? []));
+  if (first === undefined || others.length === 0) return first;
+  return Object.fromEntries(nodes.map(({ name, port = first }) => [name, port]));
 }
 
-/** Often only one of several nodes publishes its ports. */
-function portsOf(group: readonly Named[]): readonly number[] {
-  return group.find(([, { ports }]) => ports.length > 0)?.[1].ports ?? [];
+const portReasons = {
+  observed: null,
+  settings: 'port from the settings',
+  usual: 'default port',
+  declared: 'first known port',
+};
+
+function portDoubt(nodes: readonly Candidate[]): string | null {
+  return nodes.map(({ portFrom }) => portReasons[portFrom]).find(Boolean) ?? null;
+}
+
+function namesOf(nodes: readonly Candidate[]): readonly string[] {
+  return nodes.map(({ name }) => name);
+}
+
+function indented(lines: readonly string[]): readonly string[] {
+  return lines.map(line => `  ${line}`);
 }

@@ -2,24 +2,40 @@
  * The client in a configuration for a store of the user's: that of a built-in store if it probably speaks its protocol, otherwise
  * HTTP requests to adapt.
  */
-import { likelyProtocol } from '../../client/catalogue.ts';
-import type { FoundSystem } from './found-system.ts';
+import { genericSignatures } from '../../client/signatures.ts';
+import type { Known } from './candidates.ts';
+import { type FoundSystem, guess } from './found-system.ts';
 
-/** `image` is null for one that is built here. `system` is only the member `client`, and `found` the end of a sentence. */
-export function describedClient(image: string | null, ports: readonly number[]): FoundSystem {
-  const protocol = likelyProtocol(image, ports);
-  if (protocol) {
-    const own = ports.length === 0 || ports.includes(protocol.port) ? protocol.port : ports[0];
+interface Server {
+  readonly known: Known | null;
+  readonly speaks?: string | undefined;
+  readonly isVariant?: boolean;
+  readonly port: number | undefined;
+  /** Null if the port was observed. */
+  readonly portDoubt: string | null;
+}
+
+/** `system` is only the member `client`, and `found` the end of a sentence. */
+export function describedClient({
+  known,
+  speaks = known?.signature.protocol,
+  isVariant,
+  port,
+  portDoubt,
+}: Server): FoundSystem {
+  if (known && !genericSignatures.includes(known.signature)) {
+    const { signature, product, by } = known;
+    const { protocol } = (isVariant && signature.variant) || signature;
+    const mark = guess(by === 'greeting' ? null : `protocol from the ${by}`, portDoubt);
     return {
-      system: `  client: {system: ${protocol.name}, ports: [${own}]}\n`,
-      found: `; using the ${protocol.name} client`,
+      system: `  client: {system: ${protocol}, ports: [${port ?? product.port}]}${mark}\n`,
+      found: `; using the ${protocol} client`,
     };
   }
-  const [port, ...others] = ports;
-  const also = others.length === 0 ? '' : `  # it also listens on ${others.join(', ')}`;
   return {
-    system: `  client:
-    port: ${port === undefined ? '8080  # none is declared' : `${port}${also}`}
+    isTemplate: true,
+    system: `  client:${guess('no built-in protocol was recognised, so these HTTP requests are examples')}
+    port: ${port ?? 8080}${guess(port === undefined ? 'no port is declared' : portDoubt)}
     # Adapt these requests. An unlisted response counts as an unknown outcome.
     functions:
       read: {request: 'GET /kv/{key}', ok: {status: 200, value: $.value}, not-found: null}
@@ -28,6 +44,9 @@ export function describedClient(image: string | null, ports: readonly number[]):
       cas: {request: {method: POST, path: '/kv/{key}', body: {from: '{from}', to: '{to}'}}, ok: [200, 204], refused: 409}
 `,
     found: '',
-    todo: 'adapt the port and requests to your store (see docs/guides/http-clients.md)',
+    todo:
+      speaks === 'grpc'
+        ? `port ${port} seems to speak gRPC: replace the requests with calls from your .proto file`
+        : 'adapt the port and requests to your store',
   };
 }

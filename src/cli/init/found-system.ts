@@ -1,6 +1,8 @@
 /** What `ordeal init` finds in a folder, and what the configuration says about it. */
 import { stringify } from 'yaml';
 
+export const configurationName = 'ordeal.yaml';
+
 export interface FoundSystem {
   /** For people: `node.py speaks the Maelstrom protocol`. */
   readonly found: string;
@@ -9,6 +11,16 @@ export interface FoundSystem {
   readonly workload?: string;
   /** What is left for the user to do before the first run. */
   readonly todo?: string | undefined;
+  /** Whether the client's requests are only examples. */
+  readonly isTemplate?: boolean | undefined;
+  /** Whether its nodes probably keep their data only in memory. */
+  readonly isVolatile?: boolean;
+}
+
+/** The comment that marks a line as a guess. Empty without a reason for doubt. */
+export function guess(...reasons: readonly (string | null)[]): string {
+  const given = reasons.filter(reason => reason !== null);
+  return given.length > 0 ? `  # guess: ${given.join('; ')}` : '';
 }
 
 /** On one line, in quotes only where it needs them. */

@@ -17,7 +17,7 @@ export function foundTests(folder: string): string | null {
   const name = composeFileIn(folder);
   if (name === null || !hasOwnTests(folder)) return null;
   const file = join(folder, name);
-  const { services } = loadCompose({ file, environment: new UserEnvironment({}) });
+  const { services } = loadCompose({ file, environment: new UserEnvironment(process.env) });
   const builds = [...services.values()].flatMap(({ container: { image } }) => image.build ?? []);
   const files = builds.flatMap(({ directory, dockerfile = 'Dockerfile' }) => [
     resolve(directory, dockerfile),

@@ -3,15 +3,22 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { knownByPort } from './candidates.ts';
 import { describedClient } from './described-client.ts';
 import type { FoundSystem } from './found-system.ts';
+import { lastStage } from './service-settings.ts';
 
 /** Null when there is no Dockerfile. */
 export function imageSystem(folder: string): FoundSystem | null {
   const path = join(folder, 'Dockerfile');
   if (!existsSync(path)) return null;
-  const ports = exposedPorts(readFileSync(path, 'utf8'));
-  const client = describedClient(null, ports);
+  const { ports } = lastStage(readFileSync(path, 'utf8'));
+  const known = knownByPort(ports);
+  const client = describedClient({
+    known,
+    port: known?.product.port ?? ports[0],
+    portDoubt: `it exposes ${ports.join(', ')}`,
+  });
   return {
     found: `a Dockerfile, for a store with 1 node${client.found}`,
     system: `system:
@@ -23,11 +30,4 @@ export function imageSystem(folder: string): FoundSystem | null {
 ${client.system}`,
     todo: client.todo,
   };
-}
-
-/** The TCP ports that the last stage exposes. */
-function exposedPorts(dockerfile: string): readonly number[] {
-  const [last = ''] = dockerfile.split(/^\s*FROM\s/im).slice(-1);
-  const words = [...last.matchAll(/^\s*EXPOSE\s+(.+)$/gim)].flatMap(([, ports = '']) => ports.trim().split(/\s+/));
-  return words.flatMap(word => /^(\d+)(?:\/tcp)?$/i.exec(word)?.[1] ?? []).map(Number);
 }

@@ -1,56 +1,111 @@
 /**
  * `ordeal init`: writes a configuration for what is in the current folder, and says what it found and how to go on.
  */
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { Command } from 'commander';
 import { OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { hide } from '../../base/secrets/secrets.ts';
+import { shellWord } from '../../base/text.ts';
 import { makePlan } from '../../config/plan/plan.ts';
 import { parseRunFile } from '../../config/run-file.ts';
-import { composeSystem } from './compose-system.ts';
-import { type FoundSystem, inYaml } from './found-system.ts';
+import { composeSystem, type FoundProject, findProject } from './compose-system.ts';
+import { configurationName as file, type FoundSystem, inYaml } from './found-system.ts';
 import { foundTests } from './found-tests.ts';
 import { imageSystem } from './image-system.ts';
 import { stdioProgram } from './stdio-program.ts';
+import { mayObserve, tryProject } from './trial-run.ts';
 
-const file = 'ordeal.yaml';
+interface Flags {
+  readonly force?: boolean;
+  readonly observe?: boolean;
+}
 
 export const subcommand = new Command('init')
   .description(
     `Writes a configuration, ${file}, for the compose file, Maelstrom node or Dockerfile in this folder, or else for the toy store. Antithesis test templates need no configuration.`,
   )
+  .argument(
+    '[compose-files...]',
+    'the compose file, and any files to merge into it (default: as docker compose finds them)',
+  )
+  .option(
+    '--observe',
+    'start the compose project to find its nodes, ports and protocol, and self-test the result (default: ask in a terminal)',
+  )
+  .option('--no-observe', 'start nothing, and guess from the files')
   .option('--force', `overwrite an existing ${file}, and write it even if Antithesis tests are found`)
-  .action(({ force = false }: { readonly force?: boolean }) => {
-    const tests = force ? null : foundTests('.');
-    if (tests !== null) {
-      process.stdout.write(
-        `found: ${tests}\nnext:  npx ordeal run .\nor:    npx ordeal init --force, if these are not Antithesis tests\n`,
-      );
-      return;
-    }
-    const { text, found, todo } = initialFile('.');
-    write(text, force);
-    const toDo = todo === undefined ? '' : `to do: ${todo}\n`;
-    process.stdout.write(`found: ${found}\nwrote: ${file}\n${toDo}next:  npx ordeal run ${file} --profile gate\n`);
-  });
+  .action(init);
+
+async function init(files: readonly string[], { force = false, observe }: Flags): Promise<void> {
+  const tests = force || files.length > 0 ? null : foundTests('.');
+  if (tests !== null) {
+    process.stdout.write(
+      `found: ${tests}\nnext:  npx ordeal run .\nor:    npx ordeal init --force, if these are not Antithesis tests\n`,
+    );
+    return;
+  }
+  if (!force && existsSync(file))
+    throw new OrdealError(`${file} already exists`, { code: 'FILE_EXISTS', hint: '--force replaces it' });
+  const guessed = findProject('.', files);
+  if (observe && !guessed) {
+    const hint = 'name it: ordeal init --observe FILE';
+    throw new OrdealError('--observe needs a compose file, and this folder has none', {
+      code: 'CANNOT_READ_COMPOSE',
+      hint,
+    });
+  }
+  const trial = guessed && (observe ?? (await mayObserve(guessed))) ? await tryProject(guessed) : null;
+  const { text, found, todo } = initialFile('.', trial?.project ?? guessed);
+  write(text, force);
+  const again = ['npx ordeal init --observe --force', ...files.map(name => shellWord(name))].join(' ');
+  const lines = [
+    `found: ${found}`,
+    `wrote: ${file}${trial?.project.isProven ? ' (self-test passed)' : trial?.failure ? ' (self-test failed)' : ''}`,
+    text.includes('# guess:') && `to do: check the lines marked "guess"${guessed && !trial ? `, or run ${again}` : ''}`,
+    todo && `to do: ${todo}`,
+    `next:  npx ordeal run ${file} --profile gate`,
+    `night: ${audit}`,
+  ];
+  process.stdout.write(hide(`${lines.filter(Boolean).join('\n')}\n`));
+  if (trial?.failure) throw trial.failure;
+}
+
+const audit = `npx ordeal audit ${file} --for 30m`;
 
 /** A configuration that can be planned. What the system usually runs stands in it, to be changed. */
-export function initialFile(folder: string): FoundSystem & { readonly text: string } {
-  const found = composeSystem(folder) ?? stdioProgram(folder) ?? imageSystem(folder) ?? toy;
+export function initialFile(
+  folder: string,
+  project: FoundProject | null = findProject(folder),
+): FoundSystem & { readonly text: string } {
+  const found = project ? composeSystem(project) : (stdioProgram(folder) ?? imageSystem(folder) ?? toy);
   const { request } = parseRunFile(found.system, join(folder, file), { environment: process.env });
-  const { workload, nemesis } = makePlan({ ...request, ...(found.workload ? { workload: found.workload } : {}) });
-  const text = `${schemaLine(folder)}# npx ordeal run ${file} --profile gate
+  const { workload, nemesis, nodes } = makePlan({
+    ...request,
+    ...(found.workload ? { workload: found.workload } : {}),
+  });
+  const [faults, summary] = gateFaults(found, nodes.length);
+  const text = `${schemaLine(folder)}# On every change: npx ordeal run ${file} --profile gate
+# Every night:     ${audit}
 ${found.system}
 workload: ${workload}  # what the clients do (npx ordeal list workloads)
 nemesis: ${inYaml(nemesis)}  # the faults to inject (npx ordeal list nemeses)
 
 profiles:  # named overrides; any option is allowed here
-  gate: {time-limit: 15s}
-  nightly: {time-limit: 10m}
+  gate: {time-limit: 15s, nemesis: ${faults}}  # ${summary}
+  nightly: {time-limit: 10m, nemesis: ${faults}}  # the same for longer; the audit covers more
 `;
   return { ...found, text };
+}
+
+function gateFaults({ isVolatile }: FoundSystem, nodes: number): readonly [nemesis: string, summary: string] {
+  if (isVolatile)
+    return [
+      '[partition-random-halves, pause-one]',
+      'if the nodes persist their data, use nemesis: gate, which adds kills',
+    ];
+  return nodes > 1 ? ['gate', 'partitions, pauses and kills'] : ['gate-one-node', 'pauses and kills'];
 }
 
 const toy: FoundSystem = {
@@ -70,10 +125,6 @@ function write(text: string, force: boolean): void {
   try {
     writeFileSync(file, hide(text), { flag: force ? 'w' : 'wx' });
   } catch (error) {
-    const exists = (error as NodeJS.ErrnoException).code === 'EEXIST';
-    throw new OrdealError(exists ? `${file} already exists` : `cannot write ${(error as Error).message}`, {
-      code: exists ? 'FILE_EXISTS' : 'CANNOT_WRITE',
-      hint: exists ? '--force replaces it' : null,
-    });
+    throw new OrdealError(`cannot write ${(error as Error).message}`, { code: 'CANNOT_WRITE' });
   }
 }

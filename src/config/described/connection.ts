@@ -88,13 +88,15 @@ function isSet({ value }: Field): boolean {
   return value !== undefined && value !== null;
 }
 
-/** The environment, and then the `.env` of the compose project, as for the services. */
+/** The environment, and then the `.env` of the compose project and the secrets in its other files of variables. */
 function variablesOf(system: Field, { directory, environment }: FileContext): Lookup {
   const compose = memberOf(system, 'compose');
   const [file] = [compose.value].flat();
   if (typeof file !== 'string') return environment.lookup;
   const path = resolve(directory, file);
-  return name => environment.withDefaults(resolve(/\.(ya?ml|json)$/.test(path) ? dirname(path) : path, '.env'))(name);
+  return name =>
+    environment.withDefaults(resolve(/\.(ya?ml|json)$/.test(path) ? dirname(path) : path, '.env'))(name) ??
+    environment.secrets.find(secret => secret.name === name)?.value;
 }
 
 function tlsOf(field: Field, reading: Reading): DeclaredTls | undefined {

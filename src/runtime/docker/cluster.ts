@@ -42,6 +42,7 @@ import { backupControl } from './pod/backups.ts';
 import { Commands } from './pod/commands.ts';
 import { clockControl, diskControl, excusedMembers, resourceControl, versionControl } from './pod/controls.ts';
 import { type Holder, holderData } from './pod/holder.ts';
+import { listeners } from './pod/open-ports.ts';
 import { Pod } from './pod/pod.ts';
 import { powerControl } from './pod/power-loss.ts';
 import { canMount, stallControl } from './pod/real-disk.ts';
@@ -283,6 +284,12 @@ export class DockerCluster implements Cluster {
     const states = await Promise.all(support.map(({ name }) => this.stateOf(name).catch(() => null)));
     const alive = support.filter((_, index) => states[index]?.Running !== false).map(({ name }) => name);
     return [...this.pods.keys(), ...alive, ...(spared?.keys() ?? [])];
+  }
+
+  /** The TCP ports on which the node accepts connections from other hosts, in ascending order. */
+  async listeningPorts(name: NodeName): Promise<readonly number[]> {
+    const ports = await listeners(this.pod(name).parts.holder.shell);
+    return [...ports.keys()].filter(port => ports.get(port)).toSorted((a, b) => a - b);
   }
 
   /** Of a node or a supporting container, in the engine's own terms. */

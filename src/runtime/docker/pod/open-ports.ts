@@ -7,6 +7,14 @@ import type { HolderShell } from './holder-shell.ts';
 
 /** `it listens on 8080, 9090 (only for itself)`, or that it does not listen at all. */
 export async function openPorts(shell: Pick<HolderShell, 'run'>): Promise<string> {
+  const ports = await listeners(shell);
+  if (ports.size === 0) return 'it listens on no port';
+  const words = [...ports].map(([port, isOpen]) => `${port}${isOpen ? '' : ' (loopback only)'}`);
+  return `it listens on ${words.join(', ')}`;
+}
+
+/** For each TCP port, whether other hosts can reach it. */
+export async function listeners(shell: Pick<HolderShell, 'run'>): Promise<ReadonlyMap<number, boolean>> {
   // Where IPv6 is off, the second file is missing.
   const table = await shell.run('cat /proc/net/tcp; cat /proc/net/tcp6 2>/dev/null || true');
   const ports = new Map<number, boolean>();
@@ -15,11 +23,9 @@ export async function openPorts(shell: Pick<HolderShell, 'run'>): Promise<string
     const number = Number.parseInt(port, 16);
     ports.set(number, (ports.get(number) ?? false) || !loopback.test(address));
   }
-  if (ports.size === 0) return 'it listens on no port';
-  const words = [...ports].map(([port, isOpen]) => `${port}${isOpen ? '' : ' (loopback only)'}`);
-  return `it listens on ${words.join(', ')}`;
+  return ports;
 }
 
 /** 127.0.0.11, as the kernel writes it: the engine answers questions for names there. */
 const dockerResolver = '0B00007F';
-const loopback = /^(.{6}7F|0{24}01000000)$/;
+const loopback = /^(.{6}7F|0{24}01000000|0{16}FFFF0000.{6}7F)$/;

@@ -1,0 +1,109 @@
+/** Guesses from its definition what each service is: a known server, an unknown one, or a job or tool beside the store. */
+import { type Product, type Signature, settingIn } from '../../client/signature.ts';
+import { signatures } from '../../client/signatures.ts';
+import type { Compose } from '../../config/compose/compose.ts';
+import type { Service } from '../../config/compose/service.ts';
+import { looksLikeJob, looksLikeTool } from './auxiliary.ts';
+import { type ServiceSettings, settingsOf, wordsIn } from './service-settings.ts';
+
+export interface Known {
+  readonly signature: Signature;
+  readonly product: Product;
+  readonly by: 'greeting' | 'command' | 'image' | 'settings' | 'service name' | 'port';
+}
+
+export interface Candidate extends ServiceSettings {
+  readonly name: string;
+  readonly service: Service;
+  readonly known: Known | null;
+  /** The protocol of its port, if that was observed. */
+  readonly speaks?: string;
+  /** A proxy, user interface or monitor. */
+  readonly isTool: boolean;
+  /** A tool or a job. */
+  readonly isAuxiliary: boolean;
+  readonly port: number | undefined;
+  readonly portFrom: 'observed' | 'settings' | 'usual' | 'declared';
+  /** Whether it needs the variant of its signature. */
+  readonly isVariant: boolean;
+  readonly tls: boolean;
+}
+
+export function candidatesOf({ services }: Compose): readonly Candidate[] {
+  const usual = [...services].filter(([, { hasReplicas, onDemand }]) => hasReplicas && !onDemand);
+  const all = usual.length > 0 ? usual : [...services];
+  return all.map(([name, service]) => {
+    const settings = settingsOf(name, service);
+    const known = recognise(name, settings);
+    const isAwaited = all.some(([, { container }]) => container.dependsOn?.[name] === 'completed');
+    // A word in every name, as in demo-db1 and demo-db2, says nothing about one service.
+    const ownWords = wordsIn(name).filter(word => !all.every(([other]) => wordsIn(other).includes(word)));
+    const isTool = known?.by !== 'command' && looksLikeTool(ownWords, settings);
+    return {
+      ...settings,
+      ...portOf(settings, known, service),
+      name,
+      service,
+      known,
+      isTool,
+      isAuxiliary: isAwaited || isTool || looksLikeJob(ownWords, settings, known?.by === 'command'),
+      isVariant: known?.signature.variant?.settings.test(settings.text) ?? false,
+      tls: known?.product.tls?.test(settings.text) ?? false,
+    };
+  });
+}
+
+const products = signatures.flatMap(signature => signature.products.map(product => ({ signature, product })));
+
+/** Tries the strongest evidence first. */
+function recognise(name: string, { image, programs, text, ownText, ports }: ServiceSettings): Known | null {
+  const tests: readonly (readonly [Known['by'], (product: Product) => boolean | undefined])[] = [
+    ['command', ({ program }) => programs.some(word => program?.test(word))],
+    ['image', product => product.image?.test(image)],
+    ['settings', ({ marker }) => marker?.test(ownText)],
+    [
+      'service name',
+      product => product.image?.test(stemOf(name)) && (ports.length === 0 || ports.includes(product.port)),
+    ],
+  ];
+  const possible = products.filter(({ product }) => product.when?.test(text) ?? true);
+  for (const [by, matches] of tests) {
+    const found = possible.find(({ product }) => matches(product));
+    if (found) return { ...found, by };
+  }
+  return knownByPort(ports);
+}
+
+/** Too many programs use these. */
+const commonPorts = [4000, 4001, 6666, 8080, 9000];
+
+export function knownByPort(ports: readonly number[]): Known | null {
+  const found = products.find(
+    ({ product: { port, when, backend } }) => !when && !backend && ports.includes(port) && !commonPorts.includes(port),
+  );
+  return found ? { ...found, by: 'port' } : null;
+}
+
+function portOf(
+  { text, ports }: ServiceSettings,
+  known: Known | null,
+  { healthy }: Service,
+): Pick<Candidate, 'port' | 'portFrom'> {
+  const checked = portIn(/https?:\/\/\S+/.exec(healthy?.test.join(' ') ?? '')?.[0]);
+  if (!known) return { port: checked ?? ports[0], portFrom: 'declared' };
+  const set = known.product.portSettings?.map(each => portIn(settingIn(text, [each]))).find(Boolean);
+  return set ? { port: set, portFrom: 'settings' } : { port: known.product.port, portFrom: 'usual' };
+}
+
+/** A number, or the port of the first address in a list. */
+function portIn(value = ''): number | undefined {
+  const port = Number(/(?:^|:)(\d+)(?![\d.])/.exec(value)?.[1]);
+  return port > 0 && port < 65_536 ? port : undefined;
+}
+
+/** `db` for `db-1`, `db02` and `db-a`. */
+export function stemOf(name: string): string {
+  return wordsIn(name)
+    .filter(word => word.length > 1)
+    .join('-');
+}

@@ -1,0 +1,46 @@
+/** Writes the `connection` block from the credentials in the settings of the nodes. A secret is written only by its name. */
+import { protocols } from '../../client/catalogue.ts';
+import { type Setting, settingIn } from '../../client/signature.ts';
+import type { UserEnvironment } from '../../config/environment/user-environment.ts';
+import type { Candidate } from './candidates.ts';
+import { inYaml } from './found-system.ts';
+
+interface Block {
+  /** Null when the nodes seem to need nothing. */
+  readonly line: string | null;
+  readonly todo: readonly string[];
+}
+
+export function connectionBlock(nodes: readonly Candidate[], environment: UserEnvironment): Block {
+  const known = nodes.find(node => node.known)?.known;
+  const { logins = [], database } = known?.product ?? {};
+  const text = nodes.map(node => node.text).join('\n');
+  const login = logins.find(({ password }) => settingIn(text, password)) ?? logins.at(-1);
+  const accepted: readonly string[] = protocols.find(({ name }) => name === known?.signature.protocol)
+    ?.connectionKeys ?? ['tls'];
+  const todo: string[] = [];
+  const written = (key: string, settings: readonly Setting[] | undefined): string | undefined => {
+    const value = settingIn(text, settings);
+    if (value === undefined || settings?.includes(value)) return value;
+    const secret = environment.secrets.find(each => each.value === value);
+    if (secret) return `\${${secret.name}}`;
+    if (!environment.wouldLeak(key, value) && !/^\$|\$\{/.test(value)) return value;
+    todo.push(`set connection.${key}; it is not copied, because it may be a secret`);
+    return undefined;
+  };
+  const tls = nodes.some(node => node.tls) ? { insecure: true } : undefined;
+  const all = {
+    user: written('user', login?.user),
+    password: written('password', login?.password),
+    database: written('database', database),
+    tls,
+  };
+  if (!all.password && /^\w*PASS(WORD)?_FILE=/m.test(text))
+    todo.push('set connection.password; the nodes read it from a file');
+  if (tls)
+    todo.push(
+      'to verify the servers, replace tls.insecure with ca; add cert and key if they require a client certificate',
+    );
+  const entries = Object.entries(all).filter(([key, value]) => value !== undefined && accepted.includes(key));
+  return { line: entries.length > 0 ? `connection: ${inYaml(Object.fromEntries(entries))}` : null, todo };
+}

@@ -1,0 +1,138 @@
+/**
+ * Chooses the store among the services of a project, and divides it into the nodes that get clients and the groups behind them.
+ * A cluster that another one depends on, such as etcd below Patroni, is its coordinator and gets only faults.
+ */
+import { groupBy } from '../../base/group-by.ts';
+import { settingIn } from '../../client/signature.ts';
+import { type Candidate, stemOf } from './candidates.ts';
+
+type Family = readonly Candidate[];
+
+export interface Group {
+  readonly name: string;
+  readonly members: Family;
+  /** The built-in client that tells whether a coordinator is ready. */
+  readonly protocol?: string;
+}
+
+export interface Layout {
+  readonly front: Family;
+  readonly behind: readonly Group[];
+  /** Other services that could be the store. */
+  readonly rivals: Family;
+}
+
+export function layoutOf(all: Family): Layout {
+  // A store that cannot be run is still chosen, so that the user learns why.
+  const servers = preferring(all, each => !each.isAuxiliary);
+  const families = Array.from(groupBy(servers, each => familyOf(each, servers)).values(), family =>
+    preferring(
+      preferring(family, each => canRun(each, all)),
+      each => !each.known?.product.isAgent,
+    ),
+  );
+  const stores = preferring(families, family => !families.some(other => coordinates(family, other)));
+  const rank = (family: Family): readonly number[] =>
+    [
+      family.length > 1,
+      family.length > 1 && family.some(({ known }) => known),
+      family.length,
+      family.every(each => canRun(each, all)),
+      family.some(({ ports, portFrom }) => ports.length > 0 || portFrom === 'observed'),
+      family.some(({ known }) => known),
+    ].map(Number);
+  const [store = []] = stores.toSorted(
+    (a, b) =>
+      rank(b)
+        .map((value, at) => value - (rank(a)[at] ?? 0))
+        .find(Boolean) ?? 0,
+  );
+  const [front, ...roles] = rolesOf(store);
+  const coordinators = families.filter(family => coordinates(family, store) && family.every(each => canRun(each, all)));
+  const below = coordinators.flatMap(members => {
+    const known = members[0]?.known;
+    return known && uses(store, members) && !known.product.backend
+      ? [{ name: known.product.family, members, ...(isOpen(members) && { protocol: known.signature.protocol }) }]
+      : [];
+  });
+  const rivals = families.filter(family => family !== store && !below.some(({ members }) => members === family));
+  const listening = all.filter(each => each.speaks && !each.isTool && !servers.includes(each));
+  return { front: front?.members ?? [], behind: [...roles, ...below], rivals: [...rivals.flat(), ...listening] };
+}
+
+/** A group without clients gets no connection settings. */
+function isOpen(members: Family): boolean {
+  return members.every(
+    ({ tls, text, known }) => !tls && !known?.product.logins?.some(({ password }) => settingIn(text, password)),
+  );
+}
+
+/** Those that pass the test, or all if none does. */
+function preferring<T>(all: readonly T[], test: (each: T) => boolean): readonly T[] {
+  return all.some(test) ? all.filter(test) : all;
+}
+
+export function canRun({ service }: Candidate, all: Family): boolean {
+  return (
+    service.refusal === null && all.every(other => !service.container.dependsOn?.[other.name] || canRun(other, all))
+  );
+}
+
+/** Often only one node of a cluster declares its ports, so a port alone does not set a service apart from its image. */
+function familyOf(candidate: Candidate, all: Family): string {
+  const { known, service } = candidate;
+  if (known && known.by !== 'port') return known.product.family;
+  const { image } = service.container;
+  const imageOf = (other: Candidate): string => JSON.stringify(other.service.container.image);
+  const twin = all.find(
+    other =>
+      other.known &&
+      other.known.by !== 'port' &&
+      imageOf(other) === imageOf(candidate) &&
+      stemOf(other.name) === stemOf(candidate.name),
+  );
+  // The images of one store's roles tend to share a prefix: vendor/store-meta and vendor/store-data.
+  return twin?.known?.product.family ?? (image.build ? JSON.stringify(image) : image.name.replace(/[-:@][^/]*$/, ''));
+}
+
+function coordinates(lower: Family, upper: Family): boolean {
+  const supports = (family: Family): boolean => family.some(({ known }) => known?.signature.supportsOthers);
+  if (lower === upper || !supports(lower)) return false;
+  const isKnown = upper.some(({ known }) => known);
+  if (!uses(upper, lower)) return isKnown && !supports(upper) && upper.length > 1;
+  // A single unknown service on top of a cluster is more likely its client.
+  return isKnown || upper.length > 1 || lower.length === 1;
+}
+
+/** By `depends_on`, or by a host name in the settings. */
+function uses(upper: Family, lower: Family): boolean {
+  const names = lower.flatMap(({ name, service }) => [name, ...(service.container.aliases ?? [])]);
+  return upper.some(({ service, text }) => {
+    const mentioned = new Set(text.replace(/^image=.*/m, '').match(/[\w.-]+/g));
+    return names.some(name => service.container.dependsOn?.[name] !== undefined || mentioned.has(name));
+  });
+}
+
+/** The role that gets clients comes first. */
+function rolesOf(store: Family): readonly Group[] {
+  if (store.some(({ known }) => known && known.by !== 'port')) {
+    const roles = Array.from(
+      groupBy(store, ({ known }) => known?.product.backend ?? ''),
+      ([name, members]) => ({ name, members }),
+    );
+    return roles.toSorted(
+      (a, b) => Number(b.name === '') - Number(a.name === '') || b.members.length - a.members.length,
+    );
+  }
+  // Roles of an unknown store differ in their names, and also in their images or subcommands.
+  const kindOf = ({ image, words }: Candidate): string =>
+    [image, ...words.slice(0, 2).filter(word => /^[a-z/][a-z/_-]+$/.test(word))].join(' ');
+  const kinds = Array.from(groupBy(store, kindOf).values(), members => ({
+    name: stemOf(members[0]?.name ?? ''),
+    members,
+  }));
+  if (new Set(kinds.map(({ name }) => name || null)).size < kinds.length) return [{ name: '', members: store }];
+  const users = (role: Group): number =>
+    kinds.filter(other => other !== role && uses(other.members, role.members)).length;
+  return kinds.toSorted((a, b) => users(a) - users(b) || b.members.length - a.members.length);
+}

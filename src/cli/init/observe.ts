@@ -1,0 +1,131 @@
+/**
+ * Starts a project in a network of its own and watches it: which services keep running, which ports they listen on, and which
+ * protocol each port speaks. Only these containers are contacted, and they are removed afterwards.
+ */
+import { Random } from '../../base/random.ts';
+import { type Clock, nanosPerMs, sleep } from '../../base/time.ts';
+import { type Greeted, identify } from '../../client/greet.ts';
+import { signatures } from '../../client/signatures.ts';
+import { startedWith } from '../../config/compose/started.ts';
+import { composeContainers, podOf } from '../../config/described/nodes.ts';
+import { DockerCluster } from '../../runtime/docker/cluster.ts';
+import { present } from '../../base/assert.ts';
+import { orElse } from '../../base/or-else.ts';
+import type { Candidate } from './candidates.ts';
+import type { FoundProject } from './compose-system.ts';
+import { layoutOf } from './layout.ts';
+import { isSettled, type Sighting, withSighting } from './sighting.ts';
+
+export interface ObserveOptions {
+  /** For the logs of the containers. */
+  readonly directory: string;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly onProgress: (sentence: string) => void;
+}
+
+/** How long nothing must change: when all servers answer, when only the expected nodes do, and otherwise. */
+const quietMs = { all: 2_000, nodes: 15_000, none: 60_000 };
+const longestMs = 180_000;
+
+export async function observe(project: FoundProject, options: ObserveOptions): Promise<FoundProject> {
+  const { clock, signal, onProgress } = options;
+  const { front, behind } = layoutOf(project.candidates);
+  const expected = [...front, ...behind.flatMap(({ members }) => members)];
+  await using cluster = await start(project, expected, options);
+  const watched = project.candidates.filter(({ name }) => cluster.nodes.some(node => node.name === name));
+  const seen = new Map<Candidate, Sighting>();
+  const begin = clock.now();
+  let changed = begin;
+  const settled = (each: Candidate): boolean => !seen.has(each) || isSettled(each, present(seen.get(each)));
+  for (;;) {
+    await Promise.all(
+      watched.map(async each => {
+        const before = seen.get(each);
+        const now = await look(each, { ...options, cluster, before });
+        seen.set(each, now);
+        if (before && describe(before) === describe(now)) return;
+        changed = clock.now();
+        onProgress(`${each.name} ${describe(now)}`);
+      }),
+    );
+    const stage = !expected.every(settled)
+      ? 'none'
+      : watched.every(each => each.isAuxiliary || settled(each))
+        ? 'all'
+        : 'nodes';
+    if (clock.now() > Math.min(changed + quietMs[stage] * nanosPerMs, begin + longestMs * nanosPerMs)) break;
+    await sleep(clock, 500, signal);
+  }
+  return { ...project, candidates: project.candidates.map(each => withSighting(each, seen.get(each))) };
+}
+
+/** Every service runs as a node, whose sockets can be listed, except for jobs that others wait for. */
+async function start(
+  { compose, candidates }: FoundProject,
+  expected: readonly Candidate[],
+  options: ObserveOptions,
+): Promise<DockerCluster> {
+  const { services } = startedWith(
+    expected.map(({ name }) => name),
+    compose,
+  );
+  const isAwaited = (name: string, condition: string): boolean =>
+    [...services.values()].some(({ container }) => container.dependsOn?.[name] === condition);
+  const nodes = [...services.keys()].filter(name => !isAwaited(name, 'completed'));
+  const { pods: _, ...shared } = composeContainers({ ...compose, services }, nodes, (_name, service) =>
+    podOf(service, null),
+  );
+  const wellKnown = signatures.flatMap(({ products }) => products.at(-1)?.port ?? []);
+  return await DockerCluster.start({
+    ...options,
+    ...shared,
+    nodes,
+    random: Random.fromSeed('init'),
+    readyDeadlineMs: longestMs,
+    pod({ name }) {
+      const { ports = [], port, known } = candidates.find(each => each.name === name) ?? {};
+      // Where container addresses cannot be reached, only these ports can be greeted.
+      const likely = new Set([ports, port ?? [], known ? [] : wellKnown].flat());
+      return { ...podOf(present(services.get(name)), null), ports: [...likely], mayEnd: true };
+    },
+    async ready(name, cluster) {
+      const health = isAwaited(name, 'healthy') ? (await cluster.stateOf(name)).Health : undefined;
+      return !health || health.Status === 'healthy' ? null : `its health check says ${health.Status}`;
+    },
+  });
+}
+
+interface Looking extends ObserveOptions {
+  readonly cluster: DockerCluster;
+  readonly before: Sighting | undefined;
+}
+
+async function look(candidate: Candidate, { cluster, before, clock, signal }: Looking): Promise<Sighting> {
+  const { name, known, port: likely } = candidate;
+  const { Running, ExitCode } = await cluster.stateOf(name);
+  if (!Running) return { exitCode: ExitCode, ports: new Map() };
+  const isExpected = (greeted?: Greeted | null): boolean => Boolean(greeted && greeted.signature === known?.signature);
+  const greet = async (port: number): Promise<Greeted | null> => {
+    const earlier = before?.ports.get(port) ?? null;
+    const endpoint = orElse(() => cluster.endpoint(name, port), null);
+    // A server that is starting may answer with a plain HTTP error at first.
+    if (!endpoint || (earlier && (!known || isExpected(earlier)))) return earlier;
+    return (await identify({ endpoint, clock, signal }, known?.signature)) ?? earlier;
+  };
+  const listening = await cluster.listeningPorts(name);
+  const main = likely !== undefined && listening.includes(likely) ? await greet(likely) : null;
+  // Peer ports are left alone once the client port is found.
+  const greeted = listening.map(
+    async port => [port, port === likely ? main : isExpected(main) ? null : await greet(port)] as const,
+  );
+  return { exitCode: null, ports: new Map(await Promise.all(greeted)) };
+}
+
+function describe({ exitCode, ports }: Sighting): string {
+  if (exitCode !== null) return `exited with code ${exitCode}`;
+  const words = Array.from(ports, ([port, greeted]) =>
+    greeted ? `${port} (${greeted.signature.protocol}${greeted.tls ? ', TLS' : ''})` : port,
+  );
+  return words.length > 0 ? `listens on ${words.join(', ')}` : 'is running';
+}

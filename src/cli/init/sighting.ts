@@ -1,0 +1,62 @@
+/** Corrects the guesses about a service with what was seen while it ran. */
+import type { Greeted } from '../../client/greet.ts';
+import { genericSignatures } from '../../client/signatures.ts';
+import type { Candidate } from './candidates.ts';
+
+export interface Sighting {
+  /** Null while it runs. */
+  readonly exitCode: number | null;
+  /** The ports that it listens on; null where no protocol was recognised. */
+  readonly ports: ReadonlyMap<number, Greeted | null>;
+}
+
+/** Whether the service has shown what it is. Many servers open their peer ports long before the one for clients. */
+export function isSettled({ known, port }: Candidate, { exitCode, ports }: Sighting): boolean {
+  const answers = [...ports.values()].filter(each => each !== null);
+  if (exitCode !== null || answers.some(each => isSpecific(each) || each.signature === known?.signature)) return true;
+  if (known && !known.product.backend) return false;
+  return port === undefined ? ports.size > 0 : ports.has(port);
+}
+
+export function withSighting(candidate: Candidate, sighting: Sighting | undefined): Candidate {
+  if (!sighting) return candidate;
+  const { exitCode, ports } = sighting;
+  const { known, port: likely } = candidate;
+  if (ports.size === 0) {
+    // A server that crashed or hangs stays a node: the self-test then reports it, instead of passing without it.
+    const isServer = exitCode === null ? known !== null || likely !== undefined : exitCode !== 0;
+    return { ...candidate, isAuxiliary: candidate.isAuxiliary || !isServer };
+  }
+  const score = ([port, greeted]: readonly [number, Greeted | null]): number => {
+    const protocol =
+      !greeted || known?.product.backend ? 0 : greeted.signature === known?.signature ? 6 : isSpecific(greeted) ? 4 : 2;
+    return protocol + Number(port === likely);
+  };
+  const [[port, greeted] = [likely, null]] = [...ports].toSorted((a, b) => score(b) - score(a));
+  if (known?.product.backend) return { ...candidate, port, portFrom: 'observed' };
+  const isExpected = greeted !== null && greeted.signature === known?.signature;
+  const isStrong = known !== null && known.by !== 'port' && known.by !== 'service name';
+  // The client port of a known server may require a certificate, while its metrics port answers.
+  if (isStrong && !isExpected && !(greeted && isSpecific(greeted))) return candidate;
+  if (!greeted) return { ...candidate, port, portFrom: 'declared' };
+  const { signature, tls } = greeted;
+  const usual = isSpecific(greeted) ? signature.products.at(-1) : undefined;
+  const product = isExpected && isStrong ? known.product : (usual ?? null);
+  const isOnlyChoice =
+    [...ports.values()].filter(each => each && (!usual || each.signature === signature)).length === 1;
+  return {
+    ...candidate,
+    known: product && { signature, product, by: 'greeting' },
+    speaks: signature.protocol,
+    // Whatever its name suggests, it is a server, unless it is a proxy.
+    isAuxiliary: candidate.isTool || (candidate.isAuxiliary && !usual),
+    port,
+    portFrom: isOnlyChoice ? 'observed' : 'declared',
+    tls: tls || (candidate.tls && port === likely),
+    isVariant: greeted.isVariant || (signature.variant?.settings.test(candidate.text) ?? false),
+  };
+}
+
+function isSpecific({ signature }: Greeted): boolean {
+  return !genericSignatures.includes(signature);
+}
