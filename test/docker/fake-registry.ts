@@ -12,6 +12,15 @@ import { archive } from '../../src/runtime/docker/container/container.ts';
 
 const media = 'application/vnd.docker';
 
+interface Options {
+  readonly layers: readonly string[];
+  readonly silent?: boolean;
+  /** `user:password` */
+  readonly login?: string;
+  /** The only architecture in the image's manifest list. */
+  readonly onlyFor?: string;
+}
+
 export class FakeRegistry implements Disposable {
   readonly address: string;
   /** Resolves when the engine has asked for a layer. */
@@ -19,21 +28,26 @@ export class FakeRegistry implements Disposable {
   private readonly server: Server;
 
   /** `silent`: the headers of a layer are sent, and its content never is. */
-  static async open(options: { readonly layers: readonly string[]; readonly silent?: boolean }): Promise<FakeRegistry> {
+  static async open(options: Options): Promise<FakeRegistry> {
     let onAsked = (): void => undefined;
     const asked = new Promise<void>(resolve => {
       onAsked = resolve;
     });
-    const { contents, manifest, layers } = await imageOf(options.layers);
+    const { contents, manifest, list, layers } = await imageOf(options.layers, options.onlyFor);
     const server = createServer((request, response) => {
+      if (options.login && request.headers.authorization !== `Basic ${btoa(options.login)}`) {
+        response.writeHead(401, { 'WWW-Authenticate': 'Basic realm="test"' }).end();
+        return;
+      }
       const digest = /(sha256:\w+)$/.exec(request.url ?? '')?.[1] ?? '';
       const isManifest = request.url?.includes('/manifests/') ?? false;
-      const body = isManifest ? manifest : (contents.get(digest) ?? Buffer.from('{}'));
+      const isList = options.onlyFor && digest !== digestOf(manifest);
+      const body = isManifest ? (isList ? list : manifest) : (contents.get(digest) ?? Buffer.from('{}'));
       response.setHeader('Docker-Distribution-Api-Version', 'registry/2.0');
       response.setHeader('Content-Length', body.length);
       if (isManifest) {
-        response.setHeader('Content-Type', `${media}.distribution.manifest.v2+json`);
-        response.setHeader('Docker-Content-Digest', digestOf(manifest));
+        response.setHeader('Content-Type', `${media}.distribution.manifest${isList ? '.list' : ''}.v2+json`);
+        response.setHeader('Docker-Content-Digest', digestOf(body));
       }
       if (layers.has(digest)) onAsked();
       if (options.silent === true && layers.has(digest)) response.flushHeaders();
@@ -55,12 +69,15 @@ export class FakeRegistry implements Disposable {
   }
 }
 
-async function imageOf(texts: readonly string[]) {
+async function imageOf(
+  texts: readonly string[],
+  architecture: string = process.arch === 'x64' ? 'amd64' : process.arch,
+) {
   const archives = await Promise.all(texts.map((text, index) => buffer(archive({ [`/file-${index}`]: text }))));
   const packed = archives.map(bytes => gzipSync(bytes));
   const config = Buffer.from(
     JSON.stringify({
-      architecture: process.arch === 'x64' ? 'amd64' : process.arch,
+      architecture,
       os: 'linux',
       config: { Cmd: ['/file-0'] },
       rootfs: { type: 'layers', diff_ids: archives.map(digestOf) },
@@ -80,7 +97,13 @@ async function imageOf(texts: readonly string[]) {
     }),
   );
   const layers = new Set(packed.map(digestOf));
-  return { manifest, layers, contents: new Map([config, ...packed].map(bytes => [digestOf(bytes), bytes])) };
+  const manifests = [
+    { ...described(manifest, 'distribution.manifest.v2+json'), platform: { os: 'linux', architecture } },
+  ];
+  const list = Buffer.from(
+    JSON.stringify({ schemaVersion: 2, mediaType: `${media}.distribution.manifest.list.v2+json`, manifests }),
+  );
+  return { manifest, list, layers, contents: new Map([config, ...packed].map(bytes => [digestOf(bytes), bytes])) };
 }
 
 function digestOf(bytes: Buffer): string {

@@ -123,7 +123,8 @@ function schemaLine(folder: string): string {
 
 function write(text: string, force: boolean): void {
   try {
-    writeFileSync(file, hide(text), { flag: force ? 'w' : 'wx' });
+    // Secrets are in it only by name. Redacting would break it where a variable's value is a word such as postgres.
+    writeFileSync(file, text, { flag: force ? 'w' : 'wx' });
   } catch (error) {
     throw new OrdealError(`cannot write ${(error as Error).message}`, { code: 'CANNOT_WRITE' });
   }

@@ -88,7 +88,7 @@ function isSet({ value }: Field): boolean {
   return value !== undefined && value !== null;
 }
 
-/** The environment, and then the `.env` of the compose project and the secrets in its other files of variables. */
+/** The environment, and then the `.env` of the compose project and its other files of variables. */
 function variablesOf(system: Field, { directory, environment }: FileContext): Lookup {
   const compose = memberOf(system, 'compose');
   const [file] = [compose.value].flat();
@@ -96,7 +96,7 @@ function variablesOf(system: Field, { directory, environment }: FileContext): Lo
   const path = resolve(directory, file);
   return name =>
     environment.withDefaults(resolve(/\.(ya?ml|json)$/.test(path) ? dirname(path) : path, '.env'))(name) ??
-    environment.secrets.find(secret => secret.name === name)?.value;
+    environment.fromFiles(name);
 }
 
 function tlsOf(field: Field, reading: Reading): DeclaredTls | undefined {

@@ -41,6 +41,7 @@ export class UserEnvironment {
   private readonly publicNames: readonly string[];
   private clear = '';
   private readonly taken: Taken[] = [];
+  private readonly read = new Map<string, string>();
 
   constructor(variables: Variables, publicNames: readonly string[] = []) {
     // Without a prototype, so that `constructor` is a name like any other.
@@ -105,6 +106,11 @@ export class UserEnvironment {
     }
   }
 
+  /** A variable of any file that has been read, such as the `env_file` of a service. */
+  fromFiles(name: string): string | undefined {
+    return this.taken.find(secret => secret.name === name)?.value ?? this.read.get(name);
+  }
+
   /** Whether this value is a secret that has not been registered. */
   wouldLeak(variable: string, value: string): boolean {
     return this.isSecret(variable, value) && this.taken.every(other => other.value !== value);
@@ -116,6 +122,7 @@ export class UserEnvironment {
 
   /** Returns the value, which comes from this file if one is given. Throws `SECRET_TOO_LONG`. */
   take(variable: string, value: string | undefined, source?: Omit<Source, 'variable'>): string | undefined {
+    if (source && value !== undefined && !this.read.has(variable)) this.read.set(variable, value);
     if (value === undefined || !this.isSecret(variable, value) || this.taken.some(other => other.value === value))
       return value;
     if (Buffer.byteLength(value + this.taken.map(other => other.value).join('')) > mostBytes) {

@@ -20,6 +20,8 @@ export interface ImageSpec {
     readonly target?: string;
     readonly arguments?: Readonly<Record<string, string>>;
   };
+  /** The build pins packages of this architecture. Engines of any other pull the vendor's image `otherwise`. */
+  readonly onlyFor?: { readonly architecture: string; readonly otherwise: string };
   /** The image contains nothing but this program, on its path. */
   readonly go?: GoProgram;
 }

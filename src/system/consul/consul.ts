@@ -44,7 +44,11 @@ function pod({ node, nodes, settings: { image } }: PodContext<Settings>): NodeSp
   };
   const file = '/ordeal/consul.json';
   return {
-    image: chosenImage(image, { name: 'consul', build: { directory: packageFile('src/system/consul/image') } }),
+    image: chosenImage(image, {
+      name: 'consul',
+      build: { directory: packageFile('src/system/consul/image') },
+      onlyFor: { architecture: 'amd64', otherwise: 'hashicorp/consul:1.20' },
+    }),
     entrypoint: ['consul', 'agent', `-config-file=${file}`],
     command: [],
     files: { [file]: JSON.stringify(configuration) },

@@ -47,7 +47,11 @@ function pod({ settings: { image } }: PodContext<Settings>): NodeSpec {
     wiredTigerEngineConfigString: 'log=(file_max=16MB)',
   };
   return {
-    image: chosenImage(image, { name: 'mongodb', build: { directory: packageFile('src/system/mongodb/image') } }),
+    image: chosenImage(image, {
+      name: 'mongodb',
+      build: { directory: packageFile('src/system/mongodb/image') },
+      onlyFor: { architecture: 'amd64', otherwise: 'mongo:8' },
+    }),
     entrypoint: ['mongod'],
     command: Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]),
     data: { path: dataPath, sizeBytes: 384 * 1024 * 1024 },

@@ -108,6 +108,7 @@ function imageOf({ image, version }: Pick<Settings, 'image' | 'version'>): Image
     return {
       name: `rabbitmq-${version}`,
       build: { directory, dockerfile: 'conda.Dockerfile', arguments: { VERSION: version } },
+      onlyFor: { architecture: 'amd64', otherwise: `rabbitmq:${version}` },
     };
   return chosenImage(image, { name: 'rabbitmq', build: { directory } });
 }

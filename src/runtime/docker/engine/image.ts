@@ -35,7 +35,9 @@ export interface ImageOptions {
  */
 export async function ensureImage(spec: ImageSpec, options: ImageOptions): Promise<string> {
   options.signal.throwIfAborted();
-  const { go, platform } = spec;
+  const { go, platform, onlyFor } = spec;
+  if (onlyFor && (await options.docker.version()).Arch !== onlyFor.architecture)
+    return await ensureImage({ name: onlyFor.otherwise }, options);
   const context = spec.build && (await contextOf({ ...spec.build, ...(platform && { platform }) }, options.signal));
   const tag = go?.version ?? context?.digest;
   const name = tag === undefined ? spec.name : `ordeal/${spec.name}:${tag}`;

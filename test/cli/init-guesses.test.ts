@@ -1,0 +1,132 @@
+/** Without starting anything, `ordeal init` finds the store, its roles, ports and credentials, and marks each as a guess. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { initialFile } from '../../src/cli/init/init.ts';
+import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
+import { parseRunFile } from '../../src/config/run-file.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+
+function guessed(services: object, files = {}) {
+  using folder = temporaryFolder('guesses');
+  for (const [name, text] of Object.entries({ ...files, 'compose.yaml': stringify({ services }) }))
+    writeFileSync(join(folder.path, name), text);
+  const { text } = initialFile(folder.path);
+  const { request } = parseRunFile(text, join(folder.path, 'ordeal.yaml'), { environment: {}, profile: 'gate' });
+  return { text, request, system: parse(text).system };
+}
+
+const names = (stem: string, length = 2) => Array.from({ length }, (_, index) => `${stem}${index + 1}`);
+const several = (stem: string, service: object, length = 2) =>
+  Object.fromEntries(names(stem, length).map(name => [name, service]));
+const client = (system: string, port: number) => ({ client: { system, ports: [port] } });
+const behind = (nodes: string[], ports: number) => ({ nodes, clients: false, ports });
+
+test.each([
+  [
+    'a compatible product',
+    several('a', { image: 'cockroachdb/cockroach', ports: [8080] }),
+    { ...client('postgres', 26257), connection: { user: 'root' } },
+  ],
+  ['a published management port', several('a', { image: 'rabbitmq:4', ports: [15672] }), client('amqp', 5672)],
+  [
+    'a port per node',
+    { a: { image: 'redis', command: '--port 7001' }, b: { image: 'redis', command: '--port 7002' } },
+    { ports: { a: 7001, b: 7002 } },
+  ],
+  [
+    'a job that forms the cluster',
+    {
+      ...several('a', { image: 'valkey', command: 'valkey-server --cluster-enabled yes' }),
+      form: { image: 'valkey', command: 'valkey-cli --cluster create a1:6379' },
+    },
+    { nodes: names('a'), ...client('redis-cluster', 6379) },
+  ],
+  [
+    'several listeners',
+    several('a', {
+      image: 'apache/kafka',
+      environment: { KAFKA_ADVERTISED_LISTENERS: 'HOST://localhost:9094,IN://a1:19092' },
+    }),
+    client('kafka', 19092),
+  ],
+  [
+    'roles in separate images',
+    {
+      ...several('pd', { image: 'pingcap/pd' }),
+      ...several('kv', { image: 'pingcap/tikv' }),
+      sql: { image: 'pingcap/tidb' },
+    },
+    {
+      ...client('mysql', 4000),
+      groups: { store: { nodes: ['sql'] }, pd: behind(names('pd'), 2379), tikv: behind(names('kv'), 20160) },
+    },
+  ],
+  [
+    'roles in one image',
+    {
+      ...several('s', { image: 'mongo', command: 'mongod --shardsvr' }),
+      r: { image: 'mongo', command: 'mongos --configdb c' },
+    },
+    { groups: { store: { nodes: ['r'] }, shards: behind(names('s'), 27018) } },
+  ],
+  [
+    'roles of an unknown store',
+    {
+      ...several('meta', { image: 'x/kv-meta', expose: [1] }),
+      api: { image: 'x/kv-api', expose: [2], depends_on: ['meta1'] },
+    },
+    { client: { port: 2 }, groups: { store: { nodes: ['api'] }, meta: behind(names('meta'), 1) } },
+  ],
+])('%s', (_, services, expected) => {
+  const { system, text } = guessed(services);
+  expect(system).toMatchObject(expected);
+  expect(
+    text.split('\n').filter(line => /\b(nodes|ports?|client|connection):/.test(line) && !line.includes('# guess:')),
+  ).toEqual([]);
+});
+
+test('a store is chosen over its coordinator and tools, whatever their numbers and order', () => {
+  const count = fc.integer({ min: 2, max: 4 });
+  const [stores, coordinators] = [
+    fc.constantFrom('valkey', 'patroni', 'apache/kafka', 'own/store'),
+    fc.constantFrom('etcd', 'zookeeper', 'consul'),
+  ];
+  fc.assert(
+    fc.property(stores, coordinators, count, count, fc.boolean(), (store, coordinator, size, others, reversed) => {
+      const parts = [
+        several('meta', { image: coordinator }, others),
+        several('db', { image: store, depends_on: ['meta1'] }, size),
+        several('edge', { image: 'haproxy' }, others),
+      ];
+      const { groups } = guessed(Object.assign({}, ...(reversed ? parts.toReversed() : parts))).system;
+      expect(Object.values(groups)).toMatchObject([
+        { nodes: names('db', size) },
+        { nodes: names('meta', others), clients: false },
+      ]);
+    }),
+    { numRuns: fuzzRuns(100) },
+  );
+});
+
+test.each([
+  ['.env', { image: 'postgres', environment: { POSTGRES_PASSWORD: '$KEY' } }, 'KEY=hunter2!', '${KEY}'],
+  ['db.env', { image: 'postgres', env_file: 'db.env' }, 'POSTGRES_PASSWORD=hunter2!', '${POSTGRES_PASSWORD}'],
+  ['word.env', { image: 'patroni', env_file: 'word.env' }, 'POSTGRES_PASSWORD=postgres', '${POSTGRES_PASSWORD}'],
+  ['a.conf', { image: 'redis', volumes: ['./a.conf:/a.conf'] }, 'requirepass hunter2!', undefined],
+])('a password in %s is not copied', (file, db, content, password) => {
+  const { system, text } = guessed({ db }, { [file]: content });
+  expect(system.connection?.password).toBe(password);
+  expect(text).not.toContain('hunter2');
+});
+
+test.each([
+  [3, ['kill', 'partition', 'pause']],
+  [1, ['kill', 'pause']],
+])('the gate of %i nodes has %s', (size, kinds) => {
+  const { schedule } = makePlan(guessed(several('a', { image: 'etcd' }, size)).request);
+  expect(new Set(schedule.map(({ kind }) => kind))).toEqual(new Set(kinds));
+});

@@ -1,0 +1,38 @@
+/** `ordeal init --observe` finds what the compose file does not reveal, and reports a configuration that does not work. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { packageFile } from '../../../src/base/package-files.ts';
+import { Workplace } from '../../promises/ordeal.ts';
+
+const build = packageFile('src/system/redis/image');
+/** Neither the program nor its port can be read from this. */
+const hidden = (flags: string) => ({ build, entrypoint: ['sh', '-c', `exec /usr/bin/red?s-server ${flags}`] });
+
+async function observed(services: object) {
+  using workplace = new Workplace();
+  writeFileSync(join(workplace.out, 'cluster.yml'), stringify({ services }));
+  writeFileSync(join(workplace.out, '.env'), 'STORE_KEY=hunter2-hunter2');
+  vi.stubEnv('TMPDIR', workplace.out);
+  const ended = await workplace.ordeal('init', 'cluster.yml', '--observe').finally(() => vi.unstubAllEnvs());
+  const text = readFileSync(join(workplace.out, 'ordeal.yaml'), 'utf8');
+  return { ...ended, text, system: parse(text).system };
+}
+
+test('it finds the node, its port, protocol and password, and leaves out a job', async () => {
+  const { exit, stdout, stderr, text, system } = await observed({
+    a: hidden('--port $$((7000+1)) --requirepass ${STORE_KEY}'),
+    b: hidden('--version'),
+  });
+  expect(exit, stderr).toBe(0);
+  const client = { system: 'redis', ports: [7001] };
+  expect(system).toEqual({ compose: 'cluster.yml', nodes: ['a'], client, connection: { password: '${STORE_KEY}' } });
+  expect(text + stdout + stderr).not.toMatch(/guess|hunter2/);
+});
+
+test('a node that crashes fails the self-test instead of being left out', async () => {
+  const { exit, stderr, system } = await observed({ a: hidden('--protected-mode no'), b: hidden('--no-such-flag') });
+  expect([exit, system.nodes]).toEqual([64, ['a', 'b']]);
+  expect(stderr).toContain('NODE_NOT_READY');
+});
