@@ -18,6 +18,7 @@ import type { Protocol } from './protocol.ts';
 import { redisProtocol } from './redis/redis.ts';
 import { redisClusterProtocol } from './redis/redis-cluster.ts';
 import { redisSentinelProtocol } from './redis/redis-sentinel.ts';
+import { s3Protocol } from './s3/s3.ts';
 import { webHdfsProtocol } from './webhdfs/webhdfs.ts';
 import { zooKeeperProtocol } from './zookeeper/zookeeper.ts';
 
@@ -40,4 +41,5 @@ export const protocols: readonly Protocol[] = [
   mysqlProtocol,
   filesProtocol,
   webHdfsProtocol,
+  s3Protocol,
 ];

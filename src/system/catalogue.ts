@@ -22,6 +22,7 @@ import { maelstromSystem } from './maelstrom/maelstrom.ts';
 import { mariadb } from './mariadb/mariadb.ts';
 import { memcached } from './memcached/memcached.ts';
 import { memcachedRing } from './memcached/memcached-ring.ts';
+import { minio } from './minio/minio.ts';
 import { mongodb } from './mongodb/mongodb.ts';
 import { nats } from './nats/nats.ts';
 import { services } from './services/services.ts';
@@ -60,6 +61,7 @@ const stores: readonly Store[] = [
   mariadb,
   galera,
   glusterfs,
+  minio,
   services,
 ];
 

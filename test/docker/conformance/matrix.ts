@@ -13,6 +13,7 @@ import { caches } from './caches.ts';
 import { coordination } from './coordination.ts';
 import { databases } from './databases.ts';
 import { fileSystems } from './file-systems.ts';
+import { objectStores } from './object-stores.ts';
 import type { Profile, Server } from './server.ts';
 
 export interface Cell {
@@ -26,7 +27,7 @@ export interface Cell {
   readonly operations: string;
 }
 
-const servers = [...coordination, ...caches, ...brokers, ...databases, ...fileSystems];
+const servers = [...coordination, ...caches, ...brokers, ...databases, ...fileSystems, ...objectStores];
 
 export const cells: readonly Cell[] = protocols.flatMap(protocol => {
   const server = present(
@@ -58,6 +59,7 @@ function systemOf(protocol: Protocol, { store, nodes = 1 }: Server, configure: P
   return dockerSystem({
     ...(nodes > 1 ? store : protocol),
     settings: store.settings,
+    connection: store.connection,
     defaults: settings => store.defaults(settings),
     readyDeadlineMs: store.readyDeadlineMs,
     pod(context) {

@@ -1,0 +1,103 @@
+/**
+ * One bucket on one node, addressed by path, over a single connection and without retries.
+ */
+import type { JsonObject } from '../../base/json-object.ts';
+import { type HttpAnswer, HttpConnection } from '../http-connection.ts';
+import type { ConnectOptions } from '../socket.ts';
+import { errorFor, s3CodeOf } from './errors.ts';
+import { type S3Request, type Sign, signerFor } from './signing.ts';
+import { type ReadXml, xmlReader } from './xml.ts';
+
+export interface StoredObject {
+  readonly text: string;
+  readonly etag: string | undefined;
+}
+
+export type Condition = { readonly 'if-match': string } | { readonly 'if-none-match': '*' };
+
+export class Bucket implements AsyncDisposable {
+  readonly connection: HttpConnection;
+  private readonly sign: Sign;
+  private readonly readXml: ReadXml;
+  private readonly path: string;
+  private readonly region: string;
+  private readonly signal: AbortSignal | undefined;
+
+  constructor(options: ConnectOptions, region: string) {
+    this.connection = new HttpConnection(options);
+    this.sign = signerFor(options, region);
+    this.readXml = xmlReader(options.directory);
+    this.path = `/${options.database ?? 'ordeal'}`;
+    this.region = region;
+    this.signal = options.signal;
+  }
+
+  async exists(): Promise<boolean> {
+    return (await this.page({ prefix: 'ordeal/', 'max-keys': '1' }).catch(nullFor('NoSuchBucket'))) !== null;
+  }
+
+  async create(): Promise<void> {
+    const location = `<LocationConstraint>${this.region}</LocationConstraint>`;
+    const body =
+      this.region === 'us-east-1' ? '' : `<CreateBucketConfiguration>${location}</CreateBucketConfiguration>`;
+    await this.send({ method: 'PUT', path: this.path, body }).catch(nullFor('BucketAlreadyOwnedByYou'));
+  }
+
+  /** Null only for `NoSuchKey`: the 404 of a proxy or of a missing bucket says nothing about the object. */
+  async get(key: string): Promise<StoredObject | null> {
+    const answer = await this.send({ method: 'GET', path: `${this.path}/${key}` }).catch(nullFor('NoSuchKey'));
+    return answer && { text: answer.body, etag: answer.headers.etag };
+  }
+
+  async put(key: string, body: string, condition?: Condition): Promise<void> {
+    await this.send({ method: 'PUT', path: `${this.path}/${key}`, headers: { ...condition }, body });
+  }
+
+  async delete(key: string): Promise<void> {
+    await this.send({ method: 'DELETE', path: `${this.path}/${key}` });
+  }
+
+  /** Every key with the prefix. Rejects unless the store marks a page as the last one. */
+  async list(prefix: string, pageSize: string): Promise<readonly string[]> {
+    const keys: string[] = [];
+    const tokens = new Set<string>();
+    for (let position = {}; ; ) {
+      const page = await this.page({ prefix, 'max-keys': pageSize, ...position });
+      for (const object of (page['Contents'] ?? []) as readonly JsonObject[]) keys.push(String(object['Key']));
+      if (page['IsTruncated'] === 'false') return keys;
+      const token = page['NextContinuationToken'];
+      if (typeof token !== 'string' || token === '' || tokens.has(token))
+        throw new Error('the listing is incomplete, but has no new continuation token');
+      tokens.add(token);
+      position = { 'continuation-token': token };
+    }
+  }
+
+  private async page(query: Readonly<Record<string, string>>): Promise<JsonObject> {
+    const { body } = await this.send({ method: 'GET', path: this.path, query: { 'list-type': '2', ...query } });
+    const page = this.readXml(body, 'ListBucketResult');
+    if (page === null) throw new Error('the response is not an S3 listing');
+    return page;
+  }
+
+  private async send(request: S3Request): Promise<HttpAnswer> {
+    const answer = await this.connection.exchange(await this.sign(request), this.signal);
+    const isSuccess = answer.status === 200 || answer.status === 204;
+    if (isSuccess && request.method === 'GET') return answer;
+    // A write can still fail after its status has been sent.
+    const error = this.readXml(answer.body, 'Error');
+    if (isSuccess && error === null) return answer;
+    throw errorFor(answer, error);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.connection[Symbol.asyncDispose]();
+  }
+}
+
+function nullFor(code: string): (error: unknown) => null {
+  return error => {
+    if (s3CodeOf(error) === code) return null;
+    throw error;
+  };
+}

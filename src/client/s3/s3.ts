@@ -1,0 +1,64 @@
+/**
+ * The S3 API. In the connection block, `user` is the access key, `password` the secret key and `database` the bucket.
+ */
+import { z } from 'zod';
+import { connectedClient } from '../connected-client.ts';
+import { atFirstNode, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import { Bucket } from './bucket.ts';
+import { operations } from './client.ts';
+import type { S3Failure } from './errors.ts';
+
+export const s3Port = 9000;
+
+const settings = z.strictObject({
+  region: z
+    .string()
+    .regex(/^[\w-]+$/, 'must be a region, such as us-east-1')
+    .default('us-east-1')
+    .describe('the region that requests are signed for'),
+  'page-size': z
+    .string()
+    .regex(/^([1-9]\d{0,2}|1000)$/, 'must be a number from 1 to 1000')
+    .default('100')
+    .describe('keys per page of a listing'),
+});
+
+export const s3Protocol = {
+  name: 's3',
+  alike: ['minio', 'rustfs'],
+  summary: 'the S3 API: get, put, conditional put, delete and paged list',
+  settings,
+  connectionKeys: ['user', 'password', 'database', 'tls'],
+  workloads: () => Object.keys(operations),
+  ports: [s3Port],
+  async ready(context) {
+    await using bucket = bucketAt(context);
+    await bucket.exists().catch((error: unknown) => {
+      // A node without a quorum is ready too.
+      const { s3Code, status = 0, redirect } = error as S3Failure;
+      if (redirect === undefined && (s3Code === undefined || status < 500)) throw error;
+    });
+    return null;
+  },
+  async prepare(context) {
+    await using first = bucketAt(atFirstNode(context));
+    if (!(await first.exists())) await first.create();
+    // Nodes list objects before they have the quorum to write them.
+    for (const node of context.nodes) {
+      await using bucket = bucketAt({ ...context, node });
+      await bucket.put(`ordeal/ready/${node}`, '').catch((error: unknown) => {
+        if ((error as S3Failure).redirect === undefined) throw error;
+      });
+    }
+  },
+  async connect(context) {
+    const bucket = bucketAt(context);
+    await bucket.connection.open(context.signal);
+    const pageSize = context.settings['page-size'];
+    return connectedClient({ connection: bucket, workload: context.workload, pageSize }, operations);
+  },
+} satisfies Protocol<typeof settings>;
+
+function bucketAt(context: NodeContext<z.output<typeof settings>>): Bucket {
+  return new Bucket(portOf(context, s3Port), context.settings.region);
+}

@@ -1,0 +1,73 @@
+/** The S3 client against scripted responses. Signatures are verified by MinIO, in the tests with Docker. */
+import { expect, test, vi } from 'vitest';
+import { systemClock } from '../../../src/base/time.ts';
+import { completionOfError } from '../../../src/client/client.ts';
+import { s3Protocol } from '../../../src/client/s3/s3.ts';
+import { signerFor } from '../../../src/client/s3/signing.ts';
+import { contextOf } from '../context.ts';
+import { type Answer, scriptedServer } from '../http-server.ts';
+
+async function ask([workload, f, value = null], answers: readonly Answer[]) {
+  await using server = await scriptedServer(...answers);
+  const endpoint = () => ({ host: '127.0.0.1', port: server.port, proxied: false });
+  const context = contextOf(s3Protocol, { workload, endpoint, connection: { user: 'u', password: 'p' } });
+  await using client = await s3Protocol.connect(context);
+  const { error: _, ...completion } = await client.invoke({ f, key: 3, value }, context).catch(completionOfError);
+  return { completion, heard: server.heard };
+}
+
+const error = (status: number, code: string): Answer => [status, `<Error><Code>${code}</Code></Error>`];
+const page = (elements: readonly number[], end = '<IsTruncated>false</IsTruncated>'): Answer => {
+  const contents = elements.map(
+    each => `<Contents><Key>ordeal/g-set/${each}</Key><ETag>&#34;a&quot;</ETag></Contents>`,
+  );
+  return [200, `<?xml version="1.0"?><ListBucketResult>${end}${contents.join('')}</ListBucketResult>`];
+};
+const more = '<IsTruncated>true</IsTruncated><NextContinuationToken>a+/&amp;=</NextContinuationToken>';
+const five: Answer = [200, '5', { etag: '"x"' }];
+const conflict = error(412, 'PreconditionFailed');
+const read = ['lin-kv', 'read'];
+const write = ['lin-kv', 'write', 5];
+const list = ['g-set', 'read'];
+const cas = (from: number | null) => ['lin-kv', 'cas', [from, 6]];
+const refused = { type: 'fail', value: 'refused' };
+
+test.each([
+  ['a missing object', read, [error(404, 'NoSuchKey')], { type: 'ok', value: null }],
+  ['a missing bucket', read, [error(404, 'NoSuchBucket')], { type: 'fail' }],
+  ['the 404 of a proxy', read, [[404, 'not found']], { type: 'fail' }],
+  ['an empty object', read, [[200, '']], { type: 'ok', value: '' }],
+  ['a put without a quorum', write, [error(503, 'SlowDownWrite')], { type: 'info' }],
+  ['an error after status 200', write, [error(200, 'InternalError')], { type: 'info' }],
+  ['a wrong secret', write, [error(403, 'SignatureDoesNotMatch')], { type: 'fail', errorCode: 'login-rejected' }],
+  ['a redirect', read, [[307, '', { location: 'n2' }]], { type: 'fail', errorCode: 'wrong-node', redirect: 'n2' }],
+  ['a cas', cas(5), [five, [200, '']], { type: 'ok' }],
+  ['a cas from another value', cas(4), [five], refused],
+  ['an overtaken cas', cas(5), [five, conflict], { type: 'fail' }],
+  ['a cas whose read is lost', cas(5), ['reset'], { type: 'fail' }],
+  ['a cas whose put is lost', cas(5), [five, 'reset'], { type: 'info' }],
+  ['creating what exists', cas(null), [conflict], refused],
+  ['a delete', ['lww-map', 'remove'], [[204, '']], { type: 'ok' }],
+  ['an empty page before the last', list, [page([], more), page([1])], { type: 'ok', value: [1] }],
+  ['a listing without an end', list, [page([1], '')], { type: 'fail' }],
+  ['a listing that loops', list, [page([1], more), page([1], more)], { type: 'fail' }],
+  ['a listing that is cut off', list, [[200, page([1])[1].replace('</ListBucketResult>', '')]], { type: 'fail' }],
+])('classifies %s, without a retry', async (_, asked, answers, expected) => {
+  const { completion, heard } = await ask(asked, answers);
+  expect(completion).toEqual(expected);
+  expect(heard).toHaveLength(answers.length);
+});
+
+test('a listing continues after a full page', async () => {
+  const first = Array.from({ length: 1000 }, (_, index) => index);
+  const { completion, heard } = await ask(list, [page(first, more), page([1000])]);
+  expect(completion.value).toEqual([...first, 1000]);
+  expect(heard[1]).toContain('continuation-token=a%2B%2F%26%3D');
+});
+
+test('credentials in the environment are never used', async ({ onTestFinished }) => {
+  vi.stubEnv('AWS_ACCESS_KEY_ID', 'ambient').stubEnv('AWS_SECRET_ACCESS_KEY', 'ambient');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const sign = signerFor({ endpoint: { host: '127.0.0.1', port: 1, proxied: false }, clock: systemClock() }, 'a');
+  expect((await sign({ method: 'GET', path: '/b' })).headers).toEqual({ host: '127.0.0.1:1' });
+});
