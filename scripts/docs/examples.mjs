@@ -16,6 +16,8 @@ import { commands } from './reference/cli.mjs';
 
 const checks = { yaml: checkYaml, js: checkScript, json: checkJsonLines, sh: checkCommands };
 const environment = { PASSWORD: 'example-password' };
+const proto = `syntax = "proto3"; message Item { string key = 1; int64 value = 2; }
+service KV { rpc Get(Item) returns (Item); rpc Put(Item) returns (Item); }`;
 
 export function exampleProblems(pages) {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-docs-'));
@@ -44,6 +46,7 @@ function checkYaml(code, directory) {
   else if (value.hypothesis) nemesisByName(file);
   else {
     if (value.system?.compose) writeComposeFile(value.system, directory);
+    if (value.system?.client?.proto) writeFileSync(join(directory, value.system.client.proto), proto);
     for (const profile of [undefined, ...Object.keys(value.profiles ?? {})]) {
       const configuration = loadRunFile(file, { environment, profile });
       for (const { request } of configuration.cases ?? [configuration]) makePlan({ ...request, seed: '1' });

@@ -19,6 +19,7 @@ import { hide, hideIn, mapTexts } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
 import { maximumDepth } from '../history/json/intern.ts';
 import { notBase64, noValueAt } from '../history/malformed-answer.ts';
+import { grpcCode, grpcStatuses, serverErrorCodes } from './grpc/status.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';
@@ -99,19 +100,23 @@ export function completionOf(
 ): Completion {
   const json = jsonOf(answer);
   const matching = outcomes.filter(outcome => matches(outcome, answer, json));
-  const matched = (answer.status < 300 ? matching.find(looksAtBody) : undefined) ?? matching[0];
+  const matched = (isSuccess(answer.status) ? matching.find(looksAtBody) : undefined) ?? matching[0];
   const said = inWords(answer);
   if (!matched) {
     // A success that should be JSON with a value, and is no JSON, may be a damaged value.
     const wanted = outcomes.find(({ status, value }) => isInJson(value) && matches({ status }, answer, json))?.value;
-    const isDamaged = wanted && answer.status < 300 && json() === undefined;
+    const isDamaged = wanted && isSuccess(answer.status) && json() === undefined;
     return isDamaged ? missing(wanted, answer) : unlisted(answer);
   }
   const isTimeout = speaksOfTimeout(answer.body);
   if (matched.outcome === 'not-found' && isHttpRead(f)) {
     if (isTimeout) return doubted('doubtful-not-found', answer);
     // Where the status does not tell, a person must see what was taken for a missing key.
-    return { type: 'ok', value: empty, ...(answer.status === 404 ? {} : { error: said }) };
+    return {
+      type: 'ok',
+      value: empty,
+      ...([404, grpcCode('NOT_FOUND')].includes(answer.status) ? {} : { error: said }),
+    };
   }
   if (matched.outcome !== 'ok' && isTimeout) {
     const error = `the outcome after a timeout is unknown, regardless of the configuration: ${said}`;
@@ -122,7 +127,7 @@ export function completionOf(
     return askAnotherNode(said, typeof address === 'string' ? address.trim() : undefined);
   }
   const reported = !looksAtBody(matched) && reportsError(json());
-  if (matched.outcome === 'refused' && !(reported && answer.status < 300)) {
+  if (matched.outcome === 'refused' && !(reported && isSuccess(answer.status))) {
     return { type: 'fail', value: 'refused', error: `refused: ${said}` };
   }
   if (matched.outcome !== 'ok') return { type: 'fail', error: said };
@@ -149,10 +154,12 @@ function unlisted(answer: HttpAnswer): Completion {
   const { status, body } = answer;
   // nginx completes the TLS handshake, and then responds with 400.
   const isTlsError = status === 400 && /SSL certificate|HTTP request (was sent )?to (an )?HTTPS/.test(body);
-  if (status === 401 || isTlsError) return { type: 'info', error: inWords(answer), errorCode: 'login-rejected' };
+  if (status === 401 || status === grpcCode('UNAUTHENTICATED') || isTlsError)
+    return { type: 'info', error: inWords(answer), errorCode: 'login-rejected' };
   const error = `no declared outcome matches: ${inWords(answer)}`;
-  if (status >= 500 || status === 408 || speaksOfTimeout(body)) return { type: 'info', error };
-  return { type: 'info', error, errorCode: status < 300 ? 'unlisted-success' : 'unlisted-status' };
+  const isServerError = status >= 500 || serverErrorCodes.has(status);
+  if (isServerError || answer.mayBeLocal || status === 408 || speaksOfTimeout(body)) return { type: 'info', error };
+  return { type: 'info', error, errorCode: isSuccess(status) ? 'unlisted-success' : 'unlisted-status' };
 }
 
 function missing(source: HttpSource, answer: HttpAnswer): Completion {
@@ -188,6 +195,7 @@ function matches(
   parsed: () => unknown,
 ): boolean {
   if (status.length > 0 && !status.includes(answer.status)) return false;
+  if (answer.mayBeLocal && body === undefined) return false;
   if (body !== undefined && !new RegExp(body).test(answer.body)) return false;
   return Object.entries(json ?? {}).every(([path, wanted]) => {
     const document = parsed();
@@ -273,17 +281,25 @@ function mapElements(value: unknown, change: (element: unknown) => unknown, dept
   return depth > maximumDepth ? value : value.map(element => mapElements(element, change, depth + 1));
 }
 
+function isSuccess(status: number): boolean {
+  return status === grpcCode('OK') || (status >= 100 && status < 300);
+}
+
+export function statusName(status: number): string {
+  return grpcStatuses[status] ?? String(status);
+}
+
 export const longestQuote = 120;
 
 export function inWords({ status, headers: { location }, body }: HttpAnswer): string {
   // Joining the lines may break a secret, or put one together.
   const text = hide(hide(body).replace(/\s+/g, ' ').trim());
-  const to = status < 300 || location === undefined ? '' : ` to ${hide(location)}`;
-  return `status ${status}${to}${text === '' ? '' : `, ${text.slice(0, longestQuote)}`}`;
+  const to = isSuccess(status) || location === undefined ? '' : ` to ${hide(location)}`;
+  return `status ${statusName(status)}${to}${text === '' ? '' : `, ${text.slice(0, longestQuote)}`}`;
 }
 
 /** The part of an error that `inWords` wrote, for quoting it in another message. */
 export function quotedResponse(error: string): Readonly<Record<'response' | 'status', string>> {
-  const [response = error, status = 'STATUS'] = /status (\d+).*/s.exec(error) ?? [];
+  const [response = error, status = 'STATUS'] = /status (\d+|[A-Z_]{2,}).*/s.exec(error) ?? [];
   return { response, status };
 }

@@ -32,6 +32,8 @@ export interface HttpAnswer {
   /** By their names in lower case. */
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
+  /** The driver may have made the status up after losing the connection, so it proves nothing by itself. */
+  readonly mayBeLocal?: boolean;
 }
 
 /** More than a final read of a large set needs. A longer answer is an error of the server. */

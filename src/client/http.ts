@@ -15,6 +15,8 @@ import { cut } from '../base/text.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 import type { Endpoint } from '../runtime/docker/spec.ts';
 import { type Client, DefiniteError, messageOf, type Transcript, withoutEffect } from './client.ts';
+import { grpcConnection } from './grpc/grpc.ts';
+import type { GrpcSpec } from './grpc/spec.ts';
 import {
   completionOf,
   type HttpOutcome,
@@ -34,6 +36,8 @@ import { authorizationFor } from './http-login.ts';
 /** Plain JSON, because it is part of a plan. */
 export interface HttpClientSpec {
   readonly port: number;
+  /** Set if the requests are gRPC calls. */
+  readonly grpc?: GrpcSpec;
   /** From `client.tls`. @default that of the `connection` block */
   readonly tls?: TlsSpec;
   /** Sent with every request. */
@@ -62,7 +66,7 @@ export interface HttpClientOptions extends HttpOptions {
 /** Rejects when it cannot connect. The signal cancels only the connecting. */
 export async function httpClient(spec: HttpClientSpec, options: HttpClientOptions): Promise<Client> {
   const secured = { ...options, tls: spec.tls ?? options.tls, headers: authorizationFor(options) };
-  const connection = await HttpConnection.opened(secured);
+  const connection = await (spec.grpc ? grpcConnection(spec.grpc, secured) : HttpConnection.opened(secured));
   let last: Answering | null = null;
 
   async function carryOut(step: HttpStep, f: string, parts: Parts, signal: AbortSignal): Promise<Ended> {
@@ -103,7 +107,7 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
       }
       throw new DefiniteError(`the client declares no request for ${f}`);
     },
-    transcript: () => last && transcriptOf(last),
+    transcript: () => last && transcriptOf(last, spec),
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
   };
 }
@@ -155,8 +159,11 @@ interface Answering {
 }
 
 /** Of the headers only the type of the body is shown: others may be secret. */
-function transcriptOf({ request: { method, path, headers, body }, answer }: Answering): Transcript {
-  const type = contentType(headers);
+function transcriptOf(
+  { request: { method, path, headers, body }, answer }: Answering,
+  { grpc }: HttpClientSpec,
+): Transcript {
+  const type = grpc ? 'application/grpc' : contentType(headers);
   const content = body === null ? '' : ` ${cut(hide(body), longestQuote)} (${type ?? 'without a content-type'})`;
   return { request: `${method} ${path}${content}`, answer: answer && inWords(answer) };
 }

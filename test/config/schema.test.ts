@@ -29,10 +29,11 @@ describe('the schema', () => {
   const accepts = (content: string): boolean =>
     z.fromJSONSchema(schema as never).safeParse(parse(content, { merge: true })).success;
   const root = fileURLToPath(new URL('../..', import.meta.url));
-  const files = ['test/toggles', 'examples/compose-store', 'examples/max-register'].flatMap(folder =>
-    readdirSync(`${root}/${folder}`)
-      .filter(name => name.endsWith('.yaml') && name !== 'restart.yaml')
-      .map(name => `${folder}/${name}`),
+  const files = ['test/toggles', 'examples/compose-store', 'examples/grpc-store', 'examples/max-register'].flatMap(
+    folder =>
+      readdirSync(`${root}/${folder}`)
+        .filter(name => name.endsWith('.yaml') && name !== 'restart.yaml')
+        .map(name => `${folder}/${name}`),
   );
 
   test.each(files)('accepts %s', file => {

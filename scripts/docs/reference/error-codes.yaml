@@ -54,6 +54,7 @@ INVALID_COMPOSE: The Compose file is invalid or uses an [unsupported feature](..
 INVALID_CONFIGURATION: A [configuration key](configuration.md) is unknown, missing or has an invalid value.
 INVALID_FAULT: A scheduled fault has invalid [parameters](faults.md).
 INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step.
+INVALID_PROTO: A `.proto` file of a [gRPC client](../guides/grpc-clients.md) is unreadable, has a syntax error or uses an undefined type.
 INVALID_QUARANTINE: A [quarantine entry](../guides/quarantine.md) has a missing or invalid field.
 INVALID_TEST_TEMPLATE: The commands of an [Antithesis template](../guides/antithesis.md) cannot be run as they are laid out.
 INVALID_TLS_FILE: A certificate or key is unreadable, not PEM, encrypted, or does not match its counterpart.

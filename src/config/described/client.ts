@@ -25,9 +25,11 @@ import {
   wholeNumberOf,
   withPlace,
 } from '../yaml/field.ts';
+import { grpcClientOf } from './grpc-client.ts';
 import { httpClientOf, workloadsFor } from './http-client.ts';
 
-export const clientHint = 'client: etcd (a built-in system), {port, functions} (HTTP), or {command: [...]}';
+export const clientHint =
+  'client: etcd (a built-in system), {port, functions} (HTTP), {proto, port, functions} (gRPC), or {command: [...]}';
 
 /** Reads a client: the name of a built-in system, `{command}`, or HTTP requests. `ports` are those of a node. */
 export function clientOf(field: Field, ports: readonly number[], { directory }: FileContext): DescribedClient {
@@ -50,7 +52,7 @@ export function clientOf(field: Field, ports: readonly number[], { directory }: 
       directory,
     };
   }
-  return { type: 'http', http: httpClientOf(field, directory) };
+  return { type: 'http', http: ('proto' in field.value ? grpcClientOf : httpClientOf)(field, directory) };
 }
 
 /**

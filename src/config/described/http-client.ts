@@ -21,7 +21,7 @@ import { nearest } from '../../base/by-name.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
-import { type HttpOutcome, type HttpSource, isHttpRead, looksAtBody } from '../../client/http-answer.ts';
+import { type HttpOutcome, type HttpSource, isHttpRead, looksAtBody, statusName } from '../../client/http-answer.ts';
 import { type DeclaredRequest, placeholders } from '../../client/http-request.ts';
 import { parseJsonPath } from '../../client/json-path.ts';
 import { workloads } from '../../workloads/catalogue.ts';
@@ -46,21 +46,44 @@ import {
 import { embeddedTlsOf } from './connection.ts';
 import { type FindMisspelt, refuseMisspelt } from './placeholders.ts';
 
+/** How HTTP and gRPC differ in writing requests and statuses. */
+export interface Dialect {
+  readonly examples: Readonly<Record<'request' | 'status', string>>;
+  readonly notFound: number;
+  /** The status of a rule that names none, and is `ok` or looks at JSON. Empty: any. */
+  readonly impliedStatus: readonly number[];
+  readonly requestOf: (field: Field) => DeclaredRequest;
+  readonly statusOf: (field: Field) => number;
+  readonly check?: (step: HttpStep, field: Field) => void;
+}
+
+export const httpDialect: Dialect = {
+  examples: { request: 'GET /kv/{key}', status: '200' },
+  notFound: 404,
+  impliedStatus: [],
+  requestOf,
+  statusOf: field => wholeNumberOf(field, { low: 100, high: 599 }),
+};
+
 /** The directory is that of the configuration. */
 export function httpClientOf(field: Field, directory: string): HttpClientSpec {
   const members = membersOf(field, ['port', 'tls', 'headers', 'functions']);
   const tls = optional(members, 'tls', each => embeddedTlsOf(each, directory));
+  return {
+    port: portOf(required(members, field, 'port')),
+    ...(tls && { tls }),
+    headers: optional(members, 'headers', headersOf) ?? {},
+    functions: functionsOf(members, field, httpDialect),
+  };
+}
+
+export function functionsOf(members: Members, field: Field, dialect: Dialect): HttpClientSpec['functions'] {
   const functions = entriesOf(
     required(members, field, 'functions', 'write the request and the outcomes of each operation'),
   );
   const known = [...new Set(workloads.flatMap(workload => workload.functions)), 'create'];
   for (const [name, member] of functions) if (!known.includes(name)) throw unknownKey(member, name, known);
-  return {
-    port: portOf(required(members, field, 'port')),
-    ...(tls && { tls }),
-    headers: optional(members, 'headers', headersOf) ?? {},
-    functions: Object.fromEntries([...functions].map(([name, member]) => [name, stepsOf(member, name)])),
-  };
+  return Object.fromEntries([...functions].map(([name, member]) => [name, stepsOf(member, name, dialect)]));
 }
 
 /** The workloads whose operations the client supports, those with the most operations first. */
@@ -74,12 +97,13 @@ export function workloadsFor(functions: readonly string[]): readonly string[] {
 const outcomes = ['ok', 'fail', 'refused', 'not-found', 'wrong-node'] as const;
 
 /** Reads one step, or a list of them. */
-function stepsOf(field: Field, name: string): readonly HttpStep[] {
+function stepsOf(field: Field, name: string, dialect: Dialect): readonly HttpStep[] {
   const elements = oneOrMore(field);
   if (elements.length === 0) throw invalidValue(field, 'needs at least one step');
   let known: readonly string[] = placeholders;
   return elements.map((element, index) => {
-    const step = stepOf(element, known);
+    const step = stepOf(element, known, dialect);
+    dialect.check?.(step, element);
     const ok = memberOf(element, 'ok');
     const values = step.outcomes.filter(({ outcome }) => outcome === 'ok').map(({ value }) => value);
     const isLast = index === elements.length - 1;
@@ -100,15 +124,20 @@ function stepsOf(field: Field, name: string): readonly HttpStep[] {
   });
 }
 
-function stepOf(field: Field, known: readonly string[]): HttpStep {
+function stepOf(field: Field, known: readonly string[], dialect: Dialect): HttpStep {
   const members = membersOf(field, ['request', ...outcomes, 'keep', 'only-reads']);
   refuseMisspelt(field, text => misspeltIn(hide(text), known));
-  const request = requestOf(required(members, field, 'request', 'request: GET /kv/{key}'));
-  required(entriesOf(field), field, 'ok', 'list the responses that mean success, such as ok: 200');
+  const request = dialect.requestOf(required(members, field, 'request', `request: ${dialect.examples.request}`));
+  required(
+    entriesOf(field),
+    field,
+    'ok',
+    `list the responses that mean success, such as ok: ${dialect.examples.status}`,
+  );
   const [keep, onlyReads] = [members.get('keep'), members.get('only-reads')];
   const rules = [...entriesOf(field)].flatMap(([key, member]) => {
     const outcome = outcomes.find(word => word === key);
-    return outcome === undefined ? [] : rulesOf(member, outcome);
+    return outcome === undefined ? [] : rulesOf(member, outcome, dialect);
   });
   refuseContradiction(field, rules);
   return {
@@ -126,8 +155,12 @@ function refuseContradiction(step: Field, rules: readonly HttpOutcome[]): void {
   for (const { outcome, status } of byStatus) {
     const both = status.find(each => outcome !== 'ok' && ok.includes(each));
     const hint = 'remove one of them, or distinguish the responses with json or body';
-    if (both)
-      throw invalidValue(memberOf(step, outcome), `has the status ${both}, which is also listed under ok`, hint);
+    if (both !== undefined)
+      throw invalidValue(
+        memberOf(step, outcome),
+        `has the status ${statusName(both)}, which is also listed under ok`,
+        hint,
+      );
   }
 }
 
@@ -164,7 +197,7 @@ function misspeltIn(text: string, known: readonly string[]): ReturnType<FindMiss
   return null;
 }
 
-export function requestOf(field: Field): DeclaredRequest {
+function requestOf(field: Field): DeclaredRequest {
   if (!isJsonObject(field.value)) {
     const match = /^([A-Z]+)\s+(\/\S*)$/.exec(textOf(field).trim());
     if (match) return { method: match[1] as string, path: match[2] as string };
@@ -187,7 +220,7 @@ export function requestOf(field: Field): DeclaredRequest {
   return { method: textOf(method), path: textOf(path), ...given };
 }
 
-function headersOf(field: Field): Readonly<Record<string, string>> {
+export function headersOf(field: Field): Readonly<Record<string, string>> {
   return Object.fromEntries(
     [...entriesOf(field)].map(([name, member]) => {
       if (/^[\w!#$%&'*+.^`|~-]+$/.test(name)) return [name, textOf(member)];
@@ -197,44 +230,51 @@ function headersOf(field: Field): Readonly<Record<string, string>> {
 }
 
 /** Reads `404`, `[404, 409]`, a map, or a list of maps. `not-found: null` means 404. */
-function rulesOf(field: Field, outcome: HttpOutcome['outcome']): readonly HttpOutcome[] {
+function rulesOf(field: Field, outcome: HttpOutcome['outcome'], dialect: Dialect): readonly HttpOutcome[] {
   if (field.value === null) {
-    if (outcome === 'not-found') return [{ outcome, status: [404] }];
+    if (outcome === 'not-found') return [{ outcome, status: [dialect.notFound] }];
     throw invalidValue(
       field,
       'does not specify which responses it matches',
-      `${outcome}: 200, or ${outcome}: {status: 200}`,
+      `${outcome}: ${dialect.examples.status}, or ${outcome}: {status: ${dialect.examples.status}}`,
     );
   }
-  if (isJsonObject(field.value)) return [ruleOf(field, outcome)];
+  if (isJsonObject(field.value)) return [ruleOf(field, outcome, dialect)];
   const list = oneOrMore(field);
   if (list.length > 0 && list.every(({ value }) => isJsonObject(value)))
-    return list.map(element => ruleOf(element, outcome));
-  return [{ outcome, status: statusOf(field) }];
+    return list.map(element => ruleOf(element, outcome, dialect));
+  return [{ outcome, status: statusOf(field, dialect) }];
 }
 
-function ruleOf(field: Field, outcome: HttpOutcome['outcome']): HttpOutcome {
+function ruleOf(field: Field, outcome: HttpOutcome['outcome'], dialect: Dialect): HttpOutcome {
   const hasValue = outcome === 'ok' || outcome === 'wrong-node';
   const members = membersOf(field, hasValue ? ['status', 'json', 'body', 'value'] : ['status', 'json', 'body']);
   const value = members.get('value');
-  return { outcome, ...answerOf(members, field), ...(value ? { value: sourceOf(value) } : {}) };
+  return { ...answerOf(members, field, outcome, dialect), ...(value ? { value: sourceOf(value) } : {}) };
 }
 
 /** Reads which answers are meant, by `status`, `json` and `body`. */
-export function answerOf(members: Members, owner: Field): Pick<HttpOutcome, 'status' | 'json' | 'body'> {
+export function answerOf(
+  members: Members,
+  owner: Field,
+  outcome: HttpOutcome['outcome'],
+  dialect: Dialect,
+): HttpOutcome {
   const [status, json, body] = ['status', 'json', 'body'].map(key => members.get(key));
-  if (!status && !json && !body)
-    throw invalidValue(owner, 'does not specify which responses it matches', 'status: 200');
+  const implied = outcome === 'ok' || json ? dialect.impliedStatus : [];
+  if (!status && !json && !body && implied.length === 0)
+    throw invalidValue(owner, 'does not specify which responses it matches', `status: ${dialect.examples.status}`);
   return {
-    status: status ? statusOf(status) : [],
+    outcome,
+    status: status ? statusOf(status, dialect) : implied,
     ...(json ? { json: conditionsOf(json) } : {}),
     ...(body ? { body: expressionOf(body) } : {}),
   };
 }
 
-function statusOf(field: Field): readonly number[] {
-  const all = oneOrMore(field).map(element => wholeNumberOf(element, { low: 100, high: 599 }));
-  if (all.length === 0) throw invalidValue(field, 'must contain a status', '[200, 204]');
+function statusOf(field: Field, dialect: Dialect): readonly number[] {
+  const all = oneOrMore(field).map(dialect.statusOf);
+  if (all.length === 0) throw invalidValue(field, 'must contain a status', `[${dialect.examples.status}]`);
   return all;
 }
 

@@ -4,8 +4,9 @@
  */
 import type { HttpClientSpec } from '../../client/http.ts';
 import type { DescribedClient } from '../../system/described/described.ts';
-import { type Field, invalidValue, membersOf, optional, portOf, required } from '../yaml/field.ts';
-import { answerOf, requestOf } from './http-client.ts';
+import { type Field, invalidValue, memberOf, membersOf, optional, portOf, required } from '../yaml/field.ts';
+import { grpcDialect } from './grpc-client.ts';
+import { answerOf, httpDialect } from './http-client.ts';
 
 const hint = "primary: {request: 'GET /status', json: {$.role: leader}}";
 
@@ -20,14 +21,21 @@ export function primaryOf(
     throw invalidValue(field, 'only a client program can be queried for the leader', hint);
   }
   const members = membersOf(field, ['request', 'port', 'status', 'json', 'body', 'command']);
-  const request = requestOf(required(members, field, 'request', hint));
+  const request = required(members, field, 'request', hint);
   const http = client?.type === 'http' ? client.http : null;
   const port = optional(members, 'port', portOf) ?? http?.port ?? ports[0];
   if (port === undefined) throw invalidValue(field, 'needs a port', 'port: 8080');
+  // A gRPC store may report its leader over HTTP.
+  const isHttp = typeof request.value === 'string' ? request.value.includes(' ') : memberOf(request, 'path').value;
+  const grpc = isHttp ? undefined : http?.grpc;
+  const dialect = grpc ? grpcDialect(grpc) : httpDialect;
+  const step = { ...dialect.requestOf(request), outcomes: [answerOf(members, field, 'ok', dialect)] };
+  dialect.check?.(step, field);
   return {
     port,
     ...(http?.tls && http.port === port ? { tls: http.tls } : {}),
+    ...(grpc && { grpc }),
     headers: http?.headers ?? {},
-    functions: { role: [{ ...request, outcomes: [{ outcome: 'ok', ...answerOf(members, field) }] }] },
+    functions: { role: [step] },
   };
 }

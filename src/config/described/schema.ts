@@ -87,6 +87,7 @@ const outcome = z.strictObject({
 
 const http = z.strictObject({
   port,
+  grpc: z.strictObject({ files: words, importPaths: words, directory: z.string() }).exactOptional(),
   tls: z.strictObject({ ca: z.string().exactOptional(), insecure: z.boolean().exactOptional() }).exactOptional(),
   headers: texts,
   variables: texts.exactOptional(),

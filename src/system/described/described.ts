@@ -252,7 +252,7 @@ function ownClient(client: OwnClient, described: DescribedSystem): Talking {
   const { ready, workloads } = described;
   const http = client.type === 'http' ? client.http : undefined;
   return {
-    summary: `a custom system, ${client.type === 'http' ? 'over HTTP' : `with the client ${client.command.join(' ')}`}`,
+    summary: `a custom system, ${client.type === 'http' ? `over ${http?.grpc ? 'gRPC' : 'HTTP'}` : `with the client ${client.command.join(' ')}`}`,
     settings: z.object({}),
     ports: http ? [http.port] : [],
     defaults: () => defaultsOf(described),
@@ -319,6 +319,10 @@ async function readyByClient(
 ): Promise<string | null> {
   const port = http?.port ?? portsOf(described, context.node)[0];
   if (port === undefined) return null;
+  if (http?.grpc) {
+    await using _ = await httpClient(http, portOf(context, port));
+    return null;
+  }
   if (!http || !context.endpoint(context.node, port).proxied) return await isReady({ type: 'tcp', port }, context);
   const missing = await isReady({ type: 'http', port, path: '/', status: [] }, context, http);
   return missing === null ? null : `${missing} (choose another path with ready: /path)`;

@@ -331,7 +331,7 @@ describe('mistakes in a description', () => {
     ],
     [
       '{image: a}',
-      'client is missing at run.yaml:1:9 (key system); client: etcd (a built-in system), {port, functions} (HTTP), or {command: [...]}',
+      'client is missing at run.yaml:1:9 (key system); client: etcd (a built-in system), {port, functions} (HTTP), {proto, port, functions} (gRPC), or {command: [...]}',
     ],
     ['{image: a, clinet: etcd}', 'unknown key "clinet" at run.yaml:1:20 (key system.clinet); did you mean "client"?'],
     [
