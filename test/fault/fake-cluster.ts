@@ -106,6 +106,7 @@ const nothing: LinkCounters = {
 
 export class FakeCluster implements Cluster {
   readonly nodes: readonly Node[];
+  groups?: NonNullable<Cluster['groups']>;
   services?: readonly NodeName[];
   readyDeadlineMs?: number;
   readonly network: Network;

@@ -20,15 +20,10 @@ export function inferredGroups(group: DescribedGroup, { pods, clientPorts }: Dec
       : name.replace(/(:[^/@]*)?(@.*)?$/, '');
   };
   const usual = group.nodes.filter(node => portsOf(node).some(port => clientPorts.includes(port)));
-  const [model] = usual;
-  if (group.nodePorts || model === undefined) return [group];
+  if (group.nodePorts || usual.length === 0) return [group];
   const odd = group.nodes.filter(node => portsOf(node).length > 0 && !usual.includes(node));
   const foreign = odd.filter(node => !usual.map(productOf).includes(productOf(node)));
-  const guessed = odd
-    .filter(node => !foreign.includes(node))
-    .map(node => [node, clientPorts.map(port => portsOf(node)[portsOf(model).indexOf(port)] ?? port)] as const);
-  const main = { ...group, ...(guessed.length > 0 && { guessedPorts: Object.fromEntries(guessed) }) };
-  if (foreign.length === 0) return [main];
+  if (foreign.length === 0) return [group];
   const { readyDeadlineMs } = group;
   const roles = [...new Set(foreign.map(productOf))].map(product => ({
     nodes: foreign.filter(node => productOf(node) === product),
@@ -36,10 +31,26 @@ export function inferredGroups(group: DescribedGroup, { pods, clientPorts }: Dec
     faults: true,
     ...(readyDeadlineMs !== undefined && { readyDeadlineMs }),
   }));
-  const groups = [{ ...main, nodes: group.nodes.filter(node => !foreign.includes(node)) }, ...roles];
+  const groups = [{ ...group, nodes: group.nodes.filter(node => !foreign.includes(node)) }, ...roles];
   const stem = ([first = '']: readonly NodeName[]): string => first.replace(/(?<=\D)[-_]?\d+$/, '');
   const areDistinct = new Set(groups.map(({ nodes }) => stem(nodes))).size === groups.length;
   return groups.map(each => ({ ...each, name: areDistinct ? stem(each.nodes) : (each.nodes[0] ?? '') }));
+}
+
+/** A node that declares none of the client's ports may listen on those that it declares in the same positions. */
+export function withGuessedPorts(group: DescribedGroup, { pods, clientPorts }: Declared): DescribedGroup {
+  const isUsual = (ports: readonly number[]): boolean => ports.some(port => clientPorts.includes(port));
+  const model = Object.values(pods)
+    .map(({ ports }) => ports)
+    .find(isUsual);
+  if (!group.clients || group.nodePorts || !model) return group;
+  const guessed = group.nodes.flatMap(node => {
+    const own = pods[node]?.ports ?? [];
+    return own.length === 0 || isUsual(own)
+      ? []
+      : [[node, clientPorts.map(port => own[model.indexOf(port)] ?? port)] as const];
+  });
+  return guessed.length > 0 ? { ...group, guessedPorts: Object.fromEntries(guessed) } : group;
 }
 
 export function inferenceNotices(groups: readonly DescribedGroup[]): readonly string[] {

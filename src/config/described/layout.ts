@@ -10,7 +10,7 @@ import type { UserEnvironment } from '../environment/user-environment.ts';
 import { optional, someTextOf } from '../yaml/field.ts';
 import { nodePortsOf, traitsOf } from './group-traits.ts';
 import type { WrittenGroup } from './groups.ts';
-import { inferenceNotices, inferredGroups } from './inferred-groups.ts';
+import { inferenceNotices, inferredGroups, withGuessedPorts } from './inferred-groups.ts';
 import type { Nodes } from './nodes.ts';
 
 type Pods = DescribedSystem['pods'];
@@ -37,8 +37,10 @@ export function usualPorts({ groups, containers }: Nodes): readonly number[] {
 export function layoutOf({ groups: written, containers: { pods } }: Nodes, context: LayoutContext): Layout {
   const given = written.map(group => groupOf(group, pods, context));
   const isPlain = given.every(({ name, faults }) => faults && name === soleGroup([]).name);
-  const groups =
-    isPlain && pods.form === 'each' ? inferredGroups(present(given[0]), { ...context, pods: pods.pods }) : given;
+  const declared = { ...context, pods: pods.form === 'each' ? pods.pods : {} };
+  const groups = (isPlain ? inferredGroups(present(given[0]), declared) : given).map(group =>
+    withGuessedPorts(group, declared),
+  );
   const { name: _name, nodes: _nodes, clients: _clients, faults: _faults, ...traits } = present(groups[0]);
   return {
     described: {

@@ -3,10 +3,13 @@
  * chooses the leaders of partitions. docs/stores/kafka.md says what passes and what fails.
  */
 import { z } from 'zod';
+import type { NodeName } from '../../base/names.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { kafkaPort, kafkaProtocol, topicMisses } from '../../client/kafka/kafka.ts';
+import { soleGroup } from '../../fault/scope.ts';
 import type { ContainerSpec, ImageSpec, SupportSpec } from '../../runtime/docker/spec.ts';
-import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { isReady } from '../described/ready.ts';
+import type { DockerDescription, GroupDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { noUpgrade, upgradeOf } from '../docker/version.ts';
 import { members } from './members.ts';
 
@@ -15,9 +18,11 @@ const newest = '4.4.0';
 
 const settings = kafkaProtocol.settings.extend({
   controllers: z
-    .enum(['combined', 'dedicated'])
+    .enum(['combined', 'dedicated', 'group'])
     .default('combined')
-    .describe('where the controllers run: on the nodes, or in a dedicated container that faults do not affect'),
+    .describe(
+      'where the controllers run: on the nodes, in a dedicated container that faults do not affect, or in a node group of three',
+    ),
   version: z.enum([builtIn, newest]).default(builtIn).describe('the version of Kafka, from Maven Central'),
   'upgrade-to': z
     .enum([noUpgrade, newest])
@@ -52,6 +57,7 @@ export const kafka = {
   }),
   without: { wipe: 'a node that has lost its data must be added to the controllers again by an operator' },
   readyDeadlineMs: 180_000,
+  groups,
   pod,
   support,
   formed: topicMisses,
@@ -72,17 +78,45 @@ const dedicatedVoter = `${dedicated.number}@${dedicated.name}:${controllerPort}`
 const dataPath = '/data';
 const images = packageFile('src/system/kafka/image');
 
+/** Their numbers lie above those of the brokers. */
+const quorum = [1, 2, 3].map(index => ({ name: `c${index}`, number: 1_000 + index }));
+const quorumVoters = quorum.map(({ name, number }) => `${number}@${name}:${controllerPort}`).join(',');
+const controllerProperties = ['process.roles=controller', `listeners=${controllerListener}`];
+
+function groups(nodes: readonly NodeName[], { controllers }: Settings): readonly GroupDescription<Settings>[] {
+  if (controllers !== 'group') return [soleGroup(nodes)];
+  return [
+    { name: 'broker', nodes, clients: true, faults: true },
+    {
+      name: 'controller',
+      nodes: quorum.map(({ name }) => name),
+      clients: false,
+      faults: true,
+      ports: () => [controllerPort],
+      ready: context => isReady({ type: 'tcp', port: controllerPort }, context),
+    },
+  ];
+}
+
 function pod({
   node,
   nodes,
   settings: { controllers, version, 'upgrade-to': upgradeTo },
 }: PodContext<Settings>): NodeSpec {
+  const maintenance = { ...upgradeOf(upgradeTo, imageOf), data: { path: dataPath } };
+  const number = quorum.find(({ name }) => name === node.name)?.number;
+  if (number !== undefined) {
+    return {
+      ...serverSpec({ version, number, voters: quorumVoters, properties: controllerProperties }),
+      ...maintenance,
+    };
+  }
   const isCombined = controllers === 'combined';
   const voters = nodes.map(({ peerAddress }, index) => `${index + 1}@${peerAddress}:${controllerPort}`);
   const server = serverSpec({
     version,
     number: nodes.findIndex(({ name }) => name === node.name) + 1,
-    voters: isCombined ? voters.join(',') : dedicatedVoter,
+    voters: { combined: voters.join(','), dedicated: dedicatedVoter, group: quorumVoters }[controllers],
     properties: [
       `process.roles=${isCombined ? 'broker,controller' : 'broker'}`,
       `listeners=PLAINTEXT://0.0.0.0:${kafkaPort}${isCombined ? `,${controllerListener}` : ''}`,
@@ -92,7 +126,7 @@ function pod({
       `offsets.topic.replication.factor=${Math.min(nodes.length, 3)}`,
     ],
   });
-  return { ...server, ...upgradeOf(upgradeTo, imageOf), data: { path: dataPath } };
+  return { ...server, ...maintenance };
 }
 
 function imageOf({ version }: { readonly version: string }): ImageSpec {
@@ -101,12 +135,12 @@ function imageOf({ version }: { readonly version: string }): ImageSpec {
 }
 
 function support({ controllers, version }: Settings): SupportSpec {
-  if (controllers === 'combined') return {};
+  if (controllers !== 'dedicated') return {};
   const server = serverSpec({
     version,
     number: dedicated.number,
     voters: dedicatedVoter,
-    properties: ['process.roles=controller', `listeners=${controllerListener}`],
+    properties: controllerProperties,
   });
   return { [dedicated.name]: { ...server, tmpfs: { [dataPath]: 'size=64m' } } };
 }

@@ -256,7 +256,7 @@ export class Pod implements Disposable {
     const late = `${this.name} is not ready after ${readyDeadlineMs / 1000} s: ${missing}; ${ports}; ${log.lastWords()}`;
     throw new OrdealError(life.end ?? late, {
       code: 'NODE_NOT_READY',
-      hint: 'the full log is in the run directory; for a custom system, check the port and ready: in its description',
+      hint: 'the full log is in the run directory; for a custom system, check ports and ready, and put nodes with another role in a group with clients: false',
       place: { file: log.path },
     });
   }
