@@ -16,6 +16,7 @@ interface CommandEntry {
 const commands: Readonly<Record<string, CommandEntry>> = {
   init: { summary: 'write a configuration for the project in this folder', load: () => import('./init/init.ts') },
   run: { summary: 'run a workload under faults and check the history', load: () => import('./run/run.ts') },
+  audit: { summary: 'try every workload and fault that applies, and show which guarantees hold', load: () => import('./audit/audit.ts') },
   check: { summary: 'check recorded histories', load: () => import('./check/check.ts') },
   record: {
     summary: "run your application's tests and find races in its transactions",
@@ -52,6 +53,7 @@ Start here:
   $ ordeal init                         write ordeal.yaml for the compose file or the program in this folder
   $ ordeal run                          five nodes of a small Raft store, 15 s of faults, a verdict
   $ ordeal run toy --bug stale-read     the same store with a planted bug: see how it is caught
+  $ ordeal audit etcd --for 10m         try everything that applies to a store
   $ ordeal run --bin "python3 examples/node.py" --workload lin-kv
                                         your own node, in any language (Maelstrom protocol)
   $ ordeal check history.jsonl --model cas-register

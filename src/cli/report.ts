@@ -10,6 +10,8 @@ import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
 import type { StoredRun } from '../outcome/stored-run.ts';
 import { decideSuite, type SuiteDecision } from '../outcome/suite.ts';
+import { latestAudits } from '../report/audit/merge.ts';
+import { readAudits } from '../report/audit/stored.ts';
 import { runAgain } from '../report/commands.ts';
 import { findRuns, findShardRecords } from '../report/many-runs/find-runs.ts';
 import { makeIndex, writeIndex } from '../report/many-runs/many-runs.ts';
@@ -126,6 +128,7 @@ async function reportMany(paths: readonly [string, ...string[]], flags: ReportFl
     runs,
     path,
     shardRecords: findShardRecords(paths),
+    audits: latestAudits(readAudits(paths, problem => process.stderr.write(`${problem}\n`))),
   });
   const text = indexText(index, { colour: usesColour() });
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };

@@ -16,7 +16,7 @@ import { loadQuarantine } from './quarantine.ts';
 import { readText } from './yaml/document.ts';
 
 export function policyOf(
-  { plan, quarantines = [], savedQuarantine = [] }: PlannedRun,
+  { plan, quarantines = [], savedQuarantine = [], isExploratory }: PlannedRun,
   { expect = null, bail = false }: Partial<Pick<Policy, 'expect' | 'bail'>> = {},
 ): Policy {
   const known = [...quarantines.flatMap(loadQuarantine), ...savedQuarantine];
@@ -26,6 +26,8 @@ export function policyOf(
     expect,
     thresholds: plan.thresholds ?? [],
     bail,
+    ...(plan.claims && { claims: plan.claims }),
+    ...(isExploratory && { isExploratory }),
   };
 }
 

@@ -1,6 +1,7 @@
 /**
  * What a user asks for, before defaults: by flags, in a configuration, from a program, or by several of them.
  */
+import type { Claims, Tuning } from '../base/claims.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
 import type { Place } from '../base/errors.ts';
 import type { Checker } from '../checker/checker.ts';
@@ -53,6 +54,10 @@ export interface RunRequest {
   readonly thresholds?: readonly string[];
   /** The path of a YAML file with findings that are known and do not fail the run. */
   readonly quarantine?: string;
+  /** What the system guarantees. @default everything; in an audit, what a built-in store declares */
+  readonly claims?: Claims;
+  /** Values that an audit may try for harmless settings. @default those that a built-in store declares */
+  readonly tuning?: Tuning;
   /** The same seed makes the same choices. @default a new one */
   readonly seed?: string;
   /** A compose project that already runs. Its containers are the nodes, and nothing is started. */
@@ -74,7 +79,7 @@ export function atPlace<T>({ places }: RunRequest, choice: string, task: () => T
 /** Each of these says which system is run, and replaces what the others said. */
 const systemChoices = ['system', 'described', 'bin'] as const;
 /** Choices that mean something for one system only. */
-const ofTheSystem: readonly string[] = [...systemChoices, 'bug', 'settings'];
+const ofTheSystem: readonly string[] = [...systemChoices, 'bug', 'settings', 'claims', 'tuning'];
 
 /** What `over` says wins. If it names another system, the bugs and settings of the previous one are dropped. */
 export function override(base: RunRequest, over: RunRequest): RunRequest {

@@ -14,6 +14,7 @@ import { livenessModes } from '../history/liveness.ts';
 import { networkKinds } from '../runtime/docker/spec.ts';
 import { topologyNames } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
+import { claims, tuning } from './claims.ts';
 import { type DescribedInput, describedKeys, describedOf } from './described/described.ts';
 import {
   type FileContext,
@@ -110,6 +111,8 @@ const keys = {
   liveness: choice('liveness', word(livenessModes)),
   thresholds: choice('thresholds', some(notMap(text, "['recovery < 15s', 'latency_p99 < 2s']"))),
   quarantine: choice('quarantine', path),
+  claims: choice('claims', claims),
+  tuning: choice('tuning', tuning),
   seed: choice('seed', textOrNumber),
   attach: choice('attach', text),
   network: choice('network', word(networkKinds)),

@@ -86,6 +86,8 @@ export interface WorkloadAuditTraits {
   readonly rank?: 1 | 2 | 3;
   /** What a pass shows besides integrity, convergence and recovery. @default durability, and consistency if it has a model */
   readonly checks?: readonly Guarantee[];
+  /** Whether its operations are `read`, `write` and `cas` of numbers, which can be padded to any size. */
+  readonly canPadValues?: boolean;
   /** Fault kinds that it was designed for. */
   readonly faults?: readonly string[];
   /** Entries of `through` with which even a correct store fails. */

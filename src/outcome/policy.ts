@@ -2,6 +2,7 @@
  * The policy of a run: what the user tolerates and expects. It is resolved and saved before the run starts, so the decision
  * depends neither on the day on which it is read nor on files that have changed since.
  */
+import type { Claims } from '../base/claims.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import { abbreviates } from '../legacy/outcome-names.ts';
 import type { ViolationProblem } from './record.ts';
@@ -18,6 +19,10 @@ export interface Policy {
   readonly expect: CaseExpectation | null;
   readonly thresholds: readonly string[];
   readonly bail: boolean;
+  /** @default every violation counts */
+  readonly claims?: Claims;
+  /** Set for audit episodes, which overload the host on purpose and may try faults that have no effect. */
+  readonly isExploratory?: boolean;
 }
 
 export interface CaseExpectation {

@@ -3,10 +3,13 @@
  * Messages and titles are for display; no decision reads them.
  */
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
+import type { RunScope } from './scope.ts';
 
 export interface RunRecord {
   readonly problems: readonly Problem[];
   readonly end: Ending;
+  /** Missing if no history was recorded. */
+  readonly scope?: RunScope;
   /** Why deadlines prove nothing in this run, such as a machine that was too busy. */
   readonly disturbed?: string;
   /** The summaries of the checks that succeeded. */
@@ -15,6 +18,8 @@ export interface RunRecord {
   readonly untouched?: readonly string[];
   /** Observations that may explain a problem. */
   readonly remarks?: readonly string[];
+  /** Services that got neither a request nor a fault. */
+  readonly untouched?: readonly string[];
 }
 
 /** `bailed`: stopped by `--bail`. `aborted`: stopped by an error. */

@@ -4,10 +4,13 @@
  * The most severe problem wins: fail, error, unknown, vacuous, limit. So an error never hides a finding, and only a complete
  * run without a problem passes.
  */
+import type { ClaimException } from '../base/claims.ts';
 import { type ExitCode, exitCode } from '../base/errors.ts';
+import { unclaimedProblems } from './claims.ts';
 import { defaultPolicy, isNamedBy, type Policy } from './policy.ts';
 import { quarantineInWords, quarantineMark, waivedSignatures } from './quarantine.ts';
 import type { Ending, Problem, RunRecord, ViolationProblem } from './record.ts';
+import { scopeInWords } from './scope.ts';
 import { exitOf, labelOf, type RunVerdict, type Status, type Verdict } from './verdict.ts';
 
 export interface Decision {
@@ -22,9 +25,11 @@ export interface Decision {
   readonly blocking: readonly ViolationProblem[];
   /** The violations in quarantine. */
   readonly waived: readonly ViolationProblem[];
+  /** The violations of guarantees that the store does not claim. */
+  readonly observed: readonly ViolationProblem[];
   /** The id of the expected violation, or else of the one that explains the verdict. */
   readonly anomaly: string | null;
-  /** Whether the run passed: it counts towards a fix, and its cluster can be reused. */
+  /** Whether the run passed without relying on its claims: it counts towards a fix, and its cluster can be reused. */
   readonly isClean: boolean;
   /** Why another attempt may replace this run: an error of the harness, or a busy machine. Null: it must count. */
   readonly retry: 'harness' | 'disturbed' | null;
@@ -42,9 +47,11 @@ const kinds: Readonly<Record<Problem['kind'], { readonly verdict: RunVerdict; re
 
 export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): Decision {
   const { end } = record;
-  const waived = record.problems.filter(isViolation).filter(each => waivedSignatures(policy).includes(each.signature));
-  const problems = problemsThatCount(record, waived);
-  const verdict = verdictOf({ ...record, problems }, waived, policy);
+  const unclaimed = unclaimedProblems(record, policy.claims);
+  const claimed = record.problems.filter(problem => !unclaimed.has(problem));
+  const waived = claimed.filter(isViolation).filter(each => waivedSignatures(policy).includes(each.signature));
+  const problems = problemsThatCount({ ...record, problems: claimed }, waived, policy);
+  const verdict = withScope(verdictOf({ ...record, problems }, waived, policy), record, unclaimed);
   const blocking = problems.filter(isViolation);
   const { expect } = policy;
   const named = blocking.find(violation => expect !== null && isNamedBy(expect, violation));
@@ -52,7 +59,7 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
   const hasUnexpectedError = verdict.verdict !== 'error' && problems.some(({ kind }) => kind === 'harness');
   const asExpected = isMatch && !hasUnexpectedError && (end === 'complete' || end === 'bailed');
   const exit = asExpected ? exitCode.pass : expect === null ? verdict.exit : unexpectedExit(record, verdict, isMatch);
-  const isClean = verdict.verdict === 'pass';
+  const isClean = verdict.verdict === 'pass' && unclaimed.size === 0;
   return {
     verdict,
     got: end === 'not-started' && verdict.verdict !== 'fail' ? 'not run' : labelOf(verdict),
@@ -61,6 +68,7 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
     exit,
     blocking,
     waived,
+    observed: [...unclaimed.keys()].filter(isViolation),
     anomaly: (named ?? blocking[0] ?? (isClean ? waived[0] : undefined))?.id ?? null,
     isClean,
     retry: asExpected ? null : retryOf(verdict, record),
@@ -78,10 +86,11 @@ export function shows({ blocking, waived }: Decision, signature: string): boolea
 }
 
 /** A wrong response stays wrong on a slow machine, but a missed deadline proves nothing there. */
-function problemsThatCount({ problems, disturbed, end }: RunRecord, waived: readonly Problem[]): readonly Problem[] {
+function problemsThatCount({ problems, disturbed, end }: RunRecord, waived: readonly Problem[], policy: Policy): readonly Problem[] {
   const open = problems.filter(problem => !waived.includes(problem));
   const counted = open.map((problem): Problem => {
     if (disturbed === undefined || !dependsOnTime(problem)) return problem;
+    if (policy.isExploratory && problem.kind === 'untested') return problem;
     const messages = [`${disturbed}, so timing-dependent checks were skipped`, ...problem.messages];
     return { kind: 'undecided', code: 'disturbed', messages };
   });
@@ -116,6 +125,13 @@ function verdictOf(record: RunRecord, waived: readonly ViolationProblem[], polic
     reasons: [...new Set(reasons), ...remarks],
     ...(isViolation(cause) && { cause: cause.signature }),
   };
+}
+
+function withScope(verdict: Verdict, record: RunRecord, unclaimed: ReadonlyMap<Problem, ClaimException>): Verdict {
+  if (verdict.verdict !== 'pass' || !record.scope) return verdict;
+  const observed = Array.from(unclaimed, ([{ title, messages }, { reason }]) => `observed, not claimed: ${title ?? messages[0]} (${reason})`);
+  const title = unclaimed.size > 0 ? 'No claim was violated' : verdict.title;
+  return { ...verdict, title, scope: [...observed, ...scopeInWords([record])] };
 }
 
 /** The last error is the one that ended the run; a lost engine, for example, explains the errors before it. */

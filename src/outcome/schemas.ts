@@ -2,6 +2,7 @@
  * Records and policies as they are stored in a run directory.
  */
 import { z } from 'zod';
+import { type Claims, faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { exitCode } from '../base/errors.ts';
 import type { Policy } from './policy.ts';
 import { checkProblemKinds, endings, type RunRecord } from './record.ts';
@@ -14,6 +15,19 @@ const violation = { id: text, signature: text, aliases: texts, isTimeDependent: 
 
 export const exitSchema = z.literal(Object.values(exitCode));
 
+export const claimsSchema: z.ZodType<Claims> = z.object({
+  except: z.array(z.object({ guarantees: z.array(z.enum(guaranteeNames)), under: texts.exactOptional(), workloads: texts.exactOptional(), reason: text })),
+});
+
+const fault = z.object({ kind: text, family: z.enum(faultFamilies) });
+const scope = z.object({
+  system: text,
+  workload: text,
+  faults: z.array(fault.extend({ effective: z.number() })),
+  applicable: z.object({ workloads: texts, faults: z.array(fault) }),
+  command: text.nullable(),
+});
+
 export const recordSchema: z.ZodType<RunRecord> = z.object({
   problems: z.array(
     z.discriminatedUnion('kind', [
@@ -23,10 +37,12 @@ export const recordSchema: z.ZodType<RunRecord> = z.object({
     ]),
   ),
   end: z.enum(endings),
+  scope: scope.exactOptional(),
   disturbed: text.exactOptional(),
   passed: texts.exactOptional(),
   untouched: texts.exactOptional(),
   remarks: texts.exactOptional(),
+  untouched: texts.exactOptional(),
 });
 
 const entries = z.array(
@@ -40,4 +56,6 @@ export const policySchema: z.ZodType<Policy> = z.object({
   expect: z.object({ verdict: z.enum(runVerdicts), anomaly: texts }).nullable(),
   thresholds: texts,
   bail: z.boolean(),
+  claims: claimsSchema.exactOptional(),
+  isExploratory: z.boolean().exactOptional(),
 });

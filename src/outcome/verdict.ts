@@ -26,6 +26,8 @@ export interface Verdict {
   readonly reasons: readonly string[];
   /** The signature of the finding or crash that fails the run. */
   readonly cause?: string;
+  /** For a pass: violations outside the claims, what was tested, and what was not. */
+  readonly scope?: readonly string[];
 }
 
 /** The word that reports print. */

@@ -2,6 +2,7 @@
  * A plan: everything that is decided about a run before it begins. The configuration, the seed and the host make a plan,
  * and the same plan makes the same choices. It is plain JSON, and the unit of reproduction (`ordeal run --plan plan.json`).
  */
+import type { Claims } from '../base/claims.ts';
 import type { FormatVersion } from '../base/format-version.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
@@ -52,6 +53,8 @@ export interface Plan {
   readonly concurrency: number;
   /** How many keys are in use at a time. @default as the workload sees fit */
   readonly activeKeys?: number;
+  /** Pads register values to about this size. @default no padding */
+  readonly valueBytes?: number;
   /** Mean operations per second across all clients; 0 means unlimited. */
   readonly rate: number;
   readonly timeLimitMs: number;
@@ -66,6 +69,8 @@ export interface Plan {
   readonly liveness?: LivenessMode;
   /** Bounds on metrics, such as `latency_p99 < 2s`. @default none */
   readonly thresholds?: readonly string[];
+  /** Violations outside these claims do not fail the run. @default every violation fails it */
+  readonly claims?: Claims;
   /** The episode number, from 1. Omitted for other runs. */
   readonly episode?: number;
   /** What this plan is known to find. It changes nothing about the run. */
@@ -96,6 +101,10 @@ export interface PlannedRun {
   readonly checkers: readonly (string | Checker)[];
   /** What other runs of the same call have shown, for tests that the system brings along. */
   readonly otherRuns?: OtherRuns;
+  /** The configuration file that names the system, if any. */
+  readonly configuration?: string;
+  /** See `Policy`. */
+  readonly isExploratory?: boolean;
   /** Files that list findings which do not fail the run. */
   readonly quarantines?: readonly string[];
   /** The quarantine of the run that this one repeats. */

@@ -35,6 +35,7 @@ import { RunningNemesis } from './nemesis/nemesis.ts';
 import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
 import { leaderCandidates } from './nemesis/scopes.ts';
 import { OwnTestsRun } from './own-tests.ts';
+import { padValues } from './padded-values.ts';
 import { describeSystem, type PlannedRun } from './plan.ts';
 import { addRecorded } from './recorded-operations.ts';
 import { Roles } from './roles.ts';
@@ -250,6 +251,7 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   const tests = open.tests ? new OwnTestsRun({ ...acts, tests: open.tests }) : null;
   const firstProcess = await checkClient(acts, selfTest);
   await tests?.first();
+  if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes);
   if (carryOut) carryOutBy(carryOut, open);
   recorder.phase('main');
   using ledger = new Ledger(acts.directory.ledger);

@@ -8,7 +8,9 @@ import { defaultPolicy, expectationInWords } from '../outcome/policy.ts';
 import { failedStart, outOfTime } from '../outcome/problems.ts';
 import { isNew } from '../outcome/quarantine.ts';
 import { decideRun, type Decision } from '../outcome/run.ts';
+import { scopeInWords } from '../outcome/scope.ts';
 import { decideSuite, type SuiteEnding } from '../outcome/suite.ts';
+import { isConclusive } from '../outcome/verdict.ts';
 import type { CallResult, CallRun } from '../report/call/call.ts';
 import { describeSystem, type Plan } from '../run/plan.ts';
 import { createRunDirectory } from '../run/run-directory.ts';
@@ -19,12 +21,14 @@ import { decideWithoutHistory, writePolicy } from './write-verdict.ts';
 /** A run that does not count is listed as expected. */
 export function callResult(
   runs: readonly CallRun[],
-  { startedAt, seconds, ...ending }: Pick<CallResult, 'startedAt' | 'seconds'> & SuiteEnding,
+  { startedAt, seconds, audits, ...ending }: Pick<CallResult, 'startedAt' | 'seconds' | 'audits'> & SuiteEnding,
 ): CallResult {
   const { exit, counted } = decideSuite(runs, ending);
   const counts = new Set(counted);
   const listed = runs.map(run => (counts.has(run) ? run : { ...run, asExpected: true, exit: exitCode.pass }));
-  return hideInOwnWords({ version: 1, ordeal: ordealVersion(), startedAt, seconds, exit, runs: listed });
+  const scope = exit === exitCode.pass ? scopeInWords(counted.flatMap(({ tested }) => tested ?? [])) : [];
+  const optional = { ...(scope.length > 0 && { scope: [...scope] }), ...(audits && { audits }) };
+  return hideInOwnWords({ version: 1, ordeal: ordealVersion(), startedAt, seconds, exit, runs: listed, ...optional });
 }
 
 /** Much smaller than the outcome, which has everything that the checkers found. */
@@ -35,6 +39,8 @@ export function callRun(outcome: Omit<CaseOutcome, 'error'>): CallRun {
     name,
     ...{ system: describeSystem(plan), workload: plan.workload, nemesis: [...plan.nemesis], seed: plan.seed },
     ...resultOf(outcome),
+    ...(outcome.verdict.scope && { scope: [...outcome.verdict.scope] }),
+    ...(isConclusive(outcome.got) && { tested: run?.record }),
     expected: expect && expectationInWords(expect),
     seconds: Number(seconds.toFixed(3)),
     ...(warnings.length > 0 && { warnings: [...warnings] }),
@@ -43,6 +49,7 @@ export function callRun(outcome: Omit<CaseOutcome, 'error'>): CallRun {
       title: finding.title,
       cases: finding.cases.length + finding.leftOut,
       sentences: [...finding.cases[0].sentences],
+      ...(outcome.observed.some(({ signature }) => signature === finding.signature) && { claimed: false as const }),
       ...(isNew(finding) || !finding.quarantine ? {} : { quarantinedUntil: finding.quarantine.expires }),
     })),
     directory,
@@ -51,9 +58,14 @@ export function callRun(outcome: Omit<CaseOutcome, 'error'>): CallRun {
 
 /** Stands for runs for which no time was left. It has a directory, so that a report of `out` does not pass either. */
 export function withoutTurn(name: string, plan: Plan, out: string): CallRun {
+  return notStarted(name, plan, { out });
+}
+
+/** Without an error, the reason is that no time was left. */
+export function notStarted(name: string, plan: Plan, { out, error }: { readonly out: string; readonly error?: Error }): CallRun {
   const directory = createRunDirectory(out, plan, { isLatest: false });
   writePolicy(directory, defaultPolicy);
-  const decision = decideWithoutHistory(outOfTime, { directory, policy: defaultPolicy });
+  const decision = decideWithoutHistory(error ? failedStart(error) : outOfTime, { directory, policy: defaultPolicy, ...(error && { error }) });
   return callRun({ ...decision, name, plan, expect: null, seconds: 0, run: null, directory: directory.path });
 }
 

@@ -25,13 +25,14 @@ import { openFaults } from '../run/nemesis/ledger.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/run.ts';
 import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
+import { scopeOf } from './run-scope.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
 import { type JudgedRun, writePolicy, writeVerdict } from './write-verdict.ts';
 
 /** Judging needs no system. */
 type JudgedPlan = Omit<PlannedRun, 'system'>;
 
-interface EndedRun extends JudgedPlan {
+interface EndedRun extends PlannedRun {
   readonly directory: RunDirectory;
   readonly policy: Policy;
   /** Null when the runner did not reach its end. */
@@ -63,6 +64,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
   const notes = [...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)];
   const results = [...judged.results, ...messagesOf(found, sumOf(judged.availability.total))];
   const thresholds = policy.thresholds.map(text => parseThreshold(text, planned.checkers));
+  const scope = scopeOf(planned, judged.faults);
   return cause => {
     const error = cause ?? rejection;
     // Nodes die and go silent when the host fails under them. What they returned before still counts.
@@ -71,6 +73,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     const facts = { ...found, ...(notes.length > 0 && { notes }), ...(hasHostFailed && { crashed: null }) };
     const own = {
       ...recordOf({ ...judged, results }, facts, thresholds),
+      scope,
       ...(hasHostFailed && { disturbed: error.message }),
     };
     const record = error ? abortedBy(error, own) : own;

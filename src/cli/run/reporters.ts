@@ -46,10 +46,11 @@ export const reporters: Readonly<Record<string, ReporterKind>> = {
   html: {
     summary: 'an HTML index of the runs of this invocation',
     usualFile: 'ordeal.html',
-    write: ({ runs, exit }, file) =>
+    write: ({ runs, exit, audits }, file) =>
       void writeIndex({
         offers: singleFaults,
         exit,
+        audits,
         runs: [...new Set(runs.flatMap(({ directory }) => directory ?? []))].map(runDirectory),
         path: file!,
       }),

@@ -63,20 +63,21 @@ export async function runSession(
   flags: RunFlags,
   onOutcome?: (outcome: CaseOutcome) => void,
 ): Promise<ExitCode> {
-  const {
-    explain: _,
-    bail = false,
-    out,
-    quiet = false,
-    verbose = false,
-    json,
-    reporter = [],
-    retryErrors = 0,
-    ...others
-  } = flags;
+  const { explain: _explain, bail: _bail, out: _out, quiet: _quiet, verbose: _verbose, json: _json, reporter: _reporter, retryErrors: _retries, ...others } = flags;
+  return await runWork(() => planWork(target, others), { ...flags, target, onOutcome });
+}
+
+interface SessionFlags extends RunFlags {
+  readonly target: string | undefined;
+  readonly onOutcome?: ((outcome: CaseOutcome) => void) | undefined;
+}
+
+/** What `run` and `audit` share: interruption, the time budget, shard records, regression plans and reporters. */
+export async function runWork(prepare: () => Promise<PlannedWork>, flags: SessionFlags): Promise<ExitCode> {
+  const { target, onOutcome, bail = false, out, quiet = false, verbose = false, json, reporter = [], retryErrors = 0 } = flags;
   const asked = chosenReporters(json ? ['json', ...reporter] : reporter);
   const startedAt = wallTime();
-  const { works, isSingle, seed } = await planWork(target, others).catch((thrown: unknown) => {
+  const { works, isSingle, seed } = await prepare().catch((thrown: unknown) => {
     const error = explained(thrown);
     // A CI service shows only what a reporter has written.
     if (error instanceof OrdealError) reportCall(refusedCall(error, target ?? 'toy', startedAt), asked);
@@ -117,13 +118,17 @@ export async function runSession(
   // A run without a directory is in no report, so its shard must not look complete.
   if (!signal.aborted && runs.every(({ directory }) => directory !== null)) endShard?.(missed);
   const ending = { interrupted: signal.aborted };
-  reportCall(callResult(runs, { startedAt, seconds: Math.round(clock.now() / nanosPerMs) / 1000, ...ending }), asked);
+  const audits = works.at(-1)?.audits?.();
+  const seconds = Math.round(clock.now() / nanosPerMs) / 1000;
+  const call = callResult(runs, { startedAt, seconds, ...ending, ...(audits && { audits }) });
+  reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])]);
+  if (!isSingle && call.scope) stream.write(`\n${call.scope.join('\n')}\n`);
   const suite = decideSuite(runs, ending);
   stream.write(suiteLine(suite, { colour: usesColour() }));
   return suite.exit;
 }
 
-interface PlannedWork {
+export interface PlannedWork {
   readonly works: readonly Work[];
   /** Whether the call is one run. */
   readonly isSingle: boolean;
@@ -147,7 +152,7 @@ async function planWork(target: string | undefined, flags: WorkFlags): Promise<P
   return { works: [...first, main], isSingle: !hasEpisodes && file.cases === null && runs === 1, seed };
 }
 
-function requestIn({ set, checker, threshold, ...choices }: ChoiceFlags): RunRequest {
+export function requestIn({ set, checker, threshold, ...choices }: ChoiceFlags): RunRequest {
   const lists = { settings: set && parseSettings(set), checkers: checker, thresholds: threshold };
   return { ...choices, ...withoutUndefined(lists) };
 }

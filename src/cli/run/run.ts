@@ -159,7 +159,7 @@ export const subcommand = new Command('run')
   .addOption(
     new Option(
       '--learn',
-      'mutate and combine the faults of episodes that showed new behaviour; finds rare bugs sooner',
+      "combine the faults of the nemesis with the audit's planner; finds rare bugs sooner",
     ).conflicts('dryRun'),
   )
   .option('--shard <i/n>', 'run every n-th episode, starting with the i-th; all shards need the same --seed', shardIn)
@@ -222,7 +222,7 @@ const usualNames = [
 ];
 
 /** The configuration in the current folder, unless flags choose a system. */
-function configurationHere({ bin, bug, plan }: RunFlags): string | undefined {
+export function configurationHere({ bin, bug, plan }: Pick<RunFlags, 'bin' | 'bug' | 'plan'>): string | undefined {
   if (bin !== undefined || bug !== undefined || plan !== undefined) return undefined;
   return usualNames.find(name => existsSync(name));
 }

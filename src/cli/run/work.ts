@@ -5,15 +5,21 @@ import { OrdealError } from '../../base/errors.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
 import type { RunCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
+import type { AuditReport } from '../../report/audit/schema.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import type { CaseOutcome, PlannedCase } from '../../session/cases.ts';
 import type { PoolOptions } from '../../session/pool/pool.ts';
 import type { RunRequest } from '../../config/request.ts';
+import type { ChosenReporter } from './reporters.ts';
 
 export interface Work {
   /** For `--dry-run`, and so that a mistake shows before the first run. */
   readonly plans: readonly ShownPlan[];
   run(context: WorkContext): Promise<readonly CallRun[]>;
+  /** The results of an audit, after `run`. */
+  audits?(): AuditReport[];
+  /** In addition to those that the user chose. */
+  readonly reporters?: readonly ChosenReporter[];
 }
 
 export interface ShownPlan extends PlannedCase {

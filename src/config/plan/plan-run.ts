@@ -55,12 +55,14 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
       hint: 'add one to its checkers (linearizable uses its model), or pass --checker',
     });
   }
+  const place = request.places?.['described'] ?? request.places?.['system'] ?? request.places?.['bin'];
   return {
     plan,
     workload: judged,
     system: find<System>('open', plan.system.name) ?? atPlace(request, 'system', () => systemFor(choice)),
     faults: own.filter((object): object is FaultKind => 'prepare' in object),
     checkers: (plan.checkers ?? []).map(name => ownCheckers.find(checker => checker.name === name) ?? name),
+    ...(place && { configuration: place.file }),
     quarantines: quarantine === undefined ? [] : [quarantine],
     ...(saved && { savedQuarantine: saved.quarantine }),
     notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan)],

@@ -26,6 +26,7 @@ import type { DockerDescription } from '../../system/docker/description.ts';
 import type { SystemDefaults } from '../../system/system.ts';
 import type { Model } from '../../model/model.ts';
 import { holdingOf } from '../../model/transactional.ts';
+import { checkClaims } from '../claims.ts';
 import { consistencyOf } from '../consistency.ts';
 import { storePromises } from '../store-promises.ts';
 import { nemesisByName } from '../nemesis/nemesis.ts';
@@ -49,6 +50,8 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
   const { slower = defaults.slower ?? 1, overlap } = request;
   const timeLimitMs = duration(request, 'timeLimit', 15_000 * slower);
   const seed = request.seed ?? freshSeed();
+  const { claims } = request;
+  if (claims) atPlace(request, 'claims', () => checkClaims(claims, { faults: ownKinds, workload: workload.name }));
   return {
     version: formatVersion,
     seed,
@@ -57,6 +60,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     ...(groups && { groups }),
     workload: workload.name,
     ...thresholdsOf(request),
+    ...(claims && { claims }),
     ...importsOf(request),
     nemesis,
     schedule: atPlace(request, 'nemesis', () => {

@@ -6,6 +6,7 @@ import { formatVersion } from '../../base/format-version.ts';
 import { awaitedStates } from '../../fault/awaited-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
 import { livenessModes } from '../../history/liveness.ts';
+import { claimsSchema } from '../../outcome/schemas.ts';
 import type { Plan } from '../../run/plan.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
@@ -86,6 +87,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   consistency: z.string().refine(isConsistency, 'must list levels, such as sequential').exactOptional(),
   concurrency: z.int().positive(),
   activeKeys: z.int().positive().exactOptional(),
+  valueBytes: z.int().positive().max(2 ** 20).exactOptional(),
   rate: z.number().nonnegative(),
   timeLimitMs: milliseconds,
   slower: z.number().positive().exactOptional(),
@@ -94,6 +96,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   mayDiverge: z.boolean().exactOptional(),
   liveness: z.enum(livenessModes).exactOptional(),
   thresholds: names.exactOptional(),
+  claims: claimsSchema.exactOptional(),
   episode: z.int().positive().exactOptional(),
   failure: z
     .strictObject({

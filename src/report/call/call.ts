@@ -3,14 +3,17 @@
  * is published in `docs/result.schema.json`.
  */
 import { z } from 'zod';
+import type { Scoped } from '../../outcome/scope.ts';
 import type { SuiteRun } from '../../outcome/suite.ts';
 import { labelOfExit, runVerdicts } from '../../outcome/verdict.ts';
+import { auditReportSchema } from '../audit/schema.ts';
 
 const finding = z.strictObject({
   signature: z.string().describe('identifies the finding across seeds, such as lost-write:lin-kv'),
   title: z.string(),
   cases: z.int().positive().describe('number of occurrences, counted once per key'),
   sentences: z.array(z.string()).describe('a human-readable description of the clearest occurrence'),
+  claimed: z.literal(false).exactOptional().describe('the system does not claim this guarantee, so the finding does not fail the run'),
   quarantinedUntil: z
     .string()
     .exactOptional()
@@ -26,6 +29,7 @@ const run = z.strictObject({
   verdict: z.enum([...runVerdicts, 'not run', 'interrupted']),
   title: z.string(),
   reasons: z.array(z.string()),
+  scope: z.array(z.string()).exactOptional().describe('for a pass: what was tested, and what was not'),
   expected: z.string().nullable().describe('the expected result; null if none was declared'),
   asExpected: z.boolean(),
   exit: z.int().describe('0 if the run had the expected result'),
@@ -47,14 +51,16 @@ export const callSchema = z.strictObject({
   seconds: z.number(),
   exit: z.int().describe('the exit code of the invocation'),
   runs: z.array(run),
+  scope: z.array(z.string()).exactOptional().describe('for a pass: what all runs together tested, and what they did not'),
+  audits: z.array(auditReportSchema).exactOptional().describe('from ordeal audit: one entry per audited system'),
 });
 
 /** With what the reporters need beyond the published fields. */
-export type CallRun = z.infer<typeof run> & Pick<SuiteRun, 'group'> & { readonly cause?: string | undefined };
+export type CallRun = z.infer<typeof run> & Pick<SuiteRun, 'group'> & { readonly cause?: string | undefined; readonly tested?: Scoped | undefined };
 export type CallResult = Omit<z.infer<typeof callSchema>, 'runs'> & { readonly runs: readonly CallRun[] };
 
 export function published(call: CallResult): z.infer<typeof callSchema> {
-  return { ...call, runs: call.runs.map(({ group: _group, cause: _cause, ...fields }) => fields) };
+  return { ...call, runs: call.runs.map(({ group: _group, cause: _cause, tested: _tested, ...fields }) => fields) };
 }
 
 /** The runs, and one more entry if none of them explains the exit code, as after a signal between two runs. */

@@ -62,6 +62,7 @@ function testCase(run: CallRun, name: string, result: Result | null): readonly s
   const kept = [
     `verdict: ${verdict}`,
     `seed: ${seed}`,
+    ...(run.scope ?? []),
     ...known.map(({ title, quarantinedUntil }) => `quarantined until ${quarantinedUntil}: ${title}`),
     ...(directory === null ? [] : [`files: ${directory}`]),
   ];

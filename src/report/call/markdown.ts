@@ -5,6 +5,7 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf } from '../../base/text.ts';
 import { labelOfExit } from '../../outcome/verdict.ts';
+import { auditMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
 import type { CallResult, CallRun } from './call.ts';
@@ -12,23 +13,22 @@ import type { CallResult, CallRun } from './call.ts';
 const mostRows = 100;
 
 /** `summaryOf`: the Markdown that a run has left in its directory; null when there is none. */
-export function callMarkdown({ runs, exit }: CallResult, summaryOf: (run: CallRun) => string | null): string {
+export function callMarkdown({ runs, exit, scope = [], audits }: CallResult, summaryOf: (run: CallRun) => string | null): string {
   const bad = runs.filter(({ asExpected }) => !asExpected);
-  const isLong = runs.length > mostRows;
+  const isLong = runs.length > mostRows || audits !== undefined;
   // Of many runs, one for each thing that went wrong.
   const examples = isLong
     ? Array.from(groupBy(bad, run => `${run.system} ${run.title}`).values(), ([first]) => present(first))
     : bad;
   const describe = (run: CallRun): string => summaryOf(run) ?? withoutSummary(run);
   const label = labelOfExit(exit);
-  if (runs.length === 1 && runs[0]?.verdict === label) return describe(runs[0]);
+  if (!audits && runs.length === 1 && runs[0]?.verdict === label) return describe(runs[0]);
   const good = runs.length - bad.length;
   return [
     `## ${label.toUpperCase()}: ${good} of ${countOf(runs.length, 'run')} as expected`,
     '',
-    '| | run | expected | got | |',
-    '| --- | --- | --- | --- | --- |',
-    ...(isLong ? examples : runs).map(row),
+    ...scope.flatMap(line => [markdownLine(line), '']),
+    ...(audits?.map(auditMarkdown) ?? ['| | run | expected | got | |', '| --- | --- | --- | --- | --- |', ...(isLong ? examples : runs).map(row)]),
     '',
     ...examples.map(describe),
   ].join('\n');
@@ -39,7 +39,7 @@ function row({ asExpected, name, expected, verdict, title }: CallRun): string {
   return markdownRow([mark, name, expected ?? 'pass', verdict, title], 200);
 }
 
-function withoutSummary({ name, verdict, title, reasons }: CallRun): string {
+function withoutSummary({ name, verdict, title, reasons, scope = [] }: CallRun): string {
   const heading = `## ${verdict.toUpperCase()}: ${markdownLine(title)}`;
-  return [heading, '', markdownLine(name), '', ...reasons.map(reason => `- ${markdownLine(reason)}`), ''].join('\n');
+  return [heading, '', markdownLine(name), '', ...[...reasons, ...scope].map(reason => `- ${markdownLine(reason)}`), ''].join('\n');
 }

@@ -7,6 +7,7 @@
  */
 import type { HitRole } from '../../history/event.ts';
 import type { StoredRun } from '../../outcome/stored-run.ts';
+import type { AuditReport } from '../audit/schema.ts';
 import type { AnyVerdict } from '../verdicts.ts';
 
 export interface IndexData {
@@ -30,6 +31,10 @@ export interface IndexData {
   readonly tested: readonly Tested[];
   /** Sentences about shards of last night that did not come back, or did not get to their end. */
   readonly missingShards: readonly string[];
+  /** The latest audit of each system. */
+  readonly audits?: readonly AuditReport[];
+  /** For a pass: what last night tested, and what it did not. */
+  readonly scope?: readonly string[];
   /** The content of the index as Markdown. */
   readonly markdown: string;
 }

@@ -33,17 +33,21 @@ export function findRuns(paths: readonly string[]): readonly string[] {
   return [...found.values()].toSorted();
 }
 
-/** The records of shards lie in their output directories, beside `runs/`. */
-export function findShardRecords(paths: readonly string[], depth = 0): readonly string[] {
+export function findShardRecords(paths: readonly string[]): readonly string[] {
+  return findRecords(paths, isShardRecord);
+}
+
+/** The records of shards and audits lie in their output directories, beside `runs/`. */
+export function findRecords(paths: readonly string[], isRecord: (name: string) => boolean, depth = 0): readonly string[] {
   return paths.flatMap(path => {
     const entries = entriesOf(path) ?? [];
     if (depth > deepest || looksLikeRun(path, entries)) return [];
     const folders = entries.filter(
       entry => entry.isDirectory() && entry.name !== 'runs' && !neverSearched.has(entry.name),
     );
-    const own = entries.filter(({ name }) => isShardRecord(name));
+    const own = entries.filter(({ name }) => isRecord(name));
     const pathOf = ({ name }: Dirent): string => join(path, name);
-    return [...own.map(pathOf), ...findShardRecords(folders.map(pathOf), depth + 1)];
+    return [...own.map(pathOf), ...findRecords(folders.map(pathOf), isRecord, depth + 1)];
   });
 }
 

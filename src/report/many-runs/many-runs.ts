@@ -4,6 +4,7 @@
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { ordealVersion } from '../../base/package-files.ts';
 import { wallTime } from '../../base/time.ts';
+import { scopeInWords } from '../../outcome/scope.ts';
 import { decideSuite } from '../../outcome/suite.ts';
 import { labelOfExit } from '../../outcome/verdict.ts';
 import type { FaultOffers } from '../../run/fault-offers.ts';
@@ -28,6 +29,7 @@ export interface IndexSource {
   readonly offers?: FaultOffers;
   /** The exit code of the command that made these runs. @default that of last night's runs */
   readonly exit?: number;
+  readonly audits?: IndexData['audits'];
   /** Where the index will be written. Links to the reports are relative to it. */
   readonly path: string;
 }
@@ -53,7 +55,7 @@ interface ReadSource extends Omit<IndexSource, 'runs'>, Pick<IndexData, 'madeAt'
 }
 
 /** Exported for tests. */
-export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers, exit }: ReadSource): IndexData {
+export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers, exit, audits = [] }: ReadSource): IndexData {
   const ordered = read.toSorted(byTime);
   const nights = [...new Set(ordered.map(nightName))].toSorted((left, right) =>
     left === undated ? -1 : right === undated ? 1 : left < right ? -1 : 1,
@@ -75,7 +77,7 @@ export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers, exi
     nights,
     combinations: [...combinations.values()],
     runs: placed.map(({ run, ...place }, at): IndexRun => {
-      const { about: _, findings: __, decidedCheckers: ___, reach: ____, timeLimitMs: _____, hasReport, ...rest } = run;
+      const { about: _, findings: __, decidedCheckers: ___, reach: ____, timeLimitMs: _____, tested: _tested, hasReport, ...rest } = run;
       const report = hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
       const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
       const group = run.group && { group: `${place.night} ${place.combination} ${run.group}` };
@@ -89,7 +91,9 @@ export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers, exi
     }),
   };
   const lastNight = decideSuite(lastNightRuns(data), { isIncomplete: data.missingShards.length > 0 });
-  const decided = { ...data, verdict: labelOfExit(exit ?? lastNight.exit) };
+  const verdict = labelOfExit(exit ?? lastNight.exit);
+  const tested = ordered.flatMap(run => (verdict === 'pass' && nightName(run) === night ? (run.tested ?? []) : []));
+  const decided = { ...data, verdict, audits, scope: scopeInWords(tested) };
   return { ...decided, markdown: indexMarkdown(decided) };
 }
 

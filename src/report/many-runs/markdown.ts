@@ -1,6 +1,7 @@
 /**
  * The index as Markdown, for the summary of a CI job or a message.
  */
+import { auditMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdictOfTone, verdicts } from '../verdicts.ts';
 import { failedLastNight } from './cells.ts';
@@ -53,6 +54,8 @@ export function indexMarkdown(index: IndexFacts): string {
     '',
     `Total: ${verdictsInWords(index, index.runs)}.`,
     ...(news.length === 0 ? [] : ['', ...news]),
+    ...(index.scope ?? []).flatMap(line => ['', markdownLine(line)]),
+    ...(index.audits ?? []).flatMap(audit => ['', auditMarkdown(audit)]),
     ...table('Findings', ['', 'finding', 'frequency', 'seen', ''], findings),
     ...table('To reproduce', ['finding', '', 'command'], plans),
     ...table('Not passed in the latest nightly run', ['runs', 'system, workload, nemesis', 'reason'], failed),

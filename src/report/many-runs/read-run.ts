@@ -7,6 +7,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { countOf, cut } from '../../base/text.ts';
 import { nodeDied } from '../../checker/violations.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
+import type { Scoped } from '../../outcome/scope.ts';
 import type { Reach } from '../../run/run.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { runAgain, runSystem } from '../commands.ts';
@@ -27,6 +28,8 @@ export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findi
   readonly timeLimitMs?: number;
   /** Missing if the run did not get to its end. */
   readonly reach?: ReadReach;
+  /** Missing if the run came to no result. */
+  readonly tested?: Scoped | undefined;
 }
 
 export interface ReadReach extends Reach {
@@ -55,7 +58,7 @@ const mostReasons = 3;
 const longestReason = 300;
 
 export function readRunForIndex(directory: RunDirectory): ReadRun {
-  const { plan, stored, run } = readOutcome(directory);
+  const { plan, stored, run, decision } = readOutcome(directory);
   const common = {
     ...run,
     reasons: run.reasons.slice(0, mostReasons).map(reason => cut(reason, longestReason)),
@@ -70,7 +73,8 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
   };
   if (!plan || !stored || ['unfinished', 'interrupted'].includes(run.verdict)) return { ...common, ...noResult };
   const result = resultOf(stored, plan);
-  const findings = result.findings.map(found => {
+  const claimed = result.findings.filter(found => !decision?.observed.some(({ signature }) => signature === found.signature));
+  const findings = claimed.map(found => {
     const minimal = readJsonFile(directory.minimalPlan, planSchema).value;
     const isMinimal = minimal?.failure !== undefined && signaturesOf(found).includes(minimal.failure.signature);
     const small = isMinimal ? smallPlan(minimal, directory.minimalPlan, found) : smallPlan(plan, directory.plan, found);
@@ -83,6 +87,7 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
     ...result,
     findings,
     timeLimitMs: plan.timeLimitMs,
+    ...(isJudged(run) && { tested: stored.record }),
     ...(version && { version }),
     ...(reach && { reach: reachOf(plan, reach) }),
   };

@@ -2,6 +2,7 @@
  * The index on a terminal: how much was tested, what was found, what is new, and what did not pass last night. The page
  * has the rest.
  */
+import { auditText } from '../audit/terminal.ts';
 import { showForeign } from '../format.ts';
 import { verdictLabel } from '../terminal/terminal.ts';
 import { verdictOfTone } from '../verdicts.ts';
@@ -44,10 +45,12 @@ export function indexText(data: IndexData, { colour }: { readonly colour: boolea
     '',
     `${headline(data)}: ${verdictsInWords(data, data.runs)}`,
     '',
+    ...(data.audits ?? []).map(auditText),
     ...section('findings', findings, mostFindings),
     ...section('not passed in the latest nightly run', failed, mostFailed),
     `${verdictLabel(data.verdict, colour)} ${safe(lastNightInWords(data))}`,
     ...news,
+    ...(data.scope ?? []).map(line => `  ${safe(line)}`),
     '',
   ].join('\n');
 }

@@ -23,6 +23,7 @@ export function markdownSummary(summary: Summary): string {
     '',
     markdownLine(title),
     '',
+    ...(verdict.scope ?? []).flatMap(line => [markdownLine(line), '']),
     ...describe(summary),
     ...problems(summary).flatMap(describeProblem),
     ...results.map(result => `- ${markOf(result).emoji} **${result.checker}**: ${markdownLine(result.summary)}`),

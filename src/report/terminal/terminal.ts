@@ -81,12 +81,12 @@ export function verdictLabel(verdict: AnyVerdict, colour: boolean): string {
 /** The diagnosis of a violation, and the reasons that are not among the results. Empty when there is nothing to explain. */
 export function explanation(
   { diagnosis, ...found }: TextReport['judgement'],
-  { verdict, reasons, cause }: Verdict,
+  { verdict, reasons, cause, scope = [] }: Verdict,
   room: number,
 ): string {
   const known = quarantineInWords(diagnosis.findings);
   const listed = (texts: readonly string[]): string => texts.map(text => point('→', text, room)).join('\n');
-  if (verdict === 'pass') return listed(known);
+  if (verdict === 'pass') return [listed(known), ...scope].filter(Boolean).join('\n');
   const findings = diagnosis.findings[0]?.signature === cause ? diagnosis.findings : [];
   const [first] = findings[0]?.cases ?? [];
   const all = inAll(findings);

@@ -14,7 +14,7 @@ import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { type Timetable, timetableOf } from '../../fault/part-of-schedule.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import type { PooledCase } from '../pool/pool.ts';
-import { recordedBehaviour } from './learning/recorded-behaviour.ts';
+import { recordedBehaviour } from '../audit/recorded-behaviour.ts';
 import { ScheduleSearch } from './learning/schedule-search.ts';
 import { spacingMs } from './learning/spacing.ts';
 import { mostFaults } from './learning/variation.ts';

@@ -18,7 +18,7 @@ import { type Counts, repeat } from '../pool/repeat.ts';
 import { fewerFaults, largerAgain, reductions, type PlanStep, surerPlans } from './smaller-plans.ts';
 
 export interface MinimiseOptions {
-  readonly pool: Pool;
+  readonly pool: Pick<Pool, 'run'>;
   readonly signature: string;
   /** The faults that the diagnosis of the first failure names. */
   readonly suspects: readonly number[];

@@ -34,12 +34,15 @@ export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
 export interface PooledCase extends PlannedCase {
   /** Returns what is run instead, when its turn has come. */
   readonly decide?: () => PlannedRun;
+  /** Another output directory, for a run that reports must not count. */
+  readonly out?: string;
   /** Once it is aborted, a starved run is not repeated. */
   readonly noRetryAfter?: AbortSignal;
+  readonly onTurn?: () => void;
   readonly onRecorded?: (directory: RunDirectory, plan: Plan) => void;
 }
 
-interface Waiting extends Pick<PlannedCase, 'name' | 'planned'> {
+interface Waiting extends Pick<PooledCase, 'name' | 'planned' | 'out'> {
   /** See `clusterKind`. */
   readonly kind: string | null;
   readonly unwanted: AbortSignal;
@@ -90,6 +93,7 @@ export class Pool implements AsyncDisposable {
       this.admit();
     });
     if (job === null) return null;
+    each.onTurn?.();
     const shown = { ...each, planned: each.decide?.() ?? each.planned };
     try {
       for (let attempt = 1; ; attempt++) {
@@ -128,7 +132,7 @@ export class Pool implements AsyncDisposable {
       const attempt = await attemptRun(
         { ...planned, system: job.systemFor(planned) },
         {
-          ...{ out, signal, bail, starvation, expect, onNotice },
+          ...{ out: each.out ?? out, signal, bail, starvation, expect, onNotice },
           keep: 'failures',
           onRecorded: directory => each.onRecorded?.(directory, planned.plan),
           onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
@@ -152,7 +156,7 @@ export class Pool implements AsyncDisposable {
     const warmFor = ({ kind }: Waiting) => this.idle.find(job => kind !== null && job.kind === kind);
     while (this.busy.size < this.limit && ![...this.busy.values()].some(mustRunAlone)) {
       const next =
-        this.waiting.find(({ name }) => !this.begun.has(name)) ?? this.waiting.find(warmFor) ?? this.waiting[0];
+        this.waiting.find(({ name }) => !this.begun.has(name)) ?? this.waiting.find(each => each.out === this.waiting[0]?.out && warmFor(each)) ?? this.waiting[0];
       if (next === undefined || (mustRunAlone(next.planned) && this.busy.size > 0)) break;
       const job = warmFor(next) ?? this.idle[0] ?? new WarmCluster({ out: this.options.out, clock: this.clock });
       this.waiting = this.waiting.filter(other => other !== next);

@@ -15,7 +15,7 @@ export interface Counts {
 }
 
 export interface RepeatOptions {
-  readonly pool: Pool;
+  readonly pool: Pick<Pool, 'run'>;
   readonly signature: string;
   readonly atMost: number;
   /** Asked after each run. Then no more runs begin, but those under way are counted. */

@@ -37,6 +37,8 @@ const mostRuns = 50;
 export function clusterKind(planned: PlannedRun): string | null {
   const { plan, system, workload, faults } = planned;
   if (!system.isReusable || !workload.isKeyed || mustRunAlone(planned)) return null;
+  // Large values would fill the disks of a cluster that serves many runs.
+  if (plan.valueBytes !== undefined) return null;
   if (plan.schedule.some(({ kind }) => faultKind(kind, faults).needsFreshCluster)) return null;
   // A user's nodes load libfaketime only for runs with clock faults.
   const fakesTime = 'described' in plan.system && capabilitiesFor(plan.schedule, faults).has('clock');

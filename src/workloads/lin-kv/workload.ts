@@ -43,7 +43,7 @@ interface Shares {
 export const linKv: BuiltInWorkload = {
   name: 'lin-kv',
   summary: 'reads, writes and compare-and-set; each key must be linearizable',
-  audit: { rank: 1 },
+  audit: { rank: 1, canPadValues: true },
   functions: ['read', 'write', 'cas'],
   unconditionalWrite: 'write',
   readFunctions: ['read'],

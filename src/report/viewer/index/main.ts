@@ -7,6 +7,7 @@ import { openPage } from '../parts/open-page.ts';
 import { bindShortcuts, type Shortcut } from '../parts/shortcuts.ts';
 import { sharedState } from '../parts/state.ts';
 import { toggleTheme } from '../parts/theme.ts';
+import { audit } from './audit/audit.ts';
 import { banner } from './banner/banner.ts';
 import { filterBar } from './filter-bar/filter-bar.ts';
 import { findings } from './findings/findings.ts';
@@ -19,7 +20,7 @@ import { table } from './table/table.ts';
 import { trends } from './trends/trends.ts';
 import { versions } from './versions/versions.ts';
 
-const panels: readonly CreatePanel[] = [banner, findings, filterBar, grid, trends, versions, gaps, table];
+const panels: readonly CreatePanel[] = [banner, audit, findings, filterBar, grid, trends, versions, gaps, table];
 
 /** Everything that the mouse can do has a key; `?` lists them. */
 const shortcuts: readonly Shortcut<Context>[] = [

@@ -43,6 +43,7 @@ export function banner(context: Context): HTMLElement {
       ? null
       : element('ul', { class: 'news plain-list' }, ...news.map(line => newsItem(line, context))),
     hasSeveral ? verdictChips(context, { runs, title: `All ${nights.length} nights`, night: '' }) : null,
+    ...(data.scope ?? []).map(line => element('p', { class: 'scope' }, showForeign(line, 600))),
     element('p', { class: 'facts' }, facts(data)),
     element('p', { class: 'actions' }, ...pageButtons(data.markdown)),
   );

@@ -2,11 +2,11 @@
  * Reads what an episode has shown from its run directory: its history, the logs of its nodes, and the messages between them.
  */
 import { join } from 'node:path';
-import { isJsonObject, parseJsonObject } from '../../../base/json-object.ts';
-import type { NodeName } from '../../../base/names.ts';
-import { decodeLine } from '../../../history/record/codec.ts';
-import { firstLines } from '../../../report/many-runs/read-files.ts';
-import type { RunDirectory } from '../../../run/run-directory.ts';
+import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
+import type { NodeName } from '../../base/names.ts';
+import { decodeLine } from '../../history/record/codec.ts';
+import { firstLines } from '../../report/many-runs/read-files.ts';
+import type { RunDirectory } from '../../run/run-directory.ts';
 import { Behaviour } from './behaviour.ts';
 
 /** Of each file. Other episodes wait while it is read. */

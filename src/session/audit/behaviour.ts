@@ -5,8 +5,8 @@
  * Nodes are told apart by what happened to them, not by their names, and numbers are left out of all texts. What matters is order, so most
  * features are pairs: "installs a snapshot", and later on the same node "restarts".
  */
-import type { NodeName } from '../../../base/names.ts';
-import type { EventDraft } from '../../../history/event.ts';
+import type { NodeName } from '../../base/names.ts';
+import type { EventDraft } from '../../history/event.ts';
 
 /** A talkative node has so many kinds of lines that their pairs would say little, and cost much. */
 const mostKindsOfLines = 40;

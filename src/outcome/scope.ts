@@ -1,0 +1,64 @@
+/**
+ * The scope of a pass: what was tried, what applies to the system but was not tried, and the command that tries it.
+ */
+import { type FaultFamily, faultFamilies } from '../base/claims.ts';
+import { groupBy } from '../base/group-by.ts';
+import { enumerate } from '../base/text.ts';
+import type { RunRecord } from './record.ts';
+
+export interface NamedFault {
+  readonly kind: string;
+  readonly family: FaultFamily;
+}
+
+export interface RunScope {
+  readonly system: string;
+  readonly workload: string;
+  /** The kinds that began, and how often each took effect. */
+  readonly faults: readonly (NamedFault & { readonly effective: number })[];
+  /** What the system supports on a host without restrictions. */
+  readonly applicable: { readonly workloads: readonly string[]; readonly faults: readonly NamedFault[] };
+  /** Audits the system. Null if it cannot be audited from the command line. */
+  readonly command: string | null;
+}
+
+export type Scoped = Pick<RunRecord, 'scope' | 'untouched'>;
+
+/** One or two lines for each system. Pass only runs that reached a result. */
+export function scopeInWords(runs: readonly Scoped[]): readonly string[] {
+  const scopes = runs.flatMap(({ scope, untouched = [] }) => (scope ? [{ ...scope, untouched }] : []));
+  const bySystem = groupBy(scopes, ({ system }) => system);
+  return [...bySystem].flatMap(([system, own]) => {
+    const workloads = unique(own.map(({ workload }) => workload));
+    const tried = own.flatMap(({ faults }) => faults.filter(({ effective }) => effective > 0));
+    const otherWorkloads = unique(own.flatMap(({ applicable }) => applicable.workloads)).filter(name => !workloads.includes(name));
+    const untouched = (own[0]?.untouched ?? []).filter(name => own.every(run => run.untouched.includes(name)));
+    const gaps = [
+      ...listed('faults', untriedFaults(own.flatMap(({ applicable }) => applicable.faults), tried), 6),
+      ...listed('workloads', otherWorkloads, 3),
+      ...listed('services without requests or faults', untouched, 10),
+    ];
+    const on = bySystem.size > 1 ? ` on ${system}` : '';
+    const under = tried.length === 0 ? 'without faults' : `under ${enumerate(unique(tried.map(({ kind }) => kind)), 6)}`;
+    const command = own[0]?.command ? `. Run: ${own[0].command}` : '';
+    return [
+      `tested${on}: ${enumerate(workloads, 4)} ${under}`,
+      ...(gaps.length === 0 ? [] : [`not tested${on}: ${gaps.join('; ')}${command}`]),
+    ];
+  });
+}
+
+/** Whole families first, then single kinds. */
+function untriedFaults(applicable: readonly NamedFault[], tried: readonly NamedFault[]): readonly string[] {
+  const left = applicable.filter(({ kind }) => tried.every(other => other.kind !== kind));
+  const families = faultFamilies.filter(name => left.some(({ family }) => family === name) && tried.every(({ family }) => family !== name));
+  return unique([...families, ...left.filter(({ family }) => !families.includes(family)).map(({ kind }) => kind)]);
+}
+
+function listed(label: string, names: readonly string[], limit: number): readonly string[] {
+  return names.length === 0 ? [] : [`${label} (${enumerate(names, limit)})`];
+}
+
+function unique(names: readonly string[]): readonly string[] {
+  return [...new Set(names)];
+}

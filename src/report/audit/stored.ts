@@ -1,0 +1,29 @@
+/**
+ * Audit records on disk: one file per system and shard, rewritten after each episode so that a killed audit loses nothing.
+ */
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { formatVersion } from '../../base/format-version.ts';
+import { writeJson } from '../../run/run-directory.ts';
+import { findRecords } from '../many-runs/find-runs.ts';
+import { readJsonFile } from '../many-runs/read-files.ts';
+import { type AuditRecord, auditRecordSchema, type StoredAudit } from './schema.ts';
+
+export function writeAudit(out: string, record: AuditRecord): void {
+  const { name, seed, shard, startedAt } = record;
+  const digest = createHash('sha256').update(JSON.stringify([name, seed, shard])).digest('hex').slice(0, 8);
+  writeJson(join(out, `audit-${startedAt.replace(/\D/g, '')}-${digest}.json`), { version: formatVersion, ...record });
+}
+
+/** Takes records, or directories to search for them. */
+export function readAudits(paths: readonly string[], onProblem: (problem: string) => void): readonly StoredAudit[] {
+  const files = paths.flatMap(path =>
+    statSync(path, { throwIfNoEntry: false })?.isFile() ? [path] : findRecords([path], name => /^audit-\d+-\w+\.json$/.test(name)),
+  );
+  return files.flatMap(file => {
+    const { value, problem } = readJsonFile(file, auditRecordSchema);
+    if (problem !== null) onProblem(problem);
+    return value ? [{ ...value, out: dirname(file) }] : [];
+  });
+}

@@ -1,0 +1,33 @@
+/**
+ * An audit on a terminal.
+ */
+import { guaranteeNames } from '../../base/claims.ts';
+import { showCount } from '../../base/text.ts';
+import { showForeign } from '../format.ts';
+import type { AuditCell, AuditReport } from './schema.ts';
+import { auditHeadline, findingInWords, reproductionInWords, rowsOf, sectionsOf, stateMarks } from './words.ts';
+
+export function auditText(audit: AuditReport): string {
+  const rows = rowsOf(audit).map(({ label, cells, untested }) => {
+    if (untested !== null) return columns([label, `${stateMarks.untested} untested: ${untested}`]);
+    const most = (key: 'operations' | 'faults'): string => showCount(Math.max(...cells.map(cell => cell[key])));
+    return columns([label, ...cells.map(cellText), `${most('operations')} / ${most('faults')}`]);
+  });
+  const findings = audit.findings.flatMap(finding => [
+    '',
+    `${stateMarks[finding.status === 'observed' ? 'not claimed' : 'violated']} ${findingInWords(finding)}`,
+    `  ${reproductionInWords(finding)}`,
+    `  ${finding.command}`,
+  ]);
+  const sections = sectionsOf(audit).flatMap(({ title, lines }) => ['', title, ...lines.map(line => `  ${line}`)]);
+  const lines = [auditHeadline(audit), '', columns(['(episodes)', ...guaranteeNames, 'ops / faults']), ...rows, ...findings, ...sections, ''];
+  return lines.map(line => showForeign(line.replaceAll(/\s*\n\s*/g, ' '), 500)).join('\n');
+}
+
+function cellText({ state, episodes }: AuditCell): string {
+  return `${stateMarks[state]} ${state === 'violated' ? 'VIOLATED' : state}${state === 'held' ? ` (${showCount(episodes)})` : ''}`;
+}
+
+function columns(cells: readonly string[]): string {
+  return `  ${cells.map(cell => cell.padEnd(13)).join(' ')}`.trimEnd();
+}

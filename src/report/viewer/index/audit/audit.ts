@@ -1,0 +1,74 @@
+/**
+ * Which guarantees held under which faults, for the latest audit of each system.
+ */
+import { guarantees } from '../../../../base/claims.ts';
+import type { AuditCell, AuditReport } from '../../../audit/schema.ts';
+import { auditHeadline, evidenceInWords, findingInWords, reproductionInWords, rowsOf, sectionsOf, stateMarks } from '../../../audit/words.ts';
+import { showForeign } from '../../../format.ts';
+import type { IndexData } from '../../../many-runs/data.ts';
+import { command } from '../../parts/copy.ts';
+import { type Child, element } from '../../parts/dom.ts';
+import { frame } from '../../parts/frame.ts';
+import type { Context } from '../panel.ts';
+
+const hint =
+  'A guarantee held if a fault took effect in an episode that checked it, and no violation was found. ' +
+  'An episode with several fault families counts for each. The filters do not apply.';
+
+export function audit({ data, state }: Context): HTMLElement | null {
+  const { audits = [] } = data;
+  return audits.length === 0 ? null : frame({ id: 'audit', title: 'Guarantees', hint, state }, ...audits.map(each => auditPart(each, data)));
+}
+
+function auditPart(report: AuditReport, data: IndexData): HTMLElement {
+  const heads = Object.entries(guarantees).map(([name, meaning]) => element('th', { scope: 'col' }, name, detail(meaning)));
+  const rows = rowsOf(report).map(({ label, cells, untested }) => {
+    const kinds = report.faults.filter(({ family, effective }) => family === cells[0]?.family && effective > 0);
+    const content =
+      untested !== null && cells.every(({ was }) => was === null)
+        ? [element('td', { colspan: cells.length, 'data-state': 'untested' }, `${stateMarks.untested} untested: ${showForeign(untested, 300)}`)]
+        : cells.map(cell => cellPart(cell, report, data));
+    return element('tr', {}, element('th', { scope: 'row' }, label, detail(kinds.map(({ kind }) => kind).join(', '))), ...content);
+  });
+  const head = element('thead', {}, element('tr', {}, element('th', { scope: 'col' }, 'faults'), ...heads));
+  return element(
+    'div',
+    { class: 'audit' },
+    element('h3', {}, showForeign(auditHeadline(report), 300)),
+    element('div', { class: 'scroll-x' }, element('table', {}, head, element('tbody', {}, ...rows))),
+    ...report.findings.flatMap(finding => [
+      element('h4', {}, runLink(findingInWords(finding), finding.run, data), detail(reproductionInWords(finding))),
+      element('p', { class: 'actions' }, ...command(finding.command)),
+    ]),
+    ...sectionsOf(report).flatMap(({ title, lines }) => [
+      element('h4', {}, showForeign(title, 300)),
+      element('ul', {}, ...lines.map(line => element('li', {}, showForeign(line, 500)))),
+    ]),
+  );
+}
+
+function cellPart(cell: AuditCell, report: AuditReport, data: IndexData): HTMLElement {
+  const { state, was, reason } = cell;
+  const findings = cell.findings.flatMap(at => report.findings[at] ?? []);
+  const first = findings.find(({ status }) => status !== 'observed') ?? findings[0];
+  const prefix = first?.status === 'violated' ? '' : `${first?.status}: `;
+  return element(
+    'td',
+    { 'data-state': state },
+    element('strong', {}, `${stateMarks[state]} ${state}`),
+    was && element('span', { class: 'tag' }, `was ${was}`),
+    state === 'held' && detail(evidenceInWords(cell)),
+    reason !== null && detail(reason),
+    first && element('div', {}, runLink(prefix + first.title, first.run, data), findings.length > 1 && ` and ${findings.length - 1} more`),
+    first && state === 'violated' && detail(reproductionInWords(first)),
+  );
+}
+
+function runLink(text: string, run: string, { runs }: IndexData): Child {
+  const href = runs.find(({ path }) => path.endsWith(run))?.report;
+  return href ? element('a', { href }, showForeign(text, 300)) : showForeign(text, 300);
+}
+
+function detail(text: string): HTMLElement {
+  return element('small', {}, showForeign(text, 300));
+}

@@ -1,0 +1,114 @@
+/**
+ * Chooses the episodes of an audit. It is pure: the space, the seed and the feedback decide everything.
+ *
+ * 1. `singles`: each workload and each fault kind once, the cheapest and most revealing first.
+ * 2. `pairs`: swarms that cover untried pairs of workload, fault, cluster size, load and tuning.
+ * 3. `focus`: half of the episodes vary one that showed rare behaviour; the others go on covering pairs.
+ */
+import { present } from '../../../base/assert.ts';
+import type { Random } from '../../../base/random.ts';
+import { pickKind, randomEpisode, variationOf } from './candidates.ts';
+import { Coverage } from './coverage.ts';
+import { Novelty } from './novelty.ts';
+import { type Single, singleEpisode, singlesOf } from './singles.ts';
+import type { Episode, Space } from './space.ts';
+
+export type Stage = 'singles' | 'pairs' | 'focus';
+
+/** The episodes that have all of these. */
+export interface Region {
+  readonly workload?: string;
+  readonly nodes?: number;
+  readonly kinds?: readonly string[];
+}
+
+const candidates = 12;
+/** The second stage ends after so many episodes in a row without a new pair of workload and fault family. */
+const stalePairs = 8;
+const mostDraws = 50;
+
+export class Planner {
+  stage: Stage = 'singles';
+  private space: Space;
+  private readonly random: Random;
+  private readonly singles: Single[];
+  private readonly coverage = new Coverage();
+  private readonly novelty = new Novelty();
+  private readonly avoided: Region[] = [];
+  private drawn = 0;
+  private stale = 0;
+
+  /** Shards divide the first stage among them, and draw different episodes afterwards. */
+  constructor(space: Space, random: Random, { index, count } = { index: 1, count: 1 }) {
+    this.space = space;
+    this.random = random.fork('shard', index);
+    this.singles = singlesOf(space).filter((_, at) => at % count === index - 1);
+  }
+
+  /** Null when nothing is left to try. */
+  next(): Episode | null {
+    const random = this.random.fork(this.drawn++);
+    const episode = this.nextSingle(random) ?? this.nextVariation(random) ?? this.nextSwarm(random);
+    if (episode) this.coverage.add(episode);
+    return episode;
+  }
+
+  /** `features` describe what the system did; see `behaviour.ts`. */
+  learn(episode: Episode, features: Iterable<string>): void {
+    this.novelty.add(episode, features);
+  }
+
+  /** Stops searching where a finding is already known, or where the system cannot run. Every kind still gets its first episode. */
+  avoid(region: Region): void {
+    this.avoided.push(region);
+    if (region.kinds?.length || (region.workload !== undefined && region.nodes !== undefined)) return;
+    const { workloads, nodeCounts } = this.space;
+    this.space = {
+      ...this.space,
+      workloads: workloads.filter(({ name }) => name !== region.workload),
+      nodeCounts: nodeCounts.filter(nodes => nodes !== region.nodes),
+    };
+  }
+
+  private nextSingle(random: Random): Episode | null {
+    for (let single = this.singles.shift(); single; single = this.singles.shift()) {
+      const episode = singleEpisode(single, this.space, random);
+      if (episode) return episode;
+    }
+    if (this.stage === 'singles') this.stage = 'pairs';
+    return null;
+  }
+
+  private nextVariation(random: Random): Episode | null {
+    if (this.stage !== 'focus' || random.chance(0.5)) return null;
+    const unusual = this.novelty.pick(episode => this.allows(episode), random);
+    return unusual && this.best(() => variationOf(unusual, this.space, random), 3);
+  }
+
+  /** The leading kind is drawn first, because a kind that runs alone would never cover as many pairs as a swarm. */
+  private nextSwarm(random: Random): Episode | null {
+    const { space } = this;
+    for (let draw = 1; draw <= mostDraws && space.workloads.length > 0; draw++) {
+      const lead = space.moves.length === 0 || draw === mostDraws ? null : present(pickKind(space.moves, random)[0]).kind;
+      const episode = this.best(() => randomEpisode(space, lead, random), candidates);
+      if (!episode || (lead !== null && episode.moves.length === 0)) continue;
+      this.stale = this.coverage.hasNewPair(episode) ? 0 : this.stale + 1;
+      if (this.stale >= stalePairs) this.stage = 'focus';
+      return episode;
+    }
+    return null;
+  }
+
+  private best(draw: () => Episode, count: number): Episode | null {
+    const allowed = Array.from({ length: count }, draw).filter(episode => this.allows(episode));
+    const values = allowed.map(episode => this.coverage.valueOf(episode));
+    return allowed[values.indexOf(Math.max(...values))] ?? null;
+  }
+
+  private allows(episode: Episode): boolean {
+    return !this.avoided.some(
+      ({ workload = episode.workload.name, nodes = episode.nodes, kinds = [] }) =>
+        workload === episode.workload.name && nodes === episode.nodes && kinds.every(kind => episode.moves.some(move => move.kind === kind)),
+    );
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * What the planner may choose from, and what it chooses. A space names no system, version, bug or setting of the user's,
+ * so the planner cannot be told where to look.
+ */
+import type { Tuning } from '../../../base/claims.ts';
+import type { ScheduledFault } from '../../../fault/fault.ts';
+import type { Timetable } from '../../../fault/part-of-schedule.ts';
+import type { FaultStep } from '../../../fault/schedule.ts';
+import type { NamedFault } from '../../../outcome/scope.ts';
+
+export interface Space {
+  readonly workloads: readonly WorkloadChoice[];
+  readonly moves: readonly Move[];
+  /** In this and the following lists, the first entry is the usual one. */
+  readonly nodeCounts: readonly number[];
+  readonly loads: readonly Load[];
+  /** Factors for the duration of faults. */
+  readonly stretches: readonly number[];
+  readonly tuning: Tuning;
+  /** A factor for the time between faults. */
+  readonly slower: number;
+  readonly spacing: Spacing;
+}
+
+export type Load = 'usual' | 'busy' | 'saturated';
+
+export interface WorkloadChoice {
+  readonly name: string;
+  /** See `WorkloadAuditTraits`. */
+  readonly rank: number;
+  readonly faults: readonly string[];
+  /** Null stands for the workload's default. */
+  readonly keyCounts: readonly (number | null)[];
+  readonly valueSizes: readonly (number | null)[];
+}
+
+/** One way to inject a fault kind. */
+export interface Move extends NamedFault, Pick<FaultStep, 'forMs' | 'when'> {
+  readonly aim: Omit<ScheduledFault, 'id' | 'beginMs' | 'endMs' | 'kind' | 'when'>;
+  readonly rank: number;
+  /** The cluster sizes and workloads with which it is possible. @default all */
+  readonly nodeCounts?: readonly number[];
+  readonly workloads?: readonly string[];
+  /** Whether it must be the only fault of its episode, apart from `after`. */
+  readonly isExclusive?: boolean;
+  readonly after?: Move;
+  /** Whether a claim has an exception for it. It would then hide violations that other kinds cause. */
+  readonly isExcepted?: boolean;
+}
+
+export interface Spacing {
+  /** How many faults may be active at once. */
+  readonly atOnce: number;
+  /** The least time between two faults; 0 if they may overlap. */
+  restMs(earlier: Pick<NamedFault, 'kind'>, later: Pick<NamedFault, 'kind'>): number;
+}
+
+/** Everything about an episode but its faults. */
+export interface Setup {
+  readonly workload: WorkloadChoice;
+  readonly nodes: number;
+  readonly load: Load;
+  readonly stretch: number;
+  readonly keys: number | null;
+  readonly valueBytes: number | null;
+  readonly tuning: Readonly<Record<string, string>>;
+}
+
+export interface Episode extends Setup, Timetable {
+  /** In the order of `schedule`. */
+  readonly moves: readonly Move[];
+}
+
+export function fits({ nodeCounts, workloads }: Move, { nodes, workload }: Pick<Setup, 'nodes' | 'workload'>): boolean {
+  return (nodeCounts?.includes(nodes) ?? true) && (workloads?.includes(workload.name) ?? true);
+}
+
+export function canMix({ isExclusive, isExcepted }: Move): boolean {
+  return !isExclusive && !isExcepted;
+}

@@ -1,0 +1,52 @@
+/**
+ * Collects the scope of a run for its record.
+ */
+import { groupBy } from '../base/group-by.ts';
+import { orElse } from '../base/or-else.ts';
+import { shellWord } from '../base/text.ts';
+import { familyOf } from '../fault/audit-traits.ts';
+import { faultKind } from '../fault/kinds/catalogue.ts';
+import type { FaultWindow } from '../history/history.ts';
+import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
+import type { RunScope } from '../outcome/scope.ts';
+import { ordealCommand } from '../report/commands.ts';
+import { describeSystem, type PlannedRun } from '../run/plan.ts';
+import { bestCapabilities } from './audit/survey/capabilities.ts';
+import { catalogueMoves, whyImpossible, whyUnavailable } from './audit/survey/moves.ts';
+import { supportedWorkloads } from './audit/survey/workloads.ts';
+
+export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): RunScope {
+  const { plan, faults } = planned;
+  const available = orElse(() => bestCapabilities(planned), null);
+  const moves = catalogueMoves(planned).filter(
+    move => available && whyUnavailable(move, planned, available) === null && whyImpossible(move, planned) === null,
+  );
+  return {
+    system: describeSystem(plan),
+    workload: plan.workload,
+    faults: Array.from(groupBy(windows, ({ fault }) => fault.kind), ([kind, own]) => ({
+      kind,
+      family: orElse(() => familyOf(faultKind(kind, faults)), 'custom' as const),
+      effective: own.filter(({ fault }) => fault.tookEffect === true).length,
+    })),
+    applicable: {
+      workloads: supportedWorkloads(planned).map(({ name }) => name),
+      faults: [...new Map(moves.map(({ kind, family }) => [kind, { kind, family }])).values()],
+    },
+    command: auditCommand(planned),
+  };
+}
+
+function auditCommand({ plan, configuration }: PlannedRun): string | null {
+  const { system, workload, imports = [] } = plan;
+  if (workload === ownTestsWorkload) return null;
+  const audit = (...words: readonly string[]): string => ordealCommand('audit', ...words);
+  if ('command' in system)
+    return configuration ? audit(configuration) : audit('--bin', system.command.map(shellWord).join(' '), '--workload', workload);
+  const { chosen = [], settings = {} } = system as { chosen?: readonly string[]; settings?: Readonly<Record<string, string>> };
+  const flags = [...system.bugs.flatMap(bug => ['--bug', bug]), ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`])];
+  if (configuration) return audit(configuration, ...flags);
+  if ('described' in system) return audit(...flags);
+  const own = imports.find(({ type }) => type === 'system');
+  return own?.module === null ? null : audit(own?.module ?? system.name, ...flags);
+}
