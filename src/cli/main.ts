@@ -16,7 +16,10 @@ interface CommandEntry {
 const commands: Readonly<Record<string, CommandEntry>> = {
   init: { summary: 'write a configuration for the project in this folder', load: () => import('./init/init.ts') },
   run: { summary: 'run a workload under faults and check the history', load: () => import('./run/run.ts') },
-  audit: { summary: 'try every workload and fault that applies, and show which guarantees hold', load: () => import('./audit/audit.ts') },
+  audit: {
+    summary: 'try every workload and fault that applies, and show which guarantees hold',
+    load: () => import('./audit/audit.ts'),
+  },
   check: { summary: 'check recorded histories', load: () => import('./check/check.ts') },
   record: {
     summary: "run your application's tests and find races in its transactions",

@@ -55,7 +55,7 @@ export interface Nemesis {
 
 /** Each run takes some of the faults and repeats them, several at once. */
 export interface Swarm {
-  /** How many of the faults take part in a run. */
+  /** How many of the faults are in use at a time. */
   readonly choose: Range;
   readonly atOnce: number;
   /** From the end of a fault to the begin of the one that takes its place. */
@@ -107,18 +107,26 @@ function expandSteps(steps: readonly (WaitStep | FaultStep)[], options: ExpandOp
   return drafts;
 }
 
+/** After this time a swarm chooses its faults again, so that a long run meets all of them. */
+const resampleMs = 20_000;
+
 /** Each of `atOnce` lanes has one fault after the other. The faults are dealt to the lanes like cards, shuffled for each round. */
 function expandSwarm(swarm: Swarm, name: string, options: ExpandOptions): Draft[] {
   const { random } = options;
-  const deck = chooseFaults(swarm, name, options);
+  let deck = chooseFaults(swarm, name, options);
+  let chosenAtMs = 0;
   const lanes = Array.from({ length: swarm.atOnce }, (_, lane) => drawWhole(random.fork('first', lane), swarm.gapMs));
   const drafts: Draft[] = [];
-  let round: readonly FaultStep[] = [];
+  let round: FaultStep[] = [];
   for (let count = 0; ; count++) {
     const beginMs = Math.min(...lanes);
     if (count > 0 && beginMs >= options.timeLimitMs) return drafts;
-    if (count % deck.length === 0) round = random.fork('round', count).shuffle(deck);
-    const step = present(round[count % deck.length]);
+    if (round.length === 0 && beginMs - chosenAtMs >= resampleMs) {
+      deck = chooseFaults(swarm, name, { ...options, random: random.fork('deck', count) });
+      chosenAtMs = beginMs;
+    }
+    if (round.length === 0) round = random.fork('round', count).shuffle(deck);
+    const step = present(round.shift());
     const draft = draftFault(step, { ...options, random: random.fork('fault', count), beginMs, first: count === 0 });
     const lane = lanes.indexOf(beginMs);
     lanes[lane] = draft ? draft.endMs + drawWhole(random.fork('gap', count), swarm.gapMs) : options.timeLimitMs;

@@ -15,7 +15,11 @@ export interface Conditions {
 }
 
 /** Undefined if the store claims the guarantee under these conditions. */
-export function exceptionFor({ except }: Claims, guarantee: Guarantee, { workload, faults }: Conditions): ClaimException | undefined {
+export function exceptionFor(
+  { except }: Claims,
+  guarantee: Guarantee,
+  { workload, faults }: Conditions,
+): ClaimException | undefined {
   return except.find(
     ({ guarantees, under, workloads }) =>
       (guarantees.includes(guarantee) || (guarantee === 'consistency' && guarantees.includes('durability'))) &&
@@ -24,7 +28,10 @@ export function exceptionFor({ except }: Claims, guarantee: Guarantee, { workloa
   );
 }
 
-export function unclaimedProblems({ problems, scope }: RunRecord, claims: Claims | undefined): ReadonlyMap<Problem, ClaimException> {
+export function unclaimedProblems(
+  { problems, scope }: RunRecord,
+  claims: Claims | undefined,
+): ReadonlyMap<Problem, ClaimException> {
   if (!claims || !scope) return new Map();
   return new Map(
     problems.flatMap(problem => {

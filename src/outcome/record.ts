@@ -18,8 +18,6 @@ export interface RunRecord {
   readonly untouched?: readonly string[];
   /** Observations that may explain a problem. */
   readonly remarks?: readonly string[];
-  /** Services that got neither a request nor a fault. */
-  readonly untouched?: readonly string[];
 }
 
 /** `bailed`: stopped by `--bail`. `aborted`: stopped by an error. */

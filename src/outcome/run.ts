@@ -86,7 +86,11 @@ export function shows({ blocking, waived }: Decision, signature: string): boolea
 }
 
 /** A wrong response stays wrong on a slow machine, but a missed deadline proves nothing there. */
-function problemsThatCount({ problems, disturbed, end }: RunRecord, waived: readonly Problem[], policy: Policy): readonly Problem[] {
+function problemsThatCount(
+  { problems, disturbed, end }: RunRecord,
+  waived: readonly Problem[],
+  policy: Policy,
+): readonly Problem[] {
   const open = problems.filter(problem => !waived.includes(problem));
   const counted = open.map((problem): Problem => {
     if (disturbed === undefined || !dependsOnTime(problem)) return problem;
@@ -129,7 +133,10 @@ function verdictOf(record: RunRecord, waived: readonly ViolationProblem[], polic
 
 function withScope(verdict: Verdict, record: RunRecord, unclaimed: ReadonlyMap<Problem, ClaimException>): Verdict {
   if (verdict.verdict !== 'pass' || !record.scope) return verdict;
-  const observed = Array.from(unclaimed, ([{ title, messages }, { reason }]) => `observed, not claimed: ${title ?? messages[0]} (${reason})`);
+  const observed = Array.from(
+    unclaimed,
+    ([{ title, messages }, { reason }]) => `observed, not claimed: ${title ?? messages[0]} (${reason})`,
+  );
   const title = unclaimed.size > 0 ? 'No claim was violated' : verdict.title;
   return { ...verdict, title, scope: [...observed, ...scopeInWords([record])] };
 }

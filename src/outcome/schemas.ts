@@ -16,7 +16,14 @@ const violation = { id: text, signature: text, aliases: texts, isTimeDependent: 
 export const exitSchema = z.literal(Object.values(exitCode));
 
 export const claimsSchema: z.ZodType<Claims> = z.object({
-  except: z.array(z.object({ guarantees: z.array(z.enum(guaranteeNames)), under: texts.exactOptional(), workloads: texts.exactOptional(), reason: text })),
+  except: z.array(
+    z.object({
+      guarantees: z.array(z.enum(guaranteeNames)),
+      under: texts.exactOptional(),
+      workloads: texts.exactOptional(),
+      reason: text,
+    }),
+  ),
 });
 
 const fault = z.object({ kind: text, family: z.enum(faultFamilies) });
@@ -42,7 +49,6 @@ export const recordSchema: z.ZodType<RunRecord> = z.object({
   passed: texts.exactOptional(),
   untouched: texts.exactOptional(),
   remarks: texts.exactOptional(),
-  untouched: texts.exactOptional(),
 });
 
 const entries = z.array(

@@ -31,15 +31,25 @@ export function scopeInWords(runs: readonly Scoped[]): readonly string[] {
   return [...bySystem].flatMap(([system, own]) => {
     const workloads = unique(own.map(({ workload }) => workload));
     const tried = own.flatMap(({ faults }) => faults.filter(({ effective }) => effective > 0));
-    const otherWorkloads = unique(own.flatMap(({ applicable }) => applicable.workloads)).filter(name => !workloads.includes(name));
+    const otherWorkloads = unique(own.flatMap(({ applicable }) => applicable.workloads)).filter(
+      name => !workloads.includes(name),
+    );
     const untouched = (own[0]?.untouched ?? []).filter(name => own.every(run => run.untouched.includes(name)));
     const gaps = [
-      ...listed('faults', untriedFaults(own.flatMap(({ applicable }) => applicable.faults), tried), 6),
+      ...listed(
+        'faults',
+        untriedFaults(
+          own.flatMap(({ applicable }) => applicable.faults),
+          tried,
+        ),
+        6,
+      ),
       ...listed('workloads', otherWorkloads, 3),
       ...listed('services without requests or faults', untouched, 10),
     ];
     const on = bySystem.size > 1 ? ` on ${system}` : '';
-    const under = tried.length === 0 ? 'without faults' : `under ${enumerate(unique(tried.map(({ kind }) => kind)), 6)}`;
+    const under =
+      tried.length === 0 ? 'without faults' : `under ${enumerate(unique(tried.map(({ kind }) => kind)), 6)}`;
     const command = own[0]?.command ? `. Run: ${own[0].command}` : '';
     return [
       `tested${on}: ${enumerate(workloads, 4)} ${under}`,
@@ -51,7 +61,9 @@ export function scopeInWords(runs: readonly Scoped[]): readonly string[] {
 /** Whole families first, then single kinds. */
 function untriedFaults(applicable: readonly NamedFault[], tried: readonly NamedFault[]): readonly string[] {
   const left = applicable.filter(({ kind }) => tried.every(other => other.kind !== kind));
-  const families = faultFamilies.filter(name => left.some(({ family }) => family === name) && tried.every(({ family }) => family !== name));
+  const families = faultFamilies.filter(
+    name => left.some(({ family }) => family === name) && tried.every(({ family }) => family !== name),
+  );
   return unique([...families, ...left.filter(({ family }) => !families.includes(family)).map(({ kind }) => kind)]);
 }
 

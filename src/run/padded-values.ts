@@ -8,11 +8,14 @@ import type { OpenSystem } from '../system/system.ts';
 /** Affects clients that connect from now on. */
 export function padValues(open: OpenSystem, valueBytes: number): void {
   const copies = (value: number): number => Math.ceil(valueBytes / `${value},`.length);
-  const pad = (value: unknown): unknown => (typeof value === 'number' ? Array.from({ length: copies(value) }, () => value) : value);
+  const pad = (value: unknown): unknown =>
+    typeof value === 'number' ? Array.from({ length: copies(value) }, () => value) : value;
   const strip = (value: unknown): unknown => {
     if (!Array.isArray(value)) return value;
     const [first] = value as readonly unknown[];
-    return typeof first === 'number' && value.length === copies(first) && value.every(each => each === first) ? first : value;
+    return typeof first === 'number' && value.length === copies(first) && value.every(each => each === first)
+      ? first
+      : value;
   };
   const [connect, replica] = [open.connect.bind(open), open.replica?.bind(open)];
   open.connect = async (node, process): Promise<Client> => {
@@ -23,8 +26,13 @@ export function padValues(open: OpenSystem, valueBytes: number): void {
       },
       async invoke(invocation, context) {
         const { f, value } = invocation;
-        const completion = await client.invoke({ ...invocation, value: Array.isArray(value) ? value.map(pad) : pad(value) }, context);
-        return completion.value === undefined ? completion : { ...completion, value: f === 'read' ? strip(completion.value) : value };
+        const completion = await client.invoke(
+          { ...invocation, value: Array.isArray(value) ? value.map(pad) : pad(value) },
+          context,
+        );
+        return completion.value === undefined
+          ? completion
+          : { ...completion, value: f === 'read' ? strip(completion.value) : value };
       },
       [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
     };

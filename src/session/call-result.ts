@@ -62,10 +62,18 @@ export function withoutTurn(name: string, plan: Plan, out: string): CallRun {
 }
 
 /** Without an error, the reason is that no time was left. */
-export function notStarted(name: string, plan: Plan, { out, error }: { readonly out: string; readonly error?: Error }): CallRun {
+export function notStarted(
+  name: string,
+  plan: Plan,
+  { out, error }: { readonly out: string; readonly error?: Error },
+): CallRun {
   const directory = createRunDirectory(out, plan, { isLatest: false });
   writePolicy(directory, defaultPolicy);
-  const decision = decideWithoutHistory(error ? failedStart(error) : outOfTime, { directory, policy: defaultPolicy, ...(error && { error }) });
+  const decision = decideWithoutHistory(error ? failedStart(error) : outOfTime, {
+    directory,
+    policy: defaultPolicy,
+    ...(error && { error }),
+  });
   return callRun({ ...decision, name, plan, expect: null, seconds: 0, run: null, directory: directory.path });
 }
 

@@ -24,11 +24,14 @@ export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): R
   return {
     system: describeSystem(plan),
     workload: plan.workload,
-    faults: Array.from(groupBy(windows, ({ fault }) => fault.kind), ([kind, own]) => ({
-      kind,
-      family: orElse(() => familyOf(faultKind(kind, faults)), 'custom' as const),
-      effective: own.filter(({ fault }) => fault.tookEffect === true).length,
-    })),
+    faults: Array.from(
+      groupBy(windows, ({ fault }) => fault.kind),
+      ([kind, own]) => ({
+        kind,
+        family: orElse(() => familyOf(faultKind(kind, faults)), 'custom' as const),
+        effective: own.filter(({ fault }) => fault.tookEffect === true).length,
+      }),
+    ),
     applicable: {
       workloads: supportedWorkloads(planned).map(({ name }) => name),
       faults: [...new Map(moves.map(({ kind, family }) => [kind, { kind, family }])).values()],
@@ -42,9 +45,17 @@ function auditCommand({ plan, configuration }: PlannedRun): string | null {
   if (workload === ownTestsWorkload) return null;
   const audit = (...words: readonly string[]): string => ordealCommand('audit', ...words);
   if ('command' in system)
-    return configuration ? audit(configuration) : audit('--bin', system.command.map(shellWord).join(' '), '--workload', workload);
-  const { chosen = [], settings = {} } = system as { chosen?: readonly string[]; settings?: Readonly<Record<string, string>> };
-  const flags = [...system.bugs.flatMap(bug => ['--bug', bug]), ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`])];
+    return configuration
+      ? audit(configuration)
+      : audit('--bin', system.command.map(shellWord).join(' '), '--workload', workload);
+  const { chosen = [], settings = {} } = system as {
+    chosen?: readonly string[];
+    settings?: Readonly<Record<string, string>>;
+  };
+  const flags = [
+    ...system.bugs.flatMap(bug => ['--bug', bug]),
+    ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`]),
+  ];
   if (configuration) return audit(configuration, ...flags);
   if ('described' in system) return audit(...flags);
   const own = imports.find(({ type }) => type === 'system');

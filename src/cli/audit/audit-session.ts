@@ -39,7 +39,20 @@ export async function auditSession(target: string | undefined, flags: AuditFlags
 }
 
 async function planAudits(target: string | undefined, flags: AuditFlags): Promise<PlannedWork> {
-  const { bin, set, bug, nodes, rate, concurrency, slower, timeout, consistency, convergeWithin, quarantine, shard = onlyShard } = flags;
+  const {
+    bin,
+    set,
+    bug,
+    nodes,
+    rate,
+    concurrency,
+    slower,
+    timeout,
+    consistency,
+    convergeWithin,
+    quarantine,
+    shard = onlyShard,
+  } = flags;
   const [workload, ...moreWorkloads] = flags.workload ?? [];
   const claims = flags.claims === 'strong' ? strongClaims : undefined;
   const choices = { bin, set, bug, nodes, rate, concurrency, slower, timeout, consistency, convergeWithin, quarantine };
@@ -60,7 +73,15 @@ async function planAudits(target: string | undefined, flags: AuditFlags): Promis
       async start(host) {
         const found = await survey(subject, { ...only, ...host });
         const record: AuditRecord = {
-          ...{ name: subject.name, seed, shard, startedAt: wallTime(), seconds: 0, episodes: 0, claims: subject.claims },
+          ...{
+            name: subject.name,
+            seed,
+            shard,
+            startedAt: wallTime(),
+            seconds: 0,
+            episodes: 0,
+            claims: subject.claims,
+          },
           ...{ workloads: found.workloads, faults: found.faults, held: [], findings: [], inconclusive: [], notes: [] },
           baseline: before ? baselineOf(before) : null,
         };
@@ -68,19 +89,28 @@ async function planAudits(target: string | undefined, flags: AuditFlags): Promis
       },
     };
   });
-  const plans = await Promise.all(pending.map(each => firstPlans(each, flags.dryRun ? (flags.episodes ?? shownInDryRun) : 1)));
-  const first = flags.regressions === undefined ? [] : [await regressionsOf(flags.regressions, shard, file.quarantines)];
+  const plans = await Promise.all(
+    pending.map(each => firstPlans(each, flags.dryRun ? (flags.episodes ?? shownInDryRun) : 1)),
+  );
+  const first =
+    flags.regressions === undefined ? [] : [await regressionsOf(flags.regressions, shard, file.quarantines)];
   return { works: [...first, { plans: plans.flat(), ...auditWork(pending, flags) }], isSingle: false, seed };
 }
 
 /** Cases that differ only in their faults need one audit. Those that are expected to fail must be named with `--case`. */
-async function subjectsOf(file: RunFile, { seed, areChosen }: { readonly seed: string; readonly areChosen: boolean }): Promise<readonly Subject[]> {
+async function subjectsOf(
+  file: RunFile,
+  { seed, areChosen }: { readonly seed: string; readonly areChosen: boolean },
+): Promise<readonly Subject[]> {
   const all = casesOrOnlyRun(file);
   const cases = all.filter(({ expect }) => areChosen || expectsPass(expect));
   if (cases.length === 0) throw conflict('no case is expected to pass', 'choose the one to audit with --case');
-  for (const { name } of all.filter(each => !cases.includes(each))) process.stderr.write(`skipping ${name}, which is not expected to pass\n`);
+  for (const { name } of all.filter(each => !cases.includes(each)))
+    process.stderr.write(`skipping ${name}, which is not expected to pass\n`);
   const subjects = await Promise.all(cases.map(({ name, request }) => subjectOf(name, { ...request, seed })));
-  const alike = groupBy(subjects, ({ base, request, tuning }) => canonicalJson([base.plan, tuning, request.consistency ?? null, request.quarantine ?? null]));
+  const alike = groupBy(subjects, ({ base, request, tuning }) =>
+    canonicalJson([base.plan, tuning, request.consistency ?? null, request.quarantine ?? null]),
+  );
   return [...alike.values()].flatMap(same => {
     const nemesis = [...new Set(same.flatMap(({ request }) => request.nemesis ?? []))];
     return same.slice(0, 1).map(subject => ({ ...subject, request: { ...subject.request, nemesis } }));
@@ -92,7 +122,10 @@ function earlierAudits({ baseline, out, shard }: AuditFlags, seed: string): read
   // Other shards of this audit may write to the same directory.
   if (baseline === undefined) return latestAudits(records.filter(record => !shard || record.seed !== seed));
   if (records.length > 0) return latestAudits(records);
-  throw new OrdealError(`no audit found in ${baseline}`, { code: 'NO_RUNS', hint: 'give the output directory of an earlier audit, or its audit-*.json' });
+  throw new OrdealError(`no audit found in ${baseline}`, {
+    code: 'NO_RUNS',
+    hint: 'give the output directory of an earlier audit, or its audit-*.json',
+  });
 }
 
 async function firstPlans({ start }: PendingAudit, count: number): Promise<readonly ShownPlan[]> {

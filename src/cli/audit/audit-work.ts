@@ -14,6 +14,7 @@ import { auditText } from '../../report/audit/terminal.ts';
 import { findingInWords } from '../../report/audit/words.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { showHours } from '../../report/many-runs/show.ts';
+import { makeOutput } from '../../run/run-directory.ts';
 import type { Audit } from '../../session/audit/audit.ts';
 import type { Subject } from '../../session/audit/subject.ts';
 import { hostCapabilities } from '../../session/audit/survey/capabilities.ts';
@@ -52,25 +53,45 @@ function auditPage(out: string): string {
 export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<Work, 'plans'> {
   const audits: Audit[] = [];
   const reports = (): AuditReport[] => latestAudits(audits.map(({ record }) => ({ ...record, out: flags.out })));
+  const runs: CallRun[] = [];
+  const enough = new AbortController();
+  async function inSession(
+    context: WorkContext,
+    status: () => readonly string[],
+    task: (session: Session) => Promise<unknown>,
+  ): Promise<void> {
+    makeOutput(flags.out, () => undefined);
+    using scratch = temporaryFolder('audit');
+    await using shown = shownPool({ ...context, status });
+    context.onShown(shown.notice);
+    await task({
+      ...{ ...context, flags, shown, enough, scratch: scratch.path, runs },
+      trials: { run: (each, unwanted) => shown.pool.run({ ...each, out: scratch.path }, unwanted) },
+      timeIsUp: AbortSignal.any([context.timeIsUp, enough.signal]),
+    });
+  }
   return {
     audits: reports,
     reporters: [{ name: 'html', file: auditPage(flags.out) }],
+    prepare: context =>
+      inSession(
+        context,
+        () => ['finding out what applies'],
+        async session => {
+          for (const each of pending) audits.push(...(await begin(each, session)));
+        },
+      ),
     async run(context) {
-      using scratch = temporaryFolder('audit');
-      const status = (): readonly string[] => [`${showHours(Math.max(0, context.leftMs() ?? 0))} left`, ...audits.map(statusOf)];
-      await using shown = shownPool({ ...context, status });
-      context.onShown(shown.notice);
-      const enough = new AbortController();
-      const session: Session = {
-        ...{ ...context, flags, shown, enough, scratch: scratch.path, runs: [] },
-        trials: { run: (each, unwanted) => shown.pool.run({ ...each, out: scratch.path }, unwanted) },
-        timeIsUp: AbortSignal.any([context.timeIsUp, enough.signal]),
-      };
-      for (const each of pending) audits.push(...(await begin(each, session)));
-      await Promise.all(audits.map(audit => runAudit(audit, session)));
-      const { runs } = session;
-      const missed = context.signal.aborted || enough.signal.aborted ? [] : pending.filter(({ subject }) => runs.every(({ name }) => name !== subject.name));
-      shown.write(`\n${reports().map(auditText).join('\n')}\nreport: ${shownPath(auditPage(flags.out))}\n`, context.stream);
+      const status = (): readonly string[] => [
+        `${showHours(Math.max(0, context.leftMs() ?? 0))} left`,
+        ...audits.map(statusOf),
+      ];
+      await inSession(context, status, session => Promise.all(audits.map(audit => runAudit(audit, session))));
+      const missed =
+        context.signal.aborted || enough.signal.aborted
+          ? []
+          : pending.filter(({ subject }) => runs.every(({ name }) => name !== subject.name));
+      context.stream.write(`\n${reports().map(auditText).join('\n')}\nreport: ${shownPath(auditPage(flags.out))}\n`);
       return [...runs, ...missed.map(({ subject }) => withoutTurn(subject.name, subject.base.plan, flags.out))];
     },
   };
@@ -83,18 +104,25 @@ async function begin({ subject, start }: PendingAudit, session: Session): Promis
   const say = (sentence: string): void => (quiet ? undefined : shown.notice(sentence));
   try {
     const audit = await start({
-      capabilitiesOf: planned => hostCapabilities(planned, { directory: mkdtempSync(join(scratch, 'survey-')), signal, onProgress: say }),
+      capabilitiesOf: planned =>
+        hostCapabilities(planned, { directory: mkdtempSync(join(scratch, 'survey-')), signal, onProgress: say }),
       async probe(planned) {
         const name = `probe of ${planned.plan.workload}`;
-        const outcome = await trials.run({ name, planned, expect: null, sameHistoryAs: null, noRetryAfter: AbortSignal.abort() }, session.timeIsUp);
+        const outcome = await trials.run(
+          { name, planned, expect: null, sameHistoryAs: null, noRetryAfter: AbortSignal.abort() },
+          session.timeIsUp,
+        );
         if (!outcome) return 'the audit ended before it was probed';
         if (outcome.got === 'pass' || outcome.got === 'limit') return null;
         return `a probe without faults did not pass (${outcome.error?.message.split('\n')[0] ?? outcome.verdict.title})`;
       },
     });
     const { name, seed, workloads, faults } = audit.record;
-    const usable = (all: readonly { readonly unavailable: string | null }[]): number => all.filter(each => each.unavailable === null).length;
-    say(`auditing ${name}: ${countOf(usable(workloads), 'workload')}, ${countOf(usable(faults), 'fault kind')}, seed ${seed}`);
+    const usable = (all: readonly { readonly unavailable: string | null }[]): number =>
+      all.filter(each => each.unavailable === null).length;
+    say(
+      `auditing ${name}: ${countOf(usable(workloads), 'workload')}, ${countOf(usable(faults), 'fault kind')}, seed ${seed}`,
+    );
     return [audit];
   } catch (error) {
     if (signal.aborted) return [];
@@ -138,7 +166,11 @@ async function runAudit(audit: Audit, session: Session): Promise<void> {
   });
 }
 
-const stages = { singles: 'one fault at a time', pairs: 'combinations', focus: 'following up unusual behaviour' } as const;
+const stages = {
+  singles: 'one fault at a time',
+  pairs: 'combinations',
+  focus: 'following up unusual behaviour',
+} as const;
 
 function statusOf({ record: { name, episodes, workloads, faults, findings }, planner, shrinking }: Audit): string {
   const tried = (all: readonly { readonly episodes: number; readonly unavailable: string | null }[]): string =>

@@ -20,7 +20,9 @@ behaviour. A violation of a claim fails it; one outside the claims is reported a
 `;
 
 export const subcommand = new Command('audit')
-  .description('Tries every workload and fault that applies to a system, and reports which guarantees hold under which faults.')
+  .description(
+    'Tries every workload and fault that applies to a system, and reports which guarantees hold under which faults.',
+  )
   .argument('[system]', present(run.registeredArguments[0]).description);
 
 function group(title: string, ...shared: readonly string[]): Command {
@@ -34,7 +36,11 @@ function group(title: string, ...shared: readonly string[]): Command {
 
 group('What to audit:', 'bin', 'set', 'bug', 'profile', 'case', 'seed');
 group('Budget:', 'jobs', 'shard', 'regressions', 'retry-errors')
-  .option('--for <duration>', 'start episodes until this time has passed (default: 10m)', durationMs)
+  .option(
+    '--for <duration>',
+    'start episodes until this time has passed, not counting image builds (default: 10m)',
+    durationMs,
+  )
   .option('--episodes <count>', 'start at most this many episodes per system and shard', wholeNumber(1, 1e6))
   .option('--bail', 'stop at the first violation of a claim, without shrinking it');
 group('Search:', 'slower', 'timeout')
@@ -44,10 +50,17 @@ group('Search:', 'slower', 'timeout')
   .option('--rate <number>', 'fix the operations per second; 0 means unlimited (default: varied)', wholeNumber(0, 1e6))
   .option('--concurrency <number>', 'fix the number of clients (default: varied)');
 group('Checks:', 'consistency', 'converge-within', 'quarantine').addOption(
-  new Option('--claims <name>', 'strong ignores the exceptions that the store or configuration declares').choices(['declared', 'strong']),
+  new Option('--claims <name>', 'strong ignores the exceptions that the store or configuration declares').choices([
+    'declared',
+    'strong',
+  ]),
 );
 group('Output:', 'out', 'quiet', 'json', 'reporter')
-  .option('--baseline <path>', 'the output directory or audit-*.json of an earlier audit to compare with (default: the last one in --out)', somePath)
+  .option(
+    '--baseline <path>',
+    'the output directory or audit-*.json of an earlier audit to compare with (default: the last one in --out)',
+    somePath,
+  )
   .addOption(new Option('--dry-run', 'print the first episodes without running them').conflicts(['json', 'reporter']))
   .addHelpText('after', examples)
   .action(async (named: string | undefined, flags: AuditFlags) => {

@@ -63,7 +63,17 @@ export async function runSession(
   flags: RunFlags,
   onOutcome?: (outcome: CaseOutcome) => void,
 ): Promise<ExitCode> {
-  const { explain: _explain, bail: _bail, out: _out, quiet: _quiet, verbose: _verbose, json: _json, reporter: _reporter, retryErrors: _retries, ...others } = flags;
+  const {
+    explain: _explain,
+    bail: _bail,
+    out: _out,
+    quiet: _quiet,
+    verbose: _verbose,
+    json: _json,
+    reporter: _reporter,
+    retryErrors: _retries,
+    ...others
+  } = flags;
   return await runWork(() => planWork(target, others), { ...flags, target, onOutcome });
 }
 
@@ -74,7 +84,17 @@ interface SessionFlags extends RunFlags {
 
 /** What `run` and `audit` share: interruption, the time budget, shard records, regression plans and reporters. */
 export async function runWork(prepare: () => Promise<PlannedWork>, flags: SessionFlags): Promise<ExitCode> {
-  const { target, onOutcome, bail = false, out, quiet = false, verbose = false, json, reporter = [], retryErrors = 0 } = flags;
+  const {
+    target,
+    onOutcome,
+    bail = false,
+    out,
+    quiet = false,
+    verbose = false,
+    json,
+    reporter = [],
+    retryErrors = 0,
+  } = flags;
   const asked = chosenReporters(json ? ['json', ...reporter] : reporter);
   const startedAt = wallTime();
   const { works, isSingle, seed } = await prepare().catch((thrown: unknown) => {
@@ -97,11 +117,10 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   using interrupt = onInterrupt(() => show('interrupted: undoing faults and checking the partial history'));
   const { signal } = interrupt;
   const clock = systemClock();
-  using time = signalAfter(clock, flags.for);
-  const context: WorkContext = {
+  const untimed: WorkContext = {
     ...{ out, bail, quiet, verbose, signal, stream, jobs: flags.jobs, retries: retryErrors },
-    timeIsUp: AbortSignal.any([time.signal, signal]),
-    leftMs: () => (flags.for === undefined ? undefined : flags.for - clock.now() / nanosPerMs),
+    timeIsUp: signal,
+    leftMs: () => flags.for,
     onShown: notice => {
       show = notice;
     },
@@ -111,6 +130,12 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
     },
   };
   const endShard = flags.shard && beginShard(out, { seed: present(seed), ...flags.shard });
+  for (const work of works) await work.prepare?.(untimed);
+  const budget = systemClock();
+  using time = signalAfter(budget, flags.for);
+  const leftMs = (): number | undefined =>
+    flags.for === undefined ? undefined : flags.for - budget.now() / nanosPerMs;
+  const context = { ...untimed, timeIsUp: AbortSignal.any([time.signal, signal]), leftMs };
   let runs: readonly CallRun[] = [];
   for (const work of works) runs = [...runs, ...(await work.run(context))];
   if (!isSingle) stream.write(warningsText(runs));

@@ -15,6 +15,8 @@ import type { ChosenReporter } from './reporters.ts';
 export interface Work {
   /** For `--dry-run`, and so that a mistake shows before the first run. */
   readonly plans: readonly ShownPlan[];
+  /** Runs before the time of `--for` starts to count. */
+  prepare?(context: WorkContext): Promise<void>;
   run(context: WorkContext): Promise<readonly CallRun[]>;
   /** The results of an audit, after `run`. */
   audits?(): AuditReport[];

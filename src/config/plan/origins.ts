@@ -80,5 +80,7 @@ function inWords(value: unknown): string {
   if (Array.isArray(value)) return value.map(inWords).join(', ');
   if (!isJsonObject(value)) return String(value);
   // An object of the user's own, or a described system.
-  return inWords(value['name'] ?? (value['choice'] as { readonly name?: string } | undefined)?.name ?? JSON.stringify(value));
+  return inWords(
+    value['name'] ?? (value['choice'] as { readonly name?: string } | undefined)?.name ?? JSON.stringify(value),
+  );
 }

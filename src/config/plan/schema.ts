@@ -87,7 +87,11 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   consistency: z.string().refine(isConsistency, 'must list levels, such as sequential').exactOptional(),
   concurrency: z.int().positive(),
   activeKeys: z.int().positive().exactOptional(),
-  valueBytes: z.int().positive().max(2 ** 20).exactOptional(),
+  valueBytes: z
+    .int()
+    .positive()
+    .max(2 ** 20)
+    .exactOptional(),
   rate: z.number().nonnegative(),
   timeLimitMs: milliseconds,
   slower: z.number().positive().exactOptional(),

@@ -15,10 +15,22 @@ export function auditMarkdown(audit: AuditReport): string {
   return [
     `### ${markdownLine(auditHeadline(audit))}`,
     '',
-    ...[['faults', ...guaranteeNames], ['---', ...guaranteeNames.map(() => '---')], ...rows].map(cells => markdownRow(cells, 400)),
+    ...[['faults', ...guaranteeNames], ['---', ...guaranteeNames.map(() => '---')], ...rows].map(cells =>
+      markdownRow(cells, 400),
+    ),
     '',
-    ...audit.findings.flatMap(finding => [`**${markdownLine(findingInWords(finding))}**; ${markdownLine(reproductionInWords(finding))}`, '', markdownBlock(finding.command), '']),
-    ...sectionsOf(audit).flatMap(({ title, lines }) => [`#### ${markdownLine(title)}`, '', ...lines.map(line => `- ${markdownLine(line, 500)}`), '']),
+    ...audit.findings.flatMap(finding => [
+      `**${markdownLine(findingInWords(finding))}**; ${markdownLine(reproductionInWords(finding))}`,
+      '',
+      markdownBlock(finding.command),
+      '',
+    ]),
+    ...sectionsOf(audit).flatMap(({ title, lines }) => [
+      `#### ${markdownLine(title)}`,
+      '',
+      ...lines.map(line => `- ${markdownLine(line, 500)}`),
+      '',
+    ]),
   ].join('\n');
 }
 

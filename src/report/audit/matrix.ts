@@ -14,27 +14,46 @@ export function matrixOf(record: AuditRecord): AuditCell[] {
 }
 
 function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily): AuditCell {
-  const isHere = (other: Pick<AuditCell, 'guarantee' | 'family'>): boolean => other.guarantee === guarantee && other.family === family;
+  const isHere = (other: Pick<AuditCell, 'guarantee' | 'family'>): boolean =>
+    other.guarantee === guarantee && other.family === family;
   const held = record.held.filter(isHere);
   const total = (key: 'episodes' | 'operations' | 'faults'): number => sum(held.map(each => each[key]));
-  const findings = record.findings.flatMap((each, at) => (each.guarantee === guarantee && each.families.includes(family) ? [at] : []));
+  const findings = record.findings.flatMap((each, at) =>
+    each.guarantee === guarantee && each.families.includes(family) ? [at] : [],
+  );
   const isViolated = findings.some(at => record.findings[at]?.status !== 'observed');
   const excuse = whyNotClaimed(record, guarantee, family);
   const state = isViolated ? 'violated' : held.length > 0 ? 'held' : excuse === null ? 'untested' : 'not claimed';
   const was = record.baseline?.cells.find(isHere)?.state ?? state;
   return {
-    ...{ guarantee, family, state, episodes: total('episodes'), operations: total('operations'), faults: total('faults'), findings },
+    ...{
+      guarantee,
+      family,
+      state,
+      episodes: total('episodes'),
+      operations: total('operations'),
+      faults: total('faults'),
+      findings,
+    },
     reason: state === 'untested' ? whyUntested(record, family) : state === 'not claimed' ? excuse : null,
     was: was === state ? null : was,
   };
 }
 
 /** Null if it is claimed for some workload under some fault of the family. */
-function whyNotClaimed({ claims, workloads, faults }: AuditRecord, guarantee: Guarantee, family: FaultFamily): string | null {
+function whyNotClaimed(
+  { claims, workloads, faults }: AuditRecord,
+  guarantee: Guarantee,
+  family: FaultFamily,
+): string | null {
   const possible = faults.filter(fault => fault.family === family && fault.unavailable === null);
   const exceptions = workloads
     .filter(({ unavailable }) => unavailable === null)
-    .flatMap(({ name }) => (possible.length > 0 ? possible : [{ kind: '', family }]).map(fault => exceptionFor(claims, guarantee, { workload: name, faults: [fault] })));
+    .flatMap(({ name }) =>
+      (possible.length > 0 ? possible : [{ kind: '', family }]).map(fault =>
+        exceptionFor(claims, guarantee, { workload: name, faults: [fault] }),
+      ),
+    );
   return exceptions.includes(undefined) ? null : (exceptions[0]?.reason ?? null);
 }
 
@@ -44,9 +63,13 @@ function whyUntested({ faults, findings, held, inconclusive, workloads }: AuditR
   if (first?.unavailable && own.every(({ unavailable }) => unavailable !== null)) return first.unavailable;
   if (findings.some(({ families }) => families.includes(family))) return 'another finding got in the way';
   if (held.some(cell => cell.family === family)) return 'no workload that ran checks it';
-  if (inconclusive.some(({ kinds }) => (first ? own.some(({ kind }) => kinds.includes(kind)) : kinds.length === 0))) return 'its episodes were inconclusive';
+  if (inconclusive.some(({ kinds }) => (first ? own.some(({ kind }) => kinds.includes(kind)) : kinds.length === 0)))
+    return 'its episodes were inconclusive';
   if (own.some(({ effective }) => effective > 0)) return 'another finding got in the way';
   if (own.some(({ episodes }) => episodes > 0)) return 'no fault took effect while operations succeeded';
-  const failsAnyway = (name: string): boolean => findings.some(({ workload, kinds }) => workload === name && kinds.length === 0);
-  return workloads.every(({ name, unavailable }) => unavailable !== null || failsAnyway(name)) ? 'every workload fails without faults' : 'the audit ended first';
+  const failsAnyway = (name: string): boolean =>
+    findings.some(({ workload, kinds }) => workload === name && kinds.length === 0);
+  return workloads.every(({ name, unavailable }) => unavailable !== null || failsAnyway(name))
+    ? 'every workload fails without faults'
+    : 'the audit ended first';
 }

@@ -14,7 +14,9 @@ import type { AuditRecord, AuditReport, StoredAudit } from './schema.ts';
 /** The latest audit of each system. */
 export function latestAudits(records: readonly StoredAudit[]): AuditReport[] {
   const distinct = new Map(records.map(each => [JSON.stringify([each.name, each.startedAt, each.shard]), each]));
-  const newestFirst = [...distinct.values()].toSorted((one, other) => Date.parse(other.startedAt) - Date.parse(one.startedAt));
+  const newestFirst = [...distinct.values()].toSorted(
+    (one, other) => Date.parse(other.startedAt) - Date.parse(one.startedAt),
+  );
   return Array.from(groupBy(newestFirst, ({ name }) => name).values(), own => {
     const latest = shardsOfFirst(own);
     const earlier = shardsOfFirst(own.filter(record => !latest.includes(record)));
@@ -43,8 +45,16 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     ...first,
     seconds: Math.max(...shards.map(({ seconds }) => seconds)),
     episodes: sum(shards.map(({ episodes }) => episodes)),
-    workloads: summed(shards.flatMap(({ workloads }) => workloads), ({ name }) => name, ['episodes']),
-    faults: summed(shards.flatMap(({ faults }) => faults), ({ kind }) => kind, ['episodes', 'effective']),
+    workloads: summed(
+      shards.flatMap(({ workloads }) => workloads),
+      ({ name }) => name,
+      ['episodes'],
+    ),
+    faults: summed(
+      shards.flatMap(({ faults }) => faults),
+      ({ kind }) => kind,
+      ['episodes', 'effective'],
+    ),
     held: shards.flatMap(({ held }) => held),
     findings: summed(
       findings.toSorted((one, other) => Number(other.plan.isShrunk) - Number(one.plan.isShrunk)),
@@ -60,7 +70,11 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
 }
 
 /** The first item with each key, with the counters of all. */
-function summed<K extends string, T extends Record<K, number>>(items: readonly T[], keyOf: (item: T) => string, counters: readonly K[]): T[] {
+function summed<K extends string, T extends Record<K, number>>(
+  items: readonly T[],
+  keyOf: (item: T) => string,
+  counters: readonly K[],
+): T[] {
   return Array.from(groupBy(items, keyOf).values(), same => ({
     ...present(same[0]),
     ...Object.fromEntries(counters.map(counter => [counter, sum(same.map(item => item[counter]))])),

@@ -25,7 +25,10 @@ const finding = z.object({
   episodes: count,
   afterSeconds: z.number().describe('time to detection'),
   run,
-  rate: z.object({ failed: count, runs: count }).nullable().describe('of the smallest plan; null if it was not repeated'),
+  rate: z
+    .object({ failed: count, runs: count })
+    .nullable()
+    .describe('of the smallest plan; null if it was not repeated'),
   plan: z.object({ size: text, isShrunk: z.boolean().describe('whether the run directory has a minimal-plan.json') }),
 });
 

@@ -12,14 +12,19 @@ import { type AuditRecord, auditRecordSchema, type StoredAudit } from './schema.
 
 export function writeAudit(out: string, record: AuditRecord): void {
   const { name, seed, shard, startedAt } = record;
-  const digest = createHash('sha256').update(JSON.stringify([name, seed, shard])).digest('hex').slice(0, 8);
+  const digest = createHash('sha256')
+    .update(JSON.stringify([name, seed, shard]))
+    .digest('hex')
+    .slice(0, 8);
   writeJson(join(out, `audit-${startedAt.replace(/\D/g, '')}-${digest}.json`), { version: formatVersion, ...record });
 }
 
 /** Takes records, or directories to search for them. */
 export function readAudits(paths: readonly string[], onProblem: (problem: string) => void): readonly StoredAudit[] {
   const files = paths.flatMap(path =>
-    statSync(path, { throwIfNoEntry: false })?.isFile() ? [path] : findRecords([path], name => /^audit-\d+-\w+\.json$/.test(name)),
+    statSync(path, { throwIfNoEntry: false })?.isFile()
+      ? [path]
+      : findRecords([path], name => /^audit-\d+-\w+\.json$/.test(name)),
   );
   return files.flatMap(file => {
     const { value, problem } = readJsonFile(file, auditRecordSchema);

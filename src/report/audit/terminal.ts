@@ -20,7 +20,15 @@ export function auditText(audit: AuditReport): string {
     `  ${finding.command}`,
   ]);
   const sections = sectionsOf(audit).flatMap(({ title, lines }) => ['', title, ...lines.map(line => `  ${line}`)]);
-  const lines = [auditHeadline(audit), '', columns(['(episodes)', ...guaranteeNames, 'ops / faults']), ...rows, ...findings, ...sections, ''];
+  const lines = [
+    auditHeadline(audit),
+    '',
+    columns(['(episodes)', ...guaranteeNames, 'ops / faults']),
+    ...rows,
+    ...findings,
+    ...sections,
+    '',
+  ];
   return lines.map(line => showForeign(line.replaceAll(/\s*\n\s*/g, ' '), 500)).join('\n');
 }
 

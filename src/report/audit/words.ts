@@ -8,7 +8,12 @@ import type { Plan } from '../../run/plan.ts';
 import { showHours, showMinute } from '../many-runs/show.ts';
 import type { AuditCell, AuditFinding, AuditReport } from './schema.ts';
 
-export const stateMarks: Readonly<Record<AuditCell['state'], string>> = { held: '✓', violated: '✗', 'not claimed': '○', untested: '·' };
+export const stateMarks: Readonly<Record<AuditCell['state'], string>> = {
+  held: '✓',
+  violated: '✗',
+  'not claimed': '○',
+  untested: '·',
+};
 
 export function auditHeadline({ name, episodes, seconds, seed }: AuditReport): string {
   return `Audit of ${name}: ${countOf(episodes, 'episode')} in ${showHours(seconds * 1000)}, seed ${seed}`;
@@ -22,15 +27,24 @@ export interface MatrixRow {
 }
 
 export function rowsOf({ cells }: AuditReport): readonly MatrixRow[] {
-  return Array.from(groupBy(cells, ({ family }) => family), ([family, own]) => ({
-    label: family === 'none' ? 'no faults' : family,
-    cells: own,
-    untested: own.every(({ state, reason }) => state === 'untested' && reason === own[0]?.reason) ? (own[0]?.reason ?? null) : null,
-  }));
+  return Array.from(
+    groupBy(cells, ({ family }) => family),
+    ([family, own]) => ({
+      label: family === 'none' ? 'no faults' : family,
+      cells: own,
+      untested: own.every(({ state, reason }) => state === 'untested' && reason === own[0]?.reason)
+        ? (own[0]?.reason ?? null)
+        : null,
+    }),
+  );
 }
 
 export function evidenceInWords({ episodes, operations, faults, family }: AuditCell): string {
-  return [countOf(episodes, 'episode'), countOf(operations, 'operation'), ...(family === 'none' ? [] : [countOf(faults, 'effective fault')])].join(', ');
+  return [
+    countOf(episodes, 'episode'),
+    countOf(operations, 'operation'),
+    ...(family === 'none' ? [] : [countOf(faults, 'effective fault')]),
+  ].join(', ');
 }
 
 export function findingInWords({ title, workload, kinds, status }: AuditFinding): string {
@@ -43,7 +57,12 @@ export function reproductionInWords({ rate, plan, episodes }: AuditFinding): str
 }
 
 export function planSize({ schedule, nodes, concurrency, timeLimitMs }: Plan): string {
-  return [countOf(schedule.length, 'fault'), countOf(nodes.length, 'node'), countOf(concurrency, 'client'), formatDurationMs(timeLimitMs)].join(', ');
+  return [
+    countOf(schedule.length, 'fault'),
+    countOf(nodes.length, 'node'),
+    countOf(concurrency, 'client'),
+    formatDurationMs(timeLimitMs),
+  ].join(', ');
 }
 
 export interface Section {
@@ -54,7 +73,9 @@ export interface Section {
 /** What follows the matrix and the findings. */
 export function sectionsOf(audit: AuditReport): readonly Section[] {
   const { claims, workloads, faults, inconclusive, notes, cells } = audit;
-  const levels = byReason(workloads.map(({ name, consistency, unavailable }) => [name, unavailable === null ? consistency : null]));
+  const levels = byReason(
+    workloads.map(({ name, consistency, unavailable }) => [name, unavailable === null ? consistency : null]),
+  );
   const exceptions = claims.except.map(
     ({ guarantees, under, workloads: only, reason }) =>
       `not claimed: ${guarantees.join(', ')}${only ? ` of ${only.join(', ')}` : ''}${under ? ` under ${under.join(', ')}` : ''} (${reason})`,
@@ -62,15 +83,33 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
   const partly = rowsOf(audit).flatMap(row => (row.untested === null ? row.cells : []));
   const gaps = byReason([
     ...partly.map(cell => [cellName(cell), cell.state === 'untested' ? cell.reason : null] as const),
-    ...workloads.map(({ name, unavailable, episodes }) => [name, unavailable ?? (episodes === 0 ? 'no episode with a result' : null)] as const),
+    ...workloads.map(
+      ({ name, unavailable, episodes }) =>
+        [name, unavailable ?? (episodes === 0 ? 'no episode with a result' : null)] as const,
+    ),
     ...faults
       .filter(({ family, effective }) => effective === 0 && partly.some(cell => cell.family === family))
-      .map(({ kind, unavailable, episodes }) => [kind, unavailable ?? (episodes === 0 ? 'no episode with a result' : 'never took effect in an episode with a result')] as const),
+      .map(
+        ({ kind, unavailable, episodes }) =>
+          [
+            kind,
+            unavailable ??
+              (episodes === 0 ? 'no episode with a result' : 'never took effect in an episode with a result'),
+          ] as const,
+      ),
   ]);
   return [
     ...changesOf(audit.baseline, cells),
-    { title: 'Claims', lines: [...levels, ...(exceptions.length > 0 ? exceptions : ['every guarantee under every fault'])] },
-    { title: `Inconclusive: ${countOf(inconclusive.length, 'episode')}`, lines: inconclusive.slice(0, 5).map(({ workload, kinds, reason, run }) => `${run}, ${workload} ${underFaults(kinds)}: ${reason}`) },
+    {
+      title: 'Claims',
+      lines: [...levels, ...(exceptions.length > 0 ? exceptions : ['every guarantee under every fault'])],
+    },
+    {
+      title: `Inconclusive: ${countOf(inconclusive.length, 'episode')}`,
+      lines: inconclusive
+        .slice(0, 5)
+        .map(({ workload, kinds, reason, run }) => `${run}, ${workload} ${underFaults(kinds)}: ${reason}`),
+    },
     { title: 'Also untested', lines: [...gaps, ...notes] },
   ].filter(({ lines }) => lines.length > 0);
 }
@@ -78,12 +117,30 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
 function changesOf(baseline: AuditReport['baseline'], cells: readonly AuditCell[]): readonly Section[] {
   if (!baseline) return [];
   const weight = ({ state, was }: AuditCell): number => (state === 'violated' ? 0 : was === 'violated' ? 1 : 2);
-  const lines = byReason(cells.toSorted((one, other) => weight(one) - weight(other)).map(cell => [cellName(cell), cell.was && `now ${cell.state}, was ${cell.was}`]));
-  return [{ title: `Changes since the audit of ${baseline.name} at ${showMinute(baseline.startedAt)} UTC`, lines: lines.length > 0 ? lines : ['none'] }];
+  const lines = byReason(
+    cells
+      .toSorted((one, other) => weight(one) - weight(other))
+      .map(cell => [cellName(cell), cell.was && `now ${cell.state}, was ${cell.was}`]),
+  );
+  return [
+    {
+      title: `Changes since the audit of ${baseline.name} at ${showMinute(baseline.startedAt)} UTC`,
+      lines: lines.length > 0 ? lines : ['none'],
+    },
+  ];
 }
 
 function byReason(entries: readonly (readonly [name: string, reason: string | null])[]): readonly string[] {
-  return [...groupBy(entries, ([, reason]) => reason)].flatMap(([reason, own]) => (reason === null ? [] : [`${enumerate(own.map(([name]) => name), 6)}: ${reason}`]));
+  return [...groupBy(entries, ([, reason]) => reason)].flatMap(([reason, own]) =>
+    reason === null
+      ? []
+      : [
+          `${enumerate(
+            own.map(([name]) => name),
+            6,
+          )}: ${reason}`,
+        ],
+  );
 }
 
 function cellName({ guarantee, family }: AuditCell): string {

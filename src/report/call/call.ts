@@ -13,7 +13,10 @@ const finding = z.strictObject({
   title: z.string(),
   cases: z.int().positive().describe('number of occurrences, counted once per key'),
   sentences: z.array(z.string()).describe('a human-readable description of the clearest occurrence'),
-  claimed: z.literal(false).exactOptional().describe('the system does not claim this guarantee, so the finding does not fail the run'),
+  claimed: z
+    .literal(false)
+    .exactOptional()
+    .describe('the system does not claim this guarantee, so the finding does not fail the run'),
   quarantinedUntil: z
     .string()
     .exactOptional()
@@ -51,12 +54,16 @@ export const callSchema = z.strictObject({
   seconds: z.number(),
   exit: z.int().describe('the exit code of the invocation'),
   runs: z.array(run),
-  scope: z.array(z.string()).exactOptional().describe('for a pass: what all runs together tested, and what they did not'),
+  scope: z
+    .array(z.string())
+    .exactOptional()
+    .describe('for a pass: what all runs together tested, and what they did not'),
   audits: z.array(auditReportSchema).exactOptional().describe('from ordeal audit: one entry per audited system'),
 });
 
 /** With what the reporters need beyond the published fields. */
-export type CallRun = z.infer<typeof run> & Pick<SuiteRun, 'group'> & { readonly cause?: string | undefined; readonly tested?: Scoped | undefined };
+export type CallRun = z.infer<typeof run> &
+  Pick<SuiteRun, 'group'> & { readonly cause?: string | undefined; readonly tested?: Scoped | undefined };
 export type CallResult = Omit<z.infer<typeof callSchema>, 'runs'> & { readonly runs: readonly CallRun[] };
 
 export function published(call: CallResult): z.infer<typeof callSchema> {

@@ -16,7 +16,9 @@ interface Annotation {
 }
 
 export function githubAnnotations(call: CallResult): string {
-  const scope: readonly Annotation[] = call.scope ? [{ level: 'notice', title: 'Scope of this pass', message: call.scope.join('\n') }] : [];
+  const scope: readonly Annotation[] = call.scope
+    ? [{ level: 'notice', title: 'Scope of this pass', message: call.scope.join('\n') }]
+    : [];
   const all = [...scope, ...entriesOf(call).flatMap(annotationsOf)];
   return (['error', 'notice'] as const)
     .flatMap(level => {
@@ -34,7 +36,8 @@ function annotationsOf({ name, asExpected, title, reasons, findings, cause }: Ca
   const found = findings.map((finding): Annotation => {
     const until = finding.quarantinedUntil;
     return {
-      level: until === undefined && finding.claimed !== false && cause !== undefined && !asExpected ? 'error' : 'notice',
+      level:
+        until === undefined && finding.claimed !== false && cause !== undefined && !asExpected ? 'error' : 'notice',
       title: `${finding.title}${finding.claimed === false ? ', not claimed' : ''}${until === undefined ? '' : `, quarantined until ${until}`}`,
       message: [name, ...finding.sentences].join('\n'),
     };

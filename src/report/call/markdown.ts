@@ -13,7 +13,10 @@ import type { CallResult, CallRun } from './call.ts';
 const mostRows = 100;
 
 /** `summaryOf`: the Markdown that a run has left in its directory; null when there is none. */
-export function callMarkdown({ runs, exit, scope = [], audits }: CallResult, summaryOf: (run: CallRun) => string | null): string {
+export function callMarkdown(
+  { runs, exit, scope = [], audits }: CallResult,
+  summaryOf: (run: CallRun) => string | null,
+): string {
   const bad = runs.filter(({ asExpected }) => !asExpected);
   const isLong = runs.length > mostRows || audits !== undefined;
   // Of many runs, one for each thing that went wrong.
@@ -28,7 +31,11 @@ export function callMarkdown({ runs, exit, scope = [], audits }: CallResult, sum
     `## ${label.toUpperCase()}: ${good} of ${countOf(runs.length, 'run')} as expected`,
     '',
     ...scope.flatMap(line => [markdownLine(line), '']),
-    ...(audits?.map(auditMarkdown) ?? ['| | run | expected | got | |', '| --- | --- | --- | --- | --- |', ...(isLong ? examples : runs).map(row)]),
+    ...(audits?.map(auditMarkdown) ?? [
+      '| | run | expected | got | |',
+      '| --- | --- | --- | --- | --- |',
+      ...(isLong ? examples : runs).map(row),
+    ]),
     '',
     ...examples.map(describe),
   ].join('\n');
@@ -41,5 +48,12 @@ function row({ asExpected, name, expected, verdict, title }: CallRun): string {
 
 function withoutSummary({ name, verdict, title, reasons, scope = [] }: CallRun): string {
   const heading = `## ${verdict.toUpperCase()}: ${markdownLine(title)}`;
-  return [heading, '', markdownLine(name), '', ...[...reasons, ...scope].map(reason => `- ${markdownLine(reason)}`), ''].join('\n');
+  return [
+    heading,
+    '',
+    markdownLine(name),
+    '',
+    ...[...reasons, ...scope].map(reason => `- ${markdownLine(reason)}`),
+    '',
+  ].join('\n');
 }

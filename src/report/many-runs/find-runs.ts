@@ -38,7 +38,11 @@ export function findShardRecords(paths: readonly string[]): readonly string[] {
 }
 
 /** The records of shards and audits lie in their output directories, beside `runs/`. */
-export function findRecords(paths: readonly string[], isRecord: (name: string) => boolean, depth = 0): readonly string[] {
+export function findRecords(
+  paths: readonly string[],
+  isRecord: (name: string) => boolean,
+  depth = 0,
+): readonly string[] {
   return paths.flatMap(path => {
     const entries = entriesOf(path) ?? [];
     if (depth > deepest || looksLikeRun(path, entries)) return [];

@@ -55,7 +55,15 @@ interface ReadSource extends Omit<IndexSource, 'runs'>, Pick<IndexData, 'madeAt'
 }
 
 /** Exported for tests. */
-export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers, exit, audits = [] }: ReadSource): IndexData {
+export function indexOfRuns({
+  read,
+  path,
+  madeAt,
+  shardRecords = [],
+  offers,
+  exit,
+  audits = [],
+}: ReadSource): IndexData {
   const ordered = read.toSorted(byTime);
   const nights = [...new Set(ordered.map(nightName))].toSorted((left, right) =>
     left === undated ? -1 : right === undated ? 1 : left < right ? -1 : 1,
@@ -77,7 +85,16 @@ export function indexOfRuns({ read, path, madeAt, shardRecords = [], offers, exi
     nights,
     combinations: [...combinations.values()],
     runs: placed.map(({ run, ...place }, at): IndexRun => {
-      const { about: _, findings: __, decidedCheckers: ___, reach: ____, timeLimitMs: _____, tested: _tested, hasReport, ...rest } = run;
+      const {
+        about: _,
+        findings: __,
+        decidedCheckers: ___,
+        reach: ____,
+        timeLimitMs: _____,
+        tested: _tested,
+        hasReport,
+        ...rest
+      } = run;
       const report = hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
       const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
       const group = run.group && { group: `${place.night} ${place.combination} ${run.group}` };

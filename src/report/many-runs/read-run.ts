@@ -73,7 +73,9 @@ export function readRunForIndex(directory: RunDirectory): ReadRun {
   };
   if (!plan || !stored || ['unfinished', 'interrupted'].includes(run.verdict)) return { ...common, ...noResult };
   const result = resultOf(stored, plan);
-  const claimed = result.findings.filter(found => !decision?.observed.some(({ signature }) => signature === found.signature));
+  const claimed = result.findings.filter(
+    found => !decision?.observed.some(({ signature }) => signature === found.signature),
+  );
   const findings = claimed.map(found => {
     const minimal = readJsonFile(directory.minimalPlan, planSchema).value;
     const isMinimal = minimal?.failure !== undefined && signaturesOf(found).includes(minimal.failure.signature);

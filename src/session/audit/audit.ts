@@ -69,8 +69,14 @@ export class Audit {
     const { seed, shard, name } = this.record;
     const number = shard.index + shard.count * this.drawn++;
     const needsOverlay = episode.moves.some(({ kind }) => this.survey.overlayKinds.has(kind));
-    const { plan, ...objects } = await planEpisode(this.subject, episode, { seed: `${seed}-${number}`, ...(needsOverlay && { network: 'overlay' }) });
-    return { episode, each: { name, planned: { ...objects, plan: { ...plan, episode: number } }, expect: null, sameHistoryAs: null } };
+    const { plan, ...objects } = await planEpisode(this.subject, episode, {
+      seed: `${seed}-${number}`,
+      ...(needsOverlay && { network: 'overlay' }),
+    });
+    return {
+      episode,
+      each: { name, planned: { ...objects, plan: { ...plan, episode: number } }, expect: null, sameHistoryAs: null },
+    };
   }
 
   async run(options: AuditOptions): Promise<void> {
@@ -86,9 +92,12 @@ export class Audit {
             ...each,
             noRetryAfter: unwanted,
             onTurn: hasTurn,
-            onRecorded: (directory, { nodes }) => this.planner.learn(episode, recordedBehaviour(directory, nodes).features),
+            onRecorded: (directory, { nodes }) =>
+              this.planner.learn(episode, recordedBehaviour(directory, nodes).features),
           };
-          const done = options.pool.run(pooled, unwanted).then(outcome => (outcome ? this.take(outcome, each.planned, options) : undefined));
+          const done = options.pool
+            .run(pooled, unwanted)
+            .then(outcome => (outcome ? this.take(outcome, each.planned, options) : undefined));
           void done.catch(() => this.stop.abort()).then(hasTurn);
           running.push(done);
         });
@@ -112,7 +121,11 @@ export class Audit {
     if (!first) return;
     // The same defect often shows under several workloads.
     const isKnown = record.findings.some(
-      other => !findings.includes(other) && other.status === first.status && other.guarantee === first.guarantee && other.kinds.join() === first.kinds.join(),
+      other =>
+        !findings.includes(other) &&
+        other.status === first.status &&
+        other.guarantee === first.guarantee &&
+        other.kinds.join() === first.kinds.join(),
     );
     const { workload, kinds, status } = first;
     this.planner.avoid(isKnown && kinds.length > 0 ? { kinds } : { workload, kinds });

@@ -26,12 +26,22 @@ export async function investigate(
 ): Promise<ShrunkPlan | null> {
   const { signature, title } = present(findings[0]);
   const quiet = { onTry: () => undefined, onStep: () => undefined };
-  const { plan, after, example } = await minimisePlan(planned, { ...options, ...quiet, signature, runs: 3, suspects: suspectsOf(outcome, signature) });
+  const { plan, after, example } = await minimisePlan(planned, {
+    ...options,
+    ...quiet,
+    signature,
+    runs: 3,
+    suspects: suspectsOf(outcome, signature),
+  });
   if (after.runs === 0) return null;
   const { episode: _, ...smallest } = plan;
   // If it never failed again, the episode itself is the one failure.
-  const rate = example && after.failed > 0 ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };
-  const shrunk = { ...smallest, failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) } };
+  const rate =
+    example && after.failed > 0 ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };
+  const shrunk = {
+    ...smallest,
+    failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) },
+  };
   writeJson(runDirectory(present(outcome.directory)).minimalPlan, shrunk);
   return shrunk;
 }

@@ -33,16 +33,22 @@ export const auditNemesis = 'audit';
 
 export async function subjectOf(name: string, request: RunRequest): Promise<Subject> {
   if (request.attach !== undefined)
-    throw conflict('an audit destroys data, so it cannot attach to a running project', 'remove attach, and the audit starts its own clusters');
+    throw conflict(
+      'an audit destroys data, so it cannot attach to a running project',
+      'remove attach, and the audit starts its own clusters',
+    );
   const { consistency, ...rest } = request;
   if (consistency !== undefined) consistencyOf(consistency);
   const base = await planRun({ ...(request.workload === undefined ? rest : request), nemesis: [] });
   const { system, workload, imports } = base.plan;
-  if (workload === ownTestsWorkload) throw conflict('test templates cannot be audited', 'repeat them instead: ordeal run --runs 10');
+  if (workload === ownTestsWorkload)
+    throw conflict('test templates cannot be audited', 'repeat them instead: ordeal run --runs 10');
   const isOwn = imports?.some(({ type }) => type === 'system');
   const description = isOwn ? null : descriptionOf(system);
   const settings = description?.settings.parse(('settings' in system && system.settings) || {}) ?? {};
-  const tuning = Object.entries(request.tuning ?? description?.tuning ?? {}).filter(([key]) => request.settings?.[key] === undefined);
+  const tuning = Object.entries(request.tuning ?? description?.tuning ?? {}).filter(
+    ([key]) => request.settings?.[key] === undefined,
+  );
   const subject = {
     name: name || describeSystem(base.plan),
     request,
@@ -56,7 +62,11 @@ export async function subjectOf(name: string, request: RunRequest): Promise<Subj
 }
 
 /** A plan without faults. Options that the user chose for one workload carry over only where they make sense. */
-export async function planFor({ request, base, claims }: Subject, name: string, over: RunRequest = {}): Promise<PlannedRun> {
+export async function planFor(
+  { request, base, claims }: Subject,
+  name: string,
+  over: RunRequest = {},
+): Promise<PlannedRun> {
   const { consistency, topology, claims: _, ...rest } = request;
   const isChosen = request.workload !== undefined && name === base.plan.workload;
   const hasLevel = consistency !== undefined && (isChosen || acceptsLevel(workloadByName(name), consistency));
@@ -73,7 +83,9 @@ export async function planFor({ request, base, claims }: Subject, name: string, 
 
 function acceptsLevel({ model, checkers }: Workload, consistency: string): boolean {
   const levels = consistencyOf(consistency).split(',');
-  return model !== null && checkers.includes('linearizable') && refusalOf(() => refuseOtherData(levels, model)) === null;
+  return (
+    model !== null && checkers.includes('linearizable') && refusalOf(() => refuseOtherData(levels, model)) === null
+  );
 }
 
 const loads: Readonly<Record<Load, { readonly rate: number; readonly clients: number }>> = {
@@ -97,7 +109,8 @@ export async function planEpisode(subject: Subject, episode: Episode, over: RunR
     // Tuning is not part of the system's name, by which reports and quarantine entries know it.
     system: 'chosen' in system ? { ...system, chosen: system.chosen.filter(key => !(key in episode.tuning)) } : system,
     rate: rate * load.rate,
-    concurrency: request.concurrency === undefined ? Math.max(concurrency, base.plan.concurrency, 4) * load.clients : concurrency,
+    concurrency:
+      request.concurrency === undefined ? Math.max(concurrency, base.plan.concurrency, 4) * load.clients : concurrency,
     ...withoutUndefined({ activeKeys: keys ?? undefined, valueBytes: valueBytes ?? undefined }),
     schedule: request.overlap === false ? schedule.map(fault => ({ ...fault, alone: true as const })) : schedule,
     timeLimitMs,

@@ -24,11 +24,17 @@ export function tallyEpisode(record: AuditRecord, outcome: CaseOutcome): void {
   for (const fault of record.faults) if (plan.schedule.some(({ kind }) => kind === fault.kind)) fault.episodes++;
   if (!isConclusive(got) && !isRoutine(got)) {
     const kinds = [...new Set(plan.schedule.map(({ kind }) => kind))];
-    record.inconclusive.push({ workload: plan.workload, kinds, reason: verdict.reasons[0] ?? verdict.title, run: basename(directory ?? '') });
+    record.inconclusive.push({
+      workload: plan.workload,
+      kinds,
+      reason: verdict.reasons[0] ?? verdict.title,
+      run: basename(directory ?? ''),
+    });
   }
   if (!run || !scope || !isConclusive(got)) return;
   for (const workload of record.workloads) if (workload.name === plan.workload) workload.episodes++;
-  for (const fault of record.faults) fault.effective += scope.faults.find(({ kind }) => kind === fault.kind)?.effective ?? 0;
+  for (const fault of record.faults)
+    fault.effective += scope.faults.find(({ kind }) => kind === fault.kind)?.effective ?? 0;
   const effective = scope.faults.filter(fault => fault.effective > 0);
   const families = scope.faults.length > 0 && effective.length === 0 ? [] : familiesOf(effective);
   for (const guarantee of heldIn(run, outcome).filter(each => !exceptionFor(record.claims, each, scope))) {
@@ -45,13 +51,22 @@ export function tallyEpisode(record: AuditRecord, outcome: CaseOutcome): void {
 /** The guarantees for which the run is positive evidence. */
 function heldIn({ workload, judgement, facts, record }: FinishedRun, { end }: CaseOutcome): readonly Guarantee[] {
   const problems = record?.problems ?? [];
-  if (end !== 'complete' || facts.crashed !== null || problems.some(({ kind }) => kind !== 'violation' && kind !== 'threshold')) return [];
+  if (
+    end !== 'complete' ||
+    facts.crashed !== null ||
+    problems.some(({ kind }) => kind !== 'violation' && kind !== 'threshold')
+  )
+    return [];
   const broken = new Set(problems.flatMap(problem => (problem.kind === 'violation' ? [guaranteeOf(problem.id)] : [])));
   // A loss and a wrong read can hide each other.
   if (broken.has('durability') || broken.has('consistency')) broken.add('durability').add('consistency');
   const ifValid = (name: string, guarantee: Guarantee): readonly Guarantee[] =>
     judgement.results.some(({ checker, validity }) => checker === name && validity === 'valid') ? [guarantee] : [];
-  return [...guaranteesOf(workload), ...ifValid('convergence', 'convergence'), ...ifValid('liveness', 'recovery')].filter(each => !broken.has(each));
+  return [
+    ...guaranteesOf(workload),
+    ...ifValid('convergence', 'convergence'),
+    ...ifValid('liveness', 'recovery'),
+  ].filter(each => !broken.has(each));
 }
 
 /** Returns the findings that are new, the most severe first. */
@@ -60,12 +75,17 @@ export function tallyFindings(record: AuditRecord, outcome: CaseOutcome): readon
   const begun = run?.record?.scope?.faults ?? [];
   const add = ({ id, signature, title }: ViolationProblem, status: AuditFinding['status']): readonly AuditFinding[] => {
     const known = record.findings.find(
-      each => each.status === status && signaturesOf(each).includes(signature) && each.kinds.every(name => begun.some(({ kind }) => kind === name)),
+      each =>
+        each.status === status &&
+        signaturesOf(each).includes(signature) &&
+        each.kinds.every(name => begun.some(({ kind }) => kind === name)),
     );
     if (known) known.episodes++;
     if (known) return [];
     const suspects = suspectsOf(outcome, signature);
-    const suspected = begun.filter(({ kind }) => plan.schedule.some(fault => fault.kind === kind && suspects.includes(fault.id)));
+    const suspected = begun.filter(({ kind }) =>
+      plan.schedule.some(fault => fault.kind === kind && suspects.includes(fault.id)),
+    );
     const finding: AuditFinding = {
       ...{ signature, title, status, guarantee: guaranteeOf(id), workload: plan.workload },
       ...attributedTo(suspected.length > 0 ? suspected : begun),
@@ -75,7 +95,11 @@ export function tallyFindings(record: AuditRecord, outcome: CaseOutcome): readon
     record.findings.push(finding);
     return [finding];
   };
-  return [...blocking.flatMap(each => add(each, 'violated')), ...waived.flatMap(each => add(each, 'quarantined')), ...observed.flatMap(each => add(each, 'observed'))];
+  return [
+    ...blocking.flatMap(each => add(each, 'violated')),
+    ...waived.flatMap(each => add(each, 'quarantined')),
+    ...observed.flatMap(each => add(each, 'observed')),
+  ];
 }
 
 /** The ids of the faults that the diagnosis names. */

@@ -26,7 +26,10 @@ export function tuned({ request, base }: Tunable, values: Readonly<Record<string
   const pods =
     before.form === 'alike'
       ? { ...before, pod: withVariables(before.pod) }
-      : { ...before, pods: Object.fromEntries(Object.entries(before.pods).map(([node, pod]) => [node, withVariables(pod)])) };
+      : {
+          ...before,
+          pods: Object.fromEntries(Object.entries(before.pods).map(([node, pod]) => [node, withVariables(pod)])),
+        };
   return { ...over, described: { ...described, choice: { ...choice, described: { ...choice.described, pods } } } };
 }
 
@@ -36,6 +39,7 @@ export async function checkTuning(subject: Tunable): Promise<void> {
   for (const [name, values] of Object.entries(subject.tuning)) {
     const place = request.places?.['tuning'];
     const places = { ...request.places, ...(place && { [`settings.${name}`]: place }) };
-    for (const value of values) await planRun({ ...request, ...tuned(subject, { [name]: value }), nemesis: [], places });
+    for (const value of values)
+      await planRun({ ...request, ...tuned(subject, { [name]: value }), nemesis: [], places });
   }
 }

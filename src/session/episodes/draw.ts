@@ -13,11 +13,12 @@ import { lengthOf } from '../../fault/fault.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { type Timetable, timetableOf } from '../../fault/part-of-schedule.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import type { PooledCase } from '../pool/pool.ts';
+import { Planner } from '../audit/planner/planner.ts';
+import type { Episode } from '../audit/planner/space.ts';
 import { recordedBehaviour } from '../audit/recorded-behaviour.ts';
-import { ScheduleSearch } from './learning/schedule-search.ts';
-import { spacingMs } from './learning/spacing.ts';
-import { mostFaults } from './learning/variation.ts';
+import { scheduledMoves } from '../audit/survey/moves.ts';
+import type { PooledCase } from '../pool/pool.ts';
+import { spacingMs, spacingOf } from './spacing.ts';
 
 /** `index` is from 1 to `count`. */
 export interface Shard {
@@ -37,6 +38,7 @@ export interface Drawing {
 }
 
 const withoutFaultsMs = 3_000;
+const mostFaults = 3;
 
 export function* episodeNumbers({ count, shard }: Pick<Drawing, 'count' | 'shard'>): Generator<number> {
   for (let number = shard.index; number <= count; number += shard.count) yield number;
@@ -48,43 +50,53 @@ export function caseOf({ cases, seed }: Pick<Drawing, 'cases' | 'seed'>, number:
   return present(round.shuffle(cases)[(number - 1) % cases.length]);
 }
 
-/** A search for the episodes of one case, which has learnt nothing yet. */
-export async function searchFor({ request }: Drawing['cases'][number], seed: string): Promise<ScheduleSearch> {
-  const { plan } = await planRun({ ...request, seed, timeLimit: `${spacingMs}ms` });
-  return new ScheduleSearch(plan.schedule);
+/** The audit's planner, restricted to the workload, the cluster and the faults of one case. */
+export async function searchFor({ request }: Drawing['cases'][number], seed: string): Promise<Planner> {
+  const { plan, faults } = await planRun({ ...request, seed, timeLimit: `${spacingMs}ms` });
+  const moves = scheduledMoves(plan.schedule, faults);
+  const workloads = [{ name: plan.workload, rank: 1, faults: [], keyCounts: [null], valueSizes: [null] }];
+  // The faults are already stretched, and show how slow the system is.
+  const slower = Math.max(1, ...moves.map(({ forMs }) => Math.round(forMs.high / 2_500)));
+  const fixed = { nodeCounts: [plan.nodes.length], loads: ['usual' as const], stretches: [1], tuning: {} };
+  return new Planner({ ...fixed, workloads, moves, slower, spacing: spacingOf(plan.schedule) }, Random.fromSeed(seed));
 }
 
 /** Rejects with an `OrdealError` for a choice that is not possible. */
 export async function drawEpisode(
   drawing: Pick<Drawing, 'cases' | 'seed'>,
   number: number,
-  search?: ScheduleSearch,
+  search?: Planner,
 ): Promise<PooledCase> {
   const { name, request } = caseOf(drawing, number);
   const seed = `${drawing.seed}-${number}`;
   const whole = await planRun({ ...request, seed });
   // A restore means nothing without its backup.
   const isIndivisible = whole.plan.schedule.some(({ kind }) => faultKind(kind, whole.faults).judgedBy !== undefined);
-  const episode = (guide?: ScheduleSearch): PlannedRun => {
-    const part = isIndivisible ? {} : partOf(whole.plan, Random.fromSeed(seed).fork('episode'), guide);
-    return { ...whole, plan: { ...whole.plan, ...part, episode: number } };
-  };
-  const blind = { name, planned: episode(), expect: null, sameHistoryAs: null };
-  if (!search || isIndivisible) return blind;
+  const episode = ({ schedule, timeLimitMs }: Timetable): PlannedRun => ({
+    ...whole,
+    plan: { ...whole.plan, schedule, timeLimitMs, episode: number },
+  });
+  const part = isIndivisible ? whole.plan : partOf(whole.plan, Random.fromSeed(seed).fork('episode'));
+  const blind = { name, planned: episode(part), expect: null, sameHistoryAs: null };
+  if (!search || isIndivisible || part.schedule.length === 0) return blind;
+  let chosen: Episode | null = null;
   return {
     ...blind,
-    decide: () => episode(search),
-    onRecorded: (directory, { schedule, nodes }) =>
-      search.learn(schedule, recordedBehaviour(directory, nodes).features),
+    decide() {
+      chosen = search.next();
+      if (chosen?.schedule.length === 0) chosen = null;
+      return episode(chosen ?? part);
+    },
+    onRecorded: (directory, { nodes }) => chosen && search.learn(chosen, recordedBehaviour(directory, nodes).features),
   };
 }
 
-/** Without a search, or when that has nothing to suggest, the faults are some that follow each other in the whole. */
-export function partOf({ schedule, timeLimitMs }: Timetable, random: Random, search?: ScheduleSearch): Timetable {
+/** Some faults that follow each other in the whole. */
+export function partOf({ schedule, timeLimitMs }: Timetable, random: Random): Timetable {
   if (schedule.length === 0) return { schedule, timeLimitMs: Math.min(timeLimitMs, withoutFaultsMs) };
   const count = random.integer(1, Math.min(mostFaults, schedule.length));
   const first = random.integer(0, schedule.length - count);
-  const faults = search?.next(schedule, random.fork('search')) ?? schedule.slice(first, first + count);
+  const faults = schedule.slice(first, first + count);
   // Faults last as long as the system needs to react, so slow systems get more time around them, too.
   const marginMs = Math.round(Math.min(5_000, Math.max(500, ...faults.map(fault => lengthOf(fault) / 4))));
   return timetableOf(faults, { leadMs: marginMs, tailMs: marginMs });

@@ -31,7 +31,9 @@ const mostFailedStarts = 3;
 export async function runEpisodes(drawing: Drawing, options: EpisodesOptions): Promise<void> {
   const { pool, timeIsUp, learn = false, onOutcome, onGivenUp } = options;
   const numbers = episodeNumbers(drawing);
-  const searches = learn ? await Promise.all(drawing.cases.map(each => searchFor(each, drawing.seed))) : [];
+  const searches = learn
+    ? await Promise.all(drawing.cases.map(each => searchFor(each, `${drawing.seed}/${drawing.shard.index}`)))
+    : [];
   const states = new Map(
     drawing.cases.map((each, at) => [each, { stop: new AbortController(), startsLeft: 1, search: searches[at] }]),
   );

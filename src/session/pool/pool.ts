@@ -156,7 +156,9 @@ export class Pool implements AsyncDisposable {
     const warmFor = ({ kind }: Waiting) => this.idle.find(job => kind !== null && job.kind === kind);
     while (this.busy.size < this.limit && ![...this.busy.values()].some(mustRunAlone)) {
       const next =
-        this.waiting.find(({ name }) => !this.begun.has(name)) ?? this.waiting.find(each => each.out === this.waiting[0]?.out && warmFor(each)) ?? this.waiting[0];
+        this.waiting.find(({ name }) => !this.begun.has(name)) ??
+        this.waiting.find(each => each.out === this.waiting[0]?.out && warmFor(each)) ??
+        this.waiting[0];
       if (next === undefined || (mustRunAlone(next.planned) && this.busy.size > 0)) break;
       const job = warmFor(next) ?? this.idle[0] ?? new WarmCluster({ out: this.options.out, clock: this.clock });
       this.waiting = this.waiting.filter(other => other !== next);

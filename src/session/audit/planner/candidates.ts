@@ -12,7 +12,15 @@ import { canMix, type Episode, fits, type Move, type Setup, type Space, type Wor
 const mostFaults = 8;
 
 export function usualSetup({ nodeCounts, loads, stretches }: Space, workload: WorkloadChoice): Setup {
-  return { workload, nodes: present(nodeCounts[0]), load: present(loads[0]), stretch: present(stretches[0]), keys: null, valueBytes: null, tuning: {} };
+  return {
+    workload,
+    nodes: present(nodeCounts[0]),
+    load: present(loads[0]),
+    stretch: present(stretches[0]),
+    keys: null,
+    valueBytes: null,
+    tuning: {},
+  };
 }
 
 /** A swarm: a few kinds, each injected several times. `lead` is one of them, if the setup allows it. */
@@ -23,7 +31,8 @@ export function randomEpisode(space: Space, lead: string | null, random: Random)
   const variants = own.filter(move => fits(move, setup));
   if (variants.length === 0) return layOut(setup, [], { space, random, atOnce: 1 });
   const first = pickVariant(variants, random);
-  if (first.isExclusive) return layOut({ ...setup, stretch: present(space.stretches[0]) }, [first], { space, random, atOnce: 1 });
+  if (first.isExclusive)
+    return layOut({ ...setup, stretch: present(space.stretches[0]) }, [first], { space, random, atOnce: 1 });
   const mixable = space.moves.filter(move => canMix(move) && fits(move, setup));
   const others = Array.from({ length: canMix(first) ? random.integer(0, 3) : 0 }, () => pickKind(mixable, random));
   const rest = Array.from({ length: mostFaults - 1 }, () => pickVariant(random.pick([variants, ...others]), random));
@@ -32,7 +41,8 @@ export function randomEpisode(space: Space, lead: string | null, random: Random)
 
 /** Keeps most of an episode, and changes its timing and one fault or its load. */
 export function variationOf(episode: Episode, space: Space, random: Random): Episode {
-  const setup = random.chance(0.3) && episode.valueBytes === null ? { ...episode, load: random.pick(space.loads) } : episode;
+  const setup =
+    random.chance(0.3) && episode.valueBytes === null ? { ...episode, load: random.pick(space.loads) } : episode;
   const kept = episode.moves.filter(move => space.moves.includes(move));
   if (!kept.every(canMix)) return layOut(setup, kept.slice(-1), { space, random, atOnce: 1 });
   const mixable = space.moves.filter(move => canMix(move) && fits(move, setup));

@@ -49,7 +49,10 @@ function pairsOf(episode: Episode): ReadonlyMap<string, number> {
     const previous = moves[at - 1];
     if (!previous) continue;
     const order = schedule[at]!.beginMs < schedule[at - 1]!.endMs ? 'during' : 'after';
-    add(`${move.kind} ${move.aim.target} ${order} ${previous.kind} ${previous.aim.target}`, (weight * weightOf(previous)) / 2);
+    add(
+      `${move.kind} ${move.aim.target} ${order} ${previous.kind} ${previous.aim.target}`,
+      (weight * weightOf(previous)) / 2,
+    );
   }
   return pairs;
 }

@@ -32,7 +32,11 @@ export class Novelty {
     const allowed = this.kept.filter(({ episode }) => isAllowed(episode));
     if (allowed.length === 0) return null;
     // The root keeps one talkative episode from taking all the time.
-    const chosen = pickWeighted(allowed, ({ counts, picks }) => Math.sqrt(sum(counts.map(({ episodes }) => episodes ** -2))) / (1 + picks), random);
+    const chosen = pickWeighted(
+      allowed,
+      ({ counts, picks }) => Math.sqrt(sum(counts.map(({ episodes }) => episodes ** -2))) / (1 + picks),
+      random,
+    );
     chosen.picks++;
     return chosen.episode;
   }

@@ -89,7 +89,8 @@ export class Planner {
   private nextSwarm(random: Random): Episode | null {
     const { space } = this;
     for (let draw = 1; draw <= mostDraws && space.workloads.length > 0; draw++) {
-      const lead = space.moves.length === 0 || draw === mostDraws ? null : present(pickKind(space.moves, random)[0]).kind;
+      const lead =
+        space.moves.length === 0 || draw === mostDraws ? null : present(pickKind(space.moves, random)[0]).kind;
       const episode = this.best(() => randomEpisode(space, lead, random), candidates);
       if (!episode || (lead !== null && episode.moves.length === 0)) continue;
       this.stale = this.coverage.hasNewPair(episode) ? 0 : this.stale + 1;
@@ -108,7 +109,9 @@ export class Planner {
   private allows(episode: Episode): boolean {
     return !this.avoided.some(
       ({ workload = episode.workload.name, nodes = episode.nodes, kinds = [] }) =>
-        workload === episode.workload.name && nodes === episode.nodes && kinds.every(kind => episode.moves.some(move => move.kind === kind)),
+        workload === episode.workload.name &&
+        nodes === episode.nodes &&
+        kinds.every(kind => episode.moves.some(move => move.kind === kind)),
     );
   }
 }

@@ -9,7 +9,10 @@ import { layOut } from './layout.ts';
 import { type Episode, fits, type Space } from './space.ts';
 
 /** `turn` rotates the workloads among the fault kinds. */
-export type Single = { readonly rank: number; readonly turn: number } & ({ readonly workload: string } | { readonly kind: string });
+export type Single = { readonly rank: number; readonly turn: number } & (
+  | { readonly workload: string }
+  | { readonly kind: string }
+);
 
 /** By rank, with workloads and faults taking turns. */
 export function singlesOf({ workloads, moves }: Space): readonly Single[] {

@@ -17,12 +17,20 @@ export function bestCapabilities({ plan, system, workload }: PlannedRun): Availa
 }
 
 /** Opens the system only until it reports its capabilities, which is before its nodes start. This also builds its images. */
-export async function hostCapabilities(planned: PlannedRun, options: Pick<OpenOptions, 'directory' | 'signal' | 'onProgress'>): Promise<Available> {
+export async function hostCapabilities(
+  planned: PlannedRun,
+  options: Pick<OpenOptions, 'directory' | 'signal' | 'onProgress'>,
+): Promise<Available> {
   const { plan, system, workload } = planned;
   const clock = systemClock();
   let reported: Available | undefined;
   mkdirSync(runDirectory(options.directory).logs, { recursive: true });
-  const limit = { clock, signal: options.signal, deadlineMs: system.openDeadlineMs ?? 30_000, what: `start of ${system.name}` };
+  const limit = {
+    clock,
+    signal: options.signal,
+    deadlineMs: system.openDeadlineMs ?? 30_000,
+    what: `start of ${system.name}`,
+  };
   try {
     return await withDeadline(limit, async signal => {
       await using open = await system.open({

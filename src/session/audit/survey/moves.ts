@@ -6,8 +6,9 @@ import { groupBy } from '../../../base/group-by.ts';
 import { Random } from '../../../base/random.ts';
 import { familyOf } from '../../../fault/audit-traits.ts';
 import { type FaultKind, lengthOf, type Parameters, type ScheduledFault } from '../../../fault/fault.ts';
-import { faultKind, faultKinds } from '../../../fault/kinds/catalogue.ts';
+import { faultKind, faultKinds, requireCapabilities } from '../../../fault/kinds/catalogue.ts';
 import { scheduleOf } from '../../../fault/schedule.ts';
+import { asksPrimaries } from '../../../fault/target.ts';
 import type { PlannedRun } from '../../../run/plan.ts';
 import type { Move } from '../planner/space.ts';
 import type { Available } from './capabilities.ts';
@@ -19,7 +20,14 @@ export function kindNames(own: readonly FaultKind[]): readonly string[] {
 
 /** A kind with required parameters and no variants has none. */
 export function catalogueMoves(planned: PlannedRun): readonly Move[] {
-  return kindNames(planned.faults).flatMap(name => movesOf(name, planned));
+  const groups = planned.plan.groups?.filter(({ faults }) => faults) ?? [];
+  return kindNames(planned.faults)
+    .flatMap(name => movesOf(name, planned))
+    .flatMap(move => {
+      // Other selectors pick a group by the seed, but each group has its own leader.
+      if (groups.length < 2 || !asksPrimaries(move.aim.target)) return [move];
+      return groups.map(({ name: group }) => ({ ...move, aim: { ...move.aim, group } }));
+    });
 }
 
 function movesOf(name: string, planned: PlannedRun): readonly Move[] {
@@ -43,7 +51,9 @@ const samples = 3;
 
 /** The distinct faults of a long schedule, with the durations that they have in it. */
 export function scheduledMoves(schedule: readonly ScheduledFault[], own: readonly FaultKind[]): readonly Move[] {
-  const alike = groupBy(schedule, fault => JSON.stringify(fault, (_, value: unknown) => (typeof value === 'number' ? 0 : value)));
+  const alike = groupBy(schedule, fault =>
+    JSON.stringify(fault, (_, value: unknown) => (typeof value === 'number' ? 0 : value)),
+  );
   return [...alike.values()].flatMap(faults => {
     // The time limit may have cut the last one short.
     const lengths = faults.slice(0, Math.max(1, faults.length - 1)).map(lengthOf);
@@ -62,16 +72,26 @@ function traitsOf(kind: FaultKind): Pick<Move, 'kind' | 'family' | 'rank' | 'isE
 }
 
 /** Why the host or the system cannot inject it; null if they can. */
-export function whyUnavailable({ kind, aim, when }: Move, { system, faults }: PlannedRun, available: Available): string | null {
+export function whyUnavailable(
+  { kind, aim, when }: Move,
+  { system, faults }: PlannedRun,
+  available: Available,
+): string | null {
   if (when && !system.states?.includes(when)) return `the system cannot report the state ${when}`;
-  const lacking = faultKind(kind, faults).needs(aim.parameters).find(need => !available.capabilities.has(need));
-  return lacking === undefined ? null : (available.missing?.get(lacking) ?? 'not supported for this kind of system');
+  const lacking = faultKind(kind, faults)
+    .needs(aim.parameters)
+    .find(need => !available.capabilities.has(need));
+  if (lacking !== undefined) return available.missing?.get(lacking) ?? 'not supported for this kind of system';
+  return refusalOf(() => requireCapabilities([{ id: 1, beginMs: 0, endMs: 1, kind, ...aim }], available, faults));
 }
 
 /** Why the cluster of the plan is too small for it; null if it is not. */
 export function whyImpossible({ kind, aim, forMs }: Move, { plan, faults }: PlannedRun): string | null {
-  const ranges = Object.entries(aim.parameters).map(([name, value]) => [name, typeof value === 'number' ? { low: value, high: value } : value] as const);
+  const ranges = Object.entries(aim.parameters).map(
+    ([name, value]) => [name, typeof value === 'number' ? { low: value, high: value } : value] as const,
+  );
   const steps = [{ ...aim, kind, forMs, parameters: Object.fromEntries(ranges) }];
-  const options = { ...plan, random: Random.fromSeed(0), timeLimitMs: 2, ownKinds: faults };
+  const nodes = plan.groups?.flatMap(group => (group.faults ? group.nodes : [])) ?? plan.nodes;
+  const options = { nodes, groups: plan.groups, random: Random.fromSeed(0), timeLimitMs: 2, ownKinds: faults };
   return refusalOf(() => scheduleOf({ name: kind, hypothesis: '', body: { type: 'steps', steps } }, options));
 }

@@ -21,7 +21,10 @@ interface WorkloadSurvey extends Pick<AuditRecord, 'workloads'> {
   readonly usable: readonly [PlannedRun, ...PlannedRun[]];
 }
 
-export async function surveyWorkloads(subject: Subject, { workloads: only, probe }: WorkloadSurveyOptions): Promise<WorkloadSurvey> {
+export async function surveyWorkloads(
+  subject: Subject,
+  { workloads: only, probe }: WorkloadSurveyOptions,
+): Promise<WorkloadSurvey> {
   const { base, request } = subject;
   const names = only ?? candidateWorkloads(base, request.workload !== undefined).map(({ name }) => name);
   const plans = await Promise.all([...new Set(names)].map(name => planFor(subject, name)));
@@ -31,7 +34,12 @@ export async function surveyWorkloads(subject: Subject, { workloads: only, probe
     if (only || (request.workload !== undefined && workload === base.plan.workload)) return null;
     if (!probe || !areWorkloadsGuessed(base)) return whyTooWeak(planned, plans);
     // One client and no faults: a failure then shows a misunderstanding rather than a bug in replication.
-    const quiet = { concurrency: '1', timeLimit: '1s', convergeWithin: '2s', ...(request.bin !== undefined && { nodes: 1, timeout: '1s' }) };
+    const quiet = {
+      concurrency: '1',
+      timeLimit: '1s',
+      convergeWithin: '2s',
+      ...(request.bin !== undefined && { nodes: 1, timeout: '1s' }),
+    };
     return whyTooWeak(planned, plans) ?? (await probe(await planFor(subject, workload, quiet)));
   };
   const reasons = await Promise.all(plans.map(whyNot));

@@ -54,7 +54,9 @@ async function clustersOf(subject: Subject, usual: PlannedRun): Promise<readonly
   // Copies of a single custom server would not form a cluster.
   const most = subject.request.described ? usual.plan.nodes.length : 5;
   const counts = isFixed ? [] : [3, 1, 5].filter(count => count !== usual.plan.nodes.length && count <= most);
-  const others = await Promise.all(counts.map(nodes => planFor(subject, usual.plan.workload, { nodes }).catch(noneIfRefused)));
+  const others = await Promise.all(
+    counts.map(nodes => planFor(subject, usual.plan.workload, { nodes }).catch(noneIfRefused)),
+  );
   return [usual, ...others.flat().filter(planned => refusalOf(() => bestCapabilities(planned)) === null)];
 }
 
@@ -68,8 +70,16 @@ interface FaultSurveyOptions extends SurveyOptions {
   readonly clusters: readonly PlannedRun[];
 }
 
-async function surveyFaults(subject: Subject, options: FaultSurveyOptions): Promise<Pick<Survey, 'faults' | 'overlayKinds'> & Pick<Space, 'moves'>> {
-  const { usable, clusters, faults: only, capabilitiesOf = async planned => bestCapabilities(planned) ?? { capabilities: new Set() } } = options;
+async function surveyFaults(
+  subject: Subject,
+  options: FaultSurveyOptions,
+): Promise<Pick<Survey, 'faults' | 'overlayKinds'> & Pick<Space, 'moves'>> {
+  const {
+    usable,
+    clusters,
+    faults: only,
+    capabilitiesOf = async planned => bestCapabilities(planned) ?? { capabilities: new Set() },
+  } = options;
   const [usual] = usable;
   const names = faultNames(usual.faults);
   for (const name of only ?? []) if (!names.includes(name)) throw unknownName({ kind: 'fault', name }, names);
@@ -81,26 +91,44 @@ async function surveyFaults(subject: Subject, options: FaultSurveyOptions): Prom
   const direct = await capabilitiesOf(usual);
   const overlaid = { ...usual, plan: { ...usual.plan, network: 'overlay' as const } };
   const gains = (available: Available | null): readonly Move[] =>
-    all.filter(move => available && move.family === 'network' && !whyExcluded(move) && whyUnavailable(move, usual, direct) && !whyUnavailable(move, usual, available));
-  const mayOverlay = usual.plan.network === undefined && descriptionOf(usual.plan.system) !== null && gains(bestCapabilities(overlaid)).length > 0;
+    all.filter(
+      move =>
+        available &&
+        move.family === 'network' &&
+        !whyExcluded(move) &&
+        whyUnavailable(move, usual, direct) &&
+        !whyUnavailable(move, usual, available),
+    );
+  const mayOverlay =
+    usual.plan.network === undefined &&
+    descriptionOf(usual.plan.system) !== null &&
+    gains(bestCapabilities(overlaid)).length > 0;
   const byOverlay = mayOverlay ? await capabilitiesOf(overlaid).then(gains, noneIfRefused) : [];
   const workloadsFor = ({ kind }: Move): readonly string[] => {
     const { judgedBy } = faultKind(kind, usual.faults);
-    return usable.filter(({ workload }) => judgedBy === undefined || workload.checkers.includes(judgedBy)).map(({ plan }) => plan.workload);
+    return usable
+      .filter(({ workload }) => judgedBy === undefined || workload.checkers.includes(judgedBy))
+      .map(({ plan }) => plan.workload);
   };
   const whyNot = (move: Move): string | null =>
     whyExcluded(move) ??
     (byOverlay.includes(move) ? null : whyUnavailable(move, usual, direct)) ??
     (workloadsFor(move).length > 0 ? null : 'no selected workload can check it');
-  const moves = all.filter(move => whyNot(move) === null).map(move => ({
-    ...move,
-    workloads: workloadsFor(move),
-    nodeCounts: clusters.filter(cluster => whyImpossible(move, cluster) === null).map(({ plan }) => plan.nodes.length),
-    isExcepted: isExcepted(move, subject),
-  }));
+  const moves = all
+    .filter(move => whyNot(move) === null)
+    .map(move => ({
+      ...move,
+      workloads: workloadsFor(move),
+      nodeCounts: clusters
+        .filter(cluster => whyImpossible(move, cluster) === null)
+        .map(({ plan }) => plan.nodes.length),
+      isExcepted: isExcepted(move, subject),
+    }));
   const faults = kindNames(usual.faults).map(kind => {
     const reasons = all.filter(move => move.kind === kind).map(whyNot);
-    const unavailable = reasons.includes(null) ? null : (reasons[0] ?? 'it needs parameters: use it in the nemesis of the configuration');
+    const unavailable = reasons.includes(null)
+      ? null
+      : (reasons[0] ?? 'it needs parameters: use it in the nemesis of the configuration');
     return { kind, family: familyOf(faultKind(kind, usual.faults)), episodes: 0, effective: 0, unavailable };
   });
   return { moves, faults, overlayKinds: new Set(byOverlay.map(({ kind }) => kind)) };

@@ -22,17 +22,22 @@ export function supportedWorkloads(planned: PlannedRun): readonly Workload[] {
 /** By rank, whatever the system runs by default. `isChosen`: the user named the workload of the plan. */
 export function candidateWorkloads(planned: PlannedRun, isChosen: boolean): readonly Workload[] {
   const { system, workload: own } = planned;
-  const writes = (workload: Workload): readonly string[] => workload.functions.filter(name => !workload.readFunctions?.includes(name));
+  const writes = (workload: Workload): readonly string[] =>
+    workload.functions.filter(name => !workload.readFunctions?.includes(name));
   const reinterprets = (name: string): boolean =>
-    name !== (own.operationsOf ?? own.name) && workloads.some(other => other.name === name && writes(other).some(f => own.functions.includes(f)));
-  const known = isChosen && areWorkloadsGuessed(planned) ? system.workloads.filter(name => !reinterprets(name)) : system.workloads;
+    name !== (own.operationsOf ?? own.name) &&
+    workloads.some(other => other.name === name && writes(other).some(f => own.functions.includes(f)));
+  const known =
+    isChosen && areWorkloadsGuessed(planned) ? system.workloads.filter(name => !reinterprets(name)) : system.workloads;
   const names = runnableWith(known);
-  const builtIn = workloads.toReversed().filter(
-    workload =>
-      names.includes(workload.name) &&
-      !workload.audit?.unsoundThrough?.includes(askedOperations(workload, system).of) &&
-      refusalOf(() => bestCapabilities({ ...planned, workload })) === null,
-  );
+  const builtIn = workloads
+    .toReversed()
+    .filter(
+      workload =>
+        names.includes(workload.name) &&
+        !workload.audit?.unsoundThrough?.includes(askedOperations(workload, system).of) &&
+        refusalOf(() => bestCapabilities({ ...planned, workload })) === null,
+    );
   const all = builtIn.some(({ name }) => name === own.name) ? builtIn : [own, ...builtIn];
   return all.toSorted((one, other) => rankOf(one) - rankOf(other));
 }
@@ -53,5 +58,8 @@ export function rankOf({ audit, operationsOf, through }: Workload): number {
 
 /** What a pass of the workload shows, apart from convergence and recovery, which have their own checkers. */
 export function guaranteesOf({ audit, model }: Workload): readonly Guarantee[] {
-  return [...(audit?.checks ?? (model ? (['durability', 'consistency'] as const) : (['durability'] as const))), 'integrity'];
+  return [
+    ...(audit?.checks ?? (model ? (['durability', 'consistency'] as const) : (['durability'] as const))),
+    'integrity',
+  ];
 }

@@ -3,7 +3,15 @@
  */
 import { guarantees } from '../../../../base/claims.ts';
 import type { AuditCell, AuditReport } from '../../../audit/schema.ts';
-import { auditHeadline, evidenceInWords, findingInWords, reproductionInWords, rowsOf, sectionsOf, stateMarks } from '../../../audit/words.ts';
+import {
+  auditHeadline,
+  evidenceInWords,
+  findingInWords,
+  reproductionInWords,
+  rowsOf,
+  sectionsOf,
+  stateMarks,
+} from '../../../audit/words.ts';
 import { showForeign } from '../../../format.ts';
 import type { IndexData } from '../../../many-runs/data.ts';
 import { command } from '../../parts/copy.ts';
@@ -17,18 +25,33 @@ const hint =
 
 export function audit({ data, state }: Context): HTMLElement | null {
   const { audits = [] } = data;
-  return audits.length === 0 ? null : frame({ id: 'audit', title: 'Guarantees', hint, state }, ...audits.map(each => auditPart(each, data)));
+  return audits.length === 0
+    ? null
+    : frame({ id: 'audit', title: 'Guarantees', hint, state }, ...audits.map(each => auditPart(each, data)));
 }
 
 function auditPart(report: AuditReport, data: IndexData): HTMLElement {
-  const heads = Object.entries(guarantees).map(([name, meaning]) => element('th', { scope: 'col' }, name, detail(meaning)));
+  const heads = Object.entries(guarantees).map(([name, meaning]) =>
+    element('th', { scope: 'col' }, name, detail(meaning)),
+  );
   const rows = rowsOf(report).map(({ label, cells, untested }) => {
     const kinds = report.faults.filter(({ family, effective }) => family === cells[0]?.family && effective > 0);
     const content =
       untested !== null && cells.every(({ was }) => was === null)
-        ? [element('td', { colspan: cells.length, 'data-state': 'untested' }, `${stateMarks.untested} untested: ${showForeign(untested, 300)}`)]
+        ? [
+            element(
+              'td',
+              { colspan: cells.length, 'data-state': 'untested' },
+              `${stateMarks.untested} untested: ${showForeign(untested, 300)}`,
+            ),
+          ]
         : cells.map(cell => cellPart(cell, report, data));
-    return element('tr', {}, element('th', { scope: 'row' }, label, detail(kinds.map(({ kind }) => kind).join(', '))), ...content);
+    return element(
+      'tr',
+      {},
+      element('th', { scope: 'row' }, label, detail(kinds.map(({ kind }) => kind).join(', '))),
+      ...content,
+    );
   });
   const head = element('thead', {}, element('tr', {}, element('th', { scope: 'col' }, 'faults'), ...heads));
   return element(
@@ -59,7 +82,13 @@ function cellPart(cell: AuditCell, report: AuditReport, data: IndexData): HTMLEl
     was && element('span', { class: 'tag' }, `was ${was}`),
     state === 'held' && detail(evidenceInWords(cell)),
     reason !== null && detail(reason),
-    first && element('div', {}, runLink(prefix + first.title, first.run, data), findings.length > 1 && ` and ${findings.length - 1} more`),
+    first &&
+      element(
+        'div',
+        {},
+        runLink(prefix + first.title, first.run, data),
+        findings.length > 1 && ` and ${findings.length - 1} more`,
+      ),
     first && state === 'violated' && detail(reproductionInWords(first)),
   );
 }
