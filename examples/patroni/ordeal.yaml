@@ -14,6 +14,7 @@ system:
       data: /data
       clients: false
       protocol: etcd
+settings: {reads: primary}   # a standby can show a commit that a failover discards
 workload: g-set
 nemesis: [isolate-primary-long, kill-one@etcd]
 slower: 2

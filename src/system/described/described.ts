@@ -7,91 +7,21 @@
  * a store: in a protocol that ordeal speaks, over HTTP as the configuration declares it, or with a program of the
  * user's.
  */
-import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
-import { suggestion } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
-import { connectionKeys } from '../../client/connection-spec.ts';
-import type { DeclaredConnection } from '../../client/declared-connection.ts';
-import { type HttpClientSpec, httpClient } from '../../client/http.ts';
-import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../../client/protocol.ts';
+import type { Protocol } from '../../client/protocol.ts';
 import { soleGroup } from '../../fault/scope.ts';
-import type { Role } from '../../history/event.ts';
-import type { NetworkWishes, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
+import type { PodSpec } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, GroupDescription, PodContext } from '../docker/description.ts';
 import { ownTestsDescription } from '../own-tests/description.ts';
-import type { SystemDefaults } from '../system.ts';
-import { connectHttp, connectProgram, httpLoginProblem } from './own-clients.ts';
-import { groupDescription, type Queries } from './groups.ts';
+import { groupDescription } from './groups.ts';
 import { fillPod } from './placeholders.ts';
-import { isReady } from './ready.ts';
-import type { DescribedGroup, GroupTraits } from './traits.ts';
+import type { DescribedGroup } from './traits.ts';
+import { type DescribedChoice, type DescribedSystem, podsOf, portsOf } from './stored.ts';
+import { talkingTo, withOwnQueries, withoutClients } from './talking.ts';
 
-/** A custom system in a plan, in place of a built-in system's `SystemChoice`. */
-export interface DescribedChoice {
-  /** Shown to people, and part of the names of run directories and images. */
-  readonly name: string;
-  /** Always empty: only the toy store has bugs to switch on. */
-  readonly bugs: readonly string[];
-  /** Settings of the protocol. */
-  readonly settings?: Readonly<Record<string, string>>;
-  /** With secrets, texts of the description name them as `${NAME}`, and a dollar sign is `$$`. */
-  readonly described: DescribedSystem;
-  readonly secrets?: readonly StoredSecret[];
-}
-
-/** An environment variable whose value must not be stored in a plan. */
-export interface StoredSecret {
-  readonly name: string;
-  /** Where to look when the environment does not have it. */
-  readonly from?: {
-    readonly file: string;
-    readonly variable: string;
-    /** The `.env` whose variables that file may use. */
-    readonly defaults?: string;
-    /** Earlier lines of the file that it is made of, and that are secrets, too. */
-    readonly parts?: readonly string[];
-  };
-}
-
-export interface DescribedSystem extends NetworkWishes, GroupTraits {
-  /**
-   * `alike`: every node is this pod, with placeholders in its command, entrypoint, environment and files; there are
-   * `count` nodes unless the user asks for another number. `each`: the pods by the names of their nodes, without
-   * placeholders.
-   */
-  readonly pods:
-    | { readonly form: 'alike'; readonly pod: PodSpec; readonly count: number }
-    | { readonly form: 'each'; readonly pods: Readonly<Record<NodeName, PodSpec>> };
-  readonly support?: SupportSpec;
-  readonly client: DescribedClient;
-  readonly connection?: DeclaredConnection;
-  /** Omitted when all nodes have the same role. */
-  readonly groups?: readonly DescribedGroup[];
-  /** Workloads that the client can run, the default first. Empty: those of the built-in client. */
-  readonly workloads: readonly string[];
-}
-
-export type DescribedClient =
-  | {
-      readonly type: 'built-in';
-      /** The name of the protocol. */
-      readonly system: string;
-      /** Replace the usual ports of the protocol, in the same order. Empty: the usual ones. */
-      readonly ports: readonly number[];
-      /** The folder of the configuration, where the driver is looked for first. */
-      readonly directory?: string;
-    }
-  | { readonly type: 'http'; readonly http: HttpClientSpec }
-  | {
-      readonly type: 'command';
-      readonly command: readonly string[];
-      /** The folder of the configuration, in which the program runs. */
-      readonly directory: string;
-    }
-  /** There is none: the system brings its tests along. */
-  | { readonly type: 'own-tests' };
+export type { DescribedChoice, DescribedClient, DescribedSystem, StoredSecret } from './stored.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
 
@@ -121,26 +51,9 @@ export function describedSystem(
   };
 }
 
-/** The `connection` block applies to the ports of the client, and not to a separate port for monitoring. */
-function forPort(port: number, clientPorts: readonly number[], context: NodeContext<Settings>): NodeContext<Settings> {
-  return clientPorts.includes(port) ? context : { ...context, connection: {} };
-}
-
 /** Names of the nodes, in order; null when all nodes are alike, because then the plan decides how many there are. */
 export function describedNodes({ pods }: DescribedSystem): readonly NodeName[] | null {
   return pods.form === 'each' ? Object.keys(pods.pods) : null;
-}
-
-type Talking = Omit<DockerDescription, 'name' | 'pod' | 'support'>;
-
-function talkingTo(described: DescribedSystem, protocols: readonly Protocol[]): Talking {
-  const { client } = described;
-  assert(client.type !== 'own-tests', 'the system has a client');
-  const usual =
-    client.type === 'built-in' ? protocolClient(client, described, protocols) : ownClient(client, described);
-  const clientPorts =
-    client.type === 'command' ? podsOf(described).flatMap(({ ports }) => ports.slice(0, 1)) : usual.ports;
-  return withOwnQueries(usual, described, clientPorts);
 }
 
 function describedGroups(
@@ -159,130 +72,6 @@ function describedGroups(
   });
 }
 
-/** The settings and credentials of the store's client do not apply to such a group. */
-function withoutClients(group: DescribedSystem & DescribedGroup, protocols: readonly Protocol[]): Queries {
-  const {
-    ready,
-    protocol,
-    nodes: [first = ''],
-  } = group;
-  if (protocol === undefined) {
-    return { ports: [], ready: context => (ready ? isReady(ready, context) : readyByClient(group, context)) };
-  }
-  const named = protocolNamed(protocol, protocols);
-  const settings = named.settings.parse({});
-  const plain = withContext(named, context => ({ ...context, nodes: group.nodes, settings, connection: {} }));
-  const { pods, workloads } = group;
-  const client = { type: 'built-in', system: protocol, ports: portsOf(group, first) } as const;
-  return protocolClient(client, { pods, client, workloads, ...(ready && { ready }) }, [plain]);
-}
-
-/** Applies `ready` and `primary` of the configuration. */
-function withOwnQueries<Q extends Queries>(
-  usual: Q,
-  { ready, primary }: GroupTraits,
-  clientPorts: readonly number[],
-): Q {
-  const own: Partial<Queries> = {
-    ready: context => usual.ready(ready ? forPort(ready.port, clientPorts, context) : context),
-    ...(primary === 'client' && { clientTellsRole: true }),
-    ...(typeof primary === 'object' && {
-      role: context => roleOverHttp(primary, forPort(primary.port, clientPorts, context)),
-    }),
-  };
-  return { ...usual, ...own };
-}
-
-function protocolClient(
-  { system, ports, directory }: Extract<DescribedClient, { readonly type: 'built-in' }>,
-  described: DescribedSystem,
-  protocols: readonly Protocol[],
-): Talking {
-  const protocol = protocolNamed(system, protocols);
-  const translated = (port: number): number =>
-    ports.includes(port) ? port : (ports[protocol.ports.indexOf(port)] ?? port);
-  const spoken = withContext(protocol, context => ({
-    ...context,
-    ...(directory === undefined ? {} : { directory }),
-    endpoint: (node, port) => context.endpoint(node, translated(port)),
-  }));
-  const [first] = ports;
-  return {
-    ...spoken,
-    summary: `a custom system, with the ${system} client`,
-    ports: protocol.ports.map(translated),
-    defaults: chosen => defaultsOf(described, protocol.workloads(chosen)),
-    workloads: chosen => (described.workloads.length > 0 ? described.workloads : protocol.workloads(chosen)),
-    ready(context) {
-      if (described.ready) return isReady(described.ready, context);
-      // The usual question may go to a port that was not given.
-      const isPartial = first !== undefined && ports.length < protocol.ports.length;
-      return isPartial ? isReady({ type: 'tcp', port: first }, context) : spoken.ready(context);
-    },
-  };
-}
-
-/** The same protocol, in which every function that is given a context gets a changed one. */
-function withContext(
-  protocol: Protocol,
-  change: (context: ClusterContext<Settings>) => ClusterContext<Settings>,
-): Protocol {
-  const isContext = (value: unknown): value is ClusterContext<Settings> =>
-    typeof value === 'object' && value !== null && 'endpoint' in value;
-  const members = Object.entries(protocol).map(([name, member]) => {
-    if (typeof member !== 'function') return [name, member];
-    return [name, (...given: unknown[]) => member(...given.map(each => (isContext(each) ? change(each) : each)))];
-  });
-  return Object.fromEntries(members) as Protocol;
-}
-
-function protocolNamed(name: string, protocols: readonly Protocol[]): Protocol {
-  const found = protocols.find(protocol => protocol.name === name || protocol.alike?.includes(name));
-  if (found) return found;
-  const names = protocols.map(protocol => protocol.name);
-  throw new OrdealError(`there is no built-in client "${name}"`, {
-    code: 'UNKNOWN_CLIENT',
-    hint: names.length === 0 ? 'declare one over HTTP, or give a command' : suggestion(name, names),
-  });
-}
-
-type OwnClient = Exclude<DescribedClient, { readonly type: 'built-in' | 'own-tests' }>;
-
-function ownClient(client: OwnClient, described: DescribedSystem): Talking {
-  const { ready, workloads } = described;
-  const http = client.type === 'http' ? client.http : undefined;
-  return {
-    summary: `a custom system, ${client.type === 'http' ? `over ${http?.grpc ? 'gRPC' : 'HTTP'}` : `with the client ${client.command.join(' ')}`}`,
-    settings: z.object({}),
-    ports: http ? [http.port] : [],
-    defaults: () => defaultsOf(described),
-    workloads: () => workloads,
-    ready: context => (ready ? isReady(ready, context, http) : readyByClient(described, context, http)),
-    clientIsProgram: client.type === 'command',
-    connectionKeys: http ? ['user', 'password', 'tls'] : connectionKeys,
-    connectionProblem: connection => (http ? httpLoginProblem(http, connection) : null),
-    takesPasswordAlone: !http,
-    connect(given) {
-      const context = {
-        ...given,
-        portsOf: (node: NodeName) => portsOf(described, node),
-        declared: described.connection,
-      };
-      return client.type === 'command' ? connectProgram(client, context) : connectHttp(client.http, context);
-    },
-  };
-}
-
-function defaultsOf({ pods, groups, workloads }: DescribedSystem, ofProtocol: readonly string[] = []): SystemDefaults {
-  const nodes = pods.form === 'each' ? Object.keys(pods.pods).length : pods.count;
-  const faulted = groups?.flatMap(group => (group.faults ? group.nodes : [])).length ?? nodes;
-  return {
-    workload: workloads[0] ?? ofProtocol[0] ?? 'lin-kv',
-    nemesis: [faulted > 1 ? 'partition-random-halves' : faulted === 1 ? 'kill-one' : 'none'],
-    nodes,
-  };
-}
-
 function podFor({ pods }: DescribedSystem, context: PodContext<Settings>): PodSpec {
   if (pods.form === 'alike') return fillPod(pods.pod, context);
   const pod = pods.pods[context.node.name];
@@ -291,39 +80,4 @@ function podFor({ pods }: DescribedSystem, context: PodContext<Settings>): PodSp
     code: 'UNKNOWN_NODE',
     hint: `its nodes are ${Object.keys(pods.pods).join(', ')}`,
   });
-}
-
-function podsOf({ pods }: DescribedSystem): readonly PodSpec[] {
-  return pods.form === 'alike' ? [pods.pod] : Object.values(pods.pods);
-}
-
-function portsOf({ pods }: Pick<DescribedSystem, 'pods'>, node: NodeName): readonly number[] {
-  return (pods.form === 'alike' ? pods.pod : pods.pods[node])?.ports ?? [];
-}
-
-/** A node that answers anything else does not lead. Rejects when it does not answer. */
-async function roleOverHttp(primary: HttpClientSpec, context: NodeContext<Settings>): Promise<Role> {
-  await using client = await httpClient(primary, portOf(context, primary.port));
-  const { type } = await client.invoke({ f: 'role', key: null, value: null }, context);
-  return { leads: type === 'ok' };
-}
-
-/**
- * Ready when the client's port listens. Behind a proxy every port listens, so there an HTTP store must answer
- * something; of a store with another protocol nothing more can be known.
- */
-async function readyByClient(
-  described: DescribedSystem,
-  context: NodeContext<Settings>,
-  http?: HttpClientSpec,
-): Promise<string | null> {
-  const port = http?.port ?? portsOf(described, context.node)[0];
-  if (port === undefined) return null;
-  if (http?.grpc) {
-    await using _ = await httpClient(http, portOf(context, port));
-    return null;
-  }
-  if (!http || !context.endpoint(context.node, port).proxied) return await isReady({ type: 'tcp', port }, context);
-  const missing = await isReady({ type: 'http', port, path: '/', status: [] }, context, http);
-  return missing === null ? null : `${missing} (choose another path with ready: /path)`;
 }

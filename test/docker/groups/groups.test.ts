@@ -61,7 +61,7 @@ const cases = [
   {
     name: 'clock faults find the group whose image has libfaketime',
     system: { client: 'postgres', groups: { db: { nodes: ['primary'] }, cache: { nodes: ['a'], clients: false } } },
-    run: { nemesis: 'clock-skew' },
+    run: { nemesis: fileURLToPath(new URL('clock.yaml', import.meta.url)) },
     expected: { hit: ['primary'], untouched: ['a', 'idle'] },
   },
   {
