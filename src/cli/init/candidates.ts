@@ -32,7 +32,7 @@ export interface Candidate extends ServiceSettings {
 export function candidatesOf({ services }: Compose): readonly Candidate[] {
   const usual = [...services].filter(([, { hasReplicas, onDemand }]) => hasReplicas && !onDemand);
   const all = usual.length > 0 ? usual : [...services];
-  return all.map(([name, service]) => {
+  const candidates = all.map(([name, service]): Candidate => {
     const settings = settingsOf(name, service);
     const known = recognise(name, settings);
     const isAwaited = all.some(([, { container }]) => container.dependsOn?.[name] === 'completed');
@@ -51,6 +51,14 @@ export function candidatesOf({ services }: Compose): readonly Candidate[] {
       tls: known?.product.tls?.test(settings.text) ?? false,
     };
   });
+  return candidates.map(each => (hasOwnPort(each, candidates) ? { ...each, port: each.ports[0], portFrom: 'declared' } : each));
+}
+
+/** Nodes that each declare another port, and never the default, probably set it where we cannot see it. */
+function hasOwnPort({ known, portFrom }: Candidate, all: readonly Candidate[]): boolean {
+  const peers = all.filter(other => !other.isAuxiliary && other.known?.product === known?.product);
+  const declared = new Set(peers.flatMap(({ ports, port = 0 }) => (ports.includes(port) ? [] : ports.slice(0, 1))));
+  return portFrom === 'usual' && peers.length > 1 && declared.size === peers.length;
 }
 
 const products = signatures.flatMap(signature => signature.products.map(product => ({ signature, product })));

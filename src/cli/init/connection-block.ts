@@ -23,7 +23,9 @@ export function connectionBlock(nodes: readonly Candidate[], environment: UserEn
     const value = settingIn(text, settings);
     if (value === undefined || settings?.includes(value)) return value;
     const secret = environment.secrets.find(each => each.value === value);
-    if (secret) return `\${${secret.name}}`;
+    // Several variables may have this value.
+    const own = settings?.map(each => (typeof each === 'string' ? '' : (each.exec(text)?.[0].split('=')[0] ?? '')));
+    if (secret) return `\${${own?.find(name => environment.fromFiles(name) === value) ?? secret.name}}`;
     if (!environment.wouldLeak(key, value) && !/^\$|\$\{/.test(value)) return value;
     todo.push(`set connection.${key}; it is not copied, because it may be a secret`);
     return undefined;

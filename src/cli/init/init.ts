@@ -81,11 +81,11 @@ export function initialFile(
 ): FoundSystem & { readonly text: string } {
   const found = project ? composeSystem(project) : (stdioProgram(folder) ?? imageSystem(folder) ?? toy);
   const { request } = parseRunFile(found.system, join(folder, file), { environment: process.env });
-  const { workload, nemesis, nodes } = makePlan({
+  const { workload, nemesis, nodes, groups = [] } = makePlan({
     ...request,
     ...(found.workload ? { workload: found.workload } : {}),
   });
-  const [faults, summary] = gateFaults(found, nodes.length);
+  const [faults, summary] = gateFaults(found, Math.max(nodes.length, groups.flatMap(group => group.nodes).length));
   const text = `${schemaLine(folder)}# On every change: npx ordeal run ${file} --profile gate
 # Every night:     ${audit}
 ${found.system}

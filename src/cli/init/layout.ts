@@ -82,17 +82,13 @@ export function canRun({ service }: Candidate, all: Family): boolean {
 function familyOf(candidate: Candidate, all: Family): string {
   const { known, service } = candidate;
   if (known && known.by !== 'port') return known.product.family;
-  const { image } = service.container;
-  const imageOf = (other: Candidate): string => JSON.stringify(other.service.container.image);
-  const twin = all.find(
-    other =>
-      other.known &&
-      other.known.by !== 'port' &&
-      imageOf(other) === imageOf(candidate) &&
-      stemOf(other.name) === stemOf(candidate.name),
-  );
+  // Numbered services belong together, even if each has a build of its own.
+  const twins = all.filter(({ name }) => stemOf(name) !== '' && stemOf(name) === stemOf(candidate.name));
+  const recognised = twins.find(twin => twin.known && twin.known.by !== 'port')?.known;
+  if (recognised) return recognised.product.family;
+  const { image } = (twins[0]?.service ?? service).container;
   // The images of one store's roles tend to share a prefix: vendor/store-meta and vendor/store-data.
-  return twin?.known?.product.family ?? (image.build ? JSON.stringify(image) : image.name.replace(/[-:@][^/]*$/, ''));
+  return image.build ? JSON.stringify(image) : image.name.replace(/[-:@][^/]*$/, '');
 }
 
 function coordinates(lower: Family, upper: Family): boolean {

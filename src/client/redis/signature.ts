@@ -19,7 +19,7 @@ export const redisSignature: Signature = {
       backend: 'sentinel',
       program: /^(redis|valkey|keydb)-(server|sentinel)$/,
       image: /redis|valkey|keydb|^sentinel/,
-      when: /^service=(?!.*(master|primary|slave|replica)).*sentinel|^image=.*sentinel$|\s(-|redis|valkey)-sentinel\s/m,
+      when: /^service=(?!.*(master|primary|slave|replica)).*sentinel|^image=.*sentinel$|^command=.*( -| redis| valkey)-sentinel\s/m,
       port: 26379,
       portSettings: [option('port'), variable('\\w*SENTINEL_PORT(?:_NUMBER)?')],
     },
