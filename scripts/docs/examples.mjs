@@ -59,7 +59,10 @@ function withHttpFunctions(functions) {
   return { system: { image: 'example', client: { port: 8080, functions } } };
 }
 
-function writeComposeFile({ compose, nodes }, directory) {
+function writeComposeFile(
+  { compose, groups = {}, nodes = Object.values(groups).flatMap(group => group.nodes) },
+  directory,
+) {
   const services = Object.fromEntries(nodes.map(name => [name, { image: 'example' }]));
   writeFileSync(join(directory, compose), stringify({ services }));
 }

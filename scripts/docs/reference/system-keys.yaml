@@ -5,7 +5,7 @@ nodes: With `compose` or `--attach`, the services under test. Otherwise the numb
 groups: "With `compose` or `--attach`, [nodes by role](../guides/node-groups.md). Each group takes the keys from `nodes` to `backup`, and `clients`, `faults` and `protocol`."
 data-size: Size of the volume at `data` (default `256m`).
 formed: Command that exits with 0 on the first node when the cluster works as a whole. Awaited at startup and after healing.
-faketime: Path of libfaketime in the image, or `true` to search for it. By default, only runs that request clock faults search for it.
+faketime: Path of libfaketime in the image, or `true` to search for it. By default, only runs that request clock faults search for it. It does not affect Go or statically linked programs.
 membership: "[Commands that replace a member](../guides/maintenance.md#member-replacement): `list` and `remove`; optionally `drain` and `stop-first: true` before removal, `files` and `add` before the restart, and `replicate` after it."
 client: "Required. A [protocol](clients.md), an [HTTP client](../guides/http-clients.md), or `{command: [...]}` for a [client program](../client-protocol.md)."
 connection: 'How clients log in: `user`, `password`, `database` and `tls` (`true`, or `ca`, `cert`, `key`, `server-name`, `insecure`).'

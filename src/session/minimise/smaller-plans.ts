@@ -110,7 +110,9 @@ function shorter({ plan }: PlannedRun): readonly PlanStep[] {
 
 function fewerNodes({ plan, faults }: PlannedRun): readonly PlanStep[] {
   const isFixed =
-    plan.attach !== undefined || ('described' in plan.system && describedNodes(plan.system.described) !== null);
+    plan.attach !== undefined ||
+    plan.groups !== undefined ||
+    ('described' in plan.system && describedNodes(plan.system.described) !== null);
   const fits = (fault: ScheduledFault, count: number): boolean =>
     faultKind(fault.kind, faults).impossible(fault, count) === null;
   return (isFixed ? [] : [1, 3, 5])
