@@ -50,6 +50,17 @@ test('the example store with a compose file keeps its promises', async () => {
   expect(exit, stdout + stderr).toBe(0);
 });
 
+test('the example gRPC store passes', async () => {
+  using workplace = new Workplace();
+  const flags = ['--time-limit', '6s', '--seed', '1', '--nemesis', 'kill-one'];
+  const { exit, stdout, stderr } = await workplace.ordeal(
+    'run',
+    here('../../examples/grpc-store/ordeal.yaml'),
+    ...flags,
+  );
+  expect(exit, stdout + stderr).toBe(0);
+});
+
 test('the example client program passes, and a mistake in a client is no bug of the store', async () => {
   using workplace = new Workplace();
   const folder = join(workplace.out, 'store');

@@ -60,6 +60,15 @@ test('a job that is killed before it can report still gets a page and a summary'
   expect(read('summary')).toMatch(/^## /);
 });
 
+test('the input "audit" runs an audit with the same reports', async () => {
+  const { step, list } = job({ audit: 'toy --nodes 3 --for 5m --jobs 1' });
+  const running = step('Run');
+  await expect.poll(() => list('ordeal/runs'), { timeout: 50_000 }).not.toEqual([]);
+  process.kill(running.pid, 'SIGINT');
+  expect(await running.status).toBe(130);
+  expect(list('ordeal')).toEqual(expect.arrayContaining(['junit.xml', 'result.json']));
+});
+
 test.each([{ run: 'toy --seed "open' }, { audit: 'toy', report: 'night' }, { artifact: '../up' }])(
   'the inputs %j are a usage error',
   async inputs => expect(await job(inputs).step('Run').status).toBe(64),
