@@ -7,11 +7,21 @@ import { pipeline } from 'node:stream/promises';
 import { Command, Option } from 'commander';
 import { OrdealError } from '../base/errors.ts';
 import { exitOf, reasonOf } from '../base/host-error.ts';
+import { withOrderDoubt } from '../history/read/foreign/time-order.ts';
 import { readHistory } from '../history/read/read.ts';
 import { type EdnOptions, ednLines } from '../history/write/edn.ts';
 import { jsonLines } from '../history/write/jsonl.ts';
 import { endedOutput } from './output.ts';
-import { formatOption, independentOption, type ReadingFlags, readingOf, refuseOverwriting } from './reading.ts';
+import {
+  fieldOption,
+  formatOption,
+  ignoreFieldOption,
+  independentOption,
+  orderOption,
+  type ReadingFlags,
+  readingOf,
+  refuseOverwriting,
+} from './reading.ts';
 
 const examples = `
 Examples:
@@ -40,13 +50,16 @@ export const subcommand = new Command('convert')
   )
   .addOption(formatOption())
   .addOption(independentOption())
+  .addOption(fieldOption())
+  .addOption(ignoreFieldOption())
+  .addOption(orderOption())
   .addHelpText('after', examples)
   .action(convert);
 
 /** Errors: those of reading a history, `OUTPUT_IS_INPUT` and `CANNOT_WRITE_HISTORY`. */
 export async function convert(file: string, flags: ConvertFlags): Promise<void> {
   if (flags.out !== undefined) refuseOverwriting({ history: file, out: flags.out });
-  const history = readHistory(file, { ...readingOf(flags), header: 'optional' });
+  const history = withOrderDoubt(readHistory(file, { ...readingOf(flags), header: 'optional' }));
   if (history.truncated !== null) process.stderr.write(`the history is incomplete: ${history.truncated}\n`);
   for (const note of history.notes) process.stderr.write(`${note}\n`);
   const lines = flags.to === 'edn' ? ednLines(history, flags) : jsonLines(history);

@@ -2,8 +2,9 @@
  * The flags of all commands that read a history: its format, and how keys are written in it.
  */
 import { existsSync, statSync } from 'node:fs';
-import { Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { OrdealError } from '../base/errors.ts';
+import { fieldNames } from '../history/read/foreign/fields.ts';
 import { type Independence, independences } from '../history/read/foreign/independent.ts';
 import { formatByName, formats } from '../history/read/format.ts';
 import type { ReadOptions } from '../history/read/read.ts';
@@ -11,6 +12,9 @@ import type { ReadOptions } from '../history/read/read.ts';
 export interface ReadingFlags {
   readonly format: string;
   readonly independent: Independence;
+  readonly field?: ReadOptions['fields'];
+  readonly ignoreField?: readonly string[];
+  readonly order?: ReadOptions['order'];
 }
 
 export function formatOption(): Option {
@@ -23,9 +27,42 @@ export function independentOption(): Option {
   return new Option('--independent <choice>', description).choices(independences).default('guess');
 }
 
+export function fieldOption(): Option {
+  const description = 'read a field under another name, such as output=result or f=request.op; repeatable';
+  return new Option('--field <field=name>', description).argParser((text, before: object | undefined) => {
+    const [, field, name] = /^(\w+)=(.+)$/.exec(text) ?? [];
+    const known = fieldNames.find(each => each === field);
+    if (!known) throw new InvalidArgumentError(`Use FIELD=NAME with one of ${fieldNames.join(', ')}.`);
+    if (before && known in before)
+      throw new InvalidArgumentError('A field has one name. For two values, use input=NAME and output=NAME.');
+    return { ...before, [known]: name };
+  });
+}
+
+export function ignoreFieldOption(): Option {
+  const option = new Option('--ignore-field <name>', 'a field that has no bearing on the verdict; repeatable');
+  return option.argParser((name, before: readonly string[] | undefined) => [...(before ?? []), name]);
+}
+
+export function orderOption(): Option {
+  return new Option('--order <by>', 'what orders the events when lines and times disagree').choices(['lines', 'time']);
+}
+
 /** Errors: `UNKNOWN_FORMAT`. */
-export function readingOf({ format, independent }: ReadingFlags): Omit<ReadOptions, 'header'> {
-  return format === 'guess' ? { independent } : { independent, format: formatByName(format) };
+export function readingOf({
+  format,
+  independent,
+  field,
+  ignoreField,
+  order,
+}: ReadingFlags): Omit<ReadOptions, 'header'> {
+  return {
+    independent,
+    ...(format !== 'guess' && { format: formatByName(format) }),
+    ...(field && { fields: field }),
+    ...(ignoreField && { ignoredFields: ignoreField }),
+    ...(order && { order }),
+  };
 }
 
 /** Throws `OUTPUT_IS_INPUT` if both are the same file, by whatever names. */

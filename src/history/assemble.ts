@@ -60,6 +60,7 @@ export class HistoryAssembly {
   /** Also has the tables that the ids in a row refer to. */
   readonly columns = new ColumnsBuilder();
   private readonly ownsValues: boolean;
+  private readonly isImported: boolean;
   private readonly ledger = new ProcessLedger();
   private readonly row = new Row();
   private readonly faults = new Map<number, FaultWindow>();
@@ -70,8 +71,12 @@ export class HistoryAssembly {
   private lastIndex = -1;
   private lastTime = 0;
 
-  /** `ownsValues`: nobody else uses the values of the events, so they are not copied. */
-  constructor({ ownsValues }: { readonly ownsValues: boolean }) {
+  /**
+   * `ownsValues`: nobody else uses the values of the events, so they are not copied. `isImported`: a process may continue after an
+   * `info`, and a completion may name the node that responded.
+   */
+  constructor({ ownsValues, isImported = false }: { readonly ownsValues: boolean; readonly isImported?: boolean }) {
+    this.isImported = isImported;
     this.ownsValues = ownsValues;
   }
 
@@ -111,9 +116,16 @@ export class HistoryAssembly {
     } else {
       const id = this.ledger.opened(process);
       if (typeof id === 'string') throw againstTheRules(id);
-      this.ledger.complete(process, row.type);
+      this.ledger.complete(process, this.isImported ? 'ok' : row.type);
+      if (this.isImported && row.node !== absent) this.columns.adoptNode(id, row.node);
       this.columns.complete(id, row, mayEcho);
     }
+  }
+
+  /** The function of the open operation of a process. */
+  openFunction(process: number): string | undefined {
+    const id = this.ledger.opened(process);
+    return typeof id === 'string' ? undefined : this.columns.functionOf(id);
   }
 
   /** Moves to the index and time of the next event. Throws `Malformed` when they do not increase. */

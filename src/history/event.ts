@@ -8,6 +8,7 @@
 import { type FormatVersion, formatVersion } from '../base/format-version.ts';
 import type { Key, Nanos, NodeName, ProcessId } from '../base/names.ts';
 import type { OperationErrorCode } from './error-code.ts';
+import type { Imported } from './imported.ts';
 import type { LivenessRecord } from './liveness.ts';
 
 /**
@@ -211,6 +212,8 @@ export interface HistoryHeader {
   readonly nodes: readonly NodeName[];
   /** ISO 8601. */
   readonly startedAt: string;
+  /** Only in histories of other tools. */
+  readonly imported?: Imported;
 }
 
 /** The header of a history that has none. */

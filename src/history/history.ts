@@ -59,6 +59,12 @@ export interface History {
   readonly lines?: LineNumbers;
   /** What else was recorded of the transactions of an application, by the id of the operation. Missing in other histories. */
   readonly application?: readonly RecordedTransaction[];
+  /** The recorded times that contradict the order of the lines, by event index. */
+  readonly earlierTimes?: ReadonlyMap<number, number>;
+  /** Whether events with equal times had to be put in an order that the file does not state. */
+  readonly hasForcedTies?: boolean;
+  /** What the balances of a bank must satisfy besides a constant total. */
+  readonly bank?: { readonly total: number | undefined; readonly allowNegative: boolean };
   /** Time of the last event. */
   readonly duration: Nanos;
 }

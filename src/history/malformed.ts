@@ -13,6 +13,10 @@ interface Details {
   readonly offset?: number;
   /** The number of the line, when it is an earlier one than the reader has just read. */
   readonly line?: number;
+  /** The file of that line, when several are merged. */
+  readonly file?: string | undefined;
+  /** Whether the file has several meanings, rather than none. */
+  readonly isAmbiguous?: boolean;
   readonly hint?: string | undefined;
 }
 
@@ -24,11 +28,19 @@ export class Malformed extends Error {
     super(message);
     this.details = details;
   }
+
+  /** The same error on the line of a record that was read earlier, unless it has a line already. */
+  on({ line, file }: { readonly line: number; readonly file: string | undefined }): Malformed {
+    return new Malformed(this.message, { line, file, ...this.details });
+  }
 }
 
-export function malformedHistory({ message, details: { key, hint } }: Malformed, place?: Place): OrdealError {
+export function malformedHistory(
+  { message, details: { key, hint, isAmbiguous } }: Malformed,
+  place?: Place,
+): OrdealError {
   return new OrdealError(message, {
-    code: 'MALFORMED_HISTORY',
+    ...(isAmbiguous ? { code: 'AMBIGUOUS_HISTORY' } : { code: 'MALFORMED_HISTORY' }),
     hint,
     place: place && key !== undefined ? { ...place, key } : place,
   });

@@ -17,6 +17,7 @@ import type { History } from '../history/history.ts';
 import type { Model } from '../model/model.ts';
 import { judgeAtOnce, judgeBlocking } from './at-once.ts';
 import {
+  type BankRules,
   type CheckerByName,
   type Judgement,
   type JudgeTask,
@@ -39,6 +40,9 @@ export interface JudgeRequest {
   readonly initial?: unknown;
   /** Consistency or isolation levels, of which at least one must hold: `linearizable,sequential`. @default 'linearizable' */
   readonly consistency?: string | undefined;
+  /** Levels that must all hold, besides one of `consistency`. */
+  readonly required?: readonly string[];
+  readonly bank?: BankRules;
   /**
    * Checkers or their names. A custom checker replaces a built-in one of the same name.
    * @default those of the history's workload
@@ -89,6 +93,8 @@ function taskOf(request: JudgeRequest): { readonly task: JudgeTask; readonly che
     model: model === undefined ? null : nameOf(model),
     initial,
     consistency,
+    required: request.required ?? [],
+    bank: request.bank ?? {},
     checkers: checkers?.map(nameOf) ?? null,
     bail: bail && excused.length === 0,
     excused,

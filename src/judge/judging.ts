@@ -6,10 +6,10 @@
  */
 import { present } from '../base/assert.ts';
 import { OrdealError } from '../base/errors.ts';
-import type { Import } from '../base/imports.ts';
+import { enumerate } from '../base/text.ts';
 import { anomaliesIn } from '../checker/anomalies.ts';
 import type { CheckerOptions } from '../checker/catalogue.ts';
-import type { Announce, Budget, Checker, CheckResult } from '../checker/checker.ts';
+import type { Announce, Checker, CheckResult } from '../checker/checker.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
 import { liveness } from '../checker/liveness.ts';
 import { type Availability, availabilityOf } from '../checker/measure/availability.ts';
@@ -17,44 +17,18 @@ import { type Coverage, coverageOf, type Expectation } from '../checker/measure/
 import { UnsupportedOperation } from '../checker/unsupported.ts';
 import { citedInDiagnosis, type Diagnosis, diagnose } from '../diagnosis/diagnosis.ts';
 import { allWorkloads } from '../workloads/catalogue.ts';
-import { columnsOf } from '../history/columns/columns.ts';
 import { isForeign } from '../history/event.ts';
 import { type History, phaseStart } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
-import { fileName, type ReadOptions, readHistory } from '../history/read/read.ts';
+import { fileName, readHistory } from '../history/read/read.ts';
+import { adapt } from './adapters/adapt.ts';
+import { confirmed, otherReadings } from './adapters/other-readings.ts';
 import { diagnoseRemainder } from './remainder.ts';
+import type { JudgeTask, ResultStep } from './task.ts';
 import { wellFormed } from './well-formed.ts';
 
-/** What is to be judged, and how. Can be sent to a worker. */
-export interface JudgeTask {
-  readonly file: string;
-  /** What the caller knows about the format of the file. */
-  readonly reading: Reading;
-  /** Replaces the model that the history names. Null: the history's own. */
-  readonly model: string | null;
-  /** What each key of the model holds before the first operation. Missing: as the model begins by itself. */
-  readonly initial?: unknown;
-  /** Levels of which the history must keep to one. Null: linearizability. */
-  readonly consistency: string | null;
-  /** Null: the checkers of the workload. */
-  readonly checkers: readonly string[] | null;
-  /** Whether the first key that is not linearizable decides. */
-  readonly bail: boolean;
-  readonly expectation: Expectation;
-  /** Signatures with an active quarantine entry. */
-  readonly excused?: readonly string[];
-  /** Models and checkers that are not in a catalogue. */
-  readonly imports: readonly Import[];
-  /** For each checker. */
-  readonly budget: Budget;
-  /** What an earlier worker has found; the checkers of these results are not run again. */
-  readonly earlier: readonly CheckResult[];
-  /** Set inside a worker. Receives a verdict that its checker is still explaining. */
-  readonly onDecided?: (step: JudgingStep) => void;
-}
-
-export type Reading = Omit<ReadOptions, 'header'>;
+export type { BankRules, JudgeTask, Reading } from './task.ts';
 
 /** What can be said about a history before any checker runs. */
 export interface HistoryFacts
@@ -66,8 +40,7 @@ export interface HistoryFacts
 
 export type JudgingStep =
   | { readonly kind: 'loaded'; readonly facts: HistoryFacts; readonly checkers: readonly string[] }
-  /** `operations` are those that the anomalies cite. */
-  | { readonly kind: 'result'; readonly result: CheckResult; readonly operations: readonly Operation[] }
+  | ResultStep
   | { readonly kind: 'diagnosis'; readonly diagnosis: Diagnosis; readonly operations: readonly Operation[] };
 
 export type CheckerByName = (name: string, options: CheckerOptions) => Checker;
@@ -88,12 +61,14 @@ export function* judging(task: JudgeTask, checkerByName: CheckerByName): Generat
 
 /** As `judging`, for a history that was read already. */
 export function* judgingHistory(
-  history: History,
-  task: JudgeTask,
+  given: History,
+  asked: JudgeTask,
   checkerByName: CheckerByName,
 ): Generator<JudgingStep> {
+  const { history, task } = adapt(given, asked);
+  const readings = [...otherReadings(history, task)];
   const measures = measuresOf(history);
-  const names = [...new Set([...measures, ...chosenCheckers(task, history)])];
+  const names = [...new Set([...measures, ...chosenCheckers(task, history), ...(task.required ?? [])])];
   const checkers = names.map(name => checkerByName(name, task));
   // Not looked up by name: a custom checker may be called `liveness` too, and then both run.
   if (phaseStart(history, 'liveness') !== null && !checkers.includes(liveness)) {
@@ -102,11 +77,19 @@ export function* judgingHistory(
   }
   const hasModel = names.some(isConsistency);
   if (task.initial !== undefined && !hasModel) throw initialForNobody(task);
-  const notes = [...history.notes, ...(hasModel ? notesOnKeys(history) : [])];
+  const notes = [...history.notes, ...(history.header.imported?.doubts ?? []).map(({ message }) => message)];
   yield { kind: 'loaded', facts: { ...factsOf(history, task.expectation), notes }, checkers: names };
   const results = [...task.earlier];
   for (const checker of checkers.slice(results.length)) {
-    const result = resultOf(checker, history, task, early => task.onDecided?.(resultStep(history, early)));
+    const name = present(names[results.length]);
+    const others = measures.includes(name) ? [] : readings;
+    const found = resultOf(checker, history, task, early => {
+      if (!others.some(({ questions }) => questions.includes(early.validity)))
+        task.onDecided?.(resultStep(history, early));
+    });
+    const result = confirmed(found, others, (other, itsTask) =>
+      resultOf(checkerByName(name, { ...itsTask, bail: true }), other, itsTask),
+    );
     results.push(result);
     yield resultStep(history, result);
   }
@@ -130,7 +113,7 @@ export function* judgingHistory(
   }
 }
 
-function resultStep(history: History, result: CheckResult): JudgingStep {
+function resultStep(history: History, result: CheckResult): ResultStep {
   const cited = anomaliesIn(result).flatMap(({ operations }) => operations);
   return { kind: 'result', result, operations: operationsOf(history, cited) };
 }
@@ -144,14 +127,6 @@ function measuresOf({ application, header }: History): readonly string[] {
   if (application) return [];
   // How fast a test command ends says nothing about the system.
   return header.workload === ownTestsWorkload ? ['coverage'] : ['availability', 'coverage'];
-}
-
-/** Another tool may have left out a key by mistake. */
-function notesOnKeys({ header, operations }: History): readonly string[] {
-  const { keys } = columnsOf(operations);
-  return isForeign(header) && keys.length > 1 && keys.includes(null)
-    ? ['some operations have a key and others have none; a model such as register checks the keyless ones separately']
-    : [];
 }
 
 /** All steps of a judgement put together. */
@@ -175,9 +150,10 @@ export function judgementOf(steps: Iterable<JudgingStep>): Judgement {
 
 /** The checkers that were asked for; otherwise those of the workload, and the consistency that is asked of data whose model is known. */
 function chosenCheckers(
-  { file, checkers, model, consistency: asked }: JudgeTask,
-  { header, application }: History,
+  { file, checkers, model, consistency: anyOf, required }: JudgeTask,
+  { header, application, operations }: History,
 ): readonly string[] {
+  const asked = anyOf ?? required?.[0] ?? null;
   if (checkers) return asked === null ? checkers : [asked, ...checkers];
   if (application && model === null && asked === null) return ['application'];
   const ofWorkload = allWorkloads.find(({ name }) => name === header.workload)?.checkers ?? [];
@@ -185,7 +161,7 @@ function chosenCheckers(
     throw new OrdealError('the history does not specify how to check it: its workload is not built in', {
       code: 'NOTHING_TO_JUDGE',
       hint: isForeign(header)
-        ? 'name a model (--model cas-register) or a checker (--checker set)'
+        ? `name a model (--model cas-register) or a checker (--checker set) that has ${enumerate(operations.functions)}`
         : `name the model (--model) and the checkers (--checker) of ${header.workload}${header.model === null ? '' : `; the history calls its model ${header.model}`}. Pass custom ones to judge() in code`,
       place: { file },
     });

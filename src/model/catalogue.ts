@@ -7,6 +7,7 @@ import { bag } from './bag.ts';
 import { casRegister } from './cas-register.ts';
 import { counter } from './counter.ts';
 import { fencedMutex } from './fenced-mutex.ts';
+import { keyValue } from './key-value.ts';
 import { kv } from './kv.ts';
 import { log } from './log.ts';
 import type { Model } from './model.ts';
@@ -16,7 +17,7 @@ import { register } from './register.ts';
 import { semaphore } from './semaphore.ts';
 import { queue, stack } from './sequence.ts';
 import { set } from './set.ts';
-import { listAppend, rwRegister } from './transactional.ts';
+import { listAppend, multiRegister, rwRegister } from './transactional.ts';
 import { unownedMutex } from './unowned-mutex.ts';
 
 export const models: readonly Model[] = [
@@ -34,6 +35,8 @@ export const models: readonly Model[] = [
   fencedMutex,
   semaphore,
   kv,
+  keyValue,
+  multiRegister,
   listAppend,
   rwRegister,
 ].map(withOldFields);

@@ -6,6 +6,8 @@
  * list. Transactions are judged by isolation levels; linearizability is the strongest of these.
  */
 import { canonicalJson } from '../base/canonical-json.ts';
+import { isJsonObject } from '../base/json-object.ts';
+import type { Key } from '../base/names.ts';
 import { showValue } from '../base/text.ts';
 import type { Access } from '../history/access.ts';
 import type { Model } from './model.ts';
@@ -28,13 +30,26 @@ export const rwRegister = transactional('registers', {
   after: (_, value) => value,
 });
 
+/** Checked by the general search, which needs no unique values but knows no isolation levels. */
+export const multiRegister = transactional('registers', {
+  name: 'multi-register',
+  summary: 'atomic reads (r) and writes (w) of several registers, whose values may repeat',
+  after: (_, value) => value,
+});
+
+/** An initial state is an object with a value for each key, or else the value of every key. */
+export function initialValueOf(initial: unknown, key: Key): unknown {
+  if (!isJsonObject(initial)) return initial ?? null;
+  return Object.hasOwn(initial, key) ? initial[key] : null;
+}
+
 /** What the keys of a model hold; null when its operations are no transactions, or it is a user's own. */
 export function holdingOf(model: Model): Holding | null {
   if (model === listAppend) return 'lists';
   return model === rwRegister ? 'registers' : null;
 }
 
-/** What the keys hold, each by its canonical JSON. */
+/** What the keys hold, each by its canonical JSON. `initial` is for those that were not written. */
 type State = Readonly<Record<string, unknown>>;
 
 interface Data {
@@ -50,14 +65,20 @@ function transactional(holding: Holding, { after, ...names }: Data): Model<State
     functions: ['txn'],
     answers: ['txn'],
     initial: {},
+    stateOf(initial) {
+      const values = isJsonObject(initial) ? Object.values(initial) : [initial];
+      const fits = holding === 'registers' || values.every(value => value === null || Array.isArray(value));
+      return fits ? { state: { initial } } : 'a list, or an object with a list for each key';
+    },
     step(state, { input, output }) {
       if (output !== undefined && transactionFault(output, holding) !== null) return [];
       const answered = output as readonly Access[] | undefined;
       const next: Record<string, unknown> = { ...state };
       for (const [at, [f, key, value]] of (input as readonly Access[]).entries()) {
         const place = canonicalJson(key);
-        if (f !== 'r') next[place] = after(next[place], value);
-        else if (answered && !isSame(next[place], answered[at]?.[2])) return [];
+        const held = next[place] ?? initialValueOf(state['initial'], key);
+        if (f !== 'r') next[place] = after(held, value);
+        else if (answered && !isSame(held, answered[at]?.[2])) return [];
       }
       return [next];
     },

@@ -36,6 +36,7 @@ export function recordOf(
       ...notReady.map((message): Problem => ({ kind: 'undecided', code: 'not-ready', messages: [message] })),
       ...results.flatMap(result => inconclusive(result, checked)),
       ...incomplete(checked),
+      ...doubted(checked),
       ...unchecked(results, thresholds),
       ...crossedThresholds(results, thresholds),
     ],
@@ -125,6 +126,15 @@ function inconclusive(result: CheckResult, checked: Checked): readonly Problem[]
   if (result.reason !== 'no-data') return [{ kind: 'undecided', ...problem }];
   const title = whatNeverSucceeded(checked);
   return [{ kind: 'untested', ...problem, ...(title !== null && { title }) }];
+}
+
+/** What the reader ignored or assumed may hide a violation. */
+function doubted({ header }: Checked): readonly Problem[] {
+  return (header.imported?.doubts ?? []).map(({ message }) => ({
+    kind: 'undecided',
+    code: 'assumption',
+    messages: [message],
+  }));
 }
 
 /** The missing part of a history may hold a violation. */

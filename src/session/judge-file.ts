@@ -3,6 +3,7 @@
  */
 import { isConsistency } from '../checker/consistency/levels.ts';
 import { consistencyOf, type StorePromise } from '../config/consistency.ts';
+import { fromElle } from '../judge/adapters/elle-levels.ts';
 import { type JudgeRequest, judge, nameOf } from '../judge/judge.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { JudgeOptions } from '../judge/workers.ts';
@@ -12,14 +13,19 @@ import type { JudgeOptions } from '../judge/workers.ts';
  * `UNKNOWN_MODEL`, `NO_SUCH_BEGINNING`, `NO_MODEL`, `NOTHING_TO_JUDGE`), and what a checker refuses (`UNSUPPORTED_OPERATION`).
  */
 export async function judgeFile(request: JudgeRequest, options: JudgeOptions = {}): Promise<Judgement> {
-  const stores = request.consistency?.includes(':') ? await import('../config/store-promises.ts') : null;
+  const stores = [request.consistency, ...(request.required ?? [])].some(name => name?.includes(':'))
+    ? await import('../config/store-promises.ts')
+    : null;
   return await judge(asUserMeans(request, stores?.storePromises() ?? []), options);
 }
 
 /** A run passes the model of its workload whether or not a checker needs it; a user who names one wants it judged. */
 export function asUserMeans(request: JudgeRequest, promises: readonly StorePromise[]): JudgeRequest {
   const { model, checkers, consistency } = request;
-  if (consistency !== undefined) return { ...request, consistency: consistencyOf(consistency, promises) };
+  const ours = (levels: string): string => consistencyOf(fromElle(levels), promises);
+  const required = request.required?.map(ours) ?? [];
+  if (consistency !== undefined) return { ...request, required, consistency: ours(consistency) };
+  if (required.length > 0) return { ...request, required };
   const isUnused = model !== undefined && checkers !== undefined && !checkers.map(nameOf).some(isConsistency);
   return isUnused ? { ...request, consistency: 'linearizable' } : request;
 }

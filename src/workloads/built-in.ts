@@ -2,6 +2,7 @@
 import type { Checker } from '../checker/checker.ts';
 import type { Probe } from '../generator/probe.ts';
 import type { Workload } from '../generator/workload.ts';
+import type { Adapter } from './shared/adapter.ts';
 import type { Exchanges } from './shared/maelstrom.ts';
 
 export interface BuiltInWorkload extends Workload {
@@ -11,6 +12,8 @@ export interface BuiltInWorkload extends Workload {
   readonly unconditionalWrite?: string;
   /** The checkers defined in its folder. They join the checker catalogue; `checkers` says which ones run. */
   readonly ownCheckers?: readonly Checker[];
+  /** Translates what other tools record for it. Adapters that span workloads are in `judge/adapters`. */
+  readonly adapter?: Adapter;
   /** Ignored with `operationsOf`, where the mapping of that workload applies. @default not available over this protocol */
   readonly maelstrom?: Exchanges;
 }

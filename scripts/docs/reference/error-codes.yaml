@@ -1,4 +1,5 @@
 # The meaning of each OrdealError code. `npm run docs` fails unless these match the codes in src/.
+AMBIGUOUS_HISTORY: The history can be understood in several ways, and the verdict depends on which. The hint names the flag that decides.
 BAD_COMMAND: A command line is empty or has an unclosed quote.
 BAD_CONCURRENCY: Concurrency must be a number (`10`) or a multiple of the node count (`2n`).
 BAD_DOCKER_CERTIFICATE: Docker's TLS files are missing or invalid. Check `ca.pem`, `cert.pem` and `key.pem` in `DOCKER_CERT_PATH` or the context.

@@ -19,6 +19,7 @@ import { isGuarantee } from '../guarantees/rules.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
 import { crew } from '../linearizable/threads/crew.ts';
 import { sequential } from '../sequential/sequential.ts';
+import { withoutInitialState } from '../transactions/initial-state.ts';
 import { isolation } from '../transactions/isolation.ts';
 import type { Level } from '../transactions/levels.ts';
 import { consistencyModels, refuseOtherData } from './levels.ts';
@@ -49,7 +50,12 @@ export function consistent(
       const beginning = begun(data);
       refuseOtherData(asked, data);
       const holding = holdingOf(data);
-      if (holding) return isolation(holding, asked.map(isolationLevel)).check(history, budget, announce);
+      if (holding) {
+        const levels = asked.map(isolationLevel);
+        const relative = initial === undefined ? history : withoutInitialState(history, holding, initial);
+        if (relative) return isolation(holding, levels).check(relative, budget, announce);
+        return asIsolation(linearizable(beginning).check(history, budget), levels);
+      }
       const checkers = consistencyModels
         .filter(({ name }) => asked.includes(name))
         .map(({ name }) => {
@@ -60,6 +66,14 @@ export function consistent(
       return strongest(checkers, history, budget);
     },
   };
+}
+
+/** Linearizable transactions satisfy every level. Others may still satisfy any but the strongest. */
+function asIsolation(result: CheckResult, levels: readonly Level[]): CheckResult {
+  if (result.validity !== 'invalid' || levels.every(level => level === 'strict-serializable')) return result;
+  const detail =
+    'a transaction writes an initial value again, so weaker levels than strict-serializable cannot be decided; write unique values';
+  return { checker: 'isolation', validity: 'unknown', reason: 'unclear', detail, summary: detail, stats: result.stats };
 }
 
 /** The model that the history names. With a workload of the user's, that name may mean a model of theirs. Throws `NO_MODEL`. */

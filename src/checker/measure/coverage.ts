@@ -119,7 +119,19 @@ function unreadAnswers(history: History): string | null {
   return `${countOf(found.length, 'response')} could not be checked and may be incorrect; the first, from ${found[0]}. Fix the store, or the client if it misreported the response`;
 }
 
-const blindWrites: ReadonlySet<string> = new Set(['write', 'put']);
+const blindWrites: ReadonlySet<string> = new Set([
+  'write',
+  'put',
+  'delete',
+  'add',
+  'increment',
+  'decrement',
+  'append',
+  'enqueue',
+  'push',
+  'insert',
+]);
+const observations: ReadonlySet<string> = new Set(['read', 'get', 'contains', 'dequeue', 'pop', 'take', 'remove-min']);
 
 export function coverageOf(history: History, expected: Expectation = {}): Coverage {
   const functions = functionsOf(history, expected.functions ?? []);
@@ -147,7 +159,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
   const isUnobserved = Object.entries(functions).every(([name, { ok }]) => ok === 0 || blindWrites.has(name));
   const isExcused =
     isForeign(history.header) &&
-    !(isUnobserved && fallen.some(([name]) => name === 'read' || name === 'get')) &&
+    !(isUnobserved && fallen.some(([name]) => observations.has(name))) &&
     fallen.length < Object.keys(functions).length;
   const noFinal = finalReads.answered === 0 && finalReads.asked > 0;
   return {

@@ -8,23 +8,27 @@ import { noticeSignals } from '../../base/time.ts';
 import { decisiveIn } from '../../checker/anomalies.ts';
 import { type Budget, defaultBudget } from '../../checker/checker.ts';
 import { recordOf } from '../../outcome/problems.ts';
+import { abortedBy } from '../../outcome/record.ts';
 import { decideRun } from '../../outcome/run.ts';
 import { decideSuite, type SuiteDecision, type SuiteRun } from '../../outcome/suite.ts';
 import { parseJson } from '../../history/json/parse.ts';
 import { isForeign } from '../../history/event.ts';
 import { fileName } from '../../history/read/read.ts';
+import { historiesAt } from '../../history/read/store-folder.ts';
 import { judgeFile } from '../../session/judge-file.ts';
-import type { Judgement } from '../../judge/judging.ts';
+import type { BankRules, Judgement } from '../../judge/judging.ts';
 import { suiteLine, textReport } from '../../report/terminal/terminal.ts';
 import { verdictRecord } from '../../session/verdict-record.ts';
 import { printError } from '../failure.ts';
 import { onInterrupt } from '../interrupt.ts';
-import { type ReadingFlags, readingOf } from '../reading.ts';
+import { type ReadingFlags, readingOf, refuseOverwriting } from '../reading.ts';
 import { textWidth, usesColour } from '../screen.ts';
 
-export interface CheckFlags extends ReadingFlags {
+export interface CheckFlags extends ReadingFlags, BankRules {
   readonly model?: string;
   readonly consistency?: string;
+  readonly require?: readonly string[];
+  readonly merge?: boolean;
   readonly initial?: string;
   readonly checker: readonly string[];
   readonly budget: string;
@@ -41,7 +45,7 @@ interface Recording {
 }
 
 export async function checkSession(
-  files: readonly string[],
+  paths: readonly string[],
   flags: CheckFlags,
   recording?: Recording,
 ): Promise<SuiteDecision> {
@@ -53,7 +57,11 @@ export async function checkSession(
     });
   }
   const budget = budgetOf(timeMs);
-  const reading = readingOf(flags);
+  const found = paths.flatMap(historiesAt);
+  const files = flags.merge ? found.slice(0, 1) : found;
+  const reading = { ...readingOf(flags), ...(flags.merge && { mergeWith: found.slice(1) }) };
+  if (flags.report !== undefined)
+    for (const history of reading.mergeWith ?? []) refuseOverwriting({ history, out: flags.report });
   const initial = flags.initial === undefined ? undefined : initialOf(flags.initial);
   // Loaded only for a page: it needs much that a verdict does not.
   using page = flags.report === undefined ? null : (await import('./page.ts')).preparePage(flags.report, files);
@@ -62,7 +70,7 @@ export async function checkSession(
     const file = page?.file ?? recording?.keptIn ?? name;
     const { bail = false, model, consistency, checker } = flags;
     const checkers = checker.length === 0 ? {} : { checkers: checker };
-    const request = { file, reading, budget, bail, initial, model, consistency, ...checkers };
+    const request = { file, reading, budget, bail, initial, model, consistency, ...rulesOf(flags), ...checkers };
     const judgement = await judgeFile(request, { signal: interrupt.signal, mayBlock: true }).catch((error: unknown) => {
       throw file === name ? error : renamed(error, { file, name: fileName(name) });
     });
@@ -86,7 +94,7 @@ export async function checkSession(
     try {
       checked.push(await checkFile(name));
     } catch (error) {
-      if (!interrupt.signal.aborted) checked.push({ verdict: 'not run', exit: printError(error) });
+      if (!interrupt.signal.aborted) checked.push(rejected(name, error, flags));
     }
     await noticeSignals();
     if (interrupt.signal.aborted) break;
@@ -107,6 +115,26 @@ function budgetOf(timeMs: number): Budget {
 function renamed(error: unknown, { file, name }: { readonly file: string; readonly name: string }): unknown {
   if (!(error instanceof OrdealError)) return error;
   return error.with({ message: error.message.replaceAll(file, name), place: { ...error.place, file: name } });
+}
+
+function rulesOf({ require: lists = [], total, allowNegative }: CheckFlags): {
+  required: readonly string[];
+  bank: BankRules;
+} {
+  const bank = { ...(total !== undefined && { total }), ...(allowNegative && { allowNegative }) };
+  return { required: lists.flatMap(list => list.split(',')), bank };
+}
+
+/** With `--json`, a history that was not checked has its line too. */
+function rejected(file: string, error: unknown, { json }: CheckFlags): SuiteRun {
+  const exit = printError(error);
+  if (json && error instanceof OrdealError) {
+    const { code, message, hint, place } = error;
+    const { verdict } = decideRun(abortedBy(error, { problems: [], end: 'aborted' }));
+    const line = { file, ...verdict, results: [], error: { code, message, hint, place } };
+    process.stdout.write(`${JSON.stringify(line)}\n`);
+  }
+  return { verdict: 'not run', exit };
 }
 
 const beginningHint = 'if this was the initial value, pass --initial VALUE';

@@ -3,7 +3,7 @@
  */
 import { Command, Option } from 'commander';
 import { collect, durationMs, jobsOption, somePath, wholeNumber } from '../flag-values.ts';
-import { formatOption, independentOption } from '../reading.ts';
+import { fieldOption, formatOption, ignoreFieldOption, independentOption, orderOption } from '../reading.ts';
 import type { MinimiseFlags } from './minimise-session.ts';
 
 const examples = `
@@ -40,6 +40,9 @@ export const subcommand = new Command('minimise')
   .option('-c, --checker <name>', 'a checker (ordeal list checkers), or a module that exports one; repeatable', collect)
   .addOption(formatOption())
   .addOption(independentOption())
+  .addOption(fieldOption())
+  .addOption(ignoreFieldOption())
+  .addOption(orderOption())
   .addHelpText('after', examples)
   .action(async (target: string, flags: MinimiseFlags) => {
     const { minimiseSession } = await import('./minimise-session.ts');

@@ -75,6 +75,15 @@ export class ColumnsBuilder {
     c.errorCode[id] = row.errorCode;
   }
 
+  functionOf(id: number): string | undefined {
+    return this.functions.values[this.columns.f[id] as number];
+  }
+
+  /** Sets the node of an operation whose invocation named none. */
+  adoptNode(id: number, node: number): void {
+    if (this.nodes.values[this.columns.node[id] as number] === null) this.columns.node[id] = node;
+  }
+
   /** Returns the columns. They use the memory of the builder, so the builder must not be used again. */
   build(): OperationColumns {
     return {

@@ -21,6 +21,13 @@ export function memberOffset(text: string, name: string, exact?: readonly string
   return scanner.members.get(name) ?? null;
 }
 
+/** The offsets of the values in the outermost object. Throws as `checkJson` does. */
+export function memberOffsets(text: string, exact: readonly string[]): ReadonlyMap<string, number> {
+  const scanner = new Scanner(text, exact);
+  scanner.document();
+  return scanner.members;
+}
+
 /** What completes a number, an escape or a word that was cut. */
 const tokenEndings = ['0000', 'n', 'rue', 'ue', 'e', 'alse', 'lse', 'se', 'ull', 'll', 'l'];
 

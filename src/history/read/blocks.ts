@@ -7,6 +7,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { asUtf8, needsConversion } from './encoding.ts';
 import { unpack } from './unpack.ts';
 
 export interface Block {
@@ -39,6 +40,7 @@ export function* readBlocks(path: string): Generator<Block> {
       if (isBegin && held[0] === 0x1f && held[1] === 0x8b) {
         held = unpack(path, Buffer.concat([held, ...chunks(path, file)]));
       }
+      if (isBegin && needsConversion(held)) held = asUtf8(path, Buffer.concat([held, ...chunks(path, file)]));
       isBegin = false;
       const start = lastLine(held);
       if (start > 0) yield { bytes: held.subarray(0, start), final: false };
@@ -123,6 +125,7 @@ function unreadable(path: string, cause: unknown): OrdealError {
   };
   return new OrdealError(`the history cannot be read: ${reasons[code ?? ''] ?? message}`, {
     code: 'CANNOT_READ_HISTORY',
+    hint: code === 'EISDIR' ? 'a run folder needs a history.edn, history.jsonl, history.txt or jepsen.log' : null,
     place: { file: path },
     cause,
   });

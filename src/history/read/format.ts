@@ -6,6 +6,8 @@
  */
 import { byName } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { type FieldOptions, Fields } from './foreign/fields.ts';
+import { tableHeader } from './foreign/table-header.ts';
 import { isJepsenLogLine } from './foreign/jepsen-log.ts';
 
 /** The summaries are shown in the help. */
@@ -14,6 +16,8 @@ export const formats = [
   { name: 'edn', summary: "Jepsen's history.edn: operations as maps, in lines or in one list" },
   { name: 'jepsen-log', summary: 'operations as Jepsen logs them: jepsen.log, history.txt, its etcd logs' },
   { name: 'porcupine', summary: "Porcupine's key-value test data: EDN with a :key" },
+  { name: 'json', summary: 'an array of operations, or a series of objects' },
+  { name: 'csv', summary: 'a table with a header row, separated by commas, semicolons or tabs' },
 ] as const;
 
 export type FormatName = (typeof formats)[number]['name'];
@@ -28,13 +32,14 @@ export const headBytes = 256 * 1024;
 const mostLines = 2_000;
 
 /** Returns the format of a file that begins with `head`, or null. An empty file counts as JSON Lines. */
-export function guessFormat(head: Buffer): FormatName | null {
+export function guessFormat(head: Buffer, options: FieldOptions = {}): FormatName | null {
   const text = head
     .toString('utf8', 0, headBytes)
     .replace(/^\uFEFF/, '')
     .trimStart();
   if (text === '' || /^[{[]\s*(?:"|\{\s*"|$)/.test(text)) return 'jsonl';
   if (text.split('\n', mostLines).some(isJepsenLogLine)) return 'jepsen-log';
+  if (!/^[{[(]/.test(text) && !text.includes(':type ') && tableHeader(text, new Fields(options))) return 'csv';
   return /^(?:[{[(;]|#_|#[a-zA-Z])/.test(text) ? 'edn' : null;
 }
 

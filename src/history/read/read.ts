@@ -5,20 +5,22 @@
  * killed, everything before it is read and `truncated` says so. What is wrong anywhere else is refused with file, line
  * and column, and never guessed at.
  */
+import { conflict } from '../../base/errors.ts';
 import { upgradeHistory } from '../../legacy/history.ts';
 import type { History } from '../history.ts';
 import { memberOffset } from '../json/scan.ts';
 import { readApplication } from './application.ts';
 import { type Block, readBlocks } from './blocks.ts';
 import { EdnOperations } from './foreign/edn/edn.ts';
-import { readForeign } from './foreign/foreign.ts';
-import type { Independence } from './foreign/independent.ts';
+import { CsvRows } from './foreign/csv.ts';
+import { type ForeignOptions, ForeignReader, type Source } from './foreign/foreign.ts';
+import { isJsonDocument, JsonDocument } from './foreign/json-document.ts';
 import { JepsenLog } from './foreign/jepsen-log.ts';
 import { JsonLines } from './foreign/json-lines.ts';
 import { cannotGuess, type FormatName, guessFormat, headBytes } from './format.ts';
 import { readRecorded } from './recorded.ts';
 
-export interface ReadOptions {
+export interface ReadOptions extends ForeignOptions {
   /**
    * `required`: only a history of ours is read. `optional`: also those of other tools, which have neither header nor
    * closing line.
@@ -27,44 +29,54 @@ export interface ReadOptions {
   readonly header?: 'required' | 'optional';
   /** @default guessed from the first characters when the header is optional, else `jsonl` */
   readonly format?: FormatName;
-  /**
-   * Whether the values of another tool's history are pairs of key and value. In JSON Lines, `guess` means `no`.
-   * @default 'guess'
-   */
-  readonly independent?: Independence;
 }
 
 /**
  * The history in this file. Gzip is recognised; `-` is standard input.
  *
- * Errors: `CANNOT_READ_HISTORY`, `MALFORMED_HISTORY` with the place, `UNKNOWN_FORMAT` when it cannot be guessed.
+ * Errors: `CANNOT_READ_HISTORY`, `MALFORMED_HISTORY` or `AMBIGUOUS_HISTORY` with the place, `UNKNOWN_FORMAT` when it cannot be guessed.
  */
 export function readHistory(path: string, options: ReadOptions = {}): History {
   return upgradeHistory(readAsStored(path, options));
 }
 
+const sources: Readonly<Record<FormatName, Source>> = {
+  jsonl: JsonLines,
+  json: JsonDocument,
+  csv: CsvRows,
+  edn: EdnOperations,
+  porcupine: EdnOperations,
+  'jepsen-log': JepsenLog,
+};
+
 function readAsStored(path: string, options: ReadOptions): History {
-  const { header = 'required', independent = 'guess' } = options;
-  const file = fileName(path);
-  const rest = readBlocks(path);
-  try {
-    const first = rest.next().value as Block;
-    const blocks = withFirst(first, rest);
-    const format = options.format ?? (header === 'required' ? 'jsonl' : guessFormat(first.bytes));
-    switch (format) {
-      case null:
-        throw cannotGuess(file);
-      case 'jsonl':
-        if (header === 'required' || beginsWith('ordeal', first)) return readRecorded(file, blocks);
-        if (beginsWith('transaction', first)) return readApplication(file, blocks);
-        // In JSON Lines a key has a member of its own.
-        return readForeign(file, blocks, independent === 'yes' ? 'yes' : 'no', JsonLines);
-      default:
-        return readForeign(file, blocks, independent, format === 'jepsen-log' ? JepsenLog : EdnOperations);
+  const { header = 'required', mergeWith = [] } = options;
+  let reader: ForeignReader | undefined;
+  for (const each of [path, ...mergeWith]) {
+    const file = fileName(each);
+    const rest = readBlocks(each);
+    try {
+      const leading = untilText(rest);
+      const first = leading.at(-1) as Block;
+      const blocks = chained(leading, rest);
+      let format = options.format ?? (header === 'required' ? 'jsonl' : guessFormat(first.bytes, options));
+      if (format === null) throw cannotGuess(file);
+      if (format === 'jsonl') {
+        const isRecorded = header === 'required' || beginsWith('ordeal', first);
+        if (isRecorded || (beginsWith('transaction', first) && !beginsWith('type', first))) {
+          if (mergeWith.length > 0)
+            throw conflict('a history that ordeal recorded cannot be merged', 'omit --merge', { file });
+          return (isRecorded ? readRecorded : readApplication)(file, blocks);
+        }
+        if (isJsonDocument(first.bytes.toString('utf8', 0, 4096))) format = 'json';
+      }
+      reader ??= new ForeignReader(options, { hasKeyField: ['jsonl', 'json', 'csv'].includes(format) });
+      reader.read(file, blocks, sources[format]);
+    } finally {
+      rest.return(undefined);
     }
-  } finally {
-    rest.return(undefined);
   }
+  return (reader as ForeignReader).history();
 }
 
 /** How errors name the file. */
@@ -72,8 +84,18 @@ export function fileName(path: string): string {
   return path === '-' ? 'standard input' : path;
 }
 
-function* withFirst(first: Block, rest: Iterable<Block>): Generator<Block> {
-  yield first;
+/** Blank lines say nothing about the format. */
+function untilText(blocks: Iterator<Block>): readonly Block[] {
+  const leading: Block[] = [];
+  for (;;) {
+    const block = blocks.next().value as Block;
+    leading.push(block);
+    if (block.final || block.partial || block.bytes.some(byte => byte > 32)) return leading;
+  }
+}
+
+function* chained(leading: readonly Block[], rest: Iterable<Block>): Generator<Block> {
+  yield* leading;
   yield* rest;
 }
 

@@ -7,6 +7,7 @@
  * is a result. Decoding is strict, but it checks each line alone; the reader checks whether the lines agree with each
  * other.
  */
+import { decodeImported, importedMembers } from '../imported.ts';
 import { describeNewerFormat, formatVersion, isNewerFormat, upgradeHint } from '../../base/format-version.ts';
 import { type JsonObject } from '../../base/json-object.ts';
 import { upgradeFaultRecord } from '../../legacy/history-faults.ts';
@@ -38,6 +39,7 @@ const headerMembers = [
   'seed',
   'nodes',
   'startedAt',
+  'imported',
 ];
 const faultMembers = [
   'id',
@@ -55,7 +57,7 @@ const faultMembers = [
 const roleMembers = ['type', 'node', 'leads', 'term'];
 
 export function encodeHeader(header: HistoryHeader): string {
-  return `${JSON.stringify({ ...header, ordeal: formatVersion }, headerMembers)}\n`;
+  return `${JSON.stringify({ ...header, ordeal: formatVersion }, [...headerMembers, ...importedMembers])}\n`;
 }
 
 export function encodeTrailer(trailer: HistoryTrailer): string {
@@ -150,6 +152,7 @@ function decodeHeader(members: Members): HistoryHeader {
     seed: members.string('seed'),
     nodes: members.strings('nodes'),
     startedAt: members.string('startedAt'),
+    ...(members.raw['imported'] === undefined ? {} : { imported: decodeImported(members.record('imported')) }),
   };
 }
 

@@ -13,6 +13,7 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { formatVersion } from '../../base/format-version.ts';
 import type { CompletionEvent, HistoryEvent, InvokeEvent } from '../event.ts';
 import type { History } from '../history.ts';
+import { renumberedHeader } from '../imported.ts';
 import { eventsOf } from './events.ts';
 
 export interface EdnOptions {
@@ -26,8 +27,9 @@ export function* ednLines(history: History, { keys }: EdnOptions = {}): Generato
   const isKeyed = [...operations.byKey().keys()].some(key => key !== null);
   const independent = isKeyed && keys !== 'members' && !operations.functions.includes('txn');
   const open = new Map<number, InvokeEvent>();
-  const header = `, :ordeal/header ${ednText({ ...history.header, ordeal: formatVersion, independent })}`;
-  for (const [index, event] of eventsOf(history).entries()) {
+  const events = eventsOf(history);
+  const header = `, :ordeal/header ${ednText({ ...renumberedHeader(history.header, events), ordeal: formatVersion, independent })}`;
+  for (const [index, event] of events.entries()) {
     yield `{${members(event, open, independent)}, :time ${event.time}, :index ${index}${index === 0 ? header : ''}}\n`;
   }
 }

@@ -6,13 +6,14 @@
 import { createHash } from 'node:crypto';
 import type { HistoryEvent } from '../event.ts';
 import type { History } from '../history.ts';
+import { renumberedHeader } from '../imported.ts';
 import { encodeEvent, encodeHeader, encodeTrailer } from '../record/codec.ts';
 import { eventsOf } from './events.ts';
 
 /** Returns the lines with their newlines. `events` may stand in for those of the history. */
 export function* jsonLines(history: History, events: readonly HistoryEvent[] = eventsOf(history)): Generator<string> {
   const digest = createHash('sha256');
-  const first = encodeHeader(history.header);
+  const first = encodeHeader(renumberedHeader(history.header, events));
   digest.update(first);
   yield first;
   for (const [index, event] of events.entries()) {

@@ -27,11 +27,12 @@ import {
   parseTransfers,
   type Transfer,
 } from './operations.ts';
-import { checkTotals, firstRight, statementsIn } from './totals.ts';
+import { checkRules, checkTotals, firstRight, statementsIn } from './totals.ts';
 
 const kinds = {
   'wrong-total': { noun: 'wrong total', violation: 'wrong-total' },
   'impossible-balance': { noun: 'impossible balance', violation: 'wrong-count' },
+  'negative-balance': { noun: 'negative balance', violation: 'wrong-count' },
   ...malformedKind,
 } as const;
 
@@ -46,6 +47,7 @@ export const bank: Checker = workloadChecker({
 function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const beginsEmpty = (history.header.operationsOf ?? history.header.workload) === 'bank';
   const statements = statementsIn(history, flaws);
+  if (history.bank) checkRules(statements, history.bank, flaws);
   const attempts = [...history.operations].filter(({ f, outcome }) => f === 'transfer' && outcome !== 'fail');
   const transfers = parseTransfers(attempts);
   const used = new Set(transfers?.flatMap(({ from, to }) => [from, to]));

@@ -26,7 +26,7 @@ export function statementsIn(history: History, flaws: Flaws<'malformed-answer'>)
   for (const read of history.operations) {
     if (read.f !== 'read' || read.outcome !== 'ok') continue;
     const balances = balancesIn(read.output);
-    if (balances === null && isForeign(history.header)) throw unreadable(read);
+    if (balances === null && isForeign(history.header) && !lacksBalance(read.output)) throw unreadable(read);
     if (balances === null) continue;
     const statement = { read, accounts: balances.length, total: sum(balances) };
     const flaw = otherAccounts(statement, statements[0] ?? null);
@@ -34,6 +34,25 @@ export function statementsIn(history: History, flaws: Flaws<'malformed-answer'>)
     else statements.push(statement);
   }
   return statements;
+}
+
+function lacksBalance(output: unknown): boolean {
+  return isJsonObject(output) && Object.values(output).includes(null);
+}
+
+/** The stated total, and no overdrafts. Totals that differ from each other are left to `checkTotals`. */
+export function checkRules(
+  statements: readonly Statement[],
+  { total, allowNegative }: NonNullable<History['bank']>,
+  flaws: Flaws<'wrong-total' | 'negative-balance'>,
+): void {
+  const isAlwaysWrong = total !== undefined && statements.every(one => one.total !== total);
+  for (const { read, total: found } of statements) {
+    if (isAlwaysWrong)
+      flaws.add('wrong-total', () => withBalances(read, `. They add up to ${found} instead of ${total}.`));
+    if (!allowNegative && balancesIn(read.output)?.some(balance => balance < 0))
+      flaws.add('negative-balance', () => withBalances(read, '. If accounts may be overdrawn, pass --allow-negative.'));
+  }
 }
 
 interface Totals {

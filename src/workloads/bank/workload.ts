@@ -11,6 +11,7 @@
 import { accepted, unusedNumber } from '../../generator/trial.ts';
 import { generate } from '../../generator/values.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
+import { adapter } from './adapter.ts';
 import { bank as checker } from './checker.ts';
 import { probe } from './probe.ts';
 
@@ -48,6 +49,7 @@ export const bank: BuiltInWorkload = {
     },
   },
   finalReads: () => [readAccounts(accounts)],
+  adapter,
   ownCheckers: [checker],
   probe,
 };

@@ -80,7 +80,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   };
 }
 
-function additionOf(operation: Operation): Addition {
+export function additionOf(operation: Operation): Addition {
   if (typeof operation.input === 'number') return operation as Addition;
   throw new UnsupportedOperation(
     `the amount to add is ${showValue(operation.input)} (#${operation.id}), which is not a number`,

@@ -4,6 +4,7 @@ import { accepted, type SelfTest } from '../../generator/trial.ts';
 import { generate } from '../../generator/values.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { readAll } from '../shared/growing.ts';
+import { counterBounds } from './bounds.ts';
 import { counter as checker } from './checker.ts';
 import { maelstrom } from './maelstrom.ts';
 import { probe } from './probe.ts';
@@ -42,7 +43,7 @@ export const gCounter: BuiltInWorkload = {
   selfTest: countingSelfTest,
   finalReads: () => [readAll],
   accounts: () => sumAccounts({ mayBeMore: true }),
-  ownCheckers: [checker],
+  ownCheckers: [checker, counterBounds],
   maelstrom,
   probe,
 };

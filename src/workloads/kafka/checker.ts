@@ -28,7 +28,7 @@ import { requireMember } from '../shared/shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';
 import { observeLogs } from './observations.ts';
 import { judgeOffsets, type OffsetKind } from './offsets.ts';
-import { operationTypes } from './operations.ts';
+import { consumerFunctions, operationTypes } from './operations.ts';
 import { judgeOrder, judgePhantoms, type PollKind } from './polls.ts';
 import { judgeSkips, type SkipKind } from './skips.ts';
 import { judgeUnseen, type UnseenKind } from './unseen.ts';
@@ -56,7 +56,7 @@ export const kafka: Checker = workloadChecker({
   judgesEnd: true,
   summary: 'logs keep every acknowledged message at its offset, polls skip no message, committed offsets are kept',
   kinds,
-  operations: operationTypes,
+  operations: { ...operationTypes, ...Object.fromEntries(consumerFunctions.map(f => [f, {}])) },
   check,
 });
 

@@ -21,6 +21,9 @@ export const operationTypes: OperationTypes = {
   },
 };
 
+/** Jepsen also records what only changes or inspects a client. */
+export const consumerFunctions: readonly string[] = ['assign', 'subscribe', 'crash', 'debug-topic-partitions'];
+
 export function isOffset(value: unknown): value is number {
   return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
 }

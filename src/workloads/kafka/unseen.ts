@@ -19,6 +19,7 @@ import type { Operation } from '../../history/operation.ts';
 import { finalsBegin, isUnmarked, withAdvice } from '../shared/ending.ts';
 import { behind } from '../shared/replicas.ts';
 import type { AcknowledgedSend, Log, LogPoll } from './observations.ts';
+import { consumerFunctions } from './operations.ts';
 
 export type UnseenKind = 'unseen-message' | 'unreplicated-message' | 'vanished-message';
 
@@ -70,6 +71,9 @@ export function judgeUnseen(history: History, logs: readonly Log[], flaws: Flaws
     }
   }
   const unread = logs.find(log => log.acknowledged.length > 0 && finalPolls(log).length === 0);
+  // Jepsen's consumers stop once they have seen every message.
+  const hasConsumers = history.operations.functions.some(f => consumerFunctions.includes(f));
+  if (hasConsumers) return neverPolled(history, logs) ?? behind([...lagging]);
   if (unread) {
     const missing = `no final poll of the log ${showKey(unread.key)} succeeded, so lost messages cannot be found`;
     return withAdvice(history, missing, 'a poll');

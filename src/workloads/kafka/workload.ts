@@ -13,6 +13,7 @@ import { accepted, type Trial, unusedNumber } from '../../generator/trial.ts';
 import type { WorkloadOptions } from '../../generator/workload.ts';
 import type { Invocation } from '../../history/event.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
+import { adapter } from './adapter.ts';
 import { kafka as checker } from './checker.ts';
 import { maelstrom } from './maelstrom.ts';
 import { logProbe } from './probe.ts';
@@ -40,6 +41,7 @@ export const kafka: BuiltInWorkload = {
     const positions = advanced(poll.value as Positions, answer, Object.keys(poll.value ?? {}));
     return positions === poll.value ? null : { ...poll, value: positions };
   },
+  adapter,
   ownCheckers: [checker],
   maelstrom,
   probe: logProbe(keys),

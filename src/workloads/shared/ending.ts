@@ -1,7 +1,7 @@
 /**
  * The answers that show what a store holds in the end.
  *
- * Our runs mark where their final reads begin. Other tools do not, so there the last read is the final one, as for Jepsen's checkers; but only
+ * Our runs mark where their final reads begin. Maelstrom marks each of them. Without marks the last read is the final one, as for Jepsen's checkers; but only
  * if it began after the last change, for otherwise the clients were still at work.
  *
  * How it can mislead: nothing tells whether the other tool gave the replicas time to catch up before that read.
@@ -17,6 +17,8 @@ export function finalAnswers(
   reads: readonly string[],
   counts: (read: Operation) => boolean = () => true,
 ): readonly Operation[] {
+  const marked = markedFinal(history).filter(({ f }) => reads.includes(f));
+  if (marked.length > 0) return marked.filter(one => one.outcome === 'ok' && counts(one));
   if (!isUnmarked(history)) return lastAnswers(history, one => reads.includes(one.f) && counts(one));
   const begin = finalsBegin(history, f => !reads.includes(f));
   let last: Operation | null = null;
@@ -24,6 +26,12 @@ export function finalAnswers(
     if (operation.call > begin && operation.outcome === 'ok' && counts(operation)) last = operation;
   }
   return last === null ? [] : [last];
+}
+
+/** The operations that another tool marked as final. */
+export function markedFinal({ header, operations }: History): readonly Operation[] {
+  const marks = new Set(header.imported?.finals);
+  return marks.size === 0 ? [] : [...operations].filter(one => marks.has(one.call) || marks.has(one.return));
 }
 
 /** The index of the event after which reads are final; `Infinity` when the history ends before. */

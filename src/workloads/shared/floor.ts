@@ -13,6 +13,7 @@ import type { Budget, Checker } from '../../checker/checker.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import { createFlaws, type Flaws, type Kind } from '../../checker/flaws/flaws.ts';
 import type { History } from '../../history/history.ts';
+import { checkEachKey, hasIndependentKeys } from './independent-keys.ts';
 import type { OperationTypes } from './operation-types.ts';
 import { missingReplicas } from './replicas.ts';
 import { requireShape } from './shape.ts';
@@ -46,17 +47,17 @@ export function workloadChecker<K extends string>({
     check(history, budget) {
       const types = typeof operations === 'function' ? operations(history) : operations;
       const functions = Object.keys(types);
-      requireShape(history, {
-        checker: description.name,
-        functions,
-        looks: functions.filter(f => types[f]?.isSingleKey),
-      });
+      const looks = functions.filter(f => types[f]?.isSingleKey);
+      const isSplit = looks.length > 0 && hasIndependentKeys(history);
+      requireShape(history, { checker: description.name, functions, looks: isSplit ? [] : looks });
       const flaws = createFlaws<K | 'malformed-answer'>(description.name, allKinds);
       for (const operation of history.operations) {
         const problem = operation.outcome === 'ok' && types[operation.f]?.malformed?.(operation);
         if (problem) flaws.add('malformed-answer', () => wrongAnswer(operation, problem, operation.key));
       }
-      const conclusion = check(history, flaws, budget);
+      const conclusion = isSplit
+        ? checkEachKey(history, flaws, (part, own) => check(part, own, budget))
+        : check(history, flaws, budget);
       return flaws.result({ ...conclusion, missing: conclusion.missing ?? missingReplicas(history, types) });
     },
   };

@@ -8,12 +8,25 @@ import { withoutFollowers } from '../../checker/convergence/followers.ts';
 import { atNode } from '../../checker/flaws/words.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { finalsBegin, isUnmarked, silentNodes } from './ending.ts';
+import { finalsBegin, isUnmarked, markedFinal, silentNodes } from './ending.ts';
 import type { OperationTypes } from './operation-types.ts';
 
 /** Says which replicas left a final read unanswered. Null if none did, or if the history has no such phase. */
 export function missingReplicas(history: History, types: OperationTypes): string | null {
   const [f, type] = Object.entries(types).find(([, { shows }]) => shows) ?? [];
+  const marked = markedFinal(history).filter(read => read.f === f);
+  // A client may have tried again.
+  const unanswered = marked.find(
+    read =>
+      read.outcome !== 'ok' &&
+      !marked.some(
+        again =>
+          again.outcome === 'ok' &&
+          again.key === read.key &&
+          (again.node ?? again.process) === (read.node ?? read.process),
+      ),
+  );
+  if (unanswered) return `the final ${f} #${unanswered.id} did not succeed, so writes may be missing at its node`;
   if (f === undefined || phaseStart(history, 'final-reads') === null) return null;
   const responses = finalOperations(history).filter(read => read.f === f && read.outcome === 'ok');
   if (responses.length === 0) return `no final ${f} succeeded, so lost writes cannot be found`;
@@ -42,7 +55,19 @@ export function unmarkedFinalRound(history: History, read: string): readonly Ope
   const last = new Map<Operation['node'], Operation>();
   for (const one of history.operations) if (one.f === read && one.outcome === 'ok') last.set(one.node, one);
   const round = [...last.values()];
-  return round.every(({ call }) => call > begin) ? round : [];
+  if (!round.every(({ call }) => call > begin)) return [];
+  return history.lines && last.has(null) ? [...new Set([...round, ...lastOfEachProcess(history, read, begin)])] : round;
+}
+
+/** Jepsen records no nodes, but binds each process to one. Empty unless every process that is left read after `begin`. */
+function lastOfEachProcess({ operations }: History, read: string, begin: number): readonly Operation[] {
+  const last = new Map<number, Operation>();
+  for (const one of operations) {
+    if (one.outcome === 'info') last.delete(one.process);
+    else if (one.outcome === 'ok') last.set(one.process, one);
+  }
+  const round = [...last.values()];
+  return round.every(({ f, call }) => f === read && call > begin) ? round : [];
 }
 
 /** Why these last reads, which lack acknowledged writes without proving a loss, prevent a pass. Null if there are none. */

@@ -234,6 +234,23 @@ const kvKind: Kind = {
   wrong: (tape, { f }) => (f === 'get' ? ['', 'a', 'b', 'ab', 'aab', 'ba'][tape.below(6)] : undefined),
 };
 
+const keyValueKind: Kind = {
+  model: 'key-value',
+  ask(tape) {
+    const f = ['get', 'get', 'put', 'delete'][tape.below(4)] as string;
+    return { f, input: f === 'put' ? tape.below(3) : null };
+  },
+  create() {
+    let held: unknown = null;
+    return ({ f, input }) => {
+      if (f === 'get') return ok(held);
+      held = input;
+      return ok();
+    };
+  },
+  wrong: (tape, { f }) => (f === 'get' ? [null, 0, 1, 2][tape.below(4)] : undefined),
+};
+
 /** Transactions of one or two accesses on two keys. */
 function transactionsKind(model: string, write: string): Kind {
   type Access = readonly [f: string, key: string, value: unknown];
@@ -282,6 +299,8 @@ export const historyKinds: readonly Kind[] = [
   fencedMutexKind,
   semaphoreKind,
   kvKind,
+  keyValueKind,
+  transactionsKind('multi-register', 'w'),
   transactionsKind('list-append', 'append'),
   transactionsKind('rw-register', 'w'),
 ];

@@ -463,8 +463,8 @@ describe('a history of another tool', () => {
     expect(refusal(foreign([write, write]), optional)).toMatch(
       /^history:2:12 \(key process\): process 3 invokes while/,
     );
-    expect(refusal(foreign([write.replace('value', 'valeu')]), optional)).toBe(
-      'history:1:50 (key valeu): unknown field "valeu" (did you mean "value"?)',
+    expect(() => readText(foreign([write.replace('value', 'valeu')]), optional)).toThrow(
+      expect.objectContaining({ code: 'AMBIGUOUS_HISTORY', place: expect.objectContaining({ key: 'valeu' }) }),
     );
     expect(refusal(foreign(['"process":3,"type":"ok","value":4']), optional)).toMatch(
       /^history:1:12 \(key process\): process 3 completes, but has no open invocation/,

@@ -25,6 +25,22 @@ export const counter: Definition = {
   proves: ({ ok, allRespond }) => ok('add').length > 0 && allRespond('read'),
 };
 
+export const counterBounds: Definition = {
+  ...counter,
+  checkers: ['counter-bounds'],
+  store(random) {
+    const store = counter.store(random);
+    return { ...store, apply: (request, at) => store.apply(request, { ...at, isFresh: true }) };
+  },
+  allows: ({ ok, tried }) =>
+    ok('read').every(read => {
+      const totals = views(tried('add'), read, true).map(view => total(inputs(view)));
+      return (
+        typeof read.output === 'number' && read.output >= Math.min(...totals) && read.output <= Math.max(...totals)
+      );
+    }),
+};
+
 /** A linearizable counter, except that a node may lag in the final reads before its last one. */
 export const casCounter: Definition = {
   workload: 'cas-counter',

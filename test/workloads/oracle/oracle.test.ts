@@ -18,7 +18,7 @@ import { execute, record } from './execution.ts';
 import { kafka } from './kafka.ts';
 import { lwwMap } from './lww-map.ts';
 import { mutate } from './mutation.ts';
-import { bank, casCounter, counter } from './numbers.ts';
+import { bank, casCounter, counter, counterBounds } from './numbers.ts';
 import { atLeastOnce, atMostOnce } from './queues.ts';
 import { append, broadcast, restore, set } from './sets.ts';
 
@@ -30,6 +30,7 @@ const definitions = [
   append,
   restore,
   counter,
+  counterBounds,
   casCounter,
   bank,
   lwwMap,

@@ -1,17 +1,18 @@
 /**
- * Reads a history that another tool wrote.
+ * Reads a history that another tool wrote, from one file or several.
  *
- * A source for each format finds the operations in the file. What they mean is the same in all formats, and is decided
- * by `ForeignOperations`.
+ * A source for each format finds the records. `Fields` names their fields, `Records` turns them into ordered events, and
+ * `ForeignOperations` builds the history.
  */
-
-import { countOf } from '../../../base/text.ts';
+import { countOf, enumerate } from '../../../base/text.ts';
 import type { History } from '../../history.ts';
 import { Malformed, malformedHistory } from '../../malformed.ts';
 import type { Block } from '../blocks.ts';
+import { type FieldOptions, Fields, plainName } from './fields.ts';
 import type { Independence } from './independent.ts';
 import { ForeignOperations } from './operations.ts';
 import type { RawOperation } from './raw-operation.ts';
+import { Records } from './records.ts';
 
 /** Finds the operations in a file of one format. Its methods throw `Malformed`. */
 export interface OperationSource {
@@ -27,34 +28,92 @@ export interface OperationSource {
   readonly passedOver?: number;
 }
 
-/** `file` is its name, for errors. Throws `MALFORMED_HISTORY` with the place. */
-export function readForeign(
-  file: string,
-  blocks: Iterable<Block>,
-  independence: Independence,
-  Source: new (operations: ForeignOperations) => OperationSource,
-): History {
-  const operations = new ForeignOperations(independence);
-  const source = new Source(operations);
-  try {
-    for (const block of blocks) {
-      source.feed(block);
-      for (let raw = source.next(); raw !== null; raw = source.next()) {
-        operations.take(raw);
+export type Source = new (reader: ForeignReader) => OperationSource;
+
+export interface ForeignOptions extends FieldOptions {
+  /** Whether the values of another tool's history are pairs of key and value. @default 'guess' */
+  readonly independent?: Independence;
+  /** What orders the events of another tool. @default the lines, provided that the times give the same verdict */
+  readonly order?: 'lines' | 'time';
+  /** More logs of the same run, whose events are merged by time. */
+  readonly mergeWith?: readonly string[];
+}
+
+/** Its methods throw `MALFORMED_HISTORY` or `AMBIGUOUS_HISTORY` with the place. */
+export class ForeignReader {
+  readonly fields: Fields;
+  readonly operations: ForeignOperations;
+  readonly records: Records;
+  private readonly options: ForeignOptions;
+  private readonly sources: { readonly file: string; readonly source: OperationSource }[] = [];
+
+  /** `hasKeyField`: whether the format usually has keys in a field, rather than in pairs. */
+  constructor(options: ForeignOptions, { hasKeyField }: { readonly hasKeyField: boolean }) {
+    this.options = options;
+    this.fields = new Fields(options);
+    this.operations = new ForeignOperations(options.independent ?? 'guess', hasKeyField);
+    this.records = new Records(this.operations, {
+      byTime: options.order === 'time' || options.mergeWith !== undefined,
+    });
+  }
+
+  read(file: string, blocks: Iterable<Block>, Format: Source): void {
+    const source = new Format(this);
+    this.sources.push({ file, source });
+    this.placingErrors(() => {
+      for (const block of blocks) {
+        source.feed(block);
+        for (let raw = source.next(); raw !== null; raw = source.next()) {
+          if (this.options.mergeWith) raw.file = file;
+          this.fields.resolve(raw);
+          this.records.take(raw);
+        }
       }
+    });
+  }
+
+  history(): History {
+    return this.placingErrors(() => {
+      const { operations, records, options } = this;
+      this.fields.requireAllFound();
+      records.finish();
+      const lost = this.sources.find(({ source }) => source.lost !== null)?.source.lost ?? null;
+      const history = operations.history(lost);
+      if (history.operations.length === 0 && lost === null) {
+        const hint = 'was it read in the wrong format? Name the right one with --format';
+        throw new Malformed('the file contains no operation', { hint });
+      }
+      const { earlierTimes } = operations;
+      return {
+        ...history,
+        notes: [...this.notes(), ...history.notes],
+        ...(options.order !== 'lines' && earlierTimes.size > 0 && { earlierTimes }),
+        ...(records.isForced && { hasForcedTies: true }),
+      };
+    });
+  }
+
+  private *notes(): Generator<string> {
+    if (this.sources.length > 1) yield `merged by time: ${enumerate(this.sources.map(({ file }) => file))}`;
+    for (const { source } of this.sources)
+      if (source.passedOver) yield `skipped: ${countOf(source.passedOver, 'line')} of the log without an operation`;
+    const renamed = [...this.fields.renamed].filter(
+      ([name, field]) => plainName(name) !== field && !name.endsWith('?'),
+    );
+    if (renamed.length > 0) yield `read ${enumerate(renamed.map(([name, field]) => `"${name}" as ${field}`))}`;
+  }
+
+  private placingErrors<T>(work: () => T): T {
+    try {
+      return work();
+    } catch (error) {
+      const last = this.sources.at(-1);
+      if (!(error instanceof Malformed) || !last) throw error;
+      const { line, file = last.file } = error.details;
+      throw malformedHistory(error, {
+        file,
+        ...(line === undefined ? last.source.placeOf(error) : { line, column: 1 }),
+      });
     }
-    const history = operations.history(source.lost);
-    if (history.operations.length === 0 && source.lost === null) {
-      const hint = 'was it read in the wrong format? Name the right one with --format';
-      throw new Malformed('the file contains no operation', { hint });
-    }
-    const { passedOver = 0 } = source;
-    const note = `skipped: ${countOf(passedOver, 'line')} of the log without an operation`;
-    return passedOver === 0 ? history : { ...history, notes: [note, ...history.notes] };
-  } catch (error) {
-    if (!(error instanceof Malformed)) throw error;
-    const { line } = error.details;
-    const place = line === undefined ? source.placeOf(error) : { line, column: 1 };
-    throw malformedHistory(error, { file, ...place });
   }
 }

@@ -9,6 +9,7 @@
  *   itself: then the user must say which convention it follows.
  */
 import type { Key } from '../../../base/names.ts';
+import { isTransaction } from '../../access.ts';
 import type { RawOperation } from './raw-operation.ts';
 
 export const independences = ['guess', 'yes', 'no'] as const;
@@ -17,6 +18,8 @@ export type Independence = (typeof independences)[number];
 /** Returns what an invocation shows. */
 export function evidenceOf({ f, value, isPair, key }: RawOperation): 'yes' | 'no' | 'either' {
   if (isPair) return 'yes';
+  if (key === undefined && isTuple(value) && isTransaction(value[1])) return 'yes';
+  if (key === undefined && isKeyedCas(f, value)) return 'either';
   if (key !== undefined || f === 'txn' || !isTuple(value)) return 'no';
   const [, second] = value;
   if (f === 'cas') return Array.isArray(second) && second.length === 2 ? 'yes' : 'no';
@@ -26,6 +29,11 @@ export function evidenceOf({ f, value, isPair, key }: RawOperation): 'yes' | 'no
 /** Whether a value could be a pair of a key and a value. */
 export function isTuple(value: unknown): value is readonly [Key | null, unknown] {
   return Array.isArray(value) && value.length === 2 && isKey(value[0]);
+}
+
+/** Whether it is a cas of `[key from to]`. */
+export function isKeyedCas(f: unknown, value: unknown): value is readonly [Key | null, unknown, unknown] {
+  return f === 'cas' && Array.isArray(value) && value.length === 3 && isKey(value[0]);
 }
 
 function isKey(value: unknown): value is Key | null {

@@ -4,15 +4,14 @@
  *
  * The line of an operation ends with the process, the type, the function, the value and sometimes an error. All other
  * lines are passed over and counted.
- *
- * How it can mislead: a line whose process or type is damaged is passed over too.
+ * One that resembles an operation may be a damaged one, and prevents a pass.
  */
 import { Malformed } from '../../malformed.ts';
 import type { Block } from '../blocks.ts';
 import { Lines } from '../json-lines/lines.ts';
 import { EndOfBytes } from './edn/errors.ts';
 import { EdnScanner } from './edn/scanner.ts';
-import type { OperationSource } from './foreign.ts';
+import type { ForeignReader, OperationSource } from './foreign.ts';
 import { type RawOperation, rawOperation } from './raw-operation.ts';
 
 /**
@@ -20,6 +19,10 @@ import { type RawOperation, rawOperation } from './raw-operation.ts';
  * keyword would also match EDN without commas: `{:type :invoke :f :read}`.
  */
 const operationLine = /(?:^|[\s:\]-])(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+:([^\s,;()[\]{}"]+)(?:\s|$)/;
+
+/** Two of process, type and function are intact, at the start of the line or of the logged message. */
+const damagedLine =
+  /(?:^|jepsen\.(?:util|print)\b[\s:-]*|\s-\s)(?:[^\s{[(]*\s*:(?:invoke|ok|fail|info)\s+:(?!f\s)|\d+\s+:?(?:invoke|ok|fail|info)\b|\d+\s+\S*\s+:[a-z])/i;
 
 export function isJepsenLogLine(line: string): boolean {
   return operationLine.test(line);
@@ -33,6 +36,12 @@ export class JepsenLog implements OperationSource {
   /** Offset of the last operation in its line. */
   private begin = 0;
 
+  private readonly reader: ForeignReader;
+
+  constructor(reader: ForeignReader) {
+    this.reader = reader;
+  }
+
   feed(block: Block): void {
     this.lines.feed(block);
   }
@@ -42,6 +51,11 @@ export class JepsenLog implements OperationSource {
       const match = operationLine.exec(this.lines.text);
       if (match === null) {
         if (this.lines.text.trim() !== '') this.passedOver++;
+        if (damagedLine.test(this.lines.text.slice(0, 300)))
+          this.reader.operations.doubt(
+            'line',
+            `line ${this.lines.number} resembles an operation, but could not be read; repair or remove it`,
+          );
         continue;
       }
       const raw = this.operation(match);
@@ -68,7 +82,8 @@ export class JepsenLog implements OperationSource {
       const first = scanner.skip();
       // Jepsen always writes a value, even if it is nil.
       if (first < 0) return lines.isUnterminated ? null : raw;
-      raw.value = scanner.value(1);
+      raw.value = scanner.trackedValue();
+      raw.forms = scanner.forms;
       raw.isKeyword = first === colon;
       raw.isPair = scanner.isPair;
     } catch (error) {
@@ -80,7 +95,7 @@ export class JepsenLog implements OperationSource {
       throw new Malformed(message, { key: 'value', offset });
     }
     // Without a closing bracket or quote, the value may continue in the part that is missing.
-    if (lines.isUnterminated && !/["\])}]$/.test(lines.text)) return null;
+    if (lines.isUnterminated && !/(?:["\])}]|\s(?:nil|true|false))$/.test(lines.text)) return null;
     const error = bytes.toString('utf8', scanner.at).trim();
     if (error !== '') raw.error = error.replace(/^:/, '');
     return raw;

@@ -2,28 +2,27 @@
  * Finds operations in the JSON Lines of other tools: objects with the members that `raw-operation.ts` lists, and any
  * others.
  */
+import type { JsonObject } from '../../../base/json-object.ts';
+import { mayLoseDigits } from '../../json/parse.ts';
+import { memberOffsets } from '../../json/scan.ts';
 import type { Malformed } from '../../malformed.ts';
 import type { Block } from '../blocks.ts';
 import { FastLines } from '../json-lines/fast-lines.ts';
 import { Lines } from '../json-lines/lines.ts';
-import type { OperationSource } from './foreign.ts';
-import type { ForeignOperations } from './operations.ts';
-import { MemberNames, type RawOperation, rawOperation } from './raw-operation.ts';
-
-/** Types of our own events that are not operations. A file without a header may have them. */
-const otherEvents: readonly unknown[] = ['fault', 'phase', 'replica', 'role', 'liveness'];
+import type { Fields } from './fields.ts';
+import type { ForeignReader, OperationSource } from './foreign.ts';
+import type { RawOperation } from './raw-operation.ts';
 
 export class JsonLines implements OperationSource {
   lost: string | null = null;
   private readonly lines = new Lines();
   private readonly fastLines: FastLines;
-  private readonly operations: ForeignOperations;
-  private readonly names = new MemberNames();
+  private readonly reader: ForeignReader;
 
   /** Gives most lines to `operations` directly, which is faster than returning them from `next`. */
-  constructor(operations: ForeignOperations) {
-    this.operations = operations;
-    this.fastLines = new FastLines(operations.columns);
+  constructor(reader: ForeignReader) {
+    this.reader = reader;
+    this.fastLines = new FastLines(reader.operations.columns);
   }
 
   feed(block: Block): void {
@@ -31,30 +30,39 @@ export class JsonLines implements OperationSource {
   }
 
   next(): RawOperation | null {
-    const { lines, names, fastLines } = this;
-    while (fastLines.read(lines) && this.operations.takeRow(fastLines.row, fastLines)) lines.pass(fastLines.at);
-    if (!lines.next()) return null;
+    const { lines, fastLines } = this;
+    const { fields, operations, records } = this.reader;
+    do {
+      if (records.isDirect && fields.isStandard) {
+        while (fastLines.read(lines) && operations.takeRow(fastLines.row, fastLines, lines.number + 1))
+          lines.pass(fastLines.at);
+      }
+      if (!lines.next()) return null;
+      // `Lines` reports an empty file.
+    } while (lines.text.trim() === '' && (lines.number > 1 || !lines.isUnterminated));
     const object = lines.object();
     if (object === null) {
       this.lost = 'the last line is truncated and was skipped';
       return null;
     }
-    const members: unknown[] = [];
-    if (otherEvents.includes(object['type'])) {
-      const { index, time, ...event } = object;
-      members[names.idOf('index')] = index;
-      members[names.idOf('time')] = time;
-      members[names.idOf('ordeal/event')] = event;
-    } else {
-      for (const name in object) {
-        const id = names.idOf(name);
-        if (id >= 0) members[id] = object[name];
-      }
-    }
-    return rawOperation(lines.number, members);
+    return fields.operation(lines.number, keepDigits(object, lines.text, fields));
   }
 
   placeOf(error: Malformed): { readonly line: number; readonly column: number } {
     return this.lines.placeOf(error);
   }
+}
+
+/** Keeps long whole numbers, such as nanoseconds since 1970, as text. Throws `Malformed` if a compared value was rounded. */
+export function keepDigits(object: JsonObject, text: string, fields: Fields): JsonObject {
+  if (!mayLoseDigits.test(text) && !/\d[eE]/.test(text)) return object;
+  const offsets = memberOffsets(
+    text,
+    Object.keys(object).filter(name => fields.isCompared(name)),
+  );
+  const exact = Array.from(offsets, ([name, at]) => [
+    name,
+    /^\d{17,}(?=[\s,}])/.exec(text.slice(at))?.[0] ?? object[name],
+  ]);
+  return Object.fromEntries(exact);
 }

@@ -3,7 +3,7 @@
  * the file. That is known only at the end; until then they count down from the largest number that there can be.
  */
 import { enumerate } from '../../../base/text.ts';
-import { columnsOf } from '../../columns/columns.ts';
+import { columnsOf, outcomeCodes } from '../../columns/columns.ts';
 import type { Operations } from '../../history.ts';
 import { Malformed } from '../../malformed.ts';
 import { maximumProcess } from '../../record/members.ts';
@@ -39,4 +39,27 @@ export class NamedProcesses {
     }
     return [enumerate(names.map((name, place) => `${JSON.stringify(name)} is process ${first + place}`))];
   }
+}
+
+/**
+ * An `info` operation stays open, so if its process continues, the operation moves to a process of its own. Returns whether any did.
+ */
+export function detachOpenOperations(operations: Operations): boolean {
+  const { process, outcome } = columnsOf(operations);
+  const first = outcome.indexOf(outcomeCodes.info);
+  if (first < 0) return false;
+  const later = new Set<number>();
+  const open: number[] = [];
+  for (let id = process.length - 1; id >= first; id--) {
+    if (!later.has(process[id] as number)) later.add(process[id] as number);
+    else if (outcome[id] === outcomeCodes.info) open.push(id);
+  }
+  if (open.length === 0) return false;
+  const used = new Set(process);
+  let free = 0;
+  for (const id of open.toReversed()) {
+    while (used.has(free)) free++;
+    process[id] = free++;
+  }
+  return true;
 }

@@ -7,22 +7,34 @@
  * value (see `independent.ts`). So lines wait until one of them shows that, which is nearly always the first.
  */
 import { type JsonObject } from '../../../base/json-object.ts';
-import { countOf, times } from '../../../base/text.ts';
+import { countOf, enumerate, times } from '../../../base/text.ts';
 import { HistoryAssembly } from '../../assemble.ts';
 import type { ColumnsBuilder, Row } from '../../columns/builder.ts';
 import { type HistoryHeader, unknownHeader } from '../../event.ts';
 import type { History } from '../../history.ts';
+import type { Doubt } from '../../imported.ts';
 import { LineNumbers } from '../../line-numbers.ts';
 import { Malformed } from '../../malformed.ts';
 import { decodeLine, decodeOperation } from '../../record/codec.ts';
 import { Members } from '../../record/members.ts';
-import { evidenceOf, type Independence, isTuple } from './independent.ts';
-import { NamedProcesses } from './named-processes.ts';
+import { Clock } from './clock.ts';
+import { ConflatedValues } from './conflated-values.ts';
+import { IgnoredFields } from './ignored-fields.ts';
+import { evidenceOf, type Independence, isKeyedCas, isTuple } from './independent.ts';
+import { detachOpenOperations, NamedProcesses } from './named-processes.ts';
 import { NemesisWindows } from './nemesis-windows.ts';
-import type { RawOperation } from './raw-operation.ts';
+import { carrierOf, isGiven, isOfClient, type RawOperation } from './raw-operation.ts';
 
 export class ForeignOperations {
-  private readonly assembly = new HistoryAssembly({ ownsValues: true });
+  /** The recorded times that went back, by event index. */
+  readonly earlierTimes = new Map<number, number>();
+  private readonly assembly = new HistoryAssembly({ ownsValues: true, isImported: true });
+  private readonly ignored = new IgnoredFields();
+  private readonly conflated = new ConflatedValues();
+  private readonly doubts = new Map<Doubt['code'], Doubt>();
+  private readonly marks = { finals: [] as number[], rewinds: [] as number[] };
+  private readonly clock = new Clock();
+  private readonly hasKeyField: boolean;
   private readonly nemesis = new NemesisWindows();
   private readonly named = new NamedProcesses();
   private readonly isGuessed: boolean;
@@ -35,12 +47,10 @@ export class ForeignOperations {
   private readonly lineNumbers = new LineNumbers();
   private lines = 0;
   private nemesisLines = 0;
-  /** The latest time so far, and how often an earlier one came after it. */
   private latest = 0;
-  private clock: ReturnType<typeof clockOf> | null = null;
-  private stepsBack = 0;
 
-  constructor(independence: Independence) {
+  constructor(independence: Independence, hasKeyField: boolean) {
+    this.hasKeyField = hasKeyField;
     this.isGuessed = independence === 'guess';
     this.isIndependent = this.isGuessed ? null : independence === 'yes';
   }
@@ -53,22 +63,32 @@ export class ForeignOperations {
   /**
    * Adds an operation that was read into a row. Returns false, and changes nothing, when `take` must be used instead.
    */
-  takeRow(row: Row, { isIndexed, isTimed }: { readonly isIndexed: boolean; readonly isTimed: boolean }): boolean {
+  takeRow(
+    row: Row,
+    { isIndexed, isTimed }: { readonly isIndexed: boolean; readonly isTimed: boolean },
+    line: number,
+  ): boolean {
     if (this.isIndependent !== false || isIndexed !== this.isIndexed || isTimed !== this.isTimed) return false;
     if (!isIndexed) row.index = this.lines;
-    row.time = isTimed ? this.inOrder(row.time) : this.lines;
+    row.time = isTimed ? this.inOrder(row.time, row.index) : this.lines;
     this.lines++;
-    this.lineNumbers.add(row.index, this.lines);
+    this.lineNumbers.add(row.index, line);
     this.assembly.addRow(row, true);
     return true;
+  }
+
+  /** Records something that was ignored or assumed. The first of each kind is reported. */
+  doubt(code: Doubt['code'], message: string): void {
+    if (!this.doubts.has(code)) this.doubts.set(code, { code, message });
   }
 
   /** Adds the next line. Throws `Malformed`. */
   take(raw: RawOperation): void {
     this.number(raw);
     if (raw.header !== undefined) this.declare(raw.header as JsonObject);
-    if (this.isIndependent === null) {
-      const evidence = raw.type === 'invoke' ? evidenceOf(raw) : 'either';
+    // Nothing before the first invocation has to wait.
+    if (this.isIndependent === null && (raw.type === 'invoke' || this.waiting.length > 0)) {
+      const evidence = raw.type === 'invoke' && isOfClient(raw) ? this.evidenceOf(raw) : 'either';
       if (evidence === 'either') {
         this.waiting.push(raw);
         return;
@@ -81,7 +101,9 @@ export class ForeignOperations {
 
   /** Returns the history of all lines. Throws `Malformed`. */
   history(truncated: string | null): History {
-    const undecided = this.waiting.find(({ type }) => type === 'invoke');
+    const undecided = this.waiting.find(
+      raw => raw.type === 'invoke' && isOfClient(raw) && (!this.hasKeyField || carrierOf(raw.f) === 'ok'),
+    );
     if (undecided !== undefined) {
       const message = 'nothing in the file shows whether values are pairs of a key and a value';
       throw new Malformed(message, { key: 'value', line: undecided.line, hint: independenceHint });
@@ -90,12 +112,23 @@ export class ForeignOperations {
     const nodes = this.columns.nodes.values.filter(node => node !== null);
     const history = this.assembly.history(this.header ?? { ...unknownHeader, nodes }, truncated);
     const faults = [...history.faults, ...this.nemesis.windows].toSorted((a, b) => a.begin - b.begin);
-    return {
-      ...history,
-      faults,
-      lines: this.lineNumbers,
-      notes: [...this.named.renumber(history.operations), ...this.notes()],
-    };
+    const notes = [...this.named.renumber(history.operations), ...this.notes()];
+    if (detachOpenOperations(history.operations)) {
+      const message = 'a process continues after "info", so the open operation was given its own process';
+      notes.push(message);
+      this.doubt('no-sessions', message);
+    }
+    const doubts = [...this.doubts.values(), ...this.ignored.doubts(), ...this.conflated.doubts(history.operations)];
+    const found = Object.entries({ ...this.marks, doubts }).filter(([, list]) => list.length > 0);
+    const imported = { ...history.header.imported, ...Object.fromEntries(found) };
+    const header = found.length > 0 ? { ...history.header, imported } : history.header;
+    return { ...history, header, faults, lines: this.lineNumbers, notes };
+  }
+
+  /** Where keys have a field, a written `[1, null]` is more likely a list than a pair. */
+  private evidenceOf(raw: RawOperation): ReturnType<typeof evidenceOf> {
+    const evidence = evidenceOf(raw);
+    return evidence === 'yes' && this.hasKeyField && carrierOf(raw.f) !== 'ok' && raw.f !== 'txn' ? 'either' : evidence;
   }
 
   /** Sets the index and the time of a line when the file has none. */
@@ -105,37 +138,30 @@ export class ForeignOperations {
     this.isIndexed ??= isIndexed;
     if (isTimed !== this.isTimed) throw notOnEvery('time', isTimed);
     if (isIndexed !== this.isIndexed) throw notOnEvery('index', isIndexed);
-    const date =
-      typeof raw.time === 'string' && /^\d{4}-\d\d-\d\d[T ]/.test(raw.time) ? Date.parse(raw.time) * 1e6 : null;
-    if (date !== null) this.clock ??= { origin: date, nanos: 1 };
-    // EDN keeps a number with many digits as text.
-    const time = date ?? (typeof raw.time === 'string' && raw.time !== '' ? Number(raw.time) : raw.time);
-    if (isTimed && !Number.isFinite(time))
-      throw badTime('must be a number, or a date such as 2026-01-31T10:00:00.123Z');
-    raw.time = isTimed ? this.inOrder(time as number) : this.lines;
     if (!isIndexed) raw.index = this.lines;
+    raw.time = isTimed ? this.inOrder(raw.time, Number(raw.index)) : this.lines;
     this.lines++;
     this.lineNumbers.add(Number(raw.index), raw.line);
   }
 
   /** The order of the lines decides, and some clocks step back: then time stands still. */
-  private inOrder(given: number): number {
-    this.clock ??= clockOf(given);
-    const time = (given - this.clock.origin) * this.clock.nanos;
-    if (time > Number.MAX_SAFE_INTEGER) throw badTime('is more than 104 days after the beginning');
-    if (time < this.latest) this.stepsBack++;
+  private inOrder(given: unknown, index: number): number {
+    const time = this.clock.read(given);
+    if (time < this.latest) this.earlierTimes.set(index, time);
     else this.latest = time;
     return this.latest;
   }
 
   private notes(): readonly string[] {
-    const { nemesisLines, stepsBack, nemesis } = this;
+    const { nemesisLines, nemesis, ignored } = this;
+    const stepsBack = this.earlierTimes.size;
     const faults = countOf(nemesis.windows.length, 'fault');
-    const unit = { 1e3: 'microseconds', 1e6: 'milliseconds', 1e9: 'seconds' }[this.clock?.nanos ?? 1];
+    const { unit } = this.clock;
     return [
+      ...(ignored.names.length === 0 ? [] : [`ignored fields: ${enumerate(ignored.names)}`]),
       ...(nemesisLines === 0 ? [] : [`skipped: ${countOf(nemesisLines, 'line')} of the nemesis, which show ${faults}`]),
       ...(unit ? [`the first time looks like a date, so times are read as ${unit} since 1970`] : []),
-      ...(stepsBack === 0 ? [] : [`time goes back ${times(stepsBack)}; the order of the lines counts, not the time`]),
+      ...(stepsBack === 0 ? [] : [`time goes back ${times(stepsBack)}`]),
     ];
   }
 
@@ -151,7 +177,7 @@ export class ForeignOperations {
       try {
         this.judge(raw);
       } catch (error) {
-        throw error instanceof Malformed ? new Malformed(error.message, { ...error.details, line: raw.line }) : error;
+        throw error instanceof Malformed ? error.on(raw) : error;
       }
     }
   }
@@ -168,7 +194,12 @@ export class ForeignOperations {
     }
   }
 
-  private nemesisAction({ f, value, error, index, time }: RawOperation): void {
+  private nemesisAction({ type, f, value, error, index, time, line }: RawOperation): void {
+    if (type === 'ok' && (carrierOf(f) !== null || f === 'cas' || f === 'txn'))
+      this.doubt(
+        'line',
+        `the nemesis completes a client operation on line ${line}, which was not checked; rename the process`,
+      );
     this.nemesisLines++;
     const members = new Members({ index, time });
     const place = { index: members.whole('index'), time: members.time() };
@@ -177,17 +208,25 @@ export class ForeignOperations {
   }
 
   private operation(raw: RawOperation): void {
-    const { type, f, value } = raw;
+    const { type, value } = raw;
+    const f = raw.f ?? this.assembly.openFunction(raw.process as number);
+    if (raw.others) requireFields({ ...raw, f });
+    if (raw.forms && (type === 'invoke' || type === 'ok')) this.conflated.observe(raw);
+    if (raw.final) this.marks.finals.push(raw.index as number);
+    if (raw.rewind) this.marks.rewinds.push(raw.index as number);
     if (raw.isKeyword && (type === 'fail' || type === 'info')) {
       raw.error ??= value;
       raw.value = undefined;
     } else if (this.isIndependent === true && (type === 'invoke' || isGiven(value))) {
       if (isTuple(value)) [raw.key, raw.value] = value;
+      else if (isKeyedCas(f, value)) [raw.key, raw.value] = [value[0], value.slice(1)];
       else if (type === 'invoke' || type === 'ok') throw this.otherThanBefore(f, false);
       else raw.value = undefined;
     } else if (type === 'invoke' && this.isGuessed && this.header === null && Array.isArray(value)) {
-      if (evidenceOf(raw) === 'yes') throw this.otherThanBefore(f, true);
+      if (this.evidenceOf(raw) === 'yes') throw this.otherThanBefore(f, true);
     }
+    if (raw.others) this.ignored.observe(raw, { f, isTimed: this.isTimed === true });
+    if (typeof raw.node === 'number') raw.node = String(raw.node);
     if (raw.echo === true) raw.value = undefined;
     raw.error = textOf(raw.error);
     raw.f ??= undefined;
@@ -208,18 +247,14 @@ export class ForeignOperations {
 
 const independenceHint = 'say whether values are pairs: --independent yes, or --independent no';
 
-/** Times are nanoseconds. If the first one fits a date from 2014 to 2096, its size tells the unit. */
-function clockOf(first: number): { readonly origin: number; readonly nanos: number } {
-  // A whole number of that size is more likely a few seconds in nanoseconds than a date in seconds.
-  const units = Number.isInteger(first) ? [1e6, 1e3] : [1e9, 1e6, 1e3];
-  const nanos = units.find(unit => first * unit > 1.4e18 && first * unit < 4e18) ?? 1;
-  return { origin: first < 0 || first * nanos > 1e12 ? first : 0, nanos };
-}
-
-function badTime(why: string): Malformed {
-  return new Malformed(`"time" ${why}`, {
-    key: 'time',
-    hint: 'it is used only for measurements: omit it from every line',
+/** Names the unknown fields when a required one is missing. */
+function requireFields(raw: RawOperation): void {
+  const key = (['type', 'process', 'f'] as const).find(field => raw[field] === undefined);
+  if (!key || !raw.others?.size || (key === 'f' && raw.type !== 'invoke')) return;
+  const flags = `--field ${key}=NAME${key === 'type' ? ', or --field call=NAME --field return=NAME' : ''}`;
+  throw new Malformed(`"${key}" is missing`, {
+    key,
+    hint: `the record has ${enumerate([...raw.others.keys()])}; pass ${flags}`,
   });
 }
 
@@ -228,11 +263,6 @@ function notOnEvery(key: 'time' | 'index', isNew: boolean): Malformed {
     ? `"${key}" is on this line, but not on those before`
     : `"${key}" is missing, but is on the lines before`;
   return new Malformed(message, { key, hint: 'it must be on every line or on none' });
-}
-
-/** Jepsen writes -1 for an index or a time that was not assigned. */
-function isGiven(value: unknown): boolean {
-  return value !== undefined && value !== null && value !== -1;
 }
 
 function textOf(value: unknown): string | undefined {

@@ -1,19 +1,16 @@
 /**
  * An operation as another tool wrote it. Nothing in it has been checked.
  */
-import { nearest } from '../../../base/by-name.ts';
-import { Malformed } from '../../malformed.ts';
 
-/** The members that we read. All others belong to the other tool. */
-const names = ['type', 'process', 'f', 'key', 'value', 'node', 'error', 'index', 'time'] as const;
-/** Shorter names resemble each other by chance. */
-const longNames = names.filter(({ length }) => length >= 3);
-/** Members that our own export adds: see `write/edn.ts`. */
-const ownNames = ['ordeal/header', 'ordeal/event', 'ordeal/echo', 'errorCode'] as const;
+/** The fields that are read wherever they occur. The last four are added by our own export: see `write/edn.ts`. */
+export const memberNames = [
+  ...['type', 'process', 'f', 'key', 'value', 'node', 'error', 'index', 'time'],
+  ...['ordeal/header', 'ordeal/event', 'ordeal/echo', 'errorCode'],
+];
 
 export type RawOperation = ReturnType<typeof rawOperation>;
 
-/** `members` has each value at the position that `MemberNames.idOf` returns. One that is missing in the line is undefined. */
+/** `members` has each value at its position in `memberNames`. One that is missing in the line is undefined. */
 export function rawOperation(line: number, members: readonly unknown[]) {
   return {
     type: members[0],
@@ -29,31 +26,48 @@ export function rawOperation(line: number, members: readonly unknown[]) {
     event: members[10],
     echo: members[11],
     errorCode: members[12],
+    /** `Fields` fills in these six from `others`. */
+    input: undefined as unknown,
+    output: undefined as unknown,
+    call: undefined as unknown,
+    return: undefined as unknown,
+    final: undefined as unknown,
+    rewind: undefined as unknown,
+    /** The fields that have not been read. */
+    others: undefined as Map<string, unknown> | undefined,
     /** Whether the value is a keyword. In a `fail` or an `info`, that is the reason and not a value. */
     isKeyword: false,
     /** Whether the value is tagged as a pair of a key and a value. */
     isPair: false,
+    /** The EDN types in the value that JSON does not tell apart. */
+    forms: undefined as readonly Form[] | undefined,
     /** The number of the line on which the operation begins. */
     line,
+    /** Set when files are merged. */
+    file: undefined as string | undefined,
   };
 }
 
-/** Finds members by name. A name that nearly equals one of ours is refused, because it is probably mistyped. */
-export class MemberNames {
-  private readonly ids = new Map<string, number>([...names, ...ownNames].map((name, id) => [name, id]));
+export interface Form {
+  readonly type: 'keyword' | 'string' | 'number' | 'symbol' | 'set';
+  readonly text: string;
+  readonly isKey: boolean;
+}
 
-  /** Returns the position of a member, or -1 when the member belongs to the other tool. Throws `Malformed`. */
-  idOf(name: string): number {
-    return this.ids.get(name) ?? this.stranger(name);
-  }
+/** Whether a client did it. */
+export function isOfClient({ process, event }: RawOperation): boolean {
+  return event === undefined && process !== 'nemesis' && process !== ':nemesis';
+}
 
-  private stranger(name: string): number {
-    const near = name.length < 3 ? null : nearest(name, longNames);
-    if (near !== null) {
-      const message = `unknown field ${JSON.stringify(name)}`;
-      throw new Malformed(message, { key: name, hint: `did you mean ${JSON.stringify(near)}?` });
-    }
-    if (this.ids.size < 1000) this.ids.set(name, -1);
-    return -1;
-  }
+/** Jepsen writes -1 for an index or a time that was not assigned. */
+export function isGiven(value: unknown): boolean {
+  return value !== undefined && value !== null && value !== -1;
+}
+
+const observers = new Set<unknown>(['read', 'get', 'dequeue', 'drain', 'pop', 'take', 'remove-min', 'generate']);
+const writers = new Set<unknown>(['write', 'put', 'add', 'append', 'enqueue', 'push', 'insert', 'broadcast', 'echo']);
+
+/** The type of the event that carries the data of a function; null if that is not known. */
+export function carrierOf(f: unknown): 'invoke' | 'ok' | null {
+  return observers.has(f) ? 'ok' : writers.has(f) ? 'invoke' : null;
 }

@@ -48,7 +48,7 @@ describe('the history of another tool', () => {
     for (const text of [edn.join(''), json(lines)]) {
       const { operations, notes, duration } = readText(text, optional);
       expect([...operations].map(({ callTime }) => callTime)).toEqual([500, 500, 500, 501]);
-      expect([notes, duration]).toEqual([['time goes back 2 times; the order of the lines counts, not the time'], 501]);
+      expect([notes, duration]).toEqual([['time goes back 2 times'], 501]);
     }
   });
 

@@ -10,8 +10,9 @@
 import { limits, tooLarge } from '../../../../base/limits.ts';
 import { Malformed } from '../../../malformed.ts';
 import type { Block } from '../../blocks.ts';
-import type { OperationSource } from '../foreign.ts';
-import { MemberNames, type RawOperation, rawOperation } from '../raw-operation.ts';
+import type { Fields } from '../fields.ts';
+import type { ForeignReader, OperationSource } from '../foreign.ts';
+import { type RawOperation, rawOperation } from '../raw-operation.ts';
 import { EndOfBytes } from './errors.ts';
 import { EdnScanner } from './scanner.ts';
 
@@ -20,7 +21,7 @@ const [openList, closeList, openVector, closeVector, openMap, closeMap] = [40, 4
 
 export class EdnOperations implements OperationSource {
   private readonly scanner = new EdnScanner();
-  private readonly names = new MemberNames();
+  private readonly names: Fields;
   private bytes: Buffer = Buffer.alloc(0);
   /** Blocks that come after `bytes`. */
   private waiting: Buffer[] = [];
@@ -33,6 +34,10 @@ export class EdnOperations implements OperationSource {
   private close: number | null = null;
   private isCut = false;
   private isFinal = false;
+
+  constructor({ fields }: ForeignReader) {
+    this.names = fields;
+  }
 
   get lost(): string | null {
     if (this.isCut) return 'the last operation is truncated and was skipped';
@@ -131,6 +136,8 @@ export class EdnOperations implements OperationSource {
     const members: unknown[] = [];
     let isKeyword = false;
     let isPair = false;
+    let others: Map<string, unknown> | undefined;
+    scanner.forms = undefined;
     scanner.open(0);
     for (let first = scanner.within(closeMap); first >= 0; first = scanner.within(closeMap)) {
       const offset = scanner.at;
@@ -140,9 +147,12 @@ export class EdnOperations implements OperationSource {
       const name = String(scanner.value(1));
       const firstOfValue = scanner.within(closeMap);
       if (firstOfValue < 0) throw new Malformed(`not EDN: ${JSON.stringify(name)} has no value in its map`, { offset });
-      const value = scanner.value(1);
+      const value = name === 'value' ? scanner.trackedValue() : scanner.value(1);
       const id = first === colon ? names.idOf(name) : -1;
-      if (id < 0) continue;
+      if (id < 0) {
+        (others ??= new Map()).set(name, value);
+        continue;
+      }
       if (members[id] !== undefined) throw new Malformed(`duplicate field ${JSON.stringify(name)}`, { offset });
       members[id] = value;
       if (name !== 'value') continue;
@@ -153,6 +163,8 @@ export class EdnOperations implements OperationSource {
     const raw = rawOperation(line, members);
     raw.isKeyword = isKeyword;
     raw.isPair = isPair;
+    raw.others = others;
+    raw.forms = scanner.forms;
     return raw;
   }
 

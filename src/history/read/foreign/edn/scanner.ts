@@ -14,12 +14,13 @@
  * `skip` moves to the next form and `value` reads it. Both throw `EndOfBytes` when the bytes end within a form, so that
  * the caller can try again with more bytes, and `Malformed` when more bytes would not help.
  *
- * How it can mislead: `:a`, `a` and `"a"` become the same value. We know of no history that distinguishes them.
+ * How it can mislead: `:a`, `a` and `"a"` become the same value. `forms` keeps their types.
  */
 import { canonicalJson } from '../../../../base/canonical-json.ts';
 import { countExcess } from '../../../../base/limits.ts';
 import { maximumDepth } from '../../../json/intern.ts';
 import { Malformed } from '../../../malformed.ts';
+import type { Form } from '../raw-operation.ts';
 import { EndOfBytes, notEdn, tooDeep } from './errors.ts';
 import { asPair, characterNamed, inNamespace, inOneOrder, numberIn, pairTag, unescaped } from './meanings.ts';
 import { mostWords, shortString, unlisted, WordTable } from './words.ts';
@@ -44,6 +45,9 @@ export class EdnScanner {
   /** What the current operation holds so far. */
   values = 0;
   structures = 0;
+  /** The forms whose type was lost in the last `trackedValue`. */
+  forms: Form[] | undefined;
+  private isTracking = false;
   private readonly words = new WordTable();
   /** For each keyword, the one that followed it last time. */
   private readonly followers = new Int32Array(mostWords);
@@ -76,8 +80,31 @@ export class EdnScanner {
   }
 
   /** Reads the form that `skip` has found. `depth` is the number of forms around it. */
-  value(depth: number): unknown {
+  value(depth: number, isKey = false): unknown {
     const next = this.bytes[this.at] as number;
+    if (!this.isTracking) return this.form(next, depth);
+    if (next === numberSign && this.bytes[this.at + 1] === openMap)
+      (this.forms ??= []).push({ type: 'set', text: '', isKey });
+    const value = this.form(next, depth);
+    if (next !== numberSign && (typeof value === 'string' || (isKey && typeof value === 'number'))) {
+      const type = next === colon ? 'keyword' : next === quote ? 'string' : next < colon ? 'number' : 'symbol';
+      (this.forms ??= []).push({ type, text: String(value), isKey });
+    }
+    return value;
+  }
+
+  /** Reads the value of an operation, and fills `forms`. */
+  trackedValue(): unknown {
+    this.forms = undefined;
+    this.isTracking = true;
+    try {
+      return this.value(1);
+    } finally {
+      this.isTracking = false;
+    }
+  }
+
+  private form(next: number, depth: number): unknown {
     this.isPair = false;
     this.values++;
     const excess = countExcess(this);
@@ -153,7 +180,7 @@ export class EdnScanner {
     while (this.within(closeMap, depth) >= 0) {
       const begin = this.at;
       this.structures++;
-      const key = this.value(depth + 1);
+      const key = this.value(depth + 1, true);
       let name = typeof key === 'string' ? key : canonicalJson(key);
       // Maps as keys of maps as keys double in length at each level.
       if (name.length > 8 * (this.at - begin)) throw new Malformed('the key of a map is too large', { offset: begin });

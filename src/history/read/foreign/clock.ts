@@ -1,0 +1,56 @@
+/** Converts the times of another tool to nanoseconds, without losing the digits that order two events. */
+import { Malformed } from '../../malformed.ts';
+
+export class Clock {
+  /** Nanoseconds in a unit; 0 before the first time. */
+  private nanos = 0;
+  private origin = 0;
+  private exactOrigin: bigint | null = null;
+
+  /** The unit, if it was guessed. */
+  get unit(): string | undefined {
+    return { 1e3: 'microseconds', 1e6: 'milliseconds', 1e9: 'seconds' }[this.nanos];
+  }
+
+  /** The result is negative for a time before the first one. Throws `Malformed`. */
+  read(given: unknown): number {
+    const time = typeof given === 'string' ? this.fromText(given) : this.fromNumber(given as number);
+    if (Math.abs(time) > Number.MAX_SAFE_INTEGER) throw badTime('is more than 104 days after the beginning');
+    return time;
+  }
+
+  private fromNumber(given: number): number {
+    if (!Number.isFinite(given)) throw badTime('must be a number, or a date such as 2026-01-31T10:00:00.123Z');
+    if (this.nanos === 0) this.begin(given);
+    return (given - this.origin) * this.nanos;
+  }
+
+  /** Readers keep a number with many digits as text. */
+  private fromText(text: string): number {
+    if (/^\d{4}-\d\d-\d\d[T ]/.test(text) && Number.isFinite(Date.parse(text))) {
+      const belowMs = /:\d\d\.\d{3}(\d{1,6})/.exec(text)?.[1] ?? '';
+      const exact = BigInt(Date.parse(text)) * 1_000_000n + BigInt(belowMs.padEnd(6, '0'));
+      if (this.nanos === 0) [this.nanos, this.origin] = [1, Number(exact)];
+      return this.fromExact(exact);
+    }
+    const rounded = this.fromNumber(text.trim() === '' ? Number.NaN : Number(text));
+    return /^\d{16,}$/.test(text) ? this.fromExact(BigInt(text)) * this.nanos : rounded;
+  }
+
+  private fromExact(time: bigint): number {
+    this.exactOrigin ??= Number(time) === this.origin ? time : BigInt(Math.round(this.origin));
+    return Number(time - this.exactOrigin);
+  }
+
+  /** If the first time fits a date from 2014 to 2096, its size tells the unit. */
+  private begin(first: number): void {
+    // A whole number of that size is more likely a few seconds in nanoseconds than a date in seconds.
+    const units = Number.isInteger(first) ? [1e6, 1e3] : [1e9, 1e6, 1e3];
+    this.nanos = units.find(unit => first * unit > 1.4e18 && first * unit < 4e18) ?? 1;
+    this.origin = first < 0 || first * this.nanos > 1e12 ? first : 0;
+  }
+}
+
+function badTime(why: string): Malformed {
+  return new Malformed(`"time" ${why}`, { key: 'time', hint: 'if the lines are in order, pass --ignore-field time' });
+}

@@ -1,0 +1,140 @@
+/** Finds the fields of an operation under the names that a file gives them. */
+import { isJsonObject, type JsonObject } from '../../../base/json-object.ts';
+import { isTransaction } from '../../access.ts';
+import { Malformed } from '../../malformed.ts';
+import { memberNames, type RawOperation, rawOperation } from './raw-operation.ts';
+
+/** Other names, in the form of `plainName`. They count only in a record that lacks the field. Dotted ones are Porcupine's. */
+const aliases = {
+  type: ['outcome', 'status'],
+  process: ['client', 'clientid', 'processid', 'thread'],
+  f: ['op', 'operation', 'function', 'input.op', 'input.f'],
+  key: ['input.key'],
+  value: [],
+  node: [],
+  error: [],
+  index: [],
+  time: [],
+  input: ['input.value'],
+  output: ['output.value'],
+  call: ['start', 'calltime', 'starttime'],
+  return: ['end', 'returntime', 'endtime'],
+  final: ['final?'],
+  rewind: ['seektobeginning?'],
+} as const satisfies Record<string, readonly string[]>;
+
+export type FieldName = keyof typeof aliases;
+export const fieldNames = Object.keys(aliases) as readonly FieldName[];
+const byAlias = new Map(fieldNames.flatMap(field => [field, ...aliases[field]].map(name => [name as string, field])));
+
+export interface FieldOptions {
+  /** What the file calls a field: `{output: 'result', f: 'request.op'}`. */
+  readonly fields?: Readonly<Partial<Record<FieldName, string>>>;
+  /** Fields that have no bearing on the verdict. */
+  readonly ignoredFields?: readonly string[];
+}
+
+/** Types of our own events that are not operations. A file without a header may have them. */
+const otherEvents: readonly unknown[] = ['fault', 'phase', 'replica', 'role', 'liveness'];
+
+export class Fields {
+  /** Whether every standard name has its usual meaning. */
+  readonly isStandard: boolean;
+  /** The fields that were found under another name, by that name. */
+  readonly renamed = new Map<string, FieldName>();
+  private readonly ids = new Map(memberNames.map((name, id) => [name, id]));
+  private readonly chosen: readonly (readonly [FieldName, string])[];
+  readonly ignored: readonly string[];
+
+  constructor({ fields = {}, ignoredFields = [] }: FieldOptions) {
+    this.chosen = Object.entries(fields) as [FieldName, string][];
+    this.ignored = ignoredFields;
+    for (const name of [...Object.values(fields), ...ignoredFields]) this.ids.delete(name.split('.')[0] as string);
+    this.isStandard = this.ids.size === memberNames.length;
+  }
+
+  /** The position in `memberNames`, or -1. */
+  idOf(name: string): number {
+    return this.ids.get(name) ?? -1;
+  }
+
+  fieldOf(name: string): FieldName | undefined {
+    return this.chosen.find(([, own]) => own === name)?.[0] ?? byAlias.get(plainName(name));
+  }
+
+  /** Whether the values under this name are compared, and so must keep all digits. */
+  isCompared(name: string): boolean {
+    if (this.chosen.some(([, path]) => path.startsWith(`${name}.`))) return true;
+    return ['index', 'process', 'key', 'value', 'input', 'output'].includes(this.fieldOf(name) ?? '');
+  }
+
+  operation(line: number, object: JsonObject): RawOperation {
+    if (otherEvents.includes(object['type'])) {
+      const { index, time, ...event } = object;
+      return { ...rawOperation(line, []), index, time, event };
+    }
+    const members: unknown[] = [];
+    let others: Map<string, unknown> | undefined;
+    for (const name in object) {
+      const id = this.idOf(name);
+      if (id >= 0) members[id] = object[name];
+      else (others ??= new Map()).set(name, object[name]);
+    }
+    const raw = rawOperation(line, members);
+    raw.others = others;
+    return raw;
+  }
+
+  /** Moves the fields that have another name out of `others`. */
+  resolve(raw: RawOperation): void {
+    if (raw.others) this.rename(raw, raw.others);
+    // Some JSON encoders keep the colon of a keyword.
+    if (typeof raw.type === 'string' && raw.type < 'a') raw.type = raw.type.replace(/^:/, '').toLowerCase();
+    if (typeof raw.f === 'string' && raw.f.startsWith(':')) raw.f = raw.f.slice(1);
+    if (raw.f === undefined && raw.type === 'invoke' && isTransaction(raw.value ?? raw.input)) raw.f = 'txn';
+  }
+
+  /** Throws `Malformed` for a name that was asked for and never occurred. */
+  requireAllFound(): void {
+    const missing = this.chosen.find(([, name]) => !this.renamed.has(name));
+    if (missing)
+      throw new Malformed(`--field ${missing.join('=')}: no record has a field "${missing[1]}"`, { line: 1 });
+  }
+
+  private hasCall({ call }: RawOperation, others: ReadonlyMap<string, unknown>): boolean {
+    return call !== undefined || [...others.keys()].some(name => this.fieldOf(name) === 'call');
+  }
+
+  private rename(raw: RawOperation, others: Map<string, unknown>): void {
+    const isNested =
+      raw.f === undefined &&
+      [...others].some(([name, value]) => plainName(name) === 'input' && isJsonObject(value)) &&
+      ![...others.keys()].some(name => this.fieldOf(name) === 'f');
+    for (const [name, value] of others) {
+      if (!isJsonObject(value)) continue;
+      const isOpened = this.chosen.some(([, path]) => path.startsWith(`${name}.`));
+      if (!isOpened && !(isNested && /^(in|out)put$/i.test(name))) continue;
+      others.delete(name);
+      for (const [inner, member] of Object.entries(value)) others.set(`${name}.${inner}`, member);
+    }
+    const move = (field: FieldName, name: string): void => {
+      raw[field] = others.get(name);
+      this.renamed.set(name, field);
+    };
+    for (const [field, name] of this.chosen) if (others.has(name)) move(field, name);
+    // A chosen result replaces a value that only repeats the argument.
+    if (raw.type === 'ok' && raw.output !== undefined && !this.hasCall(raw, others)) raw.value = raw.output;
+    for (const name of [...this.ignored, ...this.chosen.map(([, path]) => path)]) others.delete(name);
+    for (const name of others.keys()) {
+      const field = byAlias.get(plainName(name));
+      if (field === undefined || raw[field] !== undefined) continue;
+      move(field, name);
+      others.delete(name);
+    }
+  }
+}
+
+/** `Client_ID` becomes `clientid`. */
+export function plainName(name: string): string {
+  return name.toLowerCase().replaceAll(/[\s_:-]/g, '');
+}

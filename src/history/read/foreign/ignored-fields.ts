@@ -1,0 +1,108 @@
+/**
+ * Decides whether the fields that were not read could change a verdict.
+ *
+ * A field that seems to stand in for a missing one makes the file ambiguous. One that contradicts what was read is a doubt.
+ */
+import { nearest } from '../../../base/by-name.ts';
+import { canonicalJson } from '../../../base/canonical-json.ts';
+import { isJsonObject } from '../../../base/json-object.ts';
+import type { Doubt } from '../../imported.ts';
+import { Malformed } from '../../malformed.ts';
+import { plainName } from './fields.ts';
+import { carrierOf, type RawOperation } from './raw-operation.ts';
+
+const lookalikes = {
+  key: /^(k|keys|keyname|keyid|reg|register|obj|object|objectid|var|variable)$/,
+  value: /^(v|val|value|values|result|res|ret|retval|return|returned|response|reply|output|out|observed|got)$/,
+  type: /^(ok|success|succeeded|status|outcome|state|applied|swapped|committed|found|exists)\??$/,
+  error: /^(err|failed|aborted|timedout|unknown)\??$/,
+  time: /^(t|ts|at|when|date|datetime|call|@?timestamp.*|time[mun]?s|wall(time|clock)?)$/,
+};
+type Role = keyof typeof lookalikes;
+const roles = Object.keys(lookalikes) as readonly Role[];
+
+interface Usage {
+  readonly role: Role | null;
+  previous?: unknown;
+  /** By function: the first record that has this field but no value; null once a record has had both. */
+  readonly instead: Map<unknown, RawOperation | null>;
+}
+
+export class IgnoredFields {
+  private readonly usages = new Map<string, Usage>();
+  private readonly doubted = new Map<string, Doubt>();
+
+  get names(): readonly string[] {
+    return [...this.usages.keys()];
+  }
+
+  /** `f` is the function of the operation, which a completion need not repeat. Throws `Malformed`. */
+  observe(raw: RawOperation, { f, isTimed }: { readonly f: unknown; readonly isTimed: boolean }): void {
+    for (const [name, value] of raw.others ?? []) {
+      let usage = this.usages.get(name);
+      if (!usage) this.usages.set(name, (usage = { role: roleOf(name), instead: new Map() }));
+      if (value === null) continue;
+      const { role, instead, previous = value } = usage;
+      if (role === 'key' && raw.type === 'invoke' && raw.key === undefined) throw standsIn(name, 'key', raw);
+      if (role === 'time') {
+        if (!isTimed && typeof value !== 'object' && (value as number) < (previous as number))
+          throw standsIn(name, 'time', raw);
+        usage.previous = value;
+      } else if (carrierOf(f) === raw.type) {
+        if ((raw.value ?? null) !== null) instead.set(f, null);
+        else if (!instead.has(f)) instead.set(f, raw);
+      }
+      if (raw.type === 'ok' && contradicts(role, value, { f, value: raw.value ?? null })) this.doubt(name, raw);
+    }
+  }
+
+  /** Throws `Malformed`. */
+  doubts(): readonly Doubt[] {
+    const likeliestFirst = [...this.usages].toSorted(([, a], [, b]) => +(b.role === 'value') - +(a.role === 'value'));
+    for (const [name, { role, instead }] of likeliestFirst) {
+      for (const raw of instead.values()) {
+        // An explicit null is probably the answer, unless the field is named like one.
+        if (raw && (raw.value === undefined || role === 'value'))
+          throw standsIn(name, raw.type === 'ok' ? 'output' : 'input', raw);
+        if (raw) this.doubt(name, raw);
+      }
+    }
+    return [...this.doubted.values()];
+  }
+
+  private doubt(name: string, { line }: RawOperation): void {
+    if (this.doubted.has(name)) return;
+    const message = `the ignored field "${name}" may change the meaning of line ${line}; read it with --field, or pass --ignore-field ${name}`;
+    this.doubted.set(name, { code: 'field', message });
+  }
+}
+
+function roleOf(name: string): Role | null {
+  const plain = plainName(name.slice(name.lastIndexOf('.') + 1));
+  const mistyped = plain.length < 3 ? null : (nearest(plain, ['key', 'value', 'time']) as Role | null);
+  return roles.find(role => lookalikes[role].test(plain)) ?? mistyped;
+}
+
+function contradicts(role: Role | null, other: unknown, { f, value }: Pick<RawOperation, 'f' | 'value'>): boolean {
+  if (role === 'error') return Boolean(other);
+  if (role !== 'value' && role !== 'type') return false;
+  if (canonicalJson(other) === canonicalJson(value)) return false;
+  const isRead = carrierOf(f) === 'ok';
+  if (other === false) return !(isRead && value === null);
+  if (typeof other === 'string' && /fail|err|abort|time.?.?out|unknown|refused/i.test(other)) return true;
+  if (role === 'type') return typeof other === 'number' && other >= 400 && !(isRead && value === null);
+  // Clients often keep the whole response beside the value.
+  if (other === true || isJsonObject(other) || (typeof other === 'string' && /^(ok|success)$/i.test(other)))
+    return false;
+  return isRead || Array.isArray(other);
+}
+
+function standsIn(name: string, field: string, { line, file }: RawOperation): Malformed {
+  return new Malformed(`the operation has no ${field}, but the unknown field "${name}" may hold it`, {
+    key: name,
+    line,
+    file,
+    isAmbiguous: true,
+    hint: `pass --field ${field}=${name} if it does, or --ignore-field ${name}`,
+  });
+}

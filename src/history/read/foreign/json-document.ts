@@ -1,0 +1,118 @@
+/** Finds operations in JSON whose lines mean nothing: an array, an array in an object, or a series of indented objects. */
+import { isUtf8 } from 'node:buffer';
+import { isJsonObject, type JsonObject } from '../../../base/json-object.ts';
+import { jsonExcess, limits, tooLarge } from '../../../base/limits.ts';
+import { parseJson } from '../../json/parse.ts';
+import { beginsJson } from '../../json/scan.ts';
+import { Malformed } from '../../malformed.ts';
+import type { Block } from '../blocks.ts';
+import type { ForeignReader, OperationSource } from './foreign.ts';
+import { keepDigits } from './json-lines.ts';
+import type { RawOperation } from './raw-operation.ts';
+
+const [newline, quote, comma, backslash, openList, closeList, openMap, closeMap] = [10, 34, 44, 92, 91, 93, 123, 125];
+/** An object up to its list of operations, which only plain members precede. */
+const wrapper = /^\s*\{[^{}]*?"(?:history|operations|ops|events|records|data|items)"\s*:\s*(?=\[\s*\{)/i;
+
+/** Whether JSON that begins like this has anything else than one record on each line. */
+export function isJsonDocument(head: string): boolean {
+  return /^\s*(?:\[|\{[ \t\r]*\n|\{.*,[ \t\r]*\n)/.test(head) || wrapperIn(head) !== null;
+}
+
+function wrapperIn(head: string): string | null {
+  const found = wrapper.exec(head)?.[0];
+  return found === undefined || /"(?:process|type|f)"\s*:/.test(found) ? null : found;
+}
+
+export class JsonDocument implements OperationSource {
+  lost: string | null = null;
+  private readonly reader: ForeignReader;
+  private readonly blocks: Buffer[] = [];
+  private records: Generator<RawOperation, null> | null = null;
+  /** The last record, and the line on which it begins. */
+  private text = '';
+  private line = 1;
+
+  constructor(reader: ForeignReader) {
+    this.reader = reader;
+  }
+
+  feed({ bytes, final }: Block): void {
+    this.blocks.push(bytes);
+    if (final) this.records = this.scan(Buffer.concat(this.blocks.splice(0)));
+  }
+
+  next(): RawOperation | null {
+    return this.records?.next().value ?? null;
+  }
+
+  placeOf({ details: { offset = 0 } }: Malformed): { readonly line: number; readonly column: number } {
+    const lines = this.text.slice(0, offset).split('\n');
+    return { line: this.line + lines.length - 1, column: (lines.at(-1) as string).length + 1 };
+  }
+
+  private *scan(bytes: Buffer): Generator<RawOperation, null> {
+    if (!isUtf8(bytes)) throw new Malformed('the text is not UTF-8');
+    const head = bytes.toString('utf8', 0, 4096);
+    const before = wrapperIn(head);
+    this.line = before?.split('\n').length ?? 1;
+    let isInList = false;
+    for (let at = Buffer.byteLength(before ?? /^\uFEFF/.exec(head)?.[0] ?? ''); at < bytes.length; at++) {
+      const byte = bytes[at] as number;
+      if (byte === newline) this.line++;
+      else if (byte === (isInList ? closeList : openList)) {
+        isInList = !isInList;
+        if (!isInList && before !== null)
+          return this.checkWrapper(`${before.trim()}[]${bytes.toString('utf8', at + 1)}`);
+      } else if (byte === openMap) {
+        const end = endOfObject(bytes, at);
+        if (end - at > limits.eventBytes) throw new Malformed(`the operation ${tooLarge(limits.eventBytes)}`);
+        this.text = bytes.toString('utf8', at, end);
+        if (end > bytes.length && beginsJson(this.text)) {
+          this.lost = 'the last operation is truncated and was skipped';
+          return null;
+        }
+        const { fields } = this.reader;
+        yield fields.operation(this.line, keepDigits(parseObject(this.text), this.text, fields));
+        this.line += this.text.split('\n').length - 1;
+        at = end - 1;
+      } else if (byte !== comma && !/\s/.test(String.fromCharCode(byte))) {
+        throw new Malformed(
+          `expected an operation as a JSON object, but found ${JSON.stringify(String.fromCharCode(byte))}`,
+        );
+      }
+    }
+    if (isInList) this.lost = 'the list of operations has no end';
+    return null;
+  }
+
+  /** The rest of the object may hold more operations, or the initial state. */
+  private checkWrapper(text: string): null {
+    for (const [name, value] of Object.entries(parseObject(text))) {
+      if (!/^init/i.test(name) && !isJsonObject(value) && !(Array.isArray(value) && value.some(isJsonObject))) continue;
+      if (this.reader.fields.ignored.includes(name)) continue;
+      const message = `"${name}" beside the list of operations was not read; if it does not matter, pass --ignore-field ${name}`;
+      this.reader.operations.doubt('field', message);
+    }
+    return null;
+  }
+}
+
+function parseObject(text: string): JsonObject {
+  const excess = jsonExcess(text);
+  if (excess !== null) throw new Malformed(`the operation ${excess}`);
+  return parseJson(text, []) as JsonObject;
+}
+
+/** The offset after the closing brace; beyond the bytes if there is none. */
+function endOfObject(bytes: Buffer, begin: number): number {
+  let depth = 0;
+  for (let at = begin; at < bytes.length; at++) {
+    const byte = bytes[at];
+    if (byte === quote) {
+      for (at++; at < bytes.length && bytes[at] !== quote; at++) if (bytes[at] === backslash) at++;
+    } else if (byte === openMap) depth++;
+    else if (byte === closeMap && --depth === 0) return at + 1;
+  }
+  return bytes.length + 1;
+}

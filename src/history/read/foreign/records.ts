@@ -1,0 +1,149 @@
+/**
+ * Turns the records of a file into invocations and completions, in order. The first client record shows the layout:
+ * - `events`: a record for each invocation and each completion, as Jepsen writes them;
+ * - `intervals`: one record with the times of the call and the return, as in Porcupine;
+ * - `completions`: transactions without invocations, which Elle accepts.
+ */
+import { enumerate } from '../../../base/text.ts';
+import { isTransaction } from '../../access.ts';
+import { Malformed } from '../../malformed.ts';
+import { Clock } from './clock.ts';
+import { isTuple } from './independent.ts';
+import type { ForeignOperations } from './operations.ts';
+import { carrierOf, isGiven, isOfClient, type RawOperation } from './raw-operation.ts';
+import { inTimeOrder } from './time-order.ts';
+
+export class Records {
+  /** Whether equal times forced an order that the file does not state. */
+  isForced = false;
+  private readonly operations: ForeignOperations;
+  private readonly clock = new Clock();
+  private readonly held: (RawOperation & { time: number })[] = [];
+  /** When files are merged: the first one in which each process occurred. */
+  private readonly homes = new Map<unknown, string>();
+  private layout: 'events' | 'intervals' | 'completions' | null = null;
+  private byTime: boolean;
+  private isAnonymous = false;
+  private hasOnlyPairs = true;
+  private count = 0;
+
+  constructor(operations: ForeignOperations, { byTime }: { readonly byTime: boolean }) {
+    this.operations = operations;
+    this.byTime = byTime;
+  }
+
+  /** Whether records may be handed to `operations` directly. */
+  get isDirect(): boolean {
+    return this.layout === 'events' && !this.byTime;
+  }
+
+  /** Throws `Malformed`. */
+  take(raw: RawOperation): void {
+    if (!isOfClient(raw)) return this.emit(isGiven(raw.call) ? { ...raw, time: raw.time ?? raw.call } : raw);
+    if (this.layout === null) this.begin(raw);
+    if (raw.file !== undefined) this.separate(raw, raw.file);
+    if (this.isAnonymous) raw.process ??= this.layout === 'events' ? 0 : this.count++;
+    if (this.layout === 'intervals') return this.interval(raw);
+    if (raw.others) keepUnread(raw, raw.others);
+    if (this.layout === 'completions') {
+      if (raw.type === 'invoke')
+        throw new Malformed('the operations before this one have no invocations', { key: 'type' });
+      this.emit({ ...raw, type: 'invoke', f: raw.f ?? 'txn' });
+    }
+    this.emit(raw);
+  }
+
+  /** Throws `Malformed`. */
+  finish(): void {
+    // Intervals come in any order. Those of a process follow each other.
+    const held = this.layout === 'intervals' ? this.held.toSorted(byInterval) : this.held;
+    const { sorted, isForced } = inTimeOrder(held);
+    this.isForced = isForced;
+    const first = sorted[0]?.time ?? 0;
+    for (const raw of sorted) {
+      try {
+        this.operations.take({ ...raw, time: raw.time - first });
+      } catch (error) {
+        throw error instanceof Malformed ? error.on(raw) : error;
+      }
+    }
+  }
+
+  private begin(raw: RawOperation): void {
+    const { operations } = this;
+    if (raw.type === 'invoke') this.layout = 'events';
+    else if (raw.call !== undefined) this.layout = 'intervals';
+    else this.layout = isTransaction(raw.value) && !this.byTime ? 'completions' : 'events';
+    this.byTime ||= this.layout === 'intervals';
+    this.isAnonymous =
+      (raw.process ?? raw.file) === undefined && (this.layout === 'intervals' || isTransaction(raw.value));
+    if (this.isAnonymous) operations.doubt('no-sessions', 'the operations name no process');
+    if (this.layout === 'completions') operations.doubt('no-real-time', 'the file has no invocations');
+  }
+
+  /** Each client log may call its own process 0, or name none. */
+  private separate(raw: RawOperation, file: string): void {
+    raw.process ??= file;
+    if (!this.homes.has(raw.process)) this.homes.set(raw.process, file);
+    if (this.homes.get(raw.process) === file) return;
+    this.operations.doubt('no-sessions', 'a process that occurs in several files was taken for several clients');
+    raw.process = `${file}:${JSON.stringify(raw.process)}`;
+  }
+
+  private interval(raw: RawOperation): void {
+    const { value, error, output } = raw;
+    if (!isGiven(raw.call)) throw new Malformed('"call" is missing', { key: 'call' });
+    const hasReturned = isGiven(raw.return);
+    const hasError = Boolean(error);
+    const type = raw.type ?? (hasReturned && !hasError ? 'ok' : 'info');
+    const hasAnswer = (output ?? (carrierOf(raw.f) === 'ok' ? value : null) ?? null) !== null;
+    if (!hasReturned && (type === 'ok' || (hasAnswer && !isGiven(raw.type))))
+      throw new Malformed('"return" is missing, but the operation has a response', { key: 'return' });
+    if (hasError && !isGiven(raw.type)) {
+      const message = `line ${raw.line} has an error but does not say whether the operation failed; add "type": "fail" or "info"`;
+      this.operations.doubt('outcome', message);
+    }
+    const [call, end] = [this.clock.read(raw.call), this.clock.read(hasReturned ? raw.return : raw.call)];
+    if (end < call) throw new Malformed('the operation returns before it is called', { key: 'return' });
+    this.hasOnlyPairs &&= isTuple(value) && raw.key === undefined;
+    const input = raw.input ?? (carrierOf(raw.f) === 'ok' && !this.hasOnlyPairs ? null : value);
+    const common = {
+      ...raw,
+      f: raw.f ?? (isTransaction(input) ? 'txn' : undefined),
+      index: undefined,
+      call,
+      return: end,
+    };
+    if (output === null && carrierOf(raw.f) === 'ok') raw.others?.set('value', value ?? null);
+    this.held.push(
+      { ...common, type: 'invoke', time: call, value: input === undefined ? raw.input : input },
+      { ...common, type, time: end, value: output === undefined ? value : output },
+    );
+  }
+
+  private emit(raw: RawOperation): void {
+    if (this.byTime || this.layout === 'completions') raw.index = undefined;
+    if (!this.byTime) return this.operations.take(raw);
+    if (!isGiven(raw.time)) {
+      const others = raw.others?.size ? `; the record has ${enumerate([...raw.others.keys()])}` : '';
+      const hint = `name it with --field time=NAME${others}`;
+      throw new Malformed('"time" is missing, so the events cannot be ordered by time', { key: 'time', hint });
+    }
+    this.held.push({ ...raw, time: this.clock.read(raw.time) });
+  }
+}
+
+/** An event has one value. What else was found goes back to the unread fields. */
+function keepUnread(raw: RawOperation, others: Map<string, unknown>): void {
+  const side = raw.type === 'invoke' ? 'input' : 'output';
+  if (raw[side] !== undefined) {
+    if ((raw.value ?? null) === null) raw.value = raw[side];
+    else others.set(side, raw[side]);
+  }
+  if (raw.type === 'invoke' && raw.call !== undefined) others.set('call', raw.call);
+  if (raw.call === undefined && raw.return !== undefined) others.set('return', raw.return);
+}
+
+function byInterval(a: RawOperation, b: RawOperation): number {
+  return Number(a.call) - Number(b.call) || Number(a.return) - Number(b.return) || 0;
+}

@@ -1,0 +1,109 @@
+/** The step between reading another tool's history and checking it: recognise the workload, translate it, and choose its checks. */
+import { enumerate, showValue } from '../../base/text.ts';
+import { consistenciesIn, isConsistency } from '../../checker/consistency/levels.ts';
+import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { isForeign } from '../../history/event.ts';
+import type { History } from '../../history/history.ts';
+import { fileName } from '../../history/read/read.ts';
+import { type TestOptions, testOptionsOf } from '../../history/read/store-folder.ts';
+import type { JudgeTask } from '../task.ts';
+import type { Adapted, Adapter } from '../../workloads/shared/adapter.ts';
+import { workloads } from '../../workloads/catalogue.ts';
+import { counter, queue, set } from './collections.ts';
+import { hasDoubt, levelsOf, withDoubtsThatMatter } from './doubts.ts';
+import { fromElle } from './elle-levels.ts';
+import { keyValueStore, lock, registers } from './registers.ts';
+import { echo, uniqueIds } from './replies.ts';
+import { transactions } from './transactions.ts';
+
+/** The first that recognises a history takes it. */
+const adapters: readonly Adapter[] = [
+  echo,
+  uniqueIds,
+  lock,
+  queue,
+  ...workloads.flatMap(({ adapter }) => adapter ?? []),
+  transactions,
+  set,
+  counter,
+  registers,
+  keyValueStore,
+];
+
+export interface Prepared {
+  readonly history: History;
+  readonly task: JudgeTask;
+}
+
+/** Throws `UNSUPPORTED_OPERATION`, `AMBIGUOUS_HISTORY`, `UNKNOWN_CONSISTENCY`. */
+export function adapt(history: History, task: JudgeTask): Prepared {
+  if (!isForeign(history.header) || history.application) return { history, task };
+  try {
+    // Phases come from our own recorder, and a user's model gets the operations as they are.
+    const prepared =
+      history.phases.length > 0 || task.imports.length > 0 ? { history, task } : translate(history, task);
+    const checkers =
+      prepared.task.checkers?.map(name => (name === 'set-full' && task.imports.length === 0 ? 'set' : name)) ?? null;
+    // A violation of serializability needs no real time.
+    const isTimeless = hasDoubt(history, 'no-real-time') && levelsOf(prepared.task).length === 0;
+    return {
+      history: withDoubtsThatMatter(prepared.history, prepared.task),
+      task: { ...prepared.task, checkers, ...(isTimeless && { consistency: 'serializable' }) },
+    };
+  } catch (error) {
+    throw error instanceof UnsupportedOperation ? error.in(fileName(task.file), history) : error;
+  }
+}
+
+function translate(given: History, asked: JudgeTask): Prepared {
+  const { model, checkers } = asked;
+  const names = [...(model === null ? [] : [model]), ...(checkers ?? []).filter(name => !isConsistency(name))];
+  const isOpen = names.length === 0 && checkers?.length !== 0;
+  const adapter = adapters.find(
+    one => (isOpen || one.serves.some(name => names.includes(name))) && one.recognises(given),
+  );
+  if (!adapter || given.operations.length === 0) return { history: given, task: asked };
+  const logged = testOptionsOf(asked.file);
+  const defaults = { ...logged, levels: adapter === transactions ? (logged.levels ?? []) : [] };
+  const levels = levelsOf(asked).length > 0 ? levelsOf(asked) : defaults.levels;
+  const adapted = adapter.adapt(given, { ...logged, ...asked.bank, names, levels });
+  const { history = given, note } = adapted;
+  const task = isOpen
+    ? chosen(asked, adapted, defaults)
+    : { ...asked, model: adapted.replacesModel ? (adapted.model ?? model) : model };
+  const remarks = [...(isOpen ? [`checked with ${flagsOf(task)}`] : []), ...(note ? [note] : [])];
+  if (remarks.length === 0 && history === given) return { history, task };
+  return {
+    history: { ...history, notes: [...history.notes, [`recognised ${adapter.workload}`, ...remarks].join('; ')] },
+    task,
+  };
+}
+
+/** A level or an initial value asks for the model, rather than for the checkers of the workload. */
+function chosen(task: JudgeTask, { model, checkers, level }: Adapted, logged: TestOptions): JudgeTask {
+  const hasLevel = levelsOf(task).length > 0;
+  if (model === undefined || (checkers && !hasLevel && task.initial === undefined))
+    return { ...task, checkers: [...(task.checkers ?? []), ...(checkers ?? [])] };
+  const initial = task.initial === undefined && model === 'cas-register' ? (logged.initial ?? undefined) : task.initial;
+  const guessesInitial = model === 'cas-register' && initial === undefined && logged.initial === undefined;
+  const begun = {
+    ...task,
+    model,
+    initial,
+    guessesInitial: guessesInitial || (model === 'multi-register' && initial === undefined),
+  };
+  if (hasLevel) return begun;
+  if (level) return { ...begun, consistency: level };
+  return { ...begun, required: (logged.levels ?? []).flatMap(name => consistenciesIn(fromElle(name))) };
+}
+
+function flagsOf({ model, checkers, consistency, required = [], initial }: JudgeTask): string {
+  const flags = [
+    model && `--model ${model}`,
+    checkers && `--checker ${enumerate(checkers)}`,
+    consistency && `--consistency ${consistency}`,
+    required.length > 0 && `--require ${required.join(',')}`,
+    initial !== undefined && `--initial ${showValue(initial)}`,
+  ];
+  return flags.filter(Boolean).join(' ');
+}

@@ -1,0 +1,70 @@
+/** Jepsen's set, set-full, counter and queue, and Maelstrom's broadcast, g-set, g-counter and pn-counter. */
+import { rewritten } from '../../history/columns/rewrite.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { type Adapter, reads, uses, usesOnly } from '../../workloads/shared/adapter.ts';
+
+const isNumber = (value: unknown): boolean => typeof value === 'number';
+const hasFinalReads = ({ header }: History): boolean => Boolean(header.imported?.finals?.length);
+
+export const set: Adapter = {
+  workload: 'a growing set',
+  serves: ['set', 'set-full'],
+  recognises: history =>
+    usesOnly(history, 'add', 'broadcast', 'read', 'final-read', 'strong-read') &&
+    (uses(history, 'broadcast') ||
+      (uses(history, 'add')
+        ? reads(history, Array.isArray) || !reads(history, isNumber)
+        : reads(history, Array.isArray))),
+  adapt(given, { names }) {
+    // Maelstrom compares the messages of a node as a set.
+    const hasRepeats =
+      names.length === 0 &&
+      uses(given, 'broadcast') &&
+      reads(given, output => Array.isArray(output) && new Set(output).size < output.length);
+    const elements = (output: unknown): unknown =>
+      hasRepeats && Array.isArray(output) ? [...new Set(output)] : (output ?? []);
+    const isPlain =
+      !hasRepeats && usesOnly(given, 'add', 'broadcast', 'read') && !reads(given, output => output === null);
+    // Clojure takes nil for the empty set, and Go encodes an empty slice as null.
+    const history = isPlain
+      ? given
+      : rewritten(given, ({ f, outcome, output }) =>
+          f.endsWith('read') ? { f: 'read', output: outcome === 'ok' ? elements(output) : output } : {},
+        );
+    const repeats = 'a read repeats a message, which Maelstrom allows; passing --checker set yourself forbids it';
+    const choice = { history, model: 'set', checkers: ['set'], ...(hasRepeats && { note: repeats }) };
+    if (names.includes('set') || hasFinalReads(history) || history.truncated !== null) return choice;
+    const finals = lastReadsAmidWrites(history);
+    if (finals.length === 0) return choice;
+    const header = { ...history.header, imported: { ...history.header.imported, finals } };
+    const note = 'additions continue after the last read began; as in set-full, only the earlier ones are checked';
+    return { ...choice, history: { ...history, header }, note };
+  },
+};
+
+/** The invocation of the last read of each key, if it follows an acknowledged addition but not all of them. */
+function lastReadsAmidWrites({ operations }: History): readonly number[] {
+  return [...operations.byKey().values()].flatMap(ids => {
+    const own = Array.from(ids, id => operations.get(id));
+    const last = own.findLast(({ f, outcome }) => f === 'read' && outcome === 'ok')?.call ?? -1;
+    const additions = own.filter(({ f }) => f !== 'read');
+    const isLater = (one: Operation): boolean => (one.outcome === 'ok' ? one.return : one.call) > last;
+    return additions.some(isLater) && additions.some(one => one.outcome === 'ok' && !isLater(one)) ? [last] : [];
+  });
+}
+
+export const counter: Adapter = {
+  workload: 'a counter',
+  serves: [],
+  recognises: history => usesOnly(history, 'add', 'read') && uses(history, 'add'),
+  // Only Maelstrom marks final reads, and only its counters may be stale before them.
+  adapt: history => ({ model: 'counter', checkers: [hasFinalReads(history) ? 'counter' : 'counter-bounds'] }),
+};
+
+export const queue: Adapter = {
+  workload: 'a queue',
+  serves: [],
+  recognises: history => usesOnly(history, 'enqueue', 'dequeue', 'drain') && uses(history, 'drain'),
+  adapt: () => ({ checkers: ['at-least-once'], note: 'order and duplicates are not checked, as in total-queue' }),
+};

@@ -1,0 +1,64 @@
+/** Where a file can be understood in a second way, it is checked in both. A verdict stands only if they agree. */
+import type { CheckResult } from '../../checker/checker.ts';
+import { columnsOf } from '../../history/columns/columns.ts';
+import type { History } from '../../history/history.ts';
+import { byRecordedTimes, withTiesConcurrent } from '../../history/read/foreign/time-order.ts';
+import type { JudgeTask } from '../task.ts';
+import { ambiguous } from './doubts.ts';
+
+export interface OtherReading {
+  /** The results that it may contradict. */
+  readonly questions: readonly CheckResult['validity'][];
+  readonly history: () => History;
+  readonly task: JudgeTask;
+  readonly message: string;
+  readonly hint: string;
+}
+
+export function* otherReadings(history: History, task: JudgeTask): Generator<OtherReading> {
+  const { earlierTimes, bank } = history;
+  if (earlierTimes) {
+    yield {
+      questions: ['valid', 'invalid'],
+      history: () => ({ ...byRecordedTimes(history, earlierTimes), ...(bank && { bank }) }),
+      task,
+      message: 'the times contradict the order of the lines, and the verdict depends on which is right',
+      hint: 'pass --order time if the file joins several logs with one clock, or --order lines',
+    };
+  }
+  if (history.hasForcedTies) {
+    yield {
+      questions: ['invalid'],
+      history: () => ({ ...withTiesConcurrent(history), ...(bank && { bank }) }),
+      task,
+      message: 'the verdict depends on the order of events with equal times',
+      hint: 'record finer times, or pass --ignore-field process to treat operations that touch as concurrent',
+    };
+  }
+  if (task.guessesInitial && (task.model === 'multi-register' || columnsOf(history.operations).values.includes(0))) {
+    yield {
+      questions: ['invalid'],
+      history: () => history,
+      task: { ...task, initial: 0 },
+      message: 'the file does not state the initial value: the history is valid if that was 0, but not if it was null',
+      hint: 'pass --initial 0 or --initial null',
+    };
+  }
+}
+
+/** Throws `AMBIGUOUS_HISTORY`. */
+export function confirmed(
+  result: CheckResult,
+  readings: readonly OtherReading[],
+  check: (history: History, task: JudgeTask) => CheckResult,
+): CheckResult {
+  for (const { questions, history, task, message, hint } of readings) {
+    if (!questions.includes(result.validity)) continue;
+    const other = check(history(), task);
+    if (other.validity === result.validity) continue;
+    if (other.validity !== 'unknown') throw ambiguous(task, message, hint);
+    if (result.validity === 'valid')
+      return { ...other, levels: [], detail: `in order of time: ${other.detail}; ${hint}` };
+  }
+  return result;
+}

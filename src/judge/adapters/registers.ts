@@ -1,0 +1,54 @@
+/** The linearizable objects of Knossos and Porcupine, and Maelstrom's lin-kv. */
+import { rewritten } from '../../history/columns/rewrite.ts';
+import type { Operation } from '../../history/operation.ts';
+import { keyValue, onRegister } from '../../model/key-value.ts';
+import { type Adapter, reads, some, uses, usesOnly } from '../../workloads/shared/adapter.ts';
+
+const isCompound = (value: unknown): boolean => typeof value === 'object' && value !== null;
+
+export const registers: Adapter = {
+  workload: 'registers',
+  serves: [],
+  // Other workloads of Jepsen write single values and read collections.
+  recognises: history =>
+    usesOnly(history, 'read', 'write', 'cas') &&
+    (some(history, ({ f, input }) => f === 'write' && isCompound(input)) || !reads(history, isCompound)),
+  adapt: () => ({ model: 'cas-register' }),
+};
+
+export const keyValueStore: Adapter = {
+  workload: 'a key-value store',
+  serves: ['kv', 'key-value'],
+  recognises: history =>
+    usesOnly(history, ...keyValue.functions, 'append', 'read', 'write') &&
+    (uses(history, 'get') || uses(history, 'put') || uses(history, 'delete')),
+  adapt(history, { names }) {
+    // Porcupine's store holds strings, and an absent key reads as "".
+    const isText = (one: Operation): boolean =>
+      one.f === 'get'
+        ? one.outcome !== 'ok' || typeof one.output === 'string'
+        : one.f === 'put' && typeof one.input === 'string';
+    if (uses(history, 'append') || (!names.includes('key-value') && !some(history, one => !isText(one))))
+      return { model: 'kv' };
+    return {
+      history: rewritten(history, onRegister),
+      model: 'cas-register',
+      replacesModel: true,
+      note: 'each key is a register: an absent key reads as null, and delete writes null',
+    };
+  },
+};
+
+export const lock: Adapter = {
+  workload: 'a lock',
+  serves: [],
+  recognises: history => usesOnly(history, 'acquire', 'release'),
+  adapt: history =>
+    some(
+      history,
+      ({ f, outcome, input, output }) =>
+        f === 'acquire' && outcome === 'ok' && typeof output === 'number' && output !== input,
+    )
+      ? { model: 'fenced-mutex' }
+      : { model: 'unowned-mutex', note: 'any process may release it, as in Knossos' },
+};

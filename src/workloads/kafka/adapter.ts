@@ -1,0 +1,108 @@
+/**
+ * The Kafka workload of Jepsen and Maelstrom: `send [[:send k m]] -> [[:send k [offset m]]]`, `poll [[:poll]] -> [[:poll {k [[offset m]]}]]`.
+ *
+ * A poll does not record where it began, so each consumer's position is replayed. It is known after a poll and after a seek to the
+ * beginning. Otherwise the consumer resumed from a committed offset, and may have skipped only what somebody polled.
+ */
+import { addTo } from '../../base/group-by.ts';
+import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
+import type { Key } from '../../base/names.ts';
+import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { rewritten, type Translation } from '../../history/columns/rewrite.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { sameValue } from '../../model/value.ts';
+import { consumerFunctions, isBatch } from './operations.ts';
+import { type Adapter, some } from '../shared/adapter.ts';
+
+type Step = readonly ['send' | 'poll', unknown?, unknown?];
+/** The next offset, by log. */
+type Positions = Map<string, number>;
+
+export const adapter: Adapter = {
+  workload: 'Kafka logs',
+  serves: ['kafka'],
+  recognises: history => some(history, ({ key, input }) => key === null && isSteps(input)),
+  adapt: history => ({ history: translated(history), checkers: ['kafka'] }),
+};
+
+function translated(history: History): History {
+  const rewinds = new Set(history.header.imported?.rewinds);
+  const polled = polledOffsets(history);
+  /** A subscriber has none, because a rebalance may move it at any time. */
+  const consumers = new Map<number, Positions | null>();
+  return rewritten(history, operation => {
+    const { f, process, input, outcome, call } = operation;
+    if (!consumers.has(process)) consumers.set(process, new Map());
+    const positions: Positions = consumers.get(process) ?? new Map();
+    if (f === 'assign' && outcome === 'ok' && Array.isArray(input)) {
+      const logs = input.map(String);
+      const next = rewinds.has(call)
+        ? logs.map(log => [log, 0] as const)
+        : [...positions].filter(([log]) => logs.includes(log));
+      consumers.set(process, new Map(next));
+    } else if (f === 'subscribe') consumers.set(process, null);
+    if (consumerFunctions.includes(f)) return {};
+    const step = onlyStep(input, call);
+    if (step[0] === 'send') return send(operation, step);
+    if (outcome === 'ok') return poll(onlyStep(operation.output, operation.return)[1], positions, polled);
+    positions.clear();
+    return { f: 'poll', input: {}, output: undefined };
+  });
+}
+
+function send({ outcome, output, return: event }: Operation, [, key, message]: Step): Translation {
+  const request = { f: 'send', key: key as Key, input: message };
+  if (outcome !== 'ok') return { ...request, output: undefined };
+  const [, log, stored] = onlyStep(output, event);
+  return {
+    ...request,
+    output: log === key && Array.isArray(stored) && sameValue(stored[1], message) ? stored[0] : output,
+  };
+}
+
+function poll(output: unknown, positions: Positions, polled: ReadonlyMap<string, readonly number[]>): Translation {
+  // Some releases of Maelstrom record a poll without its result.
+  if (output === undefined) return { f: 'poll', input: {}, output: {} };
+  if (output === null) return poll({}, positions, polled);
+  const starts = new Map(positions);
+  if (!isJsonObject(output)) return { f: 'poll', input: {}, output };
+  const batches = Object.entries(output).filter(([, batch]) => batch !== null && !sameValue(batch, []));
+  for (const [log, batch] of batches) {
+    const offsets = isBatch(batch) ? batch.map(([offset]) => offset) : [];
+    const [first = 0] = offsets;
+    if (!starts.has(log)) starts.set(log, (polled.get(log)?.findLast(offset => offset < first) ?? -1) + 1);
+    positions.set(
+      log,
+      offsets.reduce((next, offset) => Math.max(next, offset + 1), starts.get(log) ?? 0),
+    );
+  }
+  return { f: 'poll', input: Object.fromEntries(starts), output: Object.fromEntries(batches) };
+}
+
+/** By log, in ascending order. */
+function polledOffsets({ operations }: History): ReadonlyMap<string, readonly number[]> {
+  const polled = new Map<string, number[]>();
+  for (const { outcome, output } of operations) {
+    const batches: JsonObject = outcome === 'ok' && isSteps(output) && isJsonObject(output[0][1]) ? output[0][1] : {};
+    for (const [log, batch] of Object.entries(batches))
+      if (isBatch(batch)) for (const [offset] of batch) addTo(polled, log, offset);
+  }
+  return new Map(Array.from(polled, ([log, offsets]) => [log, [...new Set(offsets)].toSorted((a, b) => a - b)]));
+}
+
+function isSteps(value: unknown): value is readonly [Step, ...Step[]] {
+  return (
+    Array.isArray(value) &&
+    value.length > 0 &&
+    value.every(step => Array.isArray(step) && (step[0] === 'send' || step[0] === 'poll'))
+  );
+}
+
+function onlyStep(value: unknown, event: number): Step {
+  if (isSteps(value) && value.length === 1) return value[0];
+  throw new UnsupportedOperation('a Kafka operation must hold exactly one send or poll', {
+    event,
+    hint: 'Kafka transactions cannot be checked; record with :max-txn-length 1',
+  });
+}
