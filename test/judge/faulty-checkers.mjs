@@ -29,6 +29,7 @@ const faults = {
 };
 
 export function faultyChecker(name) {
+  if (name === 'explains-for-ever') return explainsForEver;
   const check = () => ({ checker: name, validity: 'valid', summary: 'fine', stats: {}, ...faults[name]() });
   return { name, summary: name, module: import.meta.url, check };
 }
@@ -36,3 +37,13 @@ export function faultyChecker(name) {
 // A worker finds a checker among the exports of its module.
 export const [fine, throws, refuses, overflows, eats, wantsAHugeBuffer, hangs, exits, saysAFunction] =
   Object.keys(faults).map(faultyChecker);
+
+export const explainsForEver = {
+  name: 'explains-for-ever',
+  module: import.meta.url,
+  check(history, budget, announce) {
+    const anomalies = [{ kind: 'wrong', key: null, signature: 'wrong', explanation: 'wrong', operations: [0] }];
+    announce({ validity: 'invalid', anomalies });
+    faults.hangs();
+  },
+};

@@ -317,6 +317,11 @@ describe('a checker that breaks', () => {
     });
   });
 
+  test('while it explains, keeps the verdict that it has announced', async () => {
+    const [verdict] = await faultyVerdicts(['explains-for-ever'], { graceMs: 500 }, 500);
+    expect(verdict).toMatch(/^explains-for-ever: invalid/);
+  });
+
   test('by never returning, is ended after its budget and a grace', async () => {
     expect(await faultyVerdicts(['throws', 'hangs', 'overflows'], { graceMs: 500 }, 500)).toEqual([
       'throws: unknown crash',

@@ -83,7 +83,7 @@ export function judgeKeys<R>(model: Model, recorded: History, consistency: Consi
   }
   if (decided.undecided.length > 0) {
     const { reason, words } = hardness(decided, means.budget);
-    const detail = `${words}; raise the budget, or run with more keys, fewer clients, fewer faults, or values that are written only once`;
+    const detail = `${words}; raise the budget, or run with more keys, fewer clients, fewer faults, or values that are written only once${model.hints ? '' : hintsAdvice}`;
     return { checker, validity: 'unknown', reason, detail, summary: detail, stats };
   }
   const witness = witnessOf(parts, decided);
@@ -93,6 +93,8 @@ export function judgeKeys<R>(model: Model, recorded: History, consistency: Consi
   const summary = `${countOf(judged, 'operation')}${keys} ${judged === 1 ? 'is' : 'are'} ${adjectives[precedence]}${apart}`;
   return { checker, validity: 'valid', witness, summary, stats };
 }
+
+const hintsAdvice = '; or give the model hints, first of all isRead and ignoresProcess (docs/guides/extending.md)';
 
 const adjectives = { 'real-time': 'linearizable', 'process-order': 'sequentially consistent' } as const;
 

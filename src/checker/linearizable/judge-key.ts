@@ -10,7 +10,8 @@ import type { SearchOutcome } from '../parts/share-budget.ts';
 import type { Subhistory } from '../parts/subhistory.ts';
 import { knownOf } from './known-models.ts';
 import type { MonitorVerdict } from './monitor/monitor.ts';
-import { Search } from './search/search.ts';
+import { Turns } from './search/strategy.ts';
+import { strategiesFor } from './strategies.ts';
 
 /** What is known about a key that is not linearizable. */
 export interface Refuted {
@@ -26,7 +27,7 @@ export class Decision implements KeySearch, Refuted {
   readonly subhistory: Subhistory;
   /** Null when the model has no monitor. */
   private readonly verdict: MonitorVerdict | null;
-  private search: Search | null = null;
+  private search: Turns | null = null;
 
   constructor(model: Model, subhistory: Subhistory) {
     this.model = model;
@@ -55,7 +56,7 @@ export class Decision implements KeySearch, Refuted {
 
   run(limit: number, isOver: () => boolean): SearchOutcome {
     if (this.isMonitored) return this.verdict?.validity === 'valid' ? 'valid' : 'invalid';
-    this.search ??= new Search(this.model, this.subhistory);
+    this.search ??= new Turns(strategiesFor(this.model, this.subhistory), 2_048 + 3 * this.subhistory.length);
     return this.search.run(limit, isOver);
   }
 

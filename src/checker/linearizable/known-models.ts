@@ -37,10 +37,19 @@ import type { Monitor } from './monitor/monitor.ts';
 import { queueMonitor } from './monitor/queue/queue.ts';
 import { setMonitor } from './monitor/set/set.ts';
 import { casRegisterMonitor, registerMonitor } from './monitor/value/value.ts';
+import type { Subhistory } from '../parts/subhistory.ts';
+import type { Reduce } from './reduced/reduction.ts';
+import { reducedTexts } from './reduced/texts.ts';
+import type { Strategies } from './search/strategy.ts';
+import { queueStrategies, stackStrategies } from './sequence/strategies.ts';
 
 interface Knowledge {
   /** Decides most histories in nearly linear time. */
   readonly monitor?: Monitor;
+  /** Replace the general search. Like `monitor`, they assume the model's initial state. */
+  readonly strategies?: (subhistory: Subhistory) => Strategies;
+  /** Makes a hard history easier for the general search. */
+  readonly reduce?: Reduce;
   /** Finds violations of linearizability that a sentence can prove. It allows for another beginning, which `monitor` never does. */
   readonly defect?: FindDefect;
   /** What the state is. The diagnosis goes by it. */
@@ -51,8 +60,8 @@ const known: ReadonlyMap<Model, Knowledge> = new Map<Model, Knowledge>([
   [register, { monitor: registerMonitor, defect: valueDefect, holds: 'value' }],
   [casRegister, { monitor: casRegisterMonitor, defect: valueDefect, holds: 'value' }],
   [set, { monitor: setMonitor, defect: elementDefect, holds: 'elements' }],
-  [queue, { monitor: queueMonitor, defect: itemDefect, holds: 'items' }],
-  [stack, { monitor: stackMonitor, defect: itemDefect, holds: 'items' }],
+  [queue, { monitor: queueMonitor, strategies: queueStrategies, defect: itemDefect, holds: 'items' }],
+  [stack, { monitor: stackMonitor, strategies: stackStrategies, defect: itemDefect, holds: 'items' }],
   [priorityQueue, { monitor: priorityQueueMonitor }],
   [bag, { monitor: bagMonitor, defect: bagDefect, holds: 'items' }],
   [log, { monitor: logMonitor, defect: entryDefect, holds: 'elements' }],
@@ -60,7 +69,7 @@ const known: ReadonlyMap<Model, Knowledge> = new Map<Model, Knowledge>([
   [mutex, { monitor: mutexMonitor, defect: lockDefect }],
   [fencedMutex, { monitor: fencedMutexMonitor }],
   [semaphore, { monitor: semaphoreMonitor }],
-  [kv, { defect: textDefect, holds: 'text' }],
+  [kv, { reduce: reducedTexts, defect: textDefect, holds: 'text' }],
 ]);
 
 export function knownOf(model: Model): Knowledge {

@@ -18,10 +18,13 @@ export function isolation(holding: Holding, asked: readonly Level[]): Checker {
   return {
     name: 'isolation',
     summary: `the transactions satisfy ${asked.join(' or ')}`,
-    check(history, budget) {
+    check(history, budget, announce) {
       const transactions = readTransactions(history, holding);
+      const onDecided = (early: IsolationVerdict): void => announce?.(resultOf(transactions, early, asked));
       const verdict =
-        holding === 'lists' ? judgeLists(transactions) : judgeRegisters(transactions, { budget, clock: systemClock() });
+        holding === 'lists'
+          ? judgeLists(transactions)
+          : judgeRegisters(transactions, { budget, clock: systemClock(), asked, onDecided });
       return resultOf(transactions, verdict, asked);
     },
   };

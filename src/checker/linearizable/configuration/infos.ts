@@ -15,6 +15,8 @@ export interface InfoClass {
   readonly from: number;
   /** After this rank, none of them can help to explain anything. */
   until: number;
+  /** How much using one counts. A blind one is saved for later, because it helps in every state. */
+  readonly worth: number;
 }
 
 const eventsPerBlock = 256;
@@ -64,7 +66,8 @@ export class Infos {
       return known;
     }
     if (this.transitions.kind[operationClass] === kinds.guarded) this.hasGuarded = true;
-    const id = this.classes.push({ operationClass, from, until }) - 1;
+    const worth = this.transitions.kind[operationClass] === kinds.blind ? 2 : 1;
+    const id = this.classes.push({ operationClass, from, until, worth }) - 1;
     this.ids.set(operationClass, id);
     return id;
   }

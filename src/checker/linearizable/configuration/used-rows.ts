@@ -12,6 +12,12 @@ export const nothingUsed = 0;
 /** Pairs of class and count, in one list. Classes ascend, and no count is 0. */
 export type UsedCounts = readonly number[];
 
+/** See `InfoClass`. */
+interface Counted {
+  readonly until: number;
+  readonly worth?: number;
+}
+
 interface Row {
   readonly counts: UsedCounts;
   readonly total: number;
@@ -22,10 +28,9 @@ interface Row {
 export class UsedRows {
   private readonly rows: Row[] = [{ counts: [], total: 0, until: Infinity }];
   private readonly ids = new Map<string, number>([['', nothingUsed]]);
-  private readonly classes: readonly { readonly until: number }[];
+  private readonly classes: readonly Counted[];
 
-  /** `until`: see `InfoClass`. */
-  constructor(classes: readonly { readonly until: number }[]) {
+  constructor(classes: readonly Counted[]) {
     this.classes = classes;
   }
 
@@ -81,7 +86,9 @@ export class UsedRows {
   /** Whether `one` has used no more of any class than `other`. */
   atMost(one: number, other: number): boolean {
     if (one === other || one === nothingUsed) return true;
-    const [few, many] = [this.counts(one), this.counts(other)];
+    const { counts: few, total } = this.rows[one]!;
+    const { counts: many, total: limit } = this.rows[other]!;
+    if (total > limit) return false;
     let at = 0;
     for (let index = 0; index < few.length; index += 2) {
       while (at < many.length && many[at]! < few[index]!) at += 2;
@@ -97,7 +104,7 @@ export class UsedRows {
     let total = 0;
     let until = Infinity;
     for (let at = 0; at < counts.length; at += 2) {
-      total += counts[at + 1]!;
+      total += counts[at + 1]! * (this.classes[counts[at]!]!.worth ?? 1);
       until = Math.min(until, this.classes[counts[at]!]!.until);
     }
     const id = this.rows.push({ counts, total, until }) - 1;

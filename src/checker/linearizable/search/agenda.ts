@@ -8,9 +8,6 @@
  */
 import type { Nodes } from './nodes.ts';
 
-/** The cost of an `info` operation, as a number of events. */
-export const infoCost = 64;
-
 export class Agenda {
   private readonly nodes: Nodes;
   /** The newest node of each priority, or -1. */

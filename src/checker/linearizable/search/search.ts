@@ -24,7 +24,7 @@ import type { Subhistory } from '../../parts/subhistory.ts';
 import { windowOf } from '../../parts/window.ts';
 import { choices } from '../configuration/configuration.ts';
 import { Moves } from '../configuration/moves.ts';
-import { Agenda, infoCost } from './agenda.ts';
+import { Agenda } from './agenda.ts';
 import { DeadEnds } from './dead-ends.ts';
 import { listed, Nodes, type Origin } from './nodes.ts';
 import { orderMoves } from './order-moves.ts';
@@ -45,6 +45,8 @@ export interface SearchOptions {
    * Whether completed operations that were called at -Infinity may have taken effect before the start. @default false
    */
   readonly isWindow?: boolean;
+  /** The cost of an `info` operation, as a number of events: see `agenda.ts`. @default 32 */
+  readonly infoCost?: number;
 }
 
 /** After how many steps `isOver` is asked. */
@@ -62,6 +64,7 @@ export class Search {
   /** For nodes whose own choices have been tried: the operations that may be done before the one that returns. */
   private readonly pending = new Pending();
   private readonly leastPatience: number;
+  private readonly infoCost: number;
   /** The choice that led to the last event. */
   private end: Origin | null = null;
   private outcome: SearchOutcome = 'paused';
@@ -77,7 +80,8 @@ export class Search {
   private patience: number;
 
   constructor(model: Model, subhistory: Subhistory, options: SearchOptions = {}) {
-    const { starts = [model.initial], patience = 512, isWindow = false } = options;
+    const { starts = [model.initial], patience = 512, isWindow = false, infoCost = 32 } = options;
+    this.infoCost = infoCost;
     this.model = model;
     this.subhistory = subhistory;
     this.problem = prepare(model, subhistory, { starts, isWindow });
@@ -200,7 +204,7 @@ export class Search {
   /** The priority that the configuration would have if it had used `more` further `info` operations. */
   private priority(more: number): number {
     const { at, used } = this.walk.configuration;
-    return Math.max(0, at - infoCost * (this.problem.infos.rows.total(used) + more));
+    return Math.max(0, at - this.infoCost * (this.problem.infos.rows.total(used) + more));
   }
 
   private note(at: number, lostAt: number): void {

@@ -4,6 +4,8 @@
  * Nobody sees the order in which the versions of a register followed each other, so the levels that depend on it are NP-complete. Each is
  * decided by an order that explains every answer, or by a cycle; in between there is `unknown`, which says what was hard. What one level
  * tells about others is used first.
+ *
+ * The required levels come first and have the whole budget. Once they are decided, all others share one short deadline.
  */
 import { assert } from '../../../base/assert.ts';
 import { countOf } from '../../../base/text.ts';
@@ -23,20 +25,23 @@ import { explainCycle } from './explain.ts';
 import { inferRegisters, type RegisterReads, readRegisters } from './infer-registers.ts';
 import { OrderSearch } from './order-search.ts';
 import { Precedence } from './precedence.ts';
+import { Repair } from './repair.ts';
 import { orderFault } from './replay.ts';
 import { saturate } from './saturate.ts';
 
 export interface JudgeMeans {
   readonly budget: Budget;
   readonly clock: Clock;
+  /** The levels of which one must hold. @default all levels have the whole budget */
+  readonly asked?: readonly Level[];
+  /** Called when these are decided and others are not. */
+  readonly onDecided?: (verdict: IsolationVerdict) => void;
 }
 
-export function judgeRegisters(transactions: Transactions, { budget, clock }: JudgeMeans): IsolationVerdict {
+export function judgeRegisters(transactions: Transactions, means: JudgeMeans): IsolationVerdict {
   const writes = writesOf(transactions);
   if (writes.repeated) return undecidable(transactions, writes.repeated);
-  const deadline = clock.now() + budget.timeMs * nanosPerMs;
-  const isOver = (): boolean => clock.now() >= deadline;
-  return new Judgement(transactions, writes, { states: budget.states, isOver }).verdict();
+  return new Judgement(transactions, writes, means).verdict();
 }
 
 /** The strongest first. */
@@ -50,26 +55,30 @@ const views = (['plain', 'session', 'strict'] as const).map(
   order => ({ isolation: 'consistent-view', order }) as const,
 );
 
-interface Limits {
-  /** How many choices a search may try. */
-  readonly states: number;
-  readonly isOver: () => boolean;
-}
+const all = [...strict, ...others, ...views];
+
+/** The time for levels that were not asked for: a multiple of what the required ones took, but at least `leastMs`. */
+const optional = { factor: 2, leastMs: 1_500 };
 
 class Judgement {
   private readonly transactions: Transactions;
   private readonly writes: Writes;
-  private readonly limits: Limits;
+  private readonly means: JudgeMeans;
+  private readonly began: number;
+  private deadline: number;
+  private readonly isOver = (): boolean => this.means.clock.now() >= this.deadline;
   private readonly reads: RegisterReads;
   private refuted: Refuted = new Map();
   /** The levels that hold, with an order where there is one. Whatever they include holds, too. */
   private readonly held = new Map<Level, Int32Array | null>();
   private readonly hard = new Map<Level, string>();
 
-  constructor(transactions: Transactions, writes: Writes, limits: Limits) {
+  constructor(transactions: Transactions, writes: Writes, means: JudgeMeans) {
     this.transactions = transactions;
     this.writes = writes;
-    this.limits = limits;
+    this.means = means;
+    this.began = means.clock.now();
+    this.deadline = this.began + means.budget.timeMs * nanosPerMs;
     this.reads = readRegisters(transactions, writes);
   }
 
@@ -82,7 +91,31 @@ class Judgement {
       // These need no order of versions, so they are decided.
       for (const level of levels) if (isWeak(level) && !this.refuted.has(level)) this.held.set(level, null);
     }
-    for (const rules of [...strict, ...others, ...views]) if (!this.isKnown(levelOf(rules))) this.decide(rules);
+    const { asked = [], clock, onDecided } = this.means;
+    const end = this.deadline;
+    const isOpen = (rules: Rules): boolean => !this.isKnown(levelOf(rules)) && !this.hard.has(levelOf(rules));
+    const required = all.filter(rules => asked.includes(levelOf(rules)));
+    // Another level may settle a required one that is hard, so a third of the time is left for those.
+    this.deadline = (clock.now() + 2 * end) / 3;
+    for (const rules of required) if (isOpen(rules) && !this.isSettled()) this.decide(rules);
+    this.deadline = end;
+    const rest = [...all.filter(rules => !required.includes(rules)), ...required];
+    for (const rules of rest) if (isOpen(rules) && !this.isSettled()) this.decide(rules);
+    if (this.isSettled() && all.some(isOpen)) {
+      onDecided?.(this.known());
+      const more = Math.max(optional.leastMs * nanosPerMs, optional.factor * (clock.now() - this.began));
+      this.deadline = Math.min(end, clock.now() + more);
+      for (const rules of all) if (isOpen(rules)) this.decide(rules);
+    }
+    return this.known();
+  }
+
+  private isSettled(): boolean {
+    const answers = this.means.asked?.map(level => this.verdictOf(level).validity) ?? ['unknown'];
+    return answers.includes('holds') || !answers.includes('unknown');
+  }
+
+  private known(): IsolationVerdict {
     const best = ordered.find(rules => this.held.has(levelOf(rules)));
     return { levels: byLevel(level => this.verdictOf(level)), order: best ? this.held.get(levelOf(best))! : null };
   }
@@ -90,7 +123,9 @@ class Judgement {
   private verdictOf(level: Level): LevelVerdict {
     const anomaly = this.refuted.get(level);
     if (anomaly) return { validity: 'fails', anomaly };
-    return this.isKnown(level) ? { validity: 'holds' } : { validity: 'unknown', detail: this.hard.get(level)! };
+    return this.isKnown(level)
+      ? { validity: 'holds' }
+      : { validity: 'unknown', detail: this.hard.get(level) ?? this.hardship('the time budget ran out; raise it,') };
   }
 
   private isKnown(level: Level): boolean {
@@ -98,13 +133,15 @@ class Judgement {
   }
 
   private decide(rules: Rules): void {
-    const { transactions, reads, limits } = this;
+    if (this.isOver()) return;
+    const { transactions, reads } = this;
     const { committed, versions } = reads;
     const level = levelOf(rules);
     const isView = rules.isolation === 'consistent-view';
     if (others.includes(rules) && this.search(rules, null)) return;
     const precedence = new Precedence(transactions, versions, committed, rules);
-    const outcome = saturate(precedence, limits.isOver);
+    const outcome = saturate(precedence, this.isOver);
+    if (outcome === 'stopped') return;
     if (outcome === 'cyclic') {
       const anomaly = explainCycle(transactions, reads, precedence);
       this.refuted = withStronger(new Map([...this.refuted, [level, anomaly]]));
@@ -115,27 +152,36 @@ class Judgement {
           level,
           'no contradiction was found, but too little of the version order is known; let more transactions read a key before they write it',
         );
-    } else if (!this.search(rules, precedence)) {
-      this.hard.set(level, this.hardship());
+    } else if (!this.search(rules, precedence) && !this.repair(precedence) && !this.isOver()) {
+      this.hard.set(level, this.hardship('the search does not try every order;'));
     }
   }
 
-  private hardship(): string {
+  private repair(precedence: Precedence): boolean {
+    return this.accept(
+      precedence.rules,
+      new Repair(this.transactions, precedence).run(this.means.budget.states, this.isOver),
+    );
+  }
+
+  private hardship(why: string): string {
     const { count } = this.transactions;
-    const why = this.limits.isOver() ? 'the time budget ran out; raise it,' : 'the search does not try every order;';
     return `no order was found that explains ${countOf(count, 'transaction')}, and no contradiction either: ${why} let more transactions read a key before they write it, or use fewer clients`;
   }
 
   /** Returns whether an order was found. */
   private search(rules: Rules, precedence: Precedence | null): boolean {
-    const { transactions, reads, limits } = this;
+    const { transactions, reads } = this;
     const { versions, committed } = reads;
     const known = precedence && graphOf(transactions.count * precedence.perTransaction, precedence.concluded);
     const search = new OrderSearch({ transactions, versions, committed, rules, precedence: known });
-    // Without conclusions it finds an order soon or hardly ever.
-    const order = search.run(known ? limits.states : 2 * transactions.count + 100, limits.isOver);
+    // It finds an order soon or hardly ever.
+    return this.accept(rules, search.run(2 * transactions.count + 100, this.isOver));
+  }
+
+  private accept(rules: Rules, order: Int32Array | null): boolean {
     if (!order) return false;
-    const fault = orderFault(transactions, this.writes, order, rules);
+    const fault = orderFault(this.transactions, this.writes, order, rules);
     assert(fault === null, `${levelOf(rules)}: a wrong order was found: ${fault}`);
     this.held.set(levelOf(rules), order);
     return true;

@@ -53,7 +53,7 @@ interface SortedClasses {
   readonly valueCount: number;
 }
 
-function sortClasses({ classes }: Subhistory, insert: string): SortedClasses {
+export function sortClasses({ classes }: Subhistory, insert: string): SortedClasses {
   const { length, f, input, output, outcome, functions, values } = classes;
   const inserting = functions.indexOf(insert);
   const kind = new Uint8Array(length);
