@@ -83,7 +83,10 @@ describe('the entry point for programs', () => {
 
   test('answers "unknown" when the budget is spent', () => {
     const twice = Array.from({ length: 24 }, (_, process) => invoke(process, 'enqueue', process >> 1));
-    const out = Array.from({ length: 24 }, (_, turn) => [invoke(99, 'dequeue'), ok(99, (turn % 23) >> 1)]).flat();
+    const out = [
+      ...twice.map((_, turn) => invoke(turn, 'dequeue')),
+      ...twice.map((_, turn) => ok(turn, (turn % 23) >> 1)),
+    ];
     const all = [...twice, ...Array.from({ length: 24 }, (_, process) => ok(process)), ...out];
     expect(check(all, modelByName('queue'), { states: 1_000 })).toMatchObject({
       validity: 'unknown',

@@ -58,13 +58,14 @@ const boldSteps = 6;
 const stepShare = 1 / 4;
 /** The part of the budget that is reserved for measuring the result. */
 const resultShare = 1 / 5;
+const shortestStepMs = 500;
 
 /** Rejects with the error of the plan if that cannot be run at all. */
 export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions): Promise<MinimalPlan> {
   const { runs, budget, budgetMs = Infinity, clock = systemClock(), signal, signature, onStep } = options;
   const began = clock.now();
   const leftMs = (): number => (budget.aborted ? 0 : budgetMs - (clock.now() - began) / nanosPerMs);
-  const mayStep = (): boolean => leftMs() >= budgetMs * resultShare && leftMs() > 0;
+  const mayStep = (): boolean => leftMs() >= Math.max(budgetMs * resultShare, shortestStepMs);
   const count = async ({ plan, words }: PlanStep, limits: Limits, share = stepShare): Promise<Tried> => {
     using time = signalAfter(clock, budgetMs === Infinity ? undefined : share * leftMs());
     const timeIsUp = AbortSignal.any([budget, time.signal]);
@@ -109,6 +110,9 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
     while (await takeOne(surerPlans(now()), failuresPer(runs, best) + 2));
   }
   const common = { before: isRepeated ? first.counts : null, isCutShort: isCutShort && !signal.aborted };
+  // The original gets one run if no step was taken and time is left, or if nothing has run at all.
+  if (best.counts.runs === 0 && (leftMs() > 0 || missed.size === 0))
+    best = await countFailures(planned, 'the original plan', { ...options, needed: 0, runs: 1, timeIsUp: signal });
   if (best.plan === planned.plan || signal.aborted || leftMs() <= 0) return { ...best, ...common, after: best.counts };
   const lastRuns = 2 * runs;
   let result = await count({ words: 'the result', plan: best.plan }, { runs: lastRuns, needed: 0 }, 1);

@@ -28,7 +28,7 @@ const tooHard: readonly Written[] = [
   ...Array.from({ length: 14 }, (_, value): Written => ({ f: 'enqueue', input: value >> 1, at: [value, 100 + value] })),
   ...Array.from(
     { length: 14 },
-    (_, turn): Written => ({ f: 'dequeue', output: (turn % 13) >> 1, at: [200 + 2 * turn, 201 + 2 * turn] }),
+    (_, turn): Written => ({ f: 'dequeue', output: (turn % 13) >> 1, at: [200 + turn, 300 + turn] }),
   ),
 ];
 
@@ -125,7 +125,7 @@ describe('keys', () => {
 
   test('an invalid key is found although another one is too hard', () => {
     const easy = onKey('z', [{ f: 'dequeue', output: 7, at: [900, 901] }]);
-    const result = judged('queue', written([...onKey('a', tooHard), ...easy]));
+    const result = judged('queue', written([...onKey('a', tooHard), ...easy]), { timeMs: 60_000, states: 5_000 });
     expect(result).toMatchObject({ validity: 'invalid', anomalies: [{ key: 'z' }] });
     expect(result.summary).toMatch(/is not linearizable; 1 more key was not fully checked$/);
   });

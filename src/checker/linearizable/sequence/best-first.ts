@@ -50,9 +50,10 @@ export class BestFirst<N extends Reached<N>> implements Strategy {
   run(limit: number, isOver: () => boolean): SearchOutcome {
     const { space, visited } = this;
     const note = (rank: number): void => void (this.deepest = Math.max(this.deepest, rank));
+    const mostStates = this.states + limit;
     for (let steps = 1; this.end === null; steps++) {
       if (this.waiting === 0) return 'invalid';
-      if (steps > limit || (steps % 64 === 0 && isOver())) return 'paused';
+      if (steps > limit || this.states >= mostStates || (steps % 64 === 0 && isOver())) return 'paused';
       const node = this.take();
       const key = space.keyOf(node);
       const rows = visited.get(key) ?? [];

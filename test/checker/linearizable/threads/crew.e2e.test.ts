@@ -33,10 +33,8 @@ function events(key: string, values: number, isRight: boolean): SimpleEvent[] {
   return [
     ...processes.map((process): SimpleEvent => ({ type: 'invoke', process, f: 'enqueue', key, value: process >> 1 })),
     ...processes.map((process): SimpleEvent => ({ type: 'ok', process })),
-    ...out.flatMap((value): SimpleEvent[] => [
-      { type: 'invoke', process: 0, f: 'dequeue', key },
-      { type: 'ok', process: 0, value },
-    ]),
+    ...processes.map((process): SimpleEvent => ({ type: 'invoke', process, f: 'dequeue', key })),
+    ...out.map((value, process): SimpleEvent => ({ type: 'ok', process, value })),
   ];
 }
 
@@ -50,7 +48,7 @@ function historyOf(list: readonly SimpleEvent[]) {
 }
 
 const isWrong = (index: number) => index % 3 === 2;
-const mixed = Array.from({ length: 9 }, (_, index) => events(`k${index}`, 4, !isWrong(index))).flat();
+const mixed = Array.from({ length: 9 }, (_, index) => events(`k${index}`, 5, !isWrong(index))).flat();
 const budget = { timeMs: 60_000, states: 5_000_000 };
 
 describe('keys that several threads judge', () => {
@@ -59,7 +57,7 @@ describe('keys that several threads judge', () => {
     const together = linearizable(queue, { crew }).check(history, budget);
     const alone = linearizable(queue).check(history, budget);
     expect(together.validity).toBe('invalid');
-    expect(together.stats).toMatchObject({ invalid: 3, parts: 9, judged: 144, operations: 144 });
+    expect(together.stats).toMatchObject({ invalid: 3, parts: 9, judged: 180, operations: 180 });
     expect(together.stats['judged']).toBe(alone.stats['judged']);
     expect(together.stats['algorithm']).toContain('search');
   });
