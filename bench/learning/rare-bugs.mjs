@@ -9,10 +9,8 @@
 import { Random } from '../../build/base/random.js';
 import { nemesisByName } from '../../build/config/nemesis/nemesis.js';
 import { scheduleOf } from '../../build/fault/schedule.js';
-import { partOf } from '../../build/session/episodes/draw.js';
-import { Behaviour } from '../../build/session/episodes/learning/behaviour.js';
-import { ScheduleSearch } from '../../build/session/episodes/learning/schedule-search.js';
-import { spacingMs } from '../../build/session/episodes/learning/spacing.js';
+import { Behaviour } from '../../build/session/audit/behaviour.js';
+import { partOf, searchFor } from '../../build/session/episodes/draw.js';
 import { toyBugs } from '../../build/system/toy/bugs.js';
 import { fails, nodes } from './simulated.mjs';
 
@@ -20,20 +18,22 @@ const [seeds = '20', first = '1', chosen = 'blind,learning', ...names] = process
 const ways = chosen.split(',');
 const mostEpisodes = 2000;
 const timeLimitMs = 15_000;
+const lengths = Object.fromEntries(ways.map(way => [way, []]));
 
 async function episodesUntilFound({ name, workload, nemesis: [nemesis] }, way, seed) {
   const faults = nemesisByName(nemesis);
-  const long = scheduleOf(faults, { random: Random.fromSeed(seed), timeLimitMs: spacingMs, nodes });
-  const search = way === 'learning' ? new ScheduleSearch(long) : undefined;
+  const request = { workload, nemesis: [nemesis], nodes: nodes.length };
+  const search = way === 'learning' ? await searchFor({ request }, String(seed)) : undefined;
   for (let drawn = 1, count = 0; count < mostEpisodes; drawn++) {
     const random = Random.fromSeed(`${seed}-${drawn}`);
     const schedule = scheduleOf(faults, { random, timeLimitMs, nodes });
-    const episode = partOf({ schedule, timeLimitMs }, random.fork('episode'), search);
+    const episode = search?.next() ?? partOf({ schedule, timeLimitMs }, random.fork('episode'));
     if (way === 'three' && episode.schedule.length < 3) continue;
     count++;
+    lengths[way].push(episode.timeLimitMs / 1000);
     const observer = search && new Behaviour();
     if (await fails(episode, { bugs: [name], workload, seed: random.integer(0, 2 ** 30), observer })) return count;
-    search?.learn(episode.schedule, observer.features);
+    search?.learn(episode, observer.features);
   }
   return Infinity;
 }
@@ -60,3 +60,4 @@ for (const bug of bugs) {
   console.log(`| ${bug.name} | ${cells.join(' | ')} |`);
 }
 console.log(`| geometric mean | ${products.map(product => (product ** (1 / bugs.length)).toFixed(0)).join(' | ')} |`);
+console.log(`| median episode, seconds | ${ways.map(way => median(lengths[way]).toFixed(1)).join(' | ')} |`);

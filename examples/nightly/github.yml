@@ -6,12 +6,12 @@ on:
     - cron: '17 1 * * *'
   workflow_dispatch:
     inputs:
-      run:
-        description: What follows "ordeal run"
+      audit:
+        description: What follows "ordeal audit"
       shards:
         description: Number of shards
 env:
-  ORDEAL_RUN: ${{ inputs.run || 'ordeal.yaml --for 2h' }}
+  ORDEAL_AUDIT: ${{ inputs.audit || 'ordeal.yaml --for 2h' }}
   SHARDS: ${{ inputs.shards || 4 }}
 jobs:
   plan:
@@ -33,7 +33,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: owner/ordeal@v1        # the address of the repository of ordeal
         with:
-          run: --seed ${{ github.run_id }} --shard ${{ matrix.shard }}/${{ env.SHARDS }} ${{ env.ORDEAL_RUN }}
+          audit: --seed ${{ github.run_id }} --shard ${{ matrix.shard }}/${{ env.SHARDS }} ${{ env.ORDEAL_AUDIT }}
           artifact: ordeal-shard-${{ matrix.shard }}
   report:
     needs: shard

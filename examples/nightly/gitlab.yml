@@ -6,8 +6,8 @@
 # ordeal must be in the devDependencies of your project (docs/getting-started/installation.md).
 spec:
   inputs:
-    run:
-      description: What follows "ordeal run"
+    audit:
+      description: What follows "ordeal audit"
       default: ordeal.yaml --for 2h
     shards:
       type: number
@@ -21,7 +21,7 @@ ordeal-shard:
   timeout: 3h
   script:
     - npm ci --include=dev
-    - node_modules/.bin/ordeal run --seed "$CI_PIPELINE_ID" --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" --out "night/shard-${CI_NODE_INDEX:-1}" $[[ inputs.run ]]
+    - node_modules/.bin/ordeal audit --seed "$CI_PIPELINE_ID" --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" --out "night/shard-${CI_NODE_INDEX:-1}" $[[ inputs.audit ]]
   artifacts:
     when: always
     paths: [night/]

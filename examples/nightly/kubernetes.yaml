@@ -30,7 +30,7 @@ spec:
             - name: ordeal
               image: ordeal-runner   # built from the Dockerfile beside this file
               env:
-                - {name: ORDEAL_RUN, value: ordeal.yaml --for 2h}
+                - {name: ORDEAL_AUDIT, value: ordeal.yaml --for 2h}
                 - {name: SHARDS, value: '4'}
                 - {name: DEADLINE_SECONDS, value: '10800'}
                 - name: JOB
@@ -43,7 +43,7 @@ spec:
                   mkdir -p "$night"
                   if [ "$shard" -gt 0 ]; then
                     trap 'touch "$night/ended-$shard"' EXIT
-                    ordeal run --seed "$JOB" --shard "$shard/$SHARDS" --out "$night/shard-$shard" $ORDEAL_RUN
+                    ordeal audit --seed "$JOB" --shard "$shard/$SHARDS" --out "$night/shard-$shard" $ORDEAL_AUDIT
                     exit
                   fi
                   for shard in $(seq "$SHARDS"); do

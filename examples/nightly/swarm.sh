@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # A night on a Docker Swarm, one shard on each machine. Call it on a manager, in a folder where ordeal is installed.
 # It fails when a shard found something or did not come back. Ctrl-C ends the night and reports the shards that are back.
-# usage: swarm.sh IMAGE [what follows "ordeal run"; default: ordeal.yaml --for 2h]
+# usage: swarm.sh IMAGE [what follows "ordeal audit"; default: ordeal.yaml --for 2h]
 # variables: SHARDS (one for each machine), DEADLINE_SECONDS (three hours), OUT (a new folder in .ordeal)
 set -euo pipefail
 PATH=$PWD/node_modules/.bin:$PATH
 command -v ordeal >/dev/null || { echo "ordeal is not installed; run npm ci" >&2; exit 69; }
-image=${1:?usage: swarm.sh IMAGE [what follows \"ordeal run\"]}
+image=${1:?usage: swarm.sh IMAGE [what follows \"ordeal audit\"]}
 shift
 [ $# -gt 0 ] || set -- ordeal.yaml --for 2h
 seed=$(date -u +%Y%m%d-%H%M%S)-$$
@@ -19,7 +19,7 @@ shards=${SHARDS:-${#machines[@]}}
 # The runs come back through the log of the service, so the machines need no common disk. The task ends with 0 whatever it found,
 # because Swarm starts a failed job again.
 # shellcheck disable=SC2016
-task='mkdir /out; ordeal run --out /out "$@" >&2; tar -cz -C /out . | base64 -w 8000'
+task='mkdir /out; ordeal audit --out /out "$@" >&2; tar -cz -C /out . | base64 -w 8000'
 
 # usage: collect SHARD; fails while the shard is worth waiting for.
 collect() {

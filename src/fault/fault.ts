@@ -8,13 +8,13 @@
  * after a `begin` that rejected or was given up on.
  */
 import type { z } from 'zod';
+import type { FaultFamily } from '../base/claims.ts';
 import type { Importable } from '../base/imports.ts';
 import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { Clock } from '../base/time.ts';
 import type { FaultRecord, Forgettable } from '../history/event.ts';
 import type { Capability, Cluster } from '../runtime/cluster.ts';
-import type { FaultAuditTraits } from './audit-traits.ts';
 import type { AwaitedState } from './awaited-state.ts';
 import type { LinkTable } from './link-table.ts';
 
@@ -55,6 +55,28 @@ export interface FaultKind extends Importable {
   readonly audit?: FaultAuditTraits;
   /** How `ordeal doctor` tries the fault, where the default parameters would not show an effect within 0.7 s. */
   readonly trial?: { readonly parameters?: Parameters; readonly forMs?: number };
+}
+
+/** A kind that declares none of this is audited with its defaults. */
+export interface FaultAuditTraits {
+  /** @default derived from `holds` and `forgets` */
+  readonly family?: FaultFamily;
+  /** 1 for cheap faults that often reveal bugs, 3 for those that seldom do. @default 2 */
+  readonly rank?: 1 | 2 | 3;
+  /** Ways to inject it, the most revealing first. @default the default target and parameters */
+  readonly variants?: readonly FaultVariant[];
+  /** Whether it must be the only fault of its episode. @default true if it destroys data */
+  readonly isExclusive?: boolean;
+  /** A kind that must be injected before this one. */
+  readonly after?: string;
+}
+
+export interface FaultVariant {
+  readonly target?: string;
+  readonly parameters?: Parameters;
+  /** A typical duration, for a store that fails over within a second. @default 1500 */
+  readonly forMs?: number;
+  readonly when?: AwaitedState;
 }
 
 /** Plain JSON: parameters are part of the plan. */

@@ -4,7 +4,6 @@
 import { type FaultFamily, faultFamilies } from '../base/claims.ts';
 import { groupBy } from '../base/group-by.ts';
 import { enumerate } from '../base/text.ts';
-import type { RunRecord } from './record.ts';
 
 export interface NamedFault {
   readonly kind: string;
@@ -22,7 +21,11 @@ export interface RunScope {
   readonly command: string | null;
 }
 
-export type Scoped = Pick<RunRecord, 'scope' | 'untouched'>;
+/** Part of a `RunRecord`. */
+export interface Scoped {
+  readonly scope?: RunScope;
+  readonly untouched?: readonly string[];
+}
 
 /** One or two lines for each system. Pass only runs that reached a result. */
 export function scopeInWords(runs: readonly Scoped[]): readonly string[] {

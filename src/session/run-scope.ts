@@ -4,7 +4,7 @@
 import { groupBy } from '../base/group-by.ts';
 import { orElse } from '../base/or-else.ts';
 import { shellWord } from '../base/text.ts';
-import { familyOf } from '../fault/audit-traits.ts';
+import { familyOf } from '../fault/family.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
 import type { FaultWindow } from '../history/history.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';

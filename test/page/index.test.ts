@@ -3,8 +3,10 @@
  */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { latestAudits } from '../../src/report/audit/merge.ts';
 import type { IndexData } from '../../src/report/many-runs/data.ts';
 import { indexHtml } from '../../src/report/many-runs/many-runs.ts';
+import { auditRecord, lostWrites } from '../report/audit-records.ts';
 import { indexOf, lostWrite, staleRead, type Told, told, unfinished } from '../report/many-runs/runs.ts';
 import { type OpenOptions, settled, useBrowser } from './browser.ts';
 
@@ -300,4 +302,16 @@ test('versions stand side by side, and a click on a gap shows a command that tri
   expect(await words(page, '#gaps code')).toBe(
     'npx ordeal run etcd --workload g-set --nemesis kill-by-role --episodes 10',
   );
+});
+
+test('an audit shows the state of each guarantee, its findings as text, and what changed', async () => {
+  const audits = latestAudits([
+    auditRecord(),
+    auditRecord({ startedAt: '2027-01-02T00:00:00Z', findings: [lostWrites] }),
+  ]);
+  await using opened = await openIndex({ ...week, audits });
+  const cells = (state: string) => opened.page.locator(`#audit td[data-state="${state}"]`);
+  expect(await Promise.all(['held', 'violated', 'not claimed'].map(state => cells(state).count()))).toEqual([1, 1, 2]);
+  expect(await cells('violated').innerText()).toContain(lostWrites.title);
+  expect(await cells('violated').locator('.tag').innerText()).toContain('held');
 });

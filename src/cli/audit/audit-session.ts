@@ -60,6 +60,8 @@ async function planAudits(target: string | undefined, flags: AuditFlags): Promis
   const file = await readRequest(target, { over, profile: flags.profile, names: flags.case ?? [] });
   if (flags.shard && file.request.seed === undefined)
     throw conflict('--shard requires --seed', 'give every shard the same seed: --seed "$CI_PIPELINE_ID"');
+  if ((flags.episodes ?? Infinity) < shard.count)
+    throw conflict(`${flags.episodes} episodes are too few for ${shard.count} shards`, 'increase --episodes');
   const { seed = freshSeed() } = file.request;
   const subjects = await subjectsOf(file, { seed, areChosen: flags.case !== undefined });
   const earlier = earlierAudits(flags, seed);

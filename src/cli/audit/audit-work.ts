@@ -3,18 +3,19 @@
  */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { formatVersion } from '../../base/format-version.ts';
 import { reasonOf } from '../../base/host-error.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
 import { isRoutine } from '../../outcome/verdict.ts';
 import { latestAudits } from '../../report/audit/merge.ts';
 import type { AuditReport } from '../../report/audit/schema.ts';
-import { writeAudit } from '../../report/audit/stored.ts';
+import { auditFile } from '../../report/audit/stored.ts';
 import { auditText } from '../../report/audit/terminal.ts';
 import { findingInWords } from '../../report/audit/words.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { showHours } from '../../report/many-runs/show.ts';
-import { makeOutput } from '../../run/run-directory.ts';
+import { makeOutput, writeJson } from '../../run/run-directory.ts';
 import type { Audit } from '../../session/audit/audit.ts';
 import type { Subject } from '../../session/audit/subject.ts';
 import { hostCapabilities } from '../../session/audit/survey/capabilities.ts';
@@ -113,7 +114,7 @@ async function begin({ subject, start }: PendingAudit, session: Session): Promis
           session.timeIsUp,
         );
         if (!outcome) return 'the audit ended before it was probed';
-        if (outcome.got === 'pass' || outcome.got === 'limit') return null;
+        if (outcome.asExpected) return null;
         return `a probe without faults did not pass (${outcome.error?.message.split('\n')[0] ?? outcome.verdict.title})`;
       },
     });
@@ -137,7 +138,7 @@ async function runAudit(audit: Audit, session: Session): Promise<void> {
   const told = new Set<string>();
   const save = (): void => {
     try {
-      writeAudit(flags.out, audit.record);
+      writeJson(auditFile(flags.out, audit.record), { version: formatVersion, ...audit.record });
     } catch (error) {
       shown.notice(`the audit could not be saved: ${reasonOf(error)}`);
     }
@@ -153,7 +154,7 @@ async function runAudit(audit: Audit, session: Session): Promise<void> {
       const { got, name, verdict } = outcome;
       session.runs.push({ ...callRun(outcome), group: name });
       save();
-      if (flags.bail && got === 'fail') session.enough.abort();
+      if (flags.bail && outcome.blocking.length > 0) session.enough.abort();
       const isNews = !isRoutine(got) && !told.has(verdict.title);
       told.add(verdict.title);
       const found = news.map(finding => `found on ${name}: ${findingInWords(finding)}\n`).join('');

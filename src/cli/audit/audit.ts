@@ -41,7 +41,7 @@ group('Budget:', 'jobs', 'shard', 'regressions', 'retry-errors')
     'start episodes until this time has passed, not counting image builds (default: 10m)',
     durationMs,
   )
-  .option('--episodes <count>', 'start at most this many episodes per system and shard', wholeNumber(1, 1e6))
+  .option('--episodes <count>', 'start at most this many episodes per system, over all shards', wholeNumber(1, 1e6))
   .option('--bail', 'stop at the first violation of a claim, without shrinking it');
 group('Search:', 'slower', 'timeout')
   .option('-w, --workload <name>', 'try only this workload; repeatable', collect)

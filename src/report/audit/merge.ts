@@ -6,7 +6,6 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { sum } from '../../base/sum.ts';
-import { runDirectory } from '../../run/run-directory.ts';
 import { runAgain } from '../commands.ts';
 import { matrixOf } from './matrix.ts';
 import type { AuditRecord, AuditReport, StoredAudit } from './schema.ts';
@@ -37,8 +36,8 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
   const { out: _, ...first } = present(shards.at(-1));
   const findings = shards.flatMap(({ out, findings: own }) =>
     own.map(finding => {
-      const { plan, minimalPlan } = runDirectory(join(out, 'runs', finding.run));
-      return { ...finding, command: runAgain(shownPath(finding.plan.isShrunk ? minimalPlan : plan)) };
+      const plan = join(out, 'runs', finding.run, finding.plan.isShrunk ? 'minimal-plan.json' : 'plan.json');
+      return { ...finding, command: runAgain(shownPath(plan)) };
     }),
   );
   const merged = {

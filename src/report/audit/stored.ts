@@ -4,19 +4,16 @@
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { formatVersion } from '../../base/format-version.ts';
-import { writeJson } from '../../run/run-directory.ts';
 import { findRecords } from '../many-runs/find-runs.ts';
 import { readJsonFile } from '../many-runs/read-files.ts';
 import { type AuditRecord, auditRecordSchema, type StoredAudit } from './schema.ts';
 
-export function writeAudit(out: string, record: AuditRecord): void {
-  const { name, seed, shard, startedAt } = record;
+export function auditFile(out: string, { name, seed, shard, startedAt }: AuditRecord): string {
   const digest = createHash('sha256')
     .update(JSON.stringify([name, seed, shard]))
     .digest('hex')
     .slice(0, 8);
-  writeJson(join(out, `audit-${startedAt.replace(/\D/g, '')}-${digest}.json`), { version: formatVersion, ...record });
+  return join(out, `audit-${startedAt.replace(/\D/g, '')}-${digest}.json`);
 }
 
 /** Takes records, or directories to search for them. */

@@ -54,12 +54,13 @@ export class Audit {
   private readonly strikes = new Map<string, number>();
   private investigations: Promise<void> = Promise.resolve();
   private failedStarts = 0;
-  private drawn = 0;
+  private nextNumber: number;
 
   constructor(subject: Subject, survey: Survey, record: AuditRecord) {
     this.subject = subject;
     this.survey = survey;
     this.record = record;
+    this.nextNumber = record.shard.index;
     this.planner = new Planner(survey.space, Random.fromSeed(record.seed), record.shard);
   }
 
@@ -67,7 +68,8 @@ export class Audit {
     const episode = this.planner.next();
     if (!episode) return null;
     const { seed, shard, name } = this.record;
-    const number = shard.index + shard.count * this.drawn++;
+    const number = this.nextNumber;
+    this.nextNumber += shard.count;
     const needsOverlay = episode.moves.some(({ kind }) => this.survey.overlayKinds.has(kind));
     const { plan, ...objects } = await planEpisode(this.subject, episode, {
       seed: `${seed}-${number}`,
@@ -83,7 +85,7 @@ export class Audit {
     const unwanted = AbortSignal.any([options.timeIsUp, this.stop.signal]);
     const running: Promise<void>[] = [];
     try {
-      while (!unwanted.aborted && this.drawn < options.mostEpisodes) {
+      while (!unwanted.aborted && this.nextNumber <= options.mostEpisodes) {
         const next = await this.draw();
         if (!next) break;
         const { episode, each } = next;

@@ -18,7 +18,7 @@ import { guaranteesOf } from './survey/workloads.ts';
 
 export function tallyEpisode(record: AuditRecord, outcome: CaseOutcome): void {
   const { plan, run, got, verdict, directory } = outcome;
-  if (got === 'interrupted') return;
+  if (outcome.end === 'interrupted' && !isConclusive(got)) return;
   record.episodes++;
   const scope = run?.record?.scope;
   for (const fault of record.faults) if (plan.schedule.some(({ kind }) => kind === fault.kind)) fault.episodes++;

@@ -4,7 +4,7 @@
 import { present } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import { Random } from '../../../base/random.ts';
-import { familyOf } from '../../../fault/audit-traits.ts';
+import { familyOf } from '../../../fault/family.ts';
 import { type FaultKind, lengthOf, type Parameters, type ScheduledFault } from '../../../fault/fault.ts';
 import { faultKind, faultKinds, requireCapabilities } from '../../../fault/kinds/catalogue.ts';
 import { scheduleOf } from '../../../fault/schedule.ts';

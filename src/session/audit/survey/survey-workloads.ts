@@ -36,6 +36,7 @@ export async function surveyWorkloads(
     // One client and no faults: a failure then shows a misunderstanding rather than a bug in replication.
     const quiet = {
       concurrency: '1',
+      thresholds: [],
       timeLimit: '1s',
       convergeWithin: '2s',
       ...(request.bin !== undefined && { nodes: 1, timeout: '1s' }),

@@ -4,7 +4,7 @@
 import { unknownName } from '../../../base/by-name.ts';
 import { OrdealError } from '../../../base/errors.ts';
 import { faultNames } from '../../../config/claims.ts';
-import { familyOf } from '../../../fault/audit-traits.ts';
+import { familyOf } from '../../../fault/family.ts';
 import { faultKind } from '../../../fault/kinds/catalogue.ts';
 import type { AuditRecord } from '../../../report/audit/schema.ts';
 import type { PlannedRun } from '../../../run/plan.ts';

@@ -1,0 +1,59 @@
+/**
+ * The cases of the blind benchmark. Each is a configuration with a system, its settings and its claims, and nothing else.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { parse } from 'yaml';
+import { subjectOf } from '../../build/session/audit/subject.js';
+import { storeOf, toyBugs } from '../../build/system/toy/bugs.js';
+
+const folder = new URL('../../test/toggles/', import.meta.url);
+const healthy = [
+  'toy',
+  'redis',
+  'memcached',
+  'postgres',
+  'mariadb',
+  'etcd',
+  'memcached-ring',
+  'redis-cluster',
+  'consul',
+  'mongodb',
+];
+
+export async function allCases() {
+  const files = readdirSync(folder).toSorted((one, other) => one.localeCompare(other, 'en', { numeric: true }));
+  return [
+    ...toyBugs.map(planted),
+    ...(await Promise.all(files.map(toggle))),
+    ...healthy.map(system => ({ group: 'healthy', name: system, seconds: 600, configuration: { system } })),
+  ];
+}
+
+function planted({ name, needs, workload }) {
+  return {
+    group: needs ? 'rare' : 'planted',
+    name,
+    seconds: needs ? 900 : 120,
+    configuration: { system: 'toy', bug: name },
+    // `run` would otherwise choose the workload and the nemesis that reveal the bug.
+    runFlags: ['--workload', storeOf(workload) === 'raft' ? 'lin-kv' : 'g-set', '--nemesis', 'swarm'],
+  };
+}
+
+/** The bad half is held to the claims of the good half, so that the bad setting cannot excuse what it breaks. */
+async function toggle(file) {
+  const { cases, ...common } = parse(readFileSync(new URL(file, folder), 'utf8'));
+  const [bad, good] = cases.map(each => {
+    const { system, consistency } = { ...common, ...each };
+    // `adds` is a client mode that was made for one bug.
+    const { adds: _, ...settings } = { ...common.settings, ...each.settings };
+    return {
+      system,
+      consistency,
+      settings: Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, String(value)])),
+    };
+  });
+  const { claims } = await subjectOf('', { system: good.system, settings: good.settings });
+  const seconds = bad.system === 'etcd' && bad.settings.version ? 1200 : 600;
+  return { group: 'toggles', name: file.replace('.yaml', ''), seconds, configuration: { ...bad, claims } };
+}

@@ -1,0 +1,96 @@
+/**
+ * A violation inside the claims fails a run; one outside them is only observed.
+ */
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import type { ClaimException } from '../../src/base/claims.ts';
+import { planRun } from '../../src/config/plan/plan-run.ts';
+import { policyOf } from '../../src/config/policy.ts';
+import { parseRunFile } from '../../src/config/run-file.ts';
+import { defaultPolicy } from '../../src/outcome/policy.ts';
+import type { RunRecord } from '../../src/outcome/record.ts';
+import { decideRun } from '../../src/outcome/run.ts';
+import { policySchema, recordSchema } from '../../src/outcome/schemas.ts';
+import { type NamedFault, scopeInWords } from '../../src/outcome/scope.ts';
+import { descriptionOf, listSystems } from '../../src/system/catalogue.ts';
+
+const kill: NamedFault = { kind: 'kill', family: 'crash' };
+const pause: NamedFault = { kind: 'pause', family: 'pause' };
+
+function recordWith(ids: readonly string[], faults: readonly NamedFault[], effective = 1): RunRecord {
+  const applicable = { workloads: ['lin-kv', 'g-set'], faults: [kill, pause] };
+  return {
+    end: 'complete',
+    problems: ids.map(id => ({
+      kind: 'violation',
+      id,
+      signature: `${id}:lin-kv`,
+      aliases: [],
+      isTimeDependent: false,
+      title: id,
+      messages: [],
+    })),
+    scope: {
+      system: 's',
+      workload: 'lin-kv',
+      faults: faults.map(fault => ({ ...fault, effective })),
+      applicable,
+      command: 'COMMAND',
+    },
+  };
+}
+
+test.each<[string[], NamedFault[], Partial<ClaimException>, string[]]>([
+  [['lost-write', 'stale-read'], [kill], {}, []],
+  [['lost-write'], [kill], { under: ['kill'] }, []],
+  [['lost-write'], [pause], {}, ['lost-write']],
+  [['lost-write'], [], {}, ['lost-write']],
+  [['lost-write'], [kill], { workloads: ['g-set'] }, ['lost-write']],
+  [['lost-write', 'phantom', 'node-died'], [kill], {}, ['phantom', 'node-died']],
+  [['lost-write', 'stale-read'], [kill], { guarantees: ['consistency'] }, ['lost-write']],
+])('%j under %j, except %j, fails with %j', (ids, faults, changes, failing) => {
+  const claims = { except: [{ guarantees: ['durability'], under: ['crash'], reason: 'in memory', ...changes }] };
+  const { blocking, observed, exit, isClean } = decideRun(
+    recordSchema.parse(recordWith(ids, faults)),
+    policySchema.parse({ ...defaultPolicy, claims }),
+  );
+  expect(blocking.map(({ id }) => id)).toEqual(failing);
+  expect(observed).toHaveLength(ids.length - failing.length);
+  expect({ exit, isClean }).toEqual({ exit: failing.length > 0 ? 1 : 0, isClean: false });
+});
+
+test('a run uses the claims of its configuration, but not those of a built-in store', async () => {
+  const claimsOf = async (text: string) =>
+    policyOf(await planRun(parseRunFile(`system: memcached\n${text}`, 'o.yaml', { environment: {} }).request)).claims;
+  expect(await claimsOf('')).toBeUndefined();
+  const text = 'claims: {except: [{guarantees: durability, under: crash, reason: r}]}';
+  expect(await claimsOf(text)).toEqual({ except: [{ guarantees: ['durability'], under: ['crash'], reason: 'r' }] });
+  await expect(claimsOf(text.replace('crash', 'crush'))).rejects.toMatchObject({
+    code: 'UNKNOWN_FAULT',
+    place: { line: 2 },
+  });
+  for (const wrong of [text.replace('durability', 'speed'), text.replace('crash', '[]'), 'claims: weak'])
+    await expect(claimsOf(wrong)).rejects.toMatchObject({ code: 'INVALID_CONFIGURATION' });
+});
+
+test('no setting of a built-in store adds an exception to its claims', () => {
+  for (const store of listSystems().flatMap(({ name }) => descriptionOf({ name, bugs: [] }) ?? [])) {
+    const exceptionsWith = (settings: object) => [...(store.claims?.(store.settings.parse(settings)).except ?? [])];
+    for (const [key, schema] of Object.entries(store.settings.shape)) {
+      const inner: unknown = schema instanceof z.ZodDefault ? schema.unwrap() : schema;
+      for (const value of inner instanceof z.ZodEnum ? inner.options : [])
+        expect(exceptionsWith({})).toEqual(expect.arrayContaining(exceptionsWith({ [key]: value })));
+    }
+  }
+});
+
+test('the scope of several runs counts only faults that took effect, and services that no run touched', () => {
+  const runs = [
+    { ...recordWith([], [kill]), untouched: ['proxy', 'etcd'] },
+    { ...recordWith([], [pause], 0), untouched: ['etcd'] },
+  ];
+  expect(scopeInWords(runs)).toEqual([
+    'tested: lin-kv under kill',
+    'not tested: faults (pause); workloads (g-set); services without requests or faults (etcd). Run: COMMAND',
+  ]);
+});

@@ -1,0 +1,44 @@
+/** Audit records for tests of the reports. */
+import type { AuditFinding, StoredAudit } from '../../src/report/audit/schema.ts';
+
+export const lostWrites: AuditFinding = {
+  ...{
+    signature: 'lost-write:g-set',
+    title: '<b>Lost</b> | writes',
+    status: 'violated',
+    guarantee: 'durability',
+    workload: 'g-set',
+  },
+  ...{ kinds: ['pause'], families: ['pause'], episodes: 1, afterSeconds: 3, run: 'r1', rate: { failed: 2, runs: 3 } },
+  plan: { size: '1 fault', isShrunk: true },
+};
+
+export function auditRecord(changes: Partial<StoredAudit> = {}): StoredAudit {
+  return {
+    ...{
+      out: 'out',
+      name: 'store',
+      seed: '1',
+      shard: { index: 1, count: 1 },
+      startedAt: '2027-01-01T00:00:00Z',
+      seconds: 9,
+      episodes: 2,
+    },
+    claims: { except: [{ guarantees: ['durability'], under: ['crash'], reason: 'in memory' }] },
+    workloads: [{ name: 'g-set', consistency: null, episodes: 2, unavailable: null }],
+    faults: [
+      { kind: 'kill', family: 'crash', episodes: 1, effective: 1, unavailable: null },
+      { kind: 'pause', family: 'pause', episodes: 1, effective: 3, unavailable: null },
+      { kind: 'clock', family: 'clock', episodes: 0, effective: 0, unavailable: 'no libfaketime' },
+    ],
+    held: (['durability', 'recovery'] as const).map(guarantee => ({
+      guarantee,
+      family: 'pause',
+      episodes: 1,
+      operations: 100,
+      faults: 3,
+    })),
+    ...{ findings: [], inconclusive: [], notes: [], baseline: null },
+    ...changes,
+  };
+}

@@ -1,0 +1,41 @@
+/**
+ * The matrix of an audit, merged over shards and compared with the audit before.
+ */
+import { expect, test } from 'vitest';
+import { latestAudits } from '../../src/report/audit/merge.ts';
+import type { StoredAudit } from '../../src/report/audit/schema.ts';
+import { auditRecord, lostWrites } from './audit-records.ts';
+
+function cellsOf(...records: readonly StoredAudit[]) {
+  return Object.fromEntries(
+    latestAudits(records).flatMap(({ cells }) => cells.map(cell => [`${cell.guarantee} ${cell.family}`, cell])),
+  );
+}
+
+test('a cell holds only with evidence, and says why it is untested or not claimed', () => {
+  expect(cellsOf(auditRecord())).toMatchObject({
+    'durability pause': { state: 'held', episodes: 1, operations: 100, faults: 3 },
+    'consistency pause': { state: 'untested' },
+    'durability crash': { state: 'not claimed', reason: 'in memory' },
+    'durability clock': { state: 'untested', reason: 'no libfaketime' },
+  });
+});
+
+test('shards add up, each once, and a violation in one outweighs the passes of the others', () => {
+  const first = auditRecord({ shard: { index: 1, count: 2 } });
+  const second = auditRecord({ shard: { index: 2, count: 2 }, findings: [lostWrites], out: 'second' });
+  expect(cellsOf(first, second, first)).toMatchObject({
+    'recovery pause': { episodes: 2 },
+    'durability pause': { state: 'violated', was: null },
+  });
+  expect(latestAudits([first, second])[0]?.findings[0]?.command).toContain('second/runs/r1/minimal-plan.json');
+});
+
+test('a later audit replaces an earlier one, even with the same seed, and shows what changed', () => {
+  expect(
+    cellsOf(auditRecord({ findings: [lostWrites] }), auditRecord({ startedAt: '2027-01-02T00:00:00Z' })),
+  ).toMatchObject({
+    'durability pause': { state: 'held', was: 'violated', episodes: 1 },
+    'recovery pause': { state: 'held', was: null },
+  });
+});

@@ -1,0 +1,91 @@
+/**
+ * `ordeal audit` from the command line, on a real process that keeps a set in memory.
+ */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { callSchema } from '../../../src/report/call/call.ts';
+import { Workplace } from '../../promises/ordeal.ts';
+
+const node = `
+const elements = [];
+require('node:readline').createInterface(process.stdin).on('line', line => {
+  const { src, dest, body } = JSON.parse(line);
+  if (body.type === 'add') elements.push(body.element);
+  const reply = { type: body.type + '_ok', in_reply_to: body.msg_id, ...(body.type === 'read' && { value: elements }) };
+  console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+});`;
+
+function project(): Workplace {
+  const place = new Workplace();
+  const claims = { except: [{ guarantees: 'durability', under: 'crash', reason: 'in memory' }] };
+  writeFileSync(join(place.out, 'set.cjs'), node);
+  writeFileSync(
+    join(place.out, 'ordeal.yaml'),
+    JSON.stringify({ bin: 'node set.cjs', nodes: 1, rate: 50, 'converge-within': '1s', claims }),
+  );
+  return place;
+}
+
+const audit = ['audit', '-w', 'g-set', '--fault', 'kill', '--jobs', '3', '--seed', '1', '--json'];
+
+function resultOf({ stdout }: { readonly stdout: string }) {
+  const call = callSchema.parse(JSON.parse(stdout));
+  const [report] = call.audits ?? [];
+  return {
+    ...call,
+    report,
+    cells: Object.fromEntries((report?.cells ?? []).map(cell => [`${cell.guarantee} ${cell.family}`, cell])),
+  };
+}
+
+test('a loss outside the claims is observed; under the strong claim it fails and becomes a regression plan', async () => {
+  using place = project();
+  const first = resultOf(
+    await place.ordeal(...audit, '--episodes', '2', '--reporter', 'junit', '--reporter', 'markdown=summary.md'),
+  );
+  expect(first).toMatchObject({
+    exit: 0,
+    report: { findings: [{ status: 'observed', kinds: ['kill'] }] },
+    cells: {
+      'durability none': { state: 'held' },
+      'durability crash': { state: 'not claimed' },
+      'durability pause': { state: 'untested' },
+    },
+  });
+  const merged = await place.ordeal('report', '.ordeal', '--exit-code', '--format', 'text');
+  expect(merged.exit).toBe(0);
+  const files = ['junit.xml', 'summary.md', '.ordeal/audit.html'].map(file =>
+    readFileSync(join(place.out, file), 'utf8'),
+  );
+  for (const text of [first.scope?.join(), merged.stdout, ...files]) expect(text).toContain('ordeal audit ordeal.yaml');
+
+  const second = resultOf(
+    await place.ordeal(...audit, '--episodes', '2', '--claims', 'strong', '--bail', '--regressions', 'kept'),
+  );
+  expect(second).toMatchObject({ exit: 1, cells: { 'durability crash': { state: 'violated', was: 'not claimed' } } });
+  expect(readdirSync(join(place.out, 'kept'))).toHaveLength(1);
+}, 180_000);
+
+test('Ctrl-C keeps the results', async () => {
+  using place = project();
+  const child = place.start(...audit);
+  const out = join(place.out, '.ordeal');
+  await expect
+    .poll(() => existsSync(out) && readdirSync(out).some(name => name.startsWith('audit-')), { timeout: 60_000 })
+    .toBe(true);
+  child.kill('SIGINT');
+  const { exit, report } = resultOf(await child);
+  expect(exit).toBe(130);
+  expect(report?.episodes).toBeGreaterThan(0);
+  expect(existsSync(join(out, 'audit.html'))).toBe(true);
+  expect(await place.survivors()).toEqual([]);
+}, 120_000);
+
+test.each(['--fault crush', '--baseline nowhere', '--shard 1/2', 'redis -w queue'])(
+  'audit %s is a usage error',
+  async words => {
+    using place = new Workplace();
+    expect((await place.ordeal('audit', ...words.split(' '))).exit).toBe(64);
+  },
+);

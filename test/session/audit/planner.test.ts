@@ -1,0 +1,171 @@
+/**
+ * What an audit tries, and in which order. Nothing is started: the survey assumes an ideal host.
+ */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { present } from '../../../src/base/assert.ts';
+import { Random } from '../../../src/base/random.ts';
+import { planRun } from '../../../src/config/plan/plan-run.ts';
+import { planSchema } from '../../../src/config/plan/schema.ts';
+import type { RunRequest } from '../../../src/config/request.ts';
+import { parseRunFile } from '../../../src/config/run-file.ts';
+import type { FaultKind } from '../../../src/fault/fault.ts';
+import { checkSchedule } from '../../../src/fault/kinds/catalogue.ts';
+import { describeSystem } from '../../../src/run/plan.ts';
+import { requirePossible } from '../../../src/run/run.ts';
+import { Planner } from '../../../src/session/audit/planner/planner.ts';
+import type { Episode } from '../../../src/session/audit/planner/space.ts';
+import { planEpisode, subjectOf } from '../../../src/session/audit/subject.ts';
+import { survey, type SurveyOptions } from '../../../src/session/audit/survey/survey.ts';
+import { listSystems } from '../../../src/system/catalogue.ts';
+
+async function surveyed(request: RunRequest, options: SurveyOptions = {}) {
+  const subject = await subjectOf('', { seed: '1', ...request });
+  return { subject, ...(await survey(subject, options)) };
+}
+
+function draw(planner: Planner, count: number, featuresOf: (episode: Episode) => string[] = () => []): Episode[] {
+  return Array.from({ length: count }, () => {
+    const episode = present(planner.next());
+    planner.learn(episode, featuresOf(episode));
+    return episode;
+  });
+}
+
+const kindsOf = ({ schedule }: Pick<Episode, 'schedule'>) => [...new Set(schedule.map(({ kind }) => kind))];
+const seeded = Random.fromSeed(1);
+const etcd = await surveyed({ system: 'etcd' });
+const etcdKinds = new Set(etcd.space.moves.map(({ kind }) => kind));
+const singleCount = etcdKinds.size + etcd.space.workloads.length;
+
+test.each([1, 3])('with %i shards, every workload and fault kind is tried before any are combined', count => {
+  const singles = Array.from({ length: count }, (_, at) =>
+    draw(new Planner(etcd.space, seeded, { index: at + 1, count }), Math.ceil((singleCount - at) / count)),
+  ).flat();
+  expect(new Set(singles.flatMap(kindsOf))).toEqual(etcdKinds);
+  expect(new Set(singles.map(({ workload }) => workload))).toEqual(new Set(etcd.space.workloads));
+  expect(singles.map(kindsOf).filter(kinds => kinds.length > 1)).toEqual([['backup', 'restore']]);
+});
+
+test('the most revealing faults come first, and later episodes vary every dimension', () => {
+  const episodes = draw(new Planner(etcd.space, seeded), singleCount + 50);
+  expect(episodes.slice(0, 6).flatMap(kindsOf)).toEqual(['partition', 'kill', 'pause', 'power-loss']);
+  expect(new Set(episodes.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 5]));
+  for (const key of ['load', 'stretch', 'keys', 'valueBytes'] as const)
+    expect(new Set(episodes.map(episode => episode[key])).size, key).toBe(3);
+  expect(new Set(episodes.map(({ tuning }) => tuning['snapshot-count']))).toEqual(new Set([undefined, '10', '200']));
+});
+
+test('what the user fixes is not varied', async () => {
+  const request = { system: 'etcd', nodes: 3, rate: 50, settings: { 'snapshot-count': '77' } };
+  const { space } = await surveyed(request, { workloads: ['g-set'], faults: ['pause', 'flap'] });
+  expect(space).toMatchObject({ nodeCounts: [3], loads: ['usual'], workloads: [{ name: 'g-set' }] });
+  expect(space.tuning).not.toHaveProperty('snapshot-count');
+  expect(new Set(space.moves.map(({ kind }) => kind))).toEqual(new Set(['pause', 'flap']));
+});
+
+test.each<[RunRequest, RunRequest]>([
+  [{ bug: ['forgetful'] }, { bug: ['double-apply'] }],
+  [{ bug: ['resurrect'] }, { bug: ['counter-drift'] }],
+  [{ system: 'mariadb' }, { system: 'mariadb', settings: { flush: '2' } }],
+  [
+    { system: 'etcd', settings: { version: '3.5.2' } },
+    { system: 'etcd', settings: { version: '3.5.5' } },
+  ],
+])('the planner cannot tell %j from %j', async (one, other) => {
+  expect(JSON.stringify((await surveyed(one)).space)).toBe(JSON.stringify((await surveyed(other)).space));
+});
+
+test.each(listSystems().flatMap(({ name }) => (name === 'bin' ? [] : [name])))(
+  'episodes of %s are plans that can be stored and run',
+  async system => {
+    const { subject, space, overlayKinds } = await surveyed({ system });
+    for (const episode of draw(new Planner(space, seeded, { index: 1, count: 6 }), 12)) {
+      const planned = await planEpisode(
+        subject,
+        episode,
+        kindsOf(episode).some(kind => overlayKinds.has(kind)) ? { network: 'overlay' } : {},
+      );
+      requirePossible(planned);
+      checkSchedule(planned.plan.schedule, planned.plan.nodes);
+      expect(describeSystem(planSchema.parse(planned.plan))).toBe(system);
+    }
+  },
+);
+
+test('data is destroyed at most once per episode, and an unclaimed fault never hides another', async () => {
+  const { space } = await surveyed({ system: 'nats' });
+  let rare = 0;
+  fc.assert(
+    fc.property(fc.nat(), seed => {
+      for (const episode of draw(new Planner(space, Random.fromSeed(seed)), 120, () => [`${rare++}`])) {
+        const kinds = kindsOf(episode);
+        if (kinds.includes('wipe') || kinds.includes('replace-member')) expect(episode.schedule).toHaveLength(1);
+        if (kinds.includes('power-loss')) expect(kinds).toHaveLength(1);
+      }
+    }),
+    { numRuns: 2 },
+  );
+});
+
+test('a finding is not hunted again, and the audit ends when nothing is left', () => {
+  const planner = new Planner(etcd.space, seeded);
+  planner.avoid({ workload: 'lin-kv' });
+  planner.avoid({ kinds: ['kill'] });
+  const episodes = draw(planner, singleCount + 30);
+  expect(episodes.filter(({ workload }) => workload.name === 'lin-kv')).toEqual([]);
+  expect(episodes.filter(episode => kindsOf(episode).includes('kill'))).toHaveLength(1);
+  for (const { name } of etcd.space.workloads) planner.avoid({ workload: name });
+  expect(planner.next()).toBeNull();
+});
+
+test('the rest of the time goes where something unusual was seen', async () => {
+  const { space } = await surveyed({}, { workloads: ['lin-kv'] });
+  const hasFlap = (episode: Episode) => kindsOf(episode).includes('flap');
+  const flaps = (featuresOf?: (episode: Episode) => string[]) =>
+    draw(new Planner(space, seeded), 150, featuresOf).filter(hasFlap).length;
+  let rare = 0;
+  expect(flaps(episode => (hasFlap(episode) ? [`${rare++}`] : []))).toBeGreaterThan(2 * flaps());
+});
+
+test('a new fault kind is audited without declaring anything', async () => {
+  const reboot: FaultKind = { name: 'reboot', summary: '', holds: 'process', forgets: 'memory', prepare: () => null };
+  const { space } = await surveyed({ faults: [reboot] });
+  expect(space.moves).toContainEqual(expect.objectContaining({ kind: 'reboot', family: 'crash' }));
+});
+
+test('a fault that the host lacks is untested, with its reason', async () => {
+  const host = { capabilities: new Set(['kill'] as const), missing: new Map([['power', 'not root']] as const) };
+  const { faults, space } = await surveyed({ system: 'redis' }, { capabilitiesOf: async () => host });
+  expect(faults.find(({ kind }) => kind === 'power-loss')?.unavailable).toBe('not root');
+  expect(new Set(space.moves.map(({ kind }) => kind))).toEqual(new Set(['kill', 'restart-loop']));
+});
+
+test.each<[string, RunRequest]>([
+  ['bank', { system: 'postgres', settings: { isolation: 'read-committed' } }],
+  ['append', { system: 'cassandra', settings: { consistency: 'quorum' } }],
+  ['g-counter', { bin: 'node', workload: 'g-set' }],
+])('%s is left out where a correct store would fail it', async (name, request) => {
+  expect((await surveyed(request)).space.workloads.map(workload => workload.name)).not.toContain(name);
+});
+
+test('tuning sets environment variables of custom nodes, and must name a setting of a built-in store', async () => {
+  const text = 'system: {image: mine, nodes: 3, client: etcd}\ntuning: {SNAPSHOTS: [5]}';
+  const { subject, space } = await surveyed(parseRunFile(text, 'ordeal.yaml', { environment: {} }).request);
+  const { plan } = await planEpisode(
+    subject,
+    { ...present(new Planner(space, seeded).next()), tuning: { SNAPSHOTS: '5' } },
+    {},
+  );
+  expect(plan.system).toMatchObject({ described: { pods: { pod: { environment: { SNAPSHOTS: '5' } } } } });
+  await expect(surveyed({ system: 'etcd', tuning: { nope: ['1'] } })).rejects.toMatchObject({
+    code: 'UNKNOWN_SETTING',
+  });
+});
+
+test('a long swarm uses all of its faults', async () => {
+  const { plan } = await planRun({ nemesis: ['swarm'], timeLimit: '10m', seed: '1' });
+  expect(
+    new Set(plan.schedule.map(({ kind, target, parameters }) => JSON.stringify([kind, target, parameters]))).size,
+  ).toBe(8);
+});
