@@ -15,6 +15,7 @@ import { messageOf } from '../client.ts';
 import { type Answer, type Breach, type ClientProgram, isMessage, type Line, startProgram } from './program.ts';
 import { type Mood, ReferenceStore } from './reference-store.ts';
 import { type Address, type AnswerFate, Relay } from './relay.ts';
+import { passwordFromEnvironment } from '../declared-connection.ts';
 
 /** What is done to one operation: nothing; its answer is late or cut off; nobody listens; the store refuses, or says 500. */
 export type Trouble = 'none' | 'late' | 'cut' | 'nobody' | 'refuses' | 'unclear';
@@ -136,7 +137,9 @@ export class Sessions {
     const { processes, program, workload, clock } = this.options;
     const process = this.process++;
     const pipe = processes.spawn(`client-${process}`, program);
-    return await startProgram({ pipe, hello: { process, node: 'n1', workload, endpoints }, clock, lines });
+    const connection = { password: passwordFromEnvironment() };
+    const hello = { process, node: 'n1', workload, endpoints, nodes: { n1: endpoints }, connection };
+    return await startProgram({ pipe, hello, clock, lines });
   }
 
   private async attempt(

@@ -21,7 +21,7 @@ import type { OpenOptions, OpenSystem } from '../../../src/system/system.ts';
 import { makeCertificates, serverName } from '../../client/certificates.ts';
 import { type Mode, modes, password, pem, type SecuredServer, type Security, user } from './secured-server.ts';
 
-const quick = 'redis/mutual,postgres/mutual';
+const quick = 'postgres/mutual';
 
 interface Cell {
   readonly name: string;

@@ -62,24 +62,6 @@ export function traceOf({ operations, phases, faults, header: { nodes } }: Histo
   const isFinal = (op: Op) => op.call > (phases[0]?.index ?? Infinity);
   /** The last final response of each node. */
   const last = (f: string) => nodes.flatMap(node => ok(f).findLast(op => isFinal(op) && op.node === node) ?? []);
-  const isFollower = (f: string, node: string) => {
-    const finals = nodes.flatMap(name => all(f).findLast(op => isFinal(op) && op.node === name) ?? []);
-    const [leader, ...others] = finals.filter(op => op.outcome === 'ok');
-    const alternates = ok(f).some(first => {
-      const next = all(f).find(op => op.node === first.node && op.id > first.id);
-      return (
-        next?.outcome === 'ok' &&
-        ok(f).some(op => op.id > first.id && op.id < next.id) &&
-        !faults.some(({ begin, end }) => begin < next.return && end > first.call)
-      );
-    });
-    if (!leader || others.length > 0 || alternates) return false;
-    const isNewLeader = all(f).some(op => op.node === leader?.node && op.outcome === 'fail');
-    return (
-      finals.some(op => op.node === node && op.outcome === 'fail') &&
-      (isNewLeader || !ok(f).some(op => op.node === node))
-    );
-  };
   return {
     nodes,
     faults,
@@ -89,8 +71,7 @@ export function traceOf({ operations, phases, faults, header: { nodes } }: Histo
     last,
     /** Those that may have taken effect. */
     tried: (...names: string[]) => all(...names).filter(op => op.outcome !== 'fail'),
-    allRespond: (f: string) =>
-      last(f).length > 0 && nodes.every(node => last(f).some(op => op.node === node) || isFollower(f, node)),
+    allRespond: (f: string) => last(f).length > 0 && nodes.every(node => last(f).some(op => op.node === node)),
     wasKilled: (node: string | null, from: number, to: number) =>
       faults.some(
         ({ fault, begin, end }) => (node === null || fault.targets.includes(node)) && begin < to && end > from,

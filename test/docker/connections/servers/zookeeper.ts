@@ -3,6 +3,21 @@ import { zooKeeper } from '../../../../src/system/zookeeper/zookeeper.ts';
 import { withLines } from '../../conformance/server.ts';
 import { password, pem, user, type SecuredServer } from '../secured-server.ts';
 
+const netty = [
+  'buffer',
+  'codec',
+  'common',
+  'handler',
+  'resolver',
+  'transport',
+  'transport-classes-epoll',
+  'transport-native-epoll',
+  'transport-native-unix-common',
+];
+const jars = [...netty.map(part => `netty-${part}`), 'jctools-core', 'commons-cli'].map(
+  name => `/usr/share/java/${name}.jar`,
+);
+
 export const server: SecuredServer = {
   store: zooKeeper,
   configure:
@@ -23,7 +38,7 @@ export const server: SecuredServer = {
             ]
           : ['clientPort=2181'],
       })(builtIn, context),
-      environment: { ...builtIn.environment, CLASS_PATH: `${builtIn.environment?.['CLASS_PATH']}:/usr/share/java/*` },
+      environment: { ...builtIn.environment, CLASS_PATH: `${builtIn.environment?.['CLASS_PATH']}:${jars.join(':')}` },
     }),
   setup(security) {
     const digest = createHash('sha1').update(`${user}:${password}`).digest('base64');
