@@ -40,6 +40,12 @@ describe('flaws', () => {
 });
 
 describe('forgetting', () => {
+  test('a front end may forget when a node without clients is killed', () => {
+    const story = new Story('echo');
+    story.endFault(story.beginFault('kill', ['storage']));
+    expect(forgettingSpans(story.history(), { node: 'n1', heldIn: 'memory' })).toEqual([{ begin: 0, end: 1 }]);
+  });
+
   test('overlapping spans are merged, and stretches lie between them', () => {
     const story = new Story('echo');
     const first = story.beginFault('kill', ['n1']);

@@ -7,7 +7,7 @@
  */
 import { countWhile } from '../../base/bisect.ts';
 import type { NodeName } from '../../base/names.ts';
-import type { Forgettable } from '../../history/event.ts';
+import type { FaultRecord, Forgettable } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 
 /** Indexes of the history, both included. */
@@ -31,9 +31,17 @@ export function forgettingSpans(
   history: History,
   { node, heldIn }: { readonly node: NodeName | null; readonly heldIn: 'memory' | 'disk' },
 ): readonly Span[] {
+  const { nodes } = history.header;
+  // A node without clients, such as a storage server, may hold the data that any of the others shows.
+  const isBehind = (target: NodeName): boolean => nodes.length > 0 && !nodes.includes(target);
+  const concerns = ({ targets, forgets }: FaultRecord): boolean =>
+    node === null ||
+    targets.length === 0 ||
+    targets.includes(node) ||
+    (forgets !== undefined && targets.some(isBehind));
   const spans = history.faults
     .filter(({ fault }) => !harmless[heldIn].includes(fault.forgets))
-    .filter(({ fault }) => node === null || fault.targets.length === 0 || fault.targets.includes(node))
+    .filter(({ fault }) => concerns(fault))
     .toSorted((left, right) => left.begin - right.begin);
   const merged: Span[] = [];
   for (const { begin, end } of spans) {
