@@ -101,11 +101,6 @@ export function atFirstNode<S>(context: ClusterContext<S>): NodeContext<S> {
   return { ...context, node: present(context.nodes[0]) };
 }
 
-/** The node that a store means by this host: stores know their members by name or by address. */
-export function nodeKnownAs({ nodes, nodeAt }: ClusterContext<unknown>, host: string): NodeName | null {
-  return nodes.includes(host) ? host : nodeAt(host);
-}
-
 /** How to connect to this port of the node. */
 export function portOf(
   { endpoint, node, clock, signal, directory, connection }: NodeContext<unknown>,

@@ -1,5 +1,5 @@
 /**
- * The types from which the requests and answers of Kafka, Cassandra and ZooKeeper are made: numbers with the most significant byte
+ * The types from which the requests and answers of Kafka and ZooKeeper are made: numbers with the most significant byte
  * first, and texts, bytes and lists after their length.
  */
 import { ProtocolError } from './socket-connection.ts';
@@ -13,14 +13,6 @@ function written(length: number, write: (bytes: Buffer) => void): Buffer {
   const bytes = Buffer.alloc(length);
   write(bytes);
   return bytes;
-}
-
-/** Small numbers take one byte, be they negative or not. */
-export function varint(value: number): Buffer {
-  let rest = value < 0 ? -2 * value - 1 : 2 * value;
-  const bytes: number[] = [];
-  for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) bytes.push((rest % 0x80) + 0x80);
-  return Buffer.from([...bytes, rest]);
 }
 
 export const text = (value: string | null): Buffer =>
@@ -59,15 +51,6 @@ export class Reader {
 
   int64(): number {
     return Number(this.take(8).readBigInt64BE());
-  }
-
-  varint(): number {
-    let value = 0;
-    for (let unit = 1; ; unit *= 0x80) {
-      const byte = this.take(1).readUInt8();
-      value += (byte % 0x80) * unit;
-      if (byte < 0x80) return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
-    }
   }
 
   text(): string {

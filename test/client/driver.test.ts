@@ -2,8 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import manifest from '../../package.json' with { type: 'json' };
 import { amqpProtocol } from '../../src/client/amqp/amqp.ts';
-import { driver } from '../../src/client/driver.ts';
+import { driver, pinnedDriver, pinnedVersions } from '../../src/client/driver.ts';
 import { describedSystem } from '../../src/system/described/described.ts';
 import { contextOf } from './context.ts';
 
@@ -41,4 +42,12 @@ test('a missing driver is an error that says how to install it, and where', () =
       hint: `npm install no-such-driver, in ${folder}`,
     }),
   );
+});
+
+test("a pinned driver is the tested version, whichever one the user's project has", () => {
+  const own = join(folder, 'node_modules/mongodb');
+  mkdirSync(own, { recursive: true });
+  writeFileSync(join(own, 'index.js'), '');
+  expect(pinnedDriver('mongodb', folder)('package.json')).toMatchObject({ version: pinnedVersions.mongodb });
+  expect(manifest.optionalDependencies).toMatchObject(pinnedVersions);
 });

@@ -2,10 +2,9 @@
  * A read of everything returns all of it or fails, however the server splits its responses.
  */
 import { gzipSync } from 'node:zlib';
-import { deserialize, Long, serialize } from 'bson';
 import fc from 'fast-check';
+import { BSON } from 'mongodb';
 import { expect, test } from 'vitest';
-import { opcodes } from '../../src/client/cassandra/connection.ts';
 import { execute } from '../../src/client/cassandra/query.ts';
 import { keyValues } from '../../src/client/etcd/keys.ts';
 import { readToEnd } from '../../src/client/kafka/read-to-end.ts';
@@ -16,8 +15,10 @@ import { operations as nats } from '../../src/client/nats/client.ts';
 import { elementSubject } from '../../src/client/nats/streams.ts';
 import { bytes, int16, int32, int64, list, Reader, text } from '../../src/client/wire.ts';
 
+const { deserialize, Long, serialize } = BSON;
+const stream = { name: 'set', prefix: 'set.' };
 const read = { f: 'read', key: null, value: null };
-const connectionTo = respond => ({ ask: async request => respond(request) });
+const connectionTo = respond => ({ topic: 'ordeal', ask: async request => respond(request) });
 
 const forAnyPaging = (check: (values: number[], pageSize: number) => Promise<void>) =>
   fc.assert(fc.asyncProperty(fc.uniqueArray(fc.nat(999), { maxLength: 30 }), fc.integer({ min: 1, max: 5 }), check), {
@@ -29,7 +30,7 @@ const forAnyPaging = (check: (values: number[], pageSize: number) => Promise<voi
 function kafkaBatch(value: number | null, offset: number): Buffer {
   const plain = batchOf(String(value));
   const [header, records] = [plain.subarray(12, 61), plain.subarray(61)];
-  header.writeInt16BE(value === null ? 0x20 : offset % 2, 9);
+  header.writeInt16BE((value === null ? 0x20 : 0) + (offset % 2), 9);
   return Buffer.concat([int64(offset), bytes(Buffer.concat([header, offset % 2 ? gzipSync(records) : records]))]);
 }
 
@@ -61,10 +62,12 @@ function readNats(values: number[], pageSize: number) {
   const connection = connectionTo(({ body }: { body: string }) => {
     const { offset } = JSON.parse(body);
     const all = offset === 0 ? values : [-1, ...values];
-    const subjects = Object.fromEntries(all.slice(offset, offset + pageSize).map(value => [elementSubject(value), 1]));
+    const subjects = Object.fromEntries(
+      all.slice(offset, offset + pageSize).map(value => [elementSubject(stream, value), 1]),
+    );
     return { status: null, body: JSON.stringify({ total: all.length, state: { subjects } }) };
   });
-  return nats['g-set']!['read']!({ connection, workload: 'g-set', reads: 'leader' }, read);
+  return nats['g-set']!['read']!({ connection, stream, workload: 'g-set', reads: 'leader' }, read);
 }
 
 test('NATS lists each element once while the pages shift', () =>
@@ -94,17 +97,13 @@ test.each(['7', '9007199254740993'])('MongoDB exhausts cursor %s', id =>
 
 test('Cassandra follows the paging state', () =>
   forAnyPaging(async (values, pageSize) => {
-    const connection = connectionTo(({ body }: { body: Buffer }) => {
-      const request = new Reader(body);
-      const [, , flags] = [request.bytes(), request.int16(), request.int8(), request.int16()];
-      const from = flags & 8 ? request.bytes().readInt32BE() : 0;
+    const connection = connectionTo(({ pageState }) => {
+      const from = pageState?.readInt32BE() ?? 0;
       const to = from + pageSize;
-      const metadata = to < values.length ? [int32(6), int32(1), bytes(int32(to))] : [int32(4), int32(1)];
-      const rows = list(...values.slice(from, to).map(value => bytes(int32(value))));
-      return { opcode: opcodes.result, body: new Reader(Buffer.concat([int32(2), ...metadata, rows])) };
+      const rows = values.slice(from, to).map(value => new Map([[0, value]]));
+      return { rows, meta: to < values.length ? { pageState: int32(to) } : {} };
     });
-    const rows = await execute(connection, { statement: 'SELECT', level: 'one' });
-    expect(rows.map(([value]) => value!.readInt32BE())).toEqual(values);
+    expect(await execute(connection, { statement: 'SELECT', level: 'one' })).toEqual(values);
   }));
 
 test('a read fails when the server stops before the end that it reported', async () => {

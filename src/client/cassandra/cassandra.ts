@@ -2,8 +2,9 @@
  * The native protocol of Cassandra (CQL), spoken to the node that the client belongs to, which asks the replicas.
  */
 import { z } from 'zod';
+import { LoginRejected } from '../client.ts';
 import { connectedClient } from '../connected-client.ts';
-import { atFirstNode, type ClusterContext, type Protocol, portOf } from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { operations } from './client.ts';
 import { type CassandraConnection, openConnection } from './connection.ts';
 import { execute } from './query.ts';
@@ -24,20 +25,41 @@ export const cassandraProtocol = {
   settings,
   workloads: ({ consistency }) => Object.keys(operations).filter(name => consistency === 'serial' || name !== 'lin-kv'),
   ports: [cassandraPort],
-  async ready(context) {
-    using _ = await openConnection(portOf(context, cassandraPort));
-    return null;
+  connectionKeys: ['user', 'password', 'database', 'tls'],
+  connectionProblem({ user, password, database }) {
+    if (password !== undefined && user === undefined) return 'a password needs a user';
+    if (database === undefined || /^\w{1,48}$/.test(database)) return null;
+    return 'a keyspace name has up to 48 letters, digits and _';
   },
+  // The default superuser is created 10 s after the node starts.
+  loginGraceMs: 20_000,
+  ready,
   prepare,
   async connect(context) {
     const connection = await openConnection(portOf(context, cassandraPort));
-    return connectedClient({ connection, workload: context.workload, level: context.settings.consistency }, operations);
+    const { workload, settings: chosen } = context;
+    return connectedClient({ connection, workload, level: chosen.consistency, table: tableOf(context) }, operations);
   },
 } satisfies Protocol<typeof settings>;
 
+/** Being asked to log in is enough: checking a password needs other nodes, which may be down. */
+async function ready(context: NodeContext<Settings>): Promise<null> {
+  try {
+    using _ = await openConnection({ ...portOf(context, cassandraPort), user: undefined });
+  } catch (error) {
+    if (!(error instanceof LoginRejected) || context.connection.user === undefined) throw error;
+  }
+  return null;
+}
+
+const keyspaceOf = ({ connection }: ClusterContext<Settings>): string => connection.database ?? 'ordeal';
+const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+const tableOf = (context: ClusterContext<Settings>): string =>
+  `${quoted(keyspaceOf(context))}.${context.workload === 'g-set' ? 'elements' : 'registers'}`;
+
 const mostReplicas = 3;
-const registers = 'registers (key text PRIMARY KEY, value text)';
-const elements = 'elements (list int, element text, PRIMARY KEY (list, element))';
+const registers = '(key text PRIMARY KEY, value text)';
+const elements = '(list int, element text, PRIMARY KEY (list, element))';
 
 /**
  * Creates the table once the nodes know each other, and rejects until all have it: a coordinator answers with an error for a replica
@@ -48,8 +70,14 @@ async function prepare(context: ClusterContext<Settings>): Promise<void> {
   using connection = await openConnection(portOf(atFirstNode(context), cassandraPort));
   await expectAgreement(connection, nodes.length);
   const replication = `{'class': 'SimpleStrategy', 'replication_factor': ${Math.min(nodes.length, mostReplicas)}}`;
-  await ask(connection, `CREATE KEYSPACE IF NOT EXISTS ordeal WITH replication = ${replication}`);
-  await ask(connection, `CREATE TABLE IF NOT EXISTS ordeal.${workload === 'g-set' ? elements : registers}`);
+  const keyspace = keyspaceOf(context);
+  // Even with IF NOT EXISTS, the statement needs a permission that the user of an existing keyspace may lack.
+  if (!(await ask(connection, 'SELECT keyspace_name FROM system_schema.keyspaces')).includes(keyspace))
+    await ask(connection, `CREATE KEYSPACE IF NOT EXISTS ${quoted(keyspace)} WITH replication = ${replication}`);
+  await ask(
+    connection,
+    `CREATE TABLE IF NOT EXISTS ${tableOf(context)} ${workload === 'g-set' ? elements : registers}`,
+  );
   await expectAgreement(connection, nodes.length);
 }
 
@@ -62,13 +90,12 @@ async function expectAgreement(connection: CassandraConnection, nodes: number): 
     ...(await ask(connection, 'SELECT schema_version FROM system.peers')),
   ];
   if (versions.length < nodes) throw new Error(`a node knows only ${versions.length} of ${nodes} nodes`);
-  if (new Set(versions.map(([version]) => version?.toString('hex'))).size > 1)
-    throw new Error('the nodes do not agree on the tables yet');
+  if (new Set(versions.map(String)).size > 1) throw new Error('the nodes do not agree on the tables yet');
 }
 
 /** Null when every node knows the table, and that all others are up. Otherwise it rejects with what a node says. */
 export async function replicasMissing(context: ClusterContext<Settings>): Promise<string | null> {
-  const statement = `SELECT count(*) FROM ordeal.${context.workload === 'g-set' ? 'elements' : 'registers'}`;
+  const statement = `SELECT count(*) FROM ${tableOf(context)}`;
   for (const node of context.nodes) {
     using connection = await openConnection(portOf({ ...context, node }, cassandraPort));
     await expectAgreement(connection, context.nodes.length);

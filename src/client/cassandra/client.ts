@@ -15,21 +15,23 @@ import { execute, type Level, type Query } from './query.ts';
 interface CassandraClientOptions extends Connected {
   readonly connection: CassandraConnection;
   readonly level: Level;
+  /** Qualified by its keyspace. */
+  readonly table: string;
 }
 
-const update = 'UPDATE ordeal.registers SET value = ? WHERE key = ?';
+const update = (table: string): string => `UPDATE ${table} SET value = ? WHERE key = ?`;
 
 const registers: WorkloadOperations<CassandraClientOptions> = {
-  async read({ connection, level }, { key }) {
-    const statement = 'SELECT value FROM ordeal.registers WHERE key = ?';
+  async read({ connection, level, table }, { key }) {
+    const statement = `SELECT value FROM ${table} WHERE key = ?`;
     const [value] = await column(connection, { statement, values: [String(key)], level });
     return { type: 'ok', value: value ?? null };
   },
-  async write({ connection, level }, { key, value }) {
+  async write({ connection, level, table }, { key, value }) {
     // The text of a value is never empty, and a missing value is not equal to anything.
     const condition = "IF value != ''";
     const values = [JSON.stringify(value), String(key)];
-    const isDone = await change(connection, { statement: update, condition, values, level });
+    const isDone = await change(connection, { statement: update(table), condition, values, level });
     if (!isDone) throw new Error(`the condition of a write did not hold: ${condition}`);
     return { type: 'ok' };
   },
@@ -38,25 +40,25 @@ const registers: WorkloadOperations<CassandraClientOptions> = {
 export const operations: Operations<CassandraClientOptions> = {
   'lin-kv': {
     ...registers,
-    async cas({ connection, level }, { key, value }) {
+    async cas({ connection, level, table }, { key, value }) {
       const [from, to] = value as readonly [unknown, unknown];
       // Where there is no value, the condition holds for null.
       const values = [JSON.stringify(to), String(key), from === null ? null : JSON.stringify(from)];
-      const isDone = await change(connection, { statement: update, condition: 'IF value = ?', values, level });
+      const isDone = await change(connection, { statement: update(table), condition: 'IF value = ?', values, level });
       return isDone ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the current value differs' };
     },
   },
   'rw-kv': registers,
   'g-set': {
-    async add({ connection, level }, { value }) {
-      const statement = 'INSERT INTO ordeal.elements (list, element) VALUES (0, ?)';
+    async add({ connection, level, table }, { value }) {
+      const statement = `INSERT INTO ${table} (list, element) VALUES (0, ?)`;
       // Whether it holds or not, the element is there afterwards.
       const condition = 'IF NOT EXISTS';
       await change(connection, { statement, condition, values: [JSON.stringify(value)], level });
       return { type: 'ok' };
     },
-    async read({ connection, level }) {
-      const statement = 'SELECT element FROM ordeal.elements WHERE list = 0';
+    async read({ connection, level, table }) {
+      const statement = `SELECT element FROM ${table} WHERE list = 0`;
       return { type: 'ok', value: await column(connection, { statement, level }) };
     },
   },
@@ -65,11 +67,11 @@ export const operations: Operations<CassandraClientOptions> = {
 /** The values of the only column that is asked for. */
 async function column(connection: CassandraConnection, query: Query): Promise<readonly unknown[]> {
   const rows = await execute(connection, query);
-  return rows.map(([value]) => parsed(String(value)));
+  return rows.map(value => parsed(String(value)));
 }
 
 /** Returns whether the condition held. Without Paxos there is none. */
 async function change(connection: CassandraConnection, query: Query): Promise<boolean> {
-  const [row] = await execute(connection, query);
-  return row === undefined || row[0]?.[0] === 1;
+  const [applied = true] = await execute(connection, query);
+  return applied === true;
 }

@@ -1,57 +1,93 @@
 /**
- * A connection to one node of Cassandra, by version 4 of its native protocol. It carries one request at a time.
- *
- * Source: `doc/native_protocol_v4.spec` of Cassandra.
+ * A connection to one node, through the connection layer of the Apache driver. README.md explains why not its `Client`.
  */
-import { Frames } from '../frames.ts';
-import { type ConnectOptions, connectTo } from '../socket.ts';
-import { SocketConnection } from '../socket-connection.ts';
-import { bytes, int16, int8, Reader, text } from '../wire.ts';
-
-/** The kinds of requests and answers. */
-export const opcodes = { error: 0, startup: 1, ready: 2, authenticate: 3, query: 7, result: 8 } as const;
+import type { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
+import { promisify } from 'node:util';
+import type * as Cassandra from 'cassandra-driver';
+import { type DriverConnection, DriverSocket, withTimeToLogIn } from '../driver-socket.ts';
+import { pinnedDriver } from '../driver.ts';
+import { type ConnectOptions, connectWithTls } from '../socket.ts';
+import { loginError, type ServerError } from './errors.ts';
 
 export interface CassandraRequest {
-  readonly opcode: number;
-  readonly body: Buffer;
+  readonly statement: string;
+  readonly values: readonly (string | null)[];
+  readonly consistency: number;
+  readonly pageState: Buffer | undefined;
 }
 
-export interface CassandraAnswer {
-  readonly opcode: number;
-  readonly body: Reader;
+export interface CassandraResponse {
+  readonly error?: ServerError;
+  readonly rows?: readonly Cassandra.types.Row[];
+  /** The last page has no `pageState`. */
+  readonly meta?: { readonly pageState?: Buffer };
 }
 
-export type CassandraConnection = SocketConnection<CassandraRequest, CassandraAnswer>;
+export type CassandraConnection = DriverConnection<CassandraRequest, CassandraResponse>;
 
-const version = 4;
-/** Version, flags, the number that an answer repeats, and the opcode. */
-const headerBytes = 5;
-
-/** Set when the node begins its answer with remarks, such as that a query is slow. */
-const warnings = 0x08;
-
-function answerIn(frame: Buffer): CassandraAnswer {
-  const body = new Reader(frame);
-  body.int8();
-  const flags = body.int8();
-  body.int16();
-  const opcode = body.int8();
-  for (let left = flags & warnings ? body.int16() : 0; left > 0; left--) body.text();
-  return { opcode, body };
+interface Wire {
+  netClient: Socket;
+  readonly protocol: EventEmitter;
+  readonly parser: EventEmitter & { readonly _readableState: { readonly pipes: readonly EventEmitter[] } };
+  bindSocketListeners(): void;
+  startup(done: (error?: Error) => void): void;
+  send(request: object, options: null): Promise<CassandraResponse>;
 }
 
-/** Rejects when the node does not accept clients, or asks for a password. */
+type Constructor<T = object> = new (...parameters: readonly unknown[]) => T;
+
+const protocolVersion = 4;
+
+/** A rejection means that no operation was sent. */
 export async function openConnection(options: ConnectOptions): Promise<CassandraConnection> {
-  return await connectTo(options, async socket => {
-    const frames = new Frames(headerBytes);
-    const connection: CassandraConnection = new SocketConnection(socket, {
-      // The number is always 0, because there is only one request to be answered.
-      encode: ({ opcode, body }) => Buffer.concat([int8(version), int8(0), int16(0), int8(opcode), bytes(body)]),
-      push: piece => frames.push(piece).map(answerIn),
+  const { endpoint, directory, user, password = '' } = options;
+  const load = pinnedDriver('cassandra-driver', directory);
+  const { auth, errors, defaultOptions } = load() as typeof Cassandra;
+  const Connection = load('lib/connection.js') as Constructor<Wire>;
+  const { QueryRequest } = load('lib/requests.js') as { readonly QueryRequest: Constructor };
+  const { ExecutionOptions } = load('lib/execution-options.js') as { readonly ExecutionOptions: Constructor };
+  const defaults = defaultOptions();
+  const wire = new Connection(`${endpoint.host}:${endpoint.port}`, protocolVersion, {
+    ...defaults,
+    authProvider: user === undefined ? null : new auth.PlainTextAuthProvider(user, password),
+    logEmitter: () => undefined,
+    // No timers: the runner owns the deadlines.
+    pooling: { heartBeatInterval: 0 },
+    socketOptions: { ...defaults.socketOptions, readTimeout: 0 },
+  });
+
+  async function logIn(): Promise<void> {
+    try {
+      await promisify(wire.startup.bind(wire))();
+    } catch (error) {
+      throw error instanceof errors.AuthenticationError ? loginError(error, user) : error;
+    }
+  }
+
+  async function send({ statement, values, consistency, pageState }: CassandraRequest): Promise<CassandraResponse> {
+    // The base class sends no timestamp, so writes are ordered by the clocks of the nodes.
+    const execution = Object.assign(new ExecutionOptions(), {
+      getConsistency: () => consistency,
+      getPageState: () => pageState,
     });
-    const startup = Buffer.concat([int16(1), text('CQL_VERSION'), text('3.0.0')]);
-    const { opcode } = await connection.ask({ opcode: opcodes.startup, body: startup });
-    if (opcode === opcodes.ready) return connection;
-    throw new Error(opcode === opcodes.authenticate ? 'the node requires a password' : 'the node accepts no clients');
+    try {
+      return await wire.send(new QueryRequest(statement, values, execution), null);
+    } catch (error) {
+      if (error instanceof errors.ResponseError) return { error };
+      throw error;
+    }
+  }
+
+  return await connectWithTls(withTimeToLogIn(options), async socket => {
+    const supervised = new DriverSocket(socket);
+    wire.netClient = socket;
+    wire.bindSocketListeners();
+    // The driver handles errors in no stage of its pipeline, and keeps no reference to the last one.
+    const { _readableState: downstream } = wire.parser;
+    for (const stream of [wire.protocol, wire.parser, ...downstream.pipes])
+      stream.on('error', error => supervised.end(error));
+    await supervised.run(logIn);
+    return supervised.connection(send);
   });
 }

@@ -7,8 +7,14 @@
  *
  * Sources are in Cassandra 5.0.9. Paxos starts another round only if no replica accepted the last proposal.
  */
-import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
-import type { Reader } from '../wire.ts';
+import { DefiniteError, isDefiniteIn, type KnownError, LoginRejected } from '../client.ts';
+
+export interface ServerError {
+  readonly code: number;
+  readonly message: string;
+  /** The consistency level that could not be met. */
+  readonly consistencies?: number;
+}
 
 const unavailable = 0x1000;
 /**
@@ -32,9 +38,17 @@ const cassandraErrors: readonly KnownError<number>[] = [
 ];
 
 /** The error in an answer. `begins` is the consistency level without which the request does not begin. */
-export function refusal(answer: Reader, begins: number): Error {
-  const code = answer.int32();
-  const message = `${answer.text()} (0x${code.toString(16).padStart(4, '0')})`;
-  const hasBegun = code === unavailable && answer.int16() !== begins;
+export function refusal({ code, message: text, consistencies }: ServerError, begins: number): Error {
+  const message = `${text} (0x${code.toString(16).padStart(4, '0')})`;
+  const hasBegun = code === unavailable && consistencies !== begins;
   return isDefiniteIn(cassandraErrors, code) && !hasBegun ? new DefiniteError(message) : new Error(message);
+}
+
+/** A node that cannot reach the replicas of `system_auth` uses the code of a wrong password. Only the text differs. */
+const couldNotCheck =
+  /unable to perform authentication|error during authentication|cannot achieve consistency|timed out/i;
+
+export function loginError(cause: Error, user: string | undefined): Error {
+  if (user === undefined) return new LoginRejected('the node requires a user and a password', { cause });
+  return couldNotCheck.test(cause.message) ? cause : new LoginRejected(cause.message, { cause });
 }

@@ -1,8 +1,7 @@
 /**
  * One statement of CQL with its values, which are all text, and the rows that it returns.
  */
-import { bytes, int16, int32, int8 } from '../wire.ts';
-import { type CassandraConnection, opcodes } from './connection.ts';
+import type { CassandraConnection } from './connection.ts';
 import { refusal } from './errors.ts';
 
 /** How many replicas must answer, or, for `serial`, that they must agree by Paxos. */
@@ -18,50 +17,25 @@ export interface Query {
   readonly level: Level;
 }
 
-/** Each column is the bytes of a value, and empty for null. */
-export type Row = readonly Buffer[];
-
-const flags = { values: 0x01, skipMetadata: 0x02, pagingState: 0x08 };
-const hasMorePages = 0x02;
-const rowsFollow = 2;
-
-/** Rejects with a `DefiniteError` when the statement had no effect and never will. */
-export async function execute(connection: CassandraConnection, query: Query): Promise<readonly Row[]> {
-  let page = await requestPage(connection, query, null);
-  const pages = [page];
-  while (page.next !== null) {
-    page = await requestPage(connection, query, page.next);
-    pages.push(page);
-  }
-  return pages.flatMap(({ rows }) => rows);
-}
-
-interface Page {
-  readonly rows: readonly Row[];
-  /** The paging state to continue with; null on the last page. */
-  readonly next: Buffer | null;
-}
-
-async function requestPage(
+/** Returns the first column of all rows. Rejects with a `DefiniteError` when the statement had no effect and never will. */
+export async function execute(
   connection: CassandraConnection,
   { statement, condition, values = [], level }: Query,
-  pagingState: Buffer | null,
-): Promise<Page> {
+): Promise<readonly unknown[]> {
   const isTransaction = level === 'serial' && condition !== undefined;
-  const body = Buffer.concat([
-    bytes(Buffer.from(isTransaction ? `${statement} ${condition}` : statement)),
+  const request = {
+    statement: isTransaction ? `${statement} ${condition}` : statement,
     // A transaction names the level at which it is stored, once the replicas have agreed on it.
-    int16(levels[isTransaction ? 'quorum' : level]),
-    int8(flags.values | flags.skipMetadata | (pagingState ? flags.pagingState : 0)),
-    int16(values.length),
-    ...values.map(value => (value === null ? int32(-1) : bytes(Buffer.from(value)))),
-    ...(pagingState ? [bytes(pagingState)] : []),
-  ]);
-  const { opcode, body: answer } = await connection.ask({ opcode: opcodes.query, body });
-  if (opcode === opcodes.error) throw refusal(answer, levels[level]);
-  if (answer.int32() !== rowsFollow) return { rows: [], next: null };
-  const resultFlags = answer.int32();
-  const columns = answer.int32();
-  const next = (resultFlags & hasMorePages) === 0 ? null : answer.bytes();
-  return { rows: answer.list(() => Array.from({ length: columns }, () => answer.bytes())), next };
+    consistency: levels[isTransaction ? 'quorum' : level],
+    values,
+  };
+  const column: unknown[] = [];
+  let pageState: Buffer | undefined;
+  do {
+    const { error, rows = [], meta } = await connection.ask({ ...request, pageState });
+    if (error) throw refusal(error, levels[level]);
+    for (const row of rows) column.push(row.get(0));
+    pageState = meta?.pageState;
+  } while (pageState);
+  return column;
 }

@@ -9,9 +9,16 @@
  *
  * Sources are in Kafka 3.9, at commit da32dcab2c.
  */
-import { DefiniteError, type KnownError } from '../client.ts';
+import { CodedFailure, DefiniteError, type KnownError, LoginRejected } from '../client.ts';
 
+const notLeader = 6;
+const notCoordinator = 16;
+const topicDenied = 29;
+const groupDenied = 30;
+export const unsupportedMechanism = 33;
+export const illegalSaslState = 34;
 export const topicExists = 36;
+export const saslFailed = 58;
 export const unsupportedCompression = 76;
 
 const kafkaErrors: readonly KnownError<number>[] = [
@@ -19,7 +26,7 @@ const kafkaErrors: readonly KnownError<number>[] = [
   { code: 2, meaning: 'the message is corrupt', definite: true, source: 'UnifiedLog.append' },
   { code: 3, meaning: 'the broker knows no such topic or partition', definite: false },
   { code: 5, meaning: 'the partition has no leader', definite: false },
-  { code: 6, meaning: 'the broker does not lead the partition', definite: false },
+  { code: notLeader, meaning: 'the broker does not lead the partition', definite: false },
   { code: 7, meaning: 'the followers did not confirm in time', definite: false },
   { code: 10, meaning: 'the message is too large', definite: true, source: 'UnifiedLog.append' },
   {
@@ -29,7 +36,7 @@ const kafkaErrors: readonly KnownError<number>[] = [
     source: 'GroupCoordinator.validateGroupStatus',
   },
   { code: 15, meaning: 'the coordinator is not available', definite: false },
-  { code: 16, meaning: 'the broker is not the coordinator', definite: false },
+  { code: notCoordinator, meaning: 'the broker is not the coordinator', definite: false },
   {
     code: 19,
     meaning: 'fewer replicas are in sync than min.insync.replicas',
@@ -37,15 +44,37 @@ const kafkaErrors: readonly KnownError<number>[] = [
     source: 'Partition.appendRecordsToLeader',
   },
   { code: 20, meaning: 'the message was stored, but by fewer replicas than min.insync.replicas', definite: false },
+  {
+    code: topicDenied,
+    meaning: 'the user may not access the topic',
+    definite: true,
+    source: 'KafkaApis.handleProduceRequest',
+  },
+  {
+    code: groupDenied,
+    meaning: 'the user may not access the group',
+    definite: true,
+    source: 'KafkaApis.handleOffsetCommitRequest',
+  },
   { code: topicExists, meaning: 'the topic exists', definite: false },
   { code: 38, meaning: 'there are fewer brokers than replicas', definite: false },
   { code: 56, meaning: 'the broker could not write to its disk', definite: false },
 ];
 
 /** Throws what an answer reports: a `DefiniteError` only if the table promises it. */
-export function expectNone(code: number): void {
+export function expectNone(code: number, { isRead = false } = {}): void {
   if (code === 0) return;
   const known = kafkaErrors.find(error => error.code === code);
   const message = known ? `${known.meaning} (${code})` : `Kafka's error ${code}`;
+  if (code === topicDenied || code === groupDenied) throw new LoginRejected(message);
+  if (isRead && (code === notLeader || code === notCoordinator))
+    throw new CodedFailure({ error: message, errorCode: 'wrong-node' });
   throw known?.definite ? new DefiniteError(message) : new Error(message);
+}
+
+/** The broker's error code inside an error of the driver; null if the broker sent none. */
+export function codeOf(error: unknown): number | null {
+  if (!(error instanceof Error)) return null;
+  if ('apiCode' in error) return Number(error.apiCode);
+  return codeOf(error instanceof AggregateError ? error.errors[0] : error.cause);
 }

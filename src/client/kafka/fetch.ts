@@ -5,7 +5,7 @@ import { int32, int64, int8, list, type Reader, text } from '../wire.ts';
 import type { KafkaConnection } from './connection.ts';
 import { expectNone, unsupportedCompression } from './errors.ts';
 import { type Batches, decodeBatches } from './records.ts';
-import { ofPartitions, topic } from './requests.ts';
+import { ofPartitions } from './requests.ts';
 
 export interface Fetched extends Batches {
   readonly errorCode: number;
@@ -22,14 +22,18 @@ const maxBytes = 50 * 1024 * 1024;
 /** One page of each partition, from its offset on. */
 export async function fetchFrom(connection: KafkaConnection, offsets: Offsets): Promise<Pages> {
   const fetchWith = async (version: Version): Promise<Pages> =>
-    decode(await connection.ask({ api: 1, version, fields: encode(offsets, version) }), offsets, version);
+    decode(
+      await connection.ask({ api: 1, version, fields: encode(connection.topic, offsets, version) }),
+      offsets,
+      version,
+    );
   let pages = await fetchWith(4);
   if ([...pages.values()].some(({ errorCode }) => errorCode === unsupportedCompression)) pages = await fetchWith(10);
-  for (const { errorCode } of pages.values()) expectNone(errorCode);
+  for (const { errorCode } of pages.values()) expectNone(errorCode, { isRead: true });
   return pages;
 }
 
-function encode(offsets: Offsets, version: Version): readonly Buffer[] {
+function encode(topic: string, offsets: Offsets, version: Version): readonly Buffer[] {
   const newer = (...fields: readonly Buffer[]): Buffer => Buffer.concat(version === 10 ? fields : []);
   const [anyLeaderEpoch, noLogStart] = [newer(int32(-1)), newer(int64(-1))];
   const [noSession, noForgottenTopics] = [newer(int32(0), int32(-1)), newer(list())];

@@ -1,12 +1,15 @@
 /**
  * The protocol of Kafka, spoken to the brokers that lead the partitions of one topic.
  */
+import { addAbortListener } from 'node:events';
 import { z } from 'zod';
+import { LoginRejected } from '../client.ts';
 import { connectedClient } from '../connected-client.ts';
-import { atFirstNode, type ClusterContext, type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
+import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import { advertisedNode, parseAdvertised } from '../routing.ts';
 import { Brokers } from './brokers.ts';
 import { operations } from './client.ts';
-import { openConnection } from './connection.ts';
+import { openConnection, requiresLogin } from './connection.ts';
 import { coordinator, createTopic, type Metadata, metadata, type Partition, partitionCount } from './requests.ts';
 
 export const kafkaPort = 9092;
@@ -37,14 +40,19 @@ export const kafkaProtocol = {
   settings,
   workloads: () => Object.keys(operations),
   ports: [kafkaPort],
-  ready: context => metadataOf(context).then(() => null),
+  connectionKeys: ['user', 'password', 'database', 'tls'],
+  connectionProblem({ user, password, database }) {
+    if (password !== undefined && user === undefined) return 'a password needs a user';
+    if (database === undefined || /^[\w.-]{1,249}$/.test(database)) return null;
+    return 'a Kafka topic name has up to 249 letters, digits, dots, - and _';
+  },
+  ready,
   prepare,
   async connect(context) {
     const { workload, settings: chosen } = context;
     const own = await openConnection(portOf(context, kafkaPort));
     const brokers = new Brokers(own, async address => {
-      const node = nodeKnownAs(context, address);
-      if (node === null) throw new Error(`a broker advertises the address ${address}, which belongs to no node`);
+      const node = advertisedNode(context, address);
       return await openConnection(portOf({ ...context, node }, kafkaPort));
     });
     return connectedClient({ connection: brokers, workload, acks: chosen.acks }, operations);
@@ -54,19 +62,36 @@ export const kafkaProtocol = {
   leadsAlone: async context => (await ledPartitions(context)).some(({ inSync }) => inSync.length === 1),
 } satisfies Protocol<typeof settings>;
 
+async function ready(context: NodeContext<Settings>): Promise<null> {
+  const options = portOf(context, kafkaPort);
+  using connection = await openConnection(options);
+  using _ = addAbortListener(context.signal, () => connection[Symbol.dispose]());
+  try {
+    await metadata(connection);
+    return null;
+  } catch (error) {
+    if (options.user !== undefined || !(await requiresLogin(options))) throw error;
+    throw new LoginRejected('the broker requires a user and a password', { cause: error });
+  }
+}
+
 export const mostReplicas = 3;
 
 /** Creates the topic. One broker leads all partitions at first, so that a fault of the leader concerns every message. */
 async function prepare(context: ClusterContext<Settings>): Promise<void> {
   const { nodes, settings: chosen } = context;
   using connection = await openConnection(portOf(atFirstNode(context), kafkaPort));
-  const { brokers } = await metadata(connection);
+  const { brokers, partitions } = await metadata(connection);
+  if (partitions.size > 0 && partitions.size < partitionCount)
+    throw new Error(`the topic ${connection.topic} needs ${partitionCount} partitions, but has ${partitions.size}`);
   if (brokers.size < nodes.length) throw new Error(`only ${brokers.size} of ${nodes.length} brokers have registered`);
   const replicas = [...brokers.keys()].toSorted((left, right) => left - right).slice(0, mostReplicas);
-  await createTopic(connection, replicas, {
-    'min.insync.replicas': String(Math.min(Number(chosen['min-isr']), replicas.length)),
-    'unclean.leader.election.enable': String(chosen['unclean-election'] === 'on'),
-  });
+  // The user of an existing topic may lack the permission to create one.
+  if (partitions.size === 0)
+    await createTopic(connection, replicas, {
+      'min.insync.replicas': String(Math.min(Number(chosen['min-isr']), replicas.length)),
+      'unclean.leader.election.enable': String(chosen['unclean-election'] === 'on'),
+    });
   // The first question for it creates the topic in which it keeps the offsets.
   await coordinator(connection);
 }
@@ -88,12 +113,16 @@ export async function topicMisses(context: ClusterContext<unknown>): Promise<str
 /** What the broker itself believes; one that was cut off may be told later than the others that it was replaced. */
 async function ledPartitions(context: NodeContext<unknown>): Promise<readonly Partition[]> {
   const { brokers, partitions } = await metadataOf(context);
-  return [...partitions.values()].filter(
-    ({ leader }) => nodeKnownAs(context, brokers.get(leader) ?? '') === context.node,
-  );
+  return [...partitions.values()].filter(({ leader }) => {
+    const address = brokers.get(leader);
+    if (address === undefined) return false;
+    const { host, port } = parseAdvertised(address);
+    return context.nodeAt(host, port) === context.node;
+  });
 }
 
 async function metadataOf(context: NodeContext<unknown>): Promise<Metadata> {
   using connection = await openConnection(portOf(context, kafkaPort));
+  using _ = addAbortListener(context.signal, () => connection[Symbol.dispose]());
   return await metadata(connection);
 }

@@ -9,14 +9,11 @@ import { expectNone, topicExists } from './errors.ts';
 import { batchOf } from './records.ts';
 import { bytes, int16, int32, int64, int8, list, type Reader, text } from '../wire.ts';
 
-/** The workloads keep their messages in this topic, each log in a partition. */
-export const topic = 'ordeal';
-
 /** One for each log, and one without messages. */
 export const partitionCount = 4;
 
 export interface Metadata {
-  /** The address at which clients reach each broker, by the number of the broker. */
+  /** The `host:port` at which clients reach each broker, by the number of the broker. */
   readonly brokers: ReadonlyMap<number, string>;
   readonly partitions: ReadonlyMap<number, Partition>;
 }
@@ -30,15 +27,14 @@ export interface Partition {
 }
 
 /** What the broker itself knows. One that was cut off does not know of new leaders. */
-export async function metadata(connection: KafkaConnection, ofTopic = topic): Promise<Metadata> {
+export async function metadata(connection: KafkaConnection, ofTopic = connection.topic): Promise<Metadata> {
   // Unless it is told not to, a broker creates a missing topic by its own settings as soon as somebody asks for it.
   const answer = await connection.ask({ api: 3, version: 4, fields: [list(text(ofTopic)), int8(0)] });
   // For how long the broker throttles this client.
   answer.int32();
   const brokers = answer.list(() => {
-    const broker = [answer.int32(), answer.text()] as const;
-    // The port, and the rack.
-    answer.int32();
+    const broker = [answer.int32(), addressIn(answer)] as const;
+    // The rack.
     answer.text();
     return broker;
   });
@@ -61,6 +57,11 @@ export async function metadata(connection: KafkaConnection, ofTopic = topic): Pr
   return { brokers: new Map(brokers), partitions: new Map(topics.flat()) };
 }
 
+function addressIn(answer: Reader): string {
+  const host = answer.text();
+  return `${host.includes(':') ? `[${host}]` : host}:${answer.int32()}`;
+}
+
 const createDeadlineMs = 10_000;
 
 /** `replicas` are the brokers that have a copy of each partition; the first one leads at first. A topic that exists is left as it is. */
@@ -73,7 +74,7 @@ export async function createTopic(
   const assignments = Array.from({ length: partitionCount }, (_, partition) => [int32(partition), copies]);
   const settings = Object.entries(configuration).map(([name, value]) => [text(name), text(value)]);
   // The numbers of partitions and replicas follow from the assignments.
-  const described = [text(topic), int32(-1), int16(-1), list(...assignments), list(...settings)];
+  const described = [text(connection.topic), int32(-1), int16(-1), list(...assignments), list(...settings)];
   const answer = await connection.ask({
     api: 19,
     version: 2,
@@ -99,7 +100,7 @@ const produceDeadlineMs = 5_000;
 
 /** Returns the offset of the message. */
 export async function produce(connection: KafkaConnection, { partition, value, toAll }: Sent): Promise<number> {
-  const message = list([text(topic), list([int32(partition), bytes(batchOf(value))])]);
+  const message = list([text(connection.topic), list([int32(partition), bytes(batchOf(value))])]);
   const answer = await connection.ask({
     api: 0,
     version: 3,
@@ -122,7 +123,7 @@ export async function coordinator(connection: KafkaConnection): Promise<string> 
   const answer = await connection.ask({ api: 10, version: 0, fields: [text(group)] });
   expectNone(answer.int16());
   answer.int32();
-  return answer.text();
+  return addressIn(answer);
 }
 
 export async function commit(connection: KafkaConnection, offsets: ReadonlyMap<number, number>): Promise<void> {
@@ -131,7 +132,7 @@ export async function commit(connection: KafkaConnection, offsets: ReadonlyMap<n
     api: 8,
     version: 2,
     // As a consumer that chooses its partitions itself, and for as long as the brokers keep offsets.
-    fields: [text(group), int32(-1), text(''), int64(-1), list([text(topic), list(...places)])],
+    fields: [text(group), int32(-1), text(''), int64(-1), list([text(connection.topic), list(...places)])],
   });
   for (const code of ofPartitions(answer, offsets.keys(), () => answer.int16()).values()) expectNone(code);
 }
@@ -141,7 +142,7 @@ export async function committed(
   connection: KafkaConnection,
   partitions: readonly number[],
 ): Promise<ReadonlyMap<number, number>> {
-  const places = list([text(topic), list(...partitions.map(int32))]);
+  const places = list([text(connection.topic), list(...partitions.map(int32))]);
   // Version 1 has no place for an error of the group, and 3.9 then answers as if nothing had been committed.
   const answer = await connection.ask({ api: 9, version: 2, fields: [text(group), places] });
   const offsets = ofPartitions(answer, [], () => {
@@ -150,7 +151,7 @@ export async function committed(
     expectNone(answer.int16());
     return offset;
   });
-  expectNone(answer.int16());
+  expectNone(answer.int16(), { isRead: true });
   return new Map([...offsets].filter(([, offset]) => offset >= 0));
 }
 

@@ -1,71 +1,86 @@
 /**
- * A connection to one server by MongoDB's wire protocol: each request and each reply is one document. It carries one request at a time.
- *
- * MongoDB's own driver is not used: when it is bound to one server, it lets a former primary answer reads. Only the package with which
- * the driver encodes documents is.
- *
- * Source: the specification of `OP_MSG` in MongoDB's manual.
+ * A connection to one server, through the connection layer of the official driver. README.md explains why not `MongoClient`.
  */
-import type * as Bson from 'bson';
-import { driver } from '../driver.ts';
-import { type ConnectOptions, connectTo } from '../socket.ts';
-import { ProtocolError, SocketConnection } from '../socket-connection.ts';
+import type { Socket } from 'node:net';
+import type * as Mongodb from 'mongodb';
+import { LoginRejected } from '../client.ts';
+import { type DriverConnection, DriverSocket, withTimeToLogIn } from '../driver-socket.ts';
+import { pinnedDriver } from '../driver.ts';
+import { type ConnectOptions, connectWithTls } from '../socket.ts';
+import { isWellFormed } from './well-formed.ts';
 
 export type Document = Readonly<Record<string, unknown>>;
 
-/** Gives replies as they are, whether they are errors or not. */
-export type MongodbConnection = SocketConnection<Document, Document>;
-
-const database = 'ordeal';
+/** `$db` in a command overrides the configured database. */
+export type MongodbConnection = DriverConnection<Document, Document>;
 
 export interface Greeted {
   readonly connection: MongodbConnection;
-  /** What the server says of itself: whether it is the primary, and who else is. */
+  /** The handshake response: whether the server is the primary, and if not, which is. */
   readonly hello: Document;
 }
 
-/** Rejects when there is no answer to `hello`: nothing of an operation was sent. */
+interface ConnectionLayer {
+  makeConnection(options: object, socket: Socket): Wire;
+  performInitialHandshake(wire: Wire, options: object): Promise<void>;
+}
+
+interface Wire {
+  readonly messageStream: { push(message: Uint8Array | null): boolean };
+  readonly hello: Document;
+  command(namespace: { readonly db: string }, command: Document): Promise<Document>;
+}
+
+const defaultDatabase = 'ordeal';
+const authenticationFailed = 18;
+
+/** Looks for the user in `admin`, then in the configured database. A rejection means that no operation was sent. */
 export async function openConnection(options: ConnectOptions): Promise<Greeted> {
-  const { serialize, deserialize } = driver('bson', options.directory) as typeof Bson;
-  const push = messageReader();
-  return await connectTo(options, async socket => {
-    const connection: MongodbConnection = new SocketConnection(socket, {
-      // The name of the command comes first.
-      encode: command => message(serialize({ ...command, $db: command['$db'] ?? database })),
-      push: piece => push(piece).map(body => deserialize(body)),
-    });
-    return { connection, hello: await connection.ask({ hello: 1 }) };
+  const { database = defaultDatabase } = options;
+  try {
+    return await open(options, 'admin');
+  } catch (error) {
+    if (!(error instanceof LoginRejected) || database === 'admin') throw error;
+    return await open(options, database);
+  }
+}
+
+/** Shared, because they cache salted passwords, and computing one blocks the event loop. */
+let authProviders: unknown;
+
+async function open(options: ConnectOptions, authSource: string): Promise<Greeted> {
+  const { endpoint, directory, user: username, password = '', database = defaultDatabase } = options;
+  const load = pinnedDriver('mongodb', directory);
+  const { BSON, MongoClient, MongoServerError } = load() as typeof Mongodb;
+  const layer = load('lib/cmap/connect.js') as ConnectionLayer;
+  // Never connected: it only fills in the options.
+  const client = new MongoClient('mongodb://node.invalid', {
+    connectTimeoutMS: 0,
+    ...(username !== undefined && { auth: { username, password }, authSource }),
   });
-}
-
-const opMsg = 2013;
-/** The length of the message, its number, the one that it answers, and the kind of message. */
-const headerBytes = 16;
-/** Then come four bytes with flags, and one that says that a single document follows. */
-const bodyAt = headerBytes + 5;
-const longestMessage = 48_000_000;
-
-function message(body: Uint8Array): Buffer {
-  const head = Buffer.alloc(bodyAt);
-  head.writeInt32LE(bodyAt + body.length);
-  head.writeInt32LE(opMsg, headerBytes - 4);
-  return Buffer.concat([head, body]);
-}
-
-/** Returns the documents that a chunk completes, and keeps the rest. */
-function messageReader(): (piece: Buffer) => readonly Buffer[] {
-  let rest = Buffer.alloc(0);
-  return piece => {
-    rest = Buffer.concat([rest, piece]);
-    const bodies: Buffer[] = [];
-    while (rest.length >= headerBytes) {
-      const length = rest.readInt32LE();
-      if (length < bodyAt || length > longestMessage || rest.readInt32LE(headerBytes - 4) !== opMsg)
-        throw new ProtocolError('this is not a MongoDB response');
-      if (rest.length < length) break;
-      bodies.push(rest.subarray(bodyAt, length));
-      rest = rest.subarray(length);
-    }
-    return bodies;
-  };
+  authProviders ??= (client as unknown as { readonly s: Document }).s['authProviders'];
+  const wireOptions = { ...client.options, id: 1, hostAddress: `${endpoint.host}:${endpoint.port}`, authProviders };
+  return await connectWithTls(withTimeToLogIn(options), async socket => {
+    const supervised = new DriverSocket(socket);
+    const wire = layer.makeConnection(wireOptions, socket);
+    const push = wire.messageStream.push.bind(wire.messageStream);
+    wire.messageStream.push = message => {
+      if (message === null || isWellFormed(message, BSON)) return push(message);
+      supervised.end(new Error('this is not a MongoDB response'));
+      return false;
+    };
+    await supervised.run(() =>
+      layer.performInitialHandshake(wire, wireOptions).catch((error: unknown) => {
+        const isRejected = error instanceof MongoServerError && error.code === authenticationFailed;
+        throw isRejected ? new LoginRejected(error.message, { cause: error }) : error;
+      }),
+    );
+    const connection = supervised.connection(({ $db = database, ...command }: Document) =>
+      wire.command({ db: $db as string }, command).catch((error: unknown): Document => {
+        if (error instanceof MongoServerError) return error.errorResponse;
+        throw error;
+      }),
+    );
+    return { connection, hello: wire.hello };
+  });
 }

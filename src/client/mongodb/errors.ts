@@ -7,18 +7,28 @@
  *
  * The source is MongoDB's command dispatch, which rejects a whole command before it runs. It proves nothing about `writeErrors`.
  */
-import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
+import { CodedFailure, DefiniteError, isDefiniteIn, type KnownError, LoginRejected } from '../client.ts';
 import type { Document } from './connection.ts';
+
+const unauthorized = 13;
+const notWritablePrimary = 10_107;
+const secondaryNotAllowed = 13_435;
 
 const mongodbErrors: readonly KnownError<number>[] = [
   {
-    code: 10_107,
+    code: unauthorized,
+    meaning: 'the user may not run the command',
+    definite: true,
+    source: 'CommandInvocation::checkAuthorization',
+  },
+  {
+    code: notWritablePrimary,
     meaning: 'the node is not the primary',
     definite: true,
     source: 'ExecCommandDatabase::_initiateCommand',
   },
   {
-    code: 13_435,
+    code: secondaryNotAllowed,
     meaning: 'the node is a secondary, and only the primary may respond',
     definite: true,
     source: 'ExecCommandDatabase::_initiateCommand',
@@ -44,8 +54,12 @@ export function errorIn(reply: Document): Error | null {
   const [refused] = (writeErrors ?? []) as readonly Document[];
   if (reply['ok'] === 1 && refused === undefined) return null;
   const error = refused ?? reply;
-  const isDefinite = refused === undefined && isDefiniteIn(mongodbErrors, error['code']);
-  return isDefinite ? new DefiniteError(described(error)) : new Error(described(error));
+  const [code, message] = [error['code'], described(error)];
+  if (refused !== undefined || !isDefiniteIn(mongodbErrors, code)) return new Error(message);
+  if (code === unauthorized) return new LoginRejected(message);
+  if (code === notWritablePrimary || code === secondaryNotAllowed)
+    return new CodedFailure({ error: message, errorCode: 'wrong-node' });
+  return new DefiniteError(message);
 }
 
 function described({ errmsg, code }: Document): string {

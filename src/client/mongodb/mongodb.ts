@@ -5,7 +5,8 @@
  */
 import { z } from 'zod';
 import { connectedClient } from '../connected-client.ts';
-import { type NodeContext, nodeKnownAs, type Protocol, portOf } from '../protocol.ts';
+import { type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import { advertisedNode } from '../routing.ts';
 import { operations } from './client.ts';
 import { type Document, type Greeted, openConnection } from './connection.ts';
 
@@ -32,6 +33,12 @@ export const mongodbProtocol = {
   settings,
   workloads: () => Object.keys(operations),
   ports: [mongodbPort],
+  connectionKeys: ['user', 'password', 'database', 'tls'],
+  connectionProblem({ user, password, database }) {
+    if (password !== undefined && user === undefined) return 'a password needs a user';
+    if (database === undefined || /^[^\s/\\."$]{1,63}$/.test(database)) return null;
+    return 'a MongoDB database name has up to 63 characters, without spaces, slashes, dots, " and $';
+  },
   ready: context => helloOf(context).then(() => null),
   async connect(context) {
     const { workload, settings: chosen } = context;
@@ -45,19 +52,16 @@ export const mongodbProtocol = {
 } satisfies Protocol<typeof settings>;
 
 async function connectToPrimary(context: NodeContext<Settings>): Promise<Greeted> {
-  const { connection: own, hello } = await openConnection(portOf(context, mongodbPort));
-  const { isWritablePrimary, primary } = hello;
-  if (isWritablePrimary === true) return { connection: own, hello };
-  own[Symbol.dispose]();
+  const { isWritablePrimary, primary } = await helloOf(context);
+  if (isWritablePrimary === true) return await openConnection(portOf(context, mongodbPort));
   if (typeof primary !== 'string') throw new Error(`${context.node} knows no primary`);
-  const node = nodeKnownAs(context, primary.replace(/:\d+$/, ''));
-  if (node === null) throw new Error(`${context.node} says that the primary is ${primary}, which is not a node`);
+  const node = advertisedNode(context, primary);
   return await openConnection(portOf({ ...context, node }, mongodbPort));
 }
 
-/** What this node says of itself: whether it is the primary, and who else is. */
+/** What this node says of itself: whether it is the primary, and who else is. Does not log in: a new member has no users yet. */
 export async function helloOf(context: NodeContext<unknown>): Promise<Document> {
-  const { connection, hello } = await openConnection(portOf(context, mongodbPort));
+  const { connection, hello } = await openConnection({ ...portOf(context, mongodbPort), user: undefined });
   connection[Symbol.dispose]();
   return hello;
 }

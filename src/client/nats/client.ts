@@ -16,33 +16,34 @@ import type { Connected, Operations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import type { NatsConnection } from './connection.ts';
 import { answerIn, hasCode, noMessageFound, writeInFlight, wrongLastSequence } from './errors.ts';
-import { elementOf, elementSubject, keySubject, streams } from './streams.ts';
+import { elementOf, elementSubject, keySubject, type Stream } from './streams.ts';
 
 interface NatsClientOptions extends Connected {
   readonly connection: NatsConnection;
+  readonly stream: Stream;
   readonly reads: 'confirmed' | 'leader' | 'direct';
 }
 
 export const operations: Operations<NatsClientOptions> = {
   'lin-kv': {
-    async read({ connection, reads }, { key }) {
-      const subject = keySubject(key);
-      if (reads === 'direct') return { type: 'ok', value: (await lookUpAnywhere(connection, subject)).value };
+    async read({ connection, stream, reads }, { key }) {
+      const subject = keySubject(stream, key);
+      if (reads === 'direct') return { type: 'ok', value: (await lookUpAnywhere(connection, stream, subject)).value };
       for (;;) {
-        const held = await lookUp(connection, subject);
+        const held = await lookUp(connection, stream, subject);
         if (reads === 'leader' || (await isConfirmed(connection, subject, held)))
           return { type: 'ok', value: held.value };
       }
     },
-    async write({ connection }, { key, value }) {
-      await publish(connection, keySubject(key), { value });
+    async write({ connection, stream }, { key, value }) {
+      await publish(connection, keySubject(stream, key), { value });
       return { type: 'ok' };
     },
-    async cas({ connection, reads }, { key, value }) {
+    async cas({ connection, stream, reads }, { key, value }) {
       const [from, to] = value as readonly [unknown, unknown];
-      const subject = keySubject(key);
+      const subject = keySubject(stream, key);
       for (;;) {
-        const held = await withoutEffect(lookUp(connection, subject));
+        const held = await withoutEffect(lookUp(connection, stream, subject));
         if (JSON.stringify(held.value) === JSON.stringify(from)) {
           await publish(connection, subject, { value: to, sequence: held.sequence });
           return { type: 'ok' };
@@ -55,12 +56,12 @@ export const operations: Operations<NatsClientOptions> = {
     },
   },
   'g-set': {
-    async add({ connection }, { value }) {
-      await publish(connection, elementSubject(value), { value });
+    async add({ connection, stream }, { value }) {
+      await publish(connection, elementSubject(stream, value), { value });
       return { type: 'ok' };
     },
-    async read({ connection }) {
-      return { type: 'ok', value: await elements(connection) };
+    async read({ connection, stream }) {
+      return { type: 'ok', value: await elements(connection, stream) };
     },
   },
 };
@@ -77,9 +78,9 @@ export async function ask(connection: NatsConnection, api: string, question: Jso
 }
 
 /** The last message, as the leader of the stream knows it. */
-async function lookUp(connection: NatsConnection, subject: string): Promise<Held> {
+async function lookUp(connection: NatsConnection, { name }: Stream, subject: string): Promise<Held> {
   try {
-    const { message } = await ask(connection, `STREAM.MSG.GET.${streams['lin-kv'].name}`, { last_by_subj: subject });
+    const { message } = await ask(connection, `STREAM.MSG.GET.${name}`, { last_by_subj: subject });
     if (!isJsonObject(message)) throw new Error('the response contains no message');
     // An empty message has no data.
     const { data } = message;
@@ -94,8 +95,7 @@ async function lookUp(connection: NatsConnection, subject: string): Promise<Held
 const notFound = 404;
 
 /** The last message, as any replica knows it. */
-async function lookUpAnywhere(connection: NatsConnection, subject: string): Promise<Held> {
-  const { name } = streams['lin-kv'];
+async function lookUpAnywhere(connection: NatsConnection, { name }: Stream, subject: string): Promise<Held> {
   const { status, body } = await connection.ask({ subject: `$JS.API.DIRECT.GET.${name}.${subject}`, body: '' });
   if (status === notFound) return { value: null, sequence: 0 };
   if (status !== null) throw new DefiniteError(`no response from the stream: status ${status}`);
@@ -124,8 +124,8 @@ async function isConfirmed(connection: NatsConnection, subject: string, held: He
 }
 
 /** Pages are slices of the sorted subjects. A concurrent add shifts them, so a subject can repeat, but none is skipped. */
-async function elements(connection: NatsConnection): Promise<readonly unknown[]> {
-  const { name, prefix } = streams['g-set'];
+async function elements(connection: NatsConnection, stream: Stream): Promise<readonly unknown[]> {
+  const { name, prefix } = stream;
   const found = new Set<string>();
   for (let offset = 0; ; ) {
     const page = await ask(connection, `STREAM.INFO.${name}`, { subjects_filter: `${prefix}>`, offset });
@@ -134,7 +134,7 @@ async function elements(connection: NatsConnection): Promise<readonly unknown[]>
     for (const subject of listed) found.add(subject);
     offset += listed.length;
     const total = Number(page['total'] ?? 0);
-    if (offset >= total) return Array.from(found, elementOf);
+    if (offset >= total) return Array.from(found, subject => elementOf(stream, subject));
     if (listed.length === 0) throw new Error(`the server listed only ${offset} of ${total} subjects`);
   }
 }

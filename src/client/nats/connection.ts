@@ -1,15 +1,14 @@
 /**
- * The text protocol of NATS, as far as requests and their replies need it: each request names an inbox of its own, where
- * the reply arrives. Two servers may answer one request, the one with an error and the other with the message. Only the first reply counts.
- *
- * The server asks now and then whether the client still lives (PING). That is answered together with the next request, so a
- * client that asks nothing for some minutes is disconnected.
- *
- * Source: the client protocol in the documentation of NATS, tried with nats-server 2.9.10.
+ * A connection to one server through the official driver, with reconnection and server discovery switched off.
  */
-import { parseJsonObject } from '../../base/json-object.ts';
+import type { Socket } from 'node:net';
+import type * as Nats from '@nats-io/transport-node';
+import { LoginRejected } from '../client.ts';
+import { type DriverConnection, DriverSocket, withTimeToLogIn } from '../driver-socket.ts';
+import { pinnedDriver } from '../driver.ts';
 import { type ConnectOptions, connectTo } from '../socket.ts';
-import { ProtocolError, SocketConnection } from '../socket-connection.ts';
+import { encrypted } from '../tls.ts';
+import { connectThrough } from './transport.ts';
 
 export interface NatsRequest {
   readonly subject: string;
@@ -23,119 +22,82 @@ export interface NatsReply {
   readonly body: string;
 }
 
-export type NatsConnection = SocketConnection<NatsRequest | 'hello', NatsReply>;
+export type NatsConnection = DriverConnection<NatsRequest, NatsReply> & { readonly serverName: string };
 
-interface Login {
-  readonly user: string;
-  readonly pass: string;
-}
+export const noResponders = 503;
 
-const inbox = '_INBOX.ordeal';
+/** The driver requires timeouts, but the runner owns the deadlines. Closing the socket cancels the timers. */
+const neverMs = 2 ** 31 - 1;
 
-/** Rejects when there is no server: nothing of an operation was sent. */
-export async function openConnection(
-  options: ConnectOptions,
-  login?: Login,
-): Promise<NatsConnection & { readonly serverName: string }> {
-  return await connectTo(options, async socket => {
-    const parser = new ReplyParser();
-    // Unique in the whole cluster, which delivers a reply wherever somebody listens for it.
-    const { localPort, remoteAddress, remotePort } = socket;
-    const client = `${localPort}-${remoteAddress}-${remotePort}`.replaceAll(/[.:]/g, '-');
-    const inboxes = `${inbox}.${client}`;
-    let asked = 0;
-    const connection: NatsConnection = new SocketConnection(socket, {
-      encode(request) {
-        if (request === 'hello') return hello(inboxes, login);
-        parser.awaited = `${inboxes}.${++asked}`;
-        return `${parser.takePong()}${encoded(request, parser.awaited, login)}`;
+/** A rejection means that no operation was sent. */
+export async function openConnection(options: ConnectOptions): Promise<NatsConnection> {
+  const { tls, directory } = options;
+  const load = pinnedDriver('@nats-io/transport-node', directory);
+  const nats = load() as typeof Nats;
+  return await connectTo(withTimeToLogIn(options), async socket => {
+    const supervised = new DriverSocket(socket);
+    const sockets = {
+      dial: () => Promise.resolve(socket),
+      async startTLS(): Promise<Socket> {
+        if (!tls) throw new LoginRejected('the server requires TLS');
+        return supervised.supervise(await encrypted(socket, tls));
       },
-      push: piece => parser.push(piece),
-    });
-    await connection.ask('hello');
-    return Object.assign(connection, { serverName: parser.serverName });
+    };
+    const client = await supervised.run(() =>
+      connectThrough(load, { ...driverOptions(options), sockets }).catch((error: unknown) => {
+        // Protocol errors have no codes, and the driver uses the same class for a login that was merely slow.
+        const isRejected = error instanceof nats.AuthorizationError && !/timeout/i.test(error.message);
+        throw isRejected ? new LoginRejected(error.message, { cause: error }) : error;
+      }),
+    );
+    endOnParseError(client as Nats.NatsConnectionImpl, supervised);
+    const connection = supervised.connection((request: NatsRequest) => send(nats, client, request));
+    return Object.assign(connection, { serverName: client.info?.server_name ?? '' });
   });
 }
 
-function hello(inboxes: string, login?: Login): string {
-  const options = {
-    verbose: false,
-    pedantic: false,
-    lang: 'ordeal',
-    version: '1',
-    headers: true,
-    no_responders: true,
-    ...login,
+function driverOptions({ user, password, tls }: ConnectOptions): Nats.ConnectionOptions {
+  return {
+    // Never resolved or dialled.
+    servers: 'node.invalid',
+    resolve: false,
+    reconnect: false,
+    ignoreClusterUpdates: true,
+    timeout: neverMs,
+    pingInterval: neverMs,
+    noAsyncTraces: true,
+    tls: tls ? {} : null,
+    ...(user === undefined ? password !== undefined && { token: password } : { user, pass: password ?? '' }),
   };
-  return `CONNECT ${JSON.stringify(options)}\r\nSUB ${inboxes}.* 1\r\nPING\r\n`;
 }
 
-function encoded({ subject, headers = {}, body }: NatsRequest, replyTo: string, login?: Login): string {
-  const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
-  // The system account ignores a request with an empty list of headers.
-  if (login && lines.length === 0) return `PUB ${subject} ${replyTo} ${Buffer.byteLength(body)}\r\n${body}\r\n`;
-  const head = `NATS/1.0\r\n${lines.join('')}\r\n`;
-  const [headBytes, bytes] = [Buffer.byteLength(head), Buffer.byteLength(head + body)];
-  return `HPUB ${subject} ${replyTo} ${headBytes} ${bytes}\r\n${head}${body}\r\n`;
+/** The driver would print the error to standard output and stop reading. */
+function endOnParseError({ protocol: { parser } }: Nats.NatsConnectionImpl, supervised: DriverSocket): void {
+  const parse = parser.parse.bind(parser);
+  parser.parse = bytes => {
+    try {
+      parse(bytes);
+    } catch (error) {
+      supervised.end(error);
+    }
+  };
 }
 
-const firstLine = /^([^\r]*)\r\n/;
-/** `MSG subject sid [reply] bytes`, or `HMSG subject sid [reply] bytesOfHeaders bytes` */
-const message = /^H?MSG (\S+) 1 (?:.*? )??(?:(\d+) )?(\d+)$/;
-
-/** Keeps what is incomplete, so the boundaries of the chunks do not matter. */
-class ReplyParser {
-  /** The inbox of the request that has no reply yet. */
-  awaited: string | null = null;
-  /** From the server's greeting. */
-  serverName = '';
-  /** One character for each byte, since lengths are in bytes. */
-  private rest = '';
-  private owesPong = false;
-
-  takePong(): string {
-    const owes = this.owesPong;
-    this.owesPong = false;
-    return owes ? 'PONG\r\n' : '';
-  }
-
-  push(piece: Buffer): readonly NatsReply[] {
-    this.rest += piece.toString('latin1');
-    const replies: NatsReply[] = [];
-    for (;;) {
-      const reply = this.next();
-      if (reply === null) return replies;
-      if (reply !== 'other') replies.push(reply);
-    }
-  }
-
-  /** Null when the next message is incomplete; `other` for one that answers nothing. */
-  private next(): NatsReply | 'other' | null {
-    const [all, line = ''] = firstLine.exec(this.rest) ?? [];
-    if (all === undefined) return null;
-    const found = message.exec(line);
-    if (found) {
-      const reply = this.reply(all.length, Number(found[2] ?? 0), Number(found[3]));
-      if (reply === null) return null;
-      if (found[1] !== this.awaited) return 'other';
-      this.awaited = null;
-      return reply;
-    }
-    this.rest = this.rest.slice(all.length);
-    if (line === 'PONG') return { status: null, body: '' };
-    if (line === 'PING') this.owesPong = true;
-    else if (line.startsWith('INFO ')) this.serverName = String(parseJsonObject(line.slice(5))?.['server_name']);
-    else if (line !== '+OK') throw new ProtocolError(line.slice(0, 200));
-    return 'other';
-  }
-
-  private reply(start: number, headBytes: number, bytes: number): NatsReply | null {
-    const end = start + bytes;
-    if (this.rest.length < end + 2) return null;
-    const head = this.rest.slice(start, start + headBytes);
-    const body = Buffer.from(this.rest.slice(start + headBytes, end), 'latin1').toString();
-    this.rest = this.rest.slice(end + 2);
-    const status = /^NATS\/1\.0 (\d+)/.exec(head)?.[1];
-    return { status: status === undefined ? null : Number(status), body };
+async function send(nats: typeof Nats, client: Nats.NatsConnection, request: NatsRequest): Promise<NatsReply> {
+  const headers = nats.headers();
+  for (const [name, value] of Object.entries(request.headers ?? {})) headers.set(name, value);
+  try {
+    // The system account ignores a request with an empty list of headers.
+    const options = { timeout: neverMs, ...(headers.keys().length > 0 && { headers }) };
+    const reply = await client.request(request.subject, request.body, options);
+    const status = reply.headers?.code ?? 0;
+    return { status: status === 0 ? null : status, body: reply.string() };
+  } catch (error) {
+    const { cause } = error as Error;
+    if (cause instanceof nats.NoRespondersError) return { status: noResponders, body: '' };
+    // If only the subscription to the reply was denied, the request was still delivered.
+    if (cause instanceof nats.PermissionViolationError && cause.operation === 'publish')
+      throw new LoginRejected(cause.message, { cause });
+    throw error;
   }
 }

@@ -7,8 +7,8 @@
  * Sources are below `server` of nats-server, at commit 1787eee03. The status 503 is sent by `client.go` if nobody got the message.
  */
 import { isJsonObject, type JsonObject, parseJsonObject } from '../../base/json-object.ts';
-import { DefiniteError, isDefiniteIn, type KnownError } from '../client.ts';
-import type { NatsReply } from './connection.ts';
+import { DefiniteError, isDefiniteIn, type KnownError, quotaExceeded } from '../client.ts';
+import { type NatsReply, noResponders } from './connection.ts';
 
 export const noMessageFound = 10_037;
 export const wrongLastSequence = 10_071;
@@ -31,7 +31,8 @@ const jetStreamErrors: readonly KnownError<number>[] = [
   { code: 10_077, meaning: 'a replica could not write to its disk', definite: false },
 ];
 
-const noResponders = 503;
+/** The limits of the account, of the server, and of its file storage. */
+const limitsExceeded = new Set([10_002, 10_023, 10_047]);
 
 /** The object that JetStream answered with. Throws a `DefiniteError` only if the table promises it. */
 export function answerIn({ status, body }: NatsReply): JsonObject {
@@ -47,6 +48,7 @@ export function answerIn({ status, body }: NatsReply): JsonObject {
 function refusal(code: number, description: string): Error {
   const message = `${description} (${code})`;
   const definite = isDefiniteIn(jetStreamErrors, code);
+  if (limitsExceeded.has(code)) return quotaExceeded(message, { definite });
   return Object.assign(definite ? new DefiniteError(message) : new Error(message), { code });
 }
 

@@ -9,7 +9,7 @@ import { connectedClient } from '../connected-client.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { ask, operations } from './client.ts';
 import { openConnection } from './connection.ts';
-import { configurationOf, streamOf, streams } from './streams.ts';
+import { configurationOf, streamOf } from './streams.ts';
 
 export const natsPort = 4222;
 
@@ -28,16 +28,25 @@ export const natsProtocol = {
   name: 'nats',
   summary: 'NATS with JetStream: key-value buckets and streams',
   settings,
-  workloads: () => Object.keys(streams),
+  workloads: () => Object.keys(operations),
   ports: [natsPort],
+  connectionKeys: ['user', 'password', 'database', 'tls'],
+  connectionProblem: ({ database }) =>
+    database === undefined || /^[\w-]+$/.test(database)
+      ? null
+      : 'a NATS bucket name consists of letters, digits, - and _',
   async ready(context) {
     using _ = await openConnection(portOf(context, natsPort));
     return null;
   },
   prepare,
   async connect(context) {
+    const stream = streamOf(context);
     const connection = await openConnection(portOf(context, natsPort));
-    return connectedClient({ connection, workload: context.workload, reads: context.settings.reads }, operations);
+    return connectedClient(
+      { connection, stream, workload: context.workload, reads: context.settings.reads },
+      operations,
+    );
   },
   role,
 } satisfies Protocol<typeof settings>;
@@ -48,10 +57,10 @@ export function replicaCount({ nodes, settings: { replicas } }: ClusterContext<N
 
 /** Creates the stream. Where it exists with another configuration, this is an error. */
 async function prepare(context: ClusterContext<NatsSettings>): Promise<void> {
-  const { workload } = context;
+  const stream = streamOf(context);
   using connection = await openConnection(portOf(atFirstNode(context), natsPort));
-  const configuration = configurationOf(workload, replicaCount(context));
-  await ask(connection, `STREAM.CREATE.${streamOf(workload).name}`, configuration);
+  const configuration = configurationOf(stream, replicaCount(context));
+  await ask(connection, `STREAM.CREATE.${stream.name}`, configuration);
 }
 
 /** Null when the stream has a leader and all its replicas are up to date; otherwise what is missing. */
@@ -77,7 +86,7 @@ interface StreamGroup {
 async function streamGroup(context: NodeContext<unknown>): Promise<StreamGroup> {
   using connection = await openConnection(portOf(context, natsPort));
   using _ = addAbortListener(context.signal, () => connection[Symbol.dispose]());
-  const { cluster } = await ask(connection, `STREAM.INFO.${streamOf(context.workload).name}`);
+  const { cluster } = await ask(connection, `STREAM.INFO.${streamOf(context).name}`);
   const { serverName } = connection;
   // A standalone server may leave the group out.
   return { askedServer: serverName, ...(isJsonObject(cluster) ? cluster : { leader: serverName }) };

@@ -7,25 +7,23 @@
 
 import type { JsonObject } from '../../base/json-object.ts';
 import type { Key } from '../../base/names.ts';
+import type { ClusterContext } from '../protocol.ts';
 import { parsed } from '../stored-json.ts';
 
-interface Stream {
+export interface Stream {
   readonly name: string;
   /** What the subjects of the stream begin with. */
   readonly prefix: string;
 }
 
-export const streams = {
-  'lin-kv': { name: 'KV_ordeal', prefix: '$KV.ordeal.' },
-  'g-set': { name: 'ordeal-set', prefix: 'ordeal.set.' },
-} as const satisfies Readonly<Record<string, Stream>>;
-
-export function streamOf(workload: string): Stream {
-  return streams[workload as keyof typeof streams];
+/** The configured database names the bucket or the stream. */
+export function streamOf({ workload, connection: { database = 'ordeal' } }: ClusterContext<unknown>): Stream {
+  return workload === 'g-set'
+    ? { name: `${database}-set`, prefix: `${database}.set.` }
+    : { name: `KV_${database}`, prefix: `$KV.${database}.` };
 }
 
-export function configurationOf(workload: string, replicas: number): JsonObject {
-  const { name, prefix } = streamOf(workload);
+export function configurationOf({ name, prefix }: Stream, replicas: number): JsonObject {
   return {
     name,
     subjects: [`${prefix}>`],
@@ -37,15 +35,15 @@ export function configurationOf(workload: string, replicas: number): JsonObject 
 }
 
 /** A subject has words between dots, without spaces and wildcards. */
-export function keySubject(key: Key | null): string {
+export function keySubject({ prefix }: Stream, key: Key | null): string {
   const word = encodeURIComponent(String(key)).replaceAll('.', '%2E').replaceAll('*', '%2A');
-  return `${streams['lin-kv'].prefix}${word}`;
+  return `${prefix}${word}`;
 }
 
-export function elementSubject(element: unknown): string {
-  return `${streams['g-set'].prefix}${Buffer.from(JSON.stringify(element)).toString('base64url')}`;
+export function elementSubject({ prefix }: Stream, element: unknown): string {
+  return `${prefix}${Buffer.from(JSON.stringify(element)).toString('base64url')}`;
 }
 
-export function elementOf(subject: string): unknown {
-  return parsed(Buffer.from(subject.slice(streams['g-set'].prefix.length), 'base64url').toString());
+export function elementOf({ prefix }: Stream, subject: string): unknown {
+  return parsed(Buffer.from(subject.slice(prefix.length), 'base64url').toString());
 }

@@ -6,11 +6,11 @@
  * How it can mislead: brokers do not list one that is down, registered or not. So one counts as a member as long as it has a replica.
  */
 import { type KafkaConnection, openConnection } from '../../client/kafka/connection.ts';
-import { expectNone } from '../../client/kafka/errors.ts';
+import { codeOf } from '../../client/kafka/errors.ts';
 import { kafkaPort, mostReplicas } from '../../client/kafka/kafka.ts';
-import { metadata, type Partition, topic } from '../../client/kafka/requests.ts';
+import { library } from '../../client/kafka/library.ts';
+import { metadata, type Partition } from '../../client/kafka/requests.ts';
 import { type NodeContext, portOf } from '../../client/protocol.ts';
-import { int32, int8, type Reader } from '../../client/wire.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
 import type { Membership } from '../docker/description.ts';
 
@@ -29,8 +29,11 @@ export const members = {
   },
   async remove(context, member) {
     using connection = await openConnection(portOf(context, kafkaPort));
-    const code = (await askFlexible(connection, unregisterBroker, [int32(numberOf(context, member))])).int16();
-    if (code !== notRegistered) expectNone(code);
+    try {
+      await connection.call(wire => library().unregisterBrokerV0.api.async(wire, numberOf(context, member)));
+    } catch (error) {
+      if (codeOf(error) !== notRegistered) throw error;
+    }
   },
   async replicate(context, member) {
     const broker = numberOf(context, member);
@@ -65,7 +68,7 @@ async function assign(
 /** Including that of the committed offsets. */
 async function partitionsOf(connection: KafkaConnection): Promise<readonly NamedPartition[]> {
   const all: NamedPartition[] = [];
-  for (const name of [topic, '__consumer_offsets']) {
+  for (const name of [connection.topic, '__consumer_offsets']) {
     const { partitions } = await metadata(connection, name);
     if (partitions.size === 0) throw new Error(`the broker does not know the topic ${name}`);
     for (const [number, partition] of partitions) all.push({ ...partition, topic: name, number });
@@ -73,26 +76,9 @@ async function partitionsOf(connection: KafkaConnection): Promise<readonly Named
   return all;
 }
 
-const alterPartitionReassignments = 45;
-const unregisterBroker = 64;
 const notRegistered = 102;
 
-/** These requests exist only in the "flexible" encoding: each structure ends with tags, and a length below 127 takes one byte. */
-const noTags = int8(0);
-const length = (count: number): Buffer => int8(count + 1);
-
-/** That a single partition was refused is not read from the answer: it shows in its replicas. */
 async function reassign(connection: KafkaConnection, { topic: name, number, replicas }: NamedPartition): Promise<void> {
-  const partitions = [length(1), int32(number), length(replicas.length), ...replicas.map(int32), noTags];
-  const topics = [length(1), length(name.length), Buffer.from(name), ...partitions, noTags];
-  const answer = await askFlexible(connection, alterPartitionReassignments, [int32(members.answerMs), ...topics]);
-  expectNone(answer.int16());
-}
-
-/** Returns the answer from its error code on. */
-async function askFlexible(connection: KafkaConnection, api: number, fields: readonly Buffer[]): Promise<Reader> {
-  const answer = await connection.ask({ api, version: 0, fields: [noTags, ...fields, noTags] });
-  // The tags of the header, and for how long the broker throttles this client.
-  answer.take(1 + 4);
-  return answer;
+  const topics = [{ name, partitions: [{ partitionIndex: number, replicas: [...replicas] }] }];
+  await connection.call(wire => library().alterPartitionReassignmentsV0.api.async(wire, members.answerMs, topics));
 }

@@ -22,7 +22,7 @@ interface Group {
 }
 
 /** Of the system account, which alone may remove a peer. */
-export const operator = { user: 'operator', pass: 'ordeal' };
+export const operator = { user: 'operator', password: 'ordeal' };
 
 export const serverName = (node: NodeName, replacements: number): string =>
   replacements === 0 ? node : `${node}-new${replacements}`;
@@ -37,14 +37,14 @@ export const members = {
   async remove(context, { name }) {
     const peer = await peerOf(context, name);
     if (peer === undefined) return;
-    using connection = await openConnection(portOf(context, natsPort), operator);
+    using connection = await openConnection({ ...portOf(context, natsPort), ...operator });
     await ask(connection, 'SERVER.REMOVE', { peer });
     // Older versions answer when they have proposed it.
     if ((await peerOf(context, name)) !== undefined) throw new Error(`${peer} is still a peer`);
   },
   async replicate(context, { name }) {
     using connection = await openConnection(portOf(context, natsPort));
-    const { cluster, state } = await ask(connection, `STREAM.INFO.${streamOf(context.workload).name}`);
+    const { cluster, state } = await ask(connection, `STREAM.INFO.${streamOf(context).name}`);
     const { leader, replicas = [] } = cluster as Group;
     if (!leader) throw new Error('the stream has no leader');
     const current = [leader, ...replicas.filter(replica => replica.current).map(replica => replica.name)];

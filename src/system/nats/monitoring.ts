@@ -22,7 +22,7 @@ export async function ownReplica(context: NodeContext<unknown>): Promise<JsonObj
   const details = (Array.isArray(accounts) ? (accounts as readonly JsonObject[]) : []).flatMap(
     account => (account['stream_detail'] as readonly JsonObject[] | undefined) ?? [],
   );
-  return details.find(({ name }) => name === streamOf(context.workload).name);
+  return details.find(({ name }) => name === streamOf(context).name);
 }
 
 export async function monitored(context: NodeContext<unknown>, path: string): Promise<JsonObject> {

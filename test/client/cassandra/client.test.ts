@@ -32,13 +32,16 @@ describe('an operation', () => {
     ['that lost its replicas after Paxos', 'serial', cas, refused(0x1000, quorum), 'info: no (0x1000)'],
     ['not confirmed in time', 'quorum', write, refused(0x1100, quorum), 'info: no (0x1100)'],
     ['refused for an unknown reason', 'quorum', write, refused(0x1800, quorum), 'info: no (0x1800)'],
+    ['on a joining node', 'quorum', write, refused(0x1002, quorum), 'info: no (0x1002)'],
     ['not answered', 'quorum', write, 'close', 'info: closed by the server (EOF)'],
     ['that reads and is not answered', 'quorum', read, 'close', 'fail: closed by the server (EOF)'],
     ['that reads and is too late', 'serial', read, refused(0x1200, serial), 'fail: no (0x1200)'],
   ])('%s (%s)', async (_, consistency, asked, answer, expected) => {
     await using node = await scriptedNode(answer);
     await using client = await connect(node, consistency);
-    expect(await outcome(client, asked)).toBe(expected);
+    // The driver rewrites the messages of some errors.
+    expect((await outcome(client, asked)).replace(/: .* \(0x/, ': no (0x')).toBe(expected);
+    expect(node.heard).toHaveLength(1);
   });
 });
 
@@ -67,12 +70,12 @@ test('with Paxos, every write has a condition, and every read is serial', async 
   for (const asked of [read, write, cas, { ...cas, value: [null, 1] }]) await outcome(client, asked);
   for (const asked of [{ f: 'add', value: 7 }, { f: 'read' }]) await outcome(set, asked);
   expect(node.heard).toEqual([
-    'SELECT value FROM ordeal.registers WHERE key = ? @8 [3]',
-    "UPDATE ordeal.registers SET value = ? WHERE key = ? IF value != '' @4 [5, 3]",
-    'UPDATE ordeal.registers SET value = ? WHERE key = ? IF value = ? @4 [6, 3, 5]',
-    'UPDATE ordeal.registers SET value = ? WHERE key = ? IF value = ? @4 [1, 3, ]',
-    'INSERT INTO ordeal.elements (list, element) VALUES (0, ?) IF NOT EXISTS @4 [7]',
-    'SELECT element FROM ordeal.elements WHERE list = 0 @8 []',
+    'SELECT value FROM "ordeal".registers WHERE key = ? @8 [3]',
+    `UPDATE "ordeal".registers SET value = ? WHERE key = ? IF value != '' @4 [5, 3]`,
+    'UPDATE "ordeal".registers SET value = ? WHERE key = ? IF value = ? @4 [6, 3, 5]',
+    'UPDATE "ordeal".registers SET value = ? WHERE key = ? IF value = ? @4 [1, 3, ]',
+    'INSERT INTO "ordeal".elements (list, element) VALUES (0, ?) IF NOT EXISTS @4 [7]',
+    'SELECT element FROM "ordeal".elements WHERE list = 0 @8 []',
   ]);
 });
 
@@ -81,7 +84,18 @@ test('without Paxos, no write has a condition, and all name the same level', asy
   await using client = await connect(node, 'one', 'rw-kv');
   for (const asked of [read, write]) await outcome(client, asked);
   expect(node.heard).toEqual([
-    'SELECT value FROM ordeal.registers WHERE key = ? @1 [3]',
-    'UPDATE ordeal.registers SET value = ? WHERE key = ? @1 [5, 3]',
+    'SELECT value FROM "ordeal".registers WHERE key = ? @1 [3]',
+    'UPDATE "ordeal".registers SET value = ? WHERE key = ? @1 [5, 3]',
   ]);
+});
+
+test.each([
+  ['Provided username app and/or password are incorrect', 'login-rejected'],
+  ['Unable to perform authentication: Cannot achieve consistency level QUORUM', undefined],
+])('a node that answers a login with "%s" is ready, and the error code is %s', async (message, errorCode) => {
+  await using node = await scriptedNode(done, refused(0x100, 0, message));
+  const connection = { user: 'app', password: 'secret' };
+  const context = contextOf(cassandraProtocol, { connection, endpoint: () => node.endpoint });
+  expect(await cassandraProtocol.ready(context)).toBeNull();
+  await expect(cassandraProtocol.connect(context)).rejects.toSatisfy(error => error.errorCode === errorCode);
 });

@@ -4,6 +4,7 @@
 import { describe, expect, test } from 'vitest';
 import { kafkaProtocol } from '../../../src/client/kafka/kafka.ts';
 import { batchOf, decodeBatches } from '../../../src/client/kafka/records.ts';
+import { int16, int32 } from '../../../src/client/wire.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 import {
@@ -107,4 +108,28 @@ test.each([
 test('a batch that the answer cuts off is left out', () => {
   const batch = batchOf('"é"');
   expect(decodeBatches(Buffer.concat([batch, batch.subarray(0, 40)])).messages).toEqual([{ offset: 0, value: '"é"' }]);
+});
+
+test.each<[Asked, Answers, string]>([
+  [poll, { fetch: fetched(6) }, 'wrong-node'],
+  [list, { committed: notListed(16) }, 'wrong-node'],
+  [send, { produce: produced(29, -1) }, 'login-rejected'],
+  [commit, { coordinator: coordinatedBy('elsewhere') }, 'unresolved-redirect'],
+])('%j fails with an error code', async (asked, answers, errorCode) => {
+  await using broker = await scriptedBroker({ metadata: ledBy(1), coordinator: coordinatedBy('10.0.0.1'), ...answers });
+  const nodeAt = (host: string, port?: number) => (host === '10.0.0.1' && port === 9092 ? 'n1' : null);
+  await using client = await kafkaProtocol.connect({ ...contextWith({ n1: broker }), nodeAt });
+  await expect(client.invoke(asked)).rejects.toMatchObject({ errorCode });
+});
+
+test.each([
+  ['a missing login', undefined, 33, 'login-rejected'],
+  ['a disconnect from a listener without SASL', undefined, 34, undefined],
+  ['a login to a listener without SASL', 'app', 34, 'login-rejected'],
+  ['no common mechanism', 'app', 33, 'login-rejected'],
+  ['a disconnect during the login', 'app', 0, undefined],
+])('%s', async (_, user, code, errorCode) => {
+  await using broker = await scriptedBroker({ handshake: Buffer.concat([int16(code), int32(0)]) });
+  const ready = kafkaProtocol.ready({ ...contextWith({ n1: broker }), connection: { user, password: 'secret' } });
+  await expect(ready).rejects.toSatisfy(error => error.errorCode === errorCode);
 });

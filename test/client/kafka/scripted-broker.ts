@@ -6,7 +6,16 @@ import { bytes, int16, int32, int64, int8, list, Reader, text } from '../../../s
 import { type BinaryServer, binaryServer } from '../binary-server.ts';
 
 /** The numbers of the requests in Kafka's protocol. */
-export const apis = { produce: 0, fetch: 1, metadata: 3, commit: 8, committed: 9, coordinator: 10 } as const;
+export const apis = {
+  produce: 0,
+  fetch: 1,
+  metadata: 3,
+  commit: 8,
+  committed: 9,
+  coordinator: 10,
+  handshake: 17,
+  authenticate: 36,
+} as const;
 type Api = keyof typeof apis;
 
 export type Answers = Readonly<Partial<Record<Api, Buffer | 'close'>>>;
@@ -25,7 +34,7 @@ export async function scriptedBroker(answers: Answers): Promise<ScriptedBroker> 
     // The last byte of a question for topics says whether those that are missing shall be created.
     heard.push(api === 'metadata' && received.at(-1) !== 0 ? 'metadata, and creates what is missing' : api);
     const answer = answers[api] ?? 'close';
-    return answer === 'close' ? answer : bytes(Buffer.concat([int32(0), answer]));
+    return answer === 'close' ? answer : bytes(Buffer.concat([received.subarray(8, 12), answer]));
   });
   return { ...server, heard };
 }

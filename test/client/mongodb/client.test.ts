@@ -1,41 +1,12 @@
 /**
  * What the client makes of the answers of a server, which follow a script, and what it asks.
  */
-import { deserialize, serialize } from 'bson';
 import { describe, expect, test } from 'vitest';
 import { mongodbProtocol } from '../../../src/client/mongodb/mongodb.ts';
-import { type BinaryServer, binaryServer } from '../binary-server.ts';
+import { type BinaryServer } from '../binary-server.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
-
-type Document = Readonly<Record<string, unknown>>;
-
-const bodyAt = 21;
-const primary: Document = { ok: 1, isWritablePrimary: true, setName: 'ordeal' };
-
-interface ScriptedServer extends BinaryServer {
-  /** Every command but `hello`. */
-  readonly heard: readonly Document[];
-}
-
-/** Answers `hello` with the first document, and every other command with the second. */
-async function scriptedServer(hello: Document, reply: Document | 'close'): Promise<ScriptedServer> {
-  const heard: Document[] = [];
-  const server = await binaryServer(request => {
-    const command = deserialize(request.subarray(bodyAt));
-    if ('hello' in command) return message(hello);
-    heard.push(command);
-    return reply === 'close' ? reply : message(reply);
-  });
-  return { ...server, heard };
-}
-
-function message(document: Document): Buffer {
-  const [head, body] = [Buffer.alloc(bodyAt), serialize(document)];
-  head.writeInt32LE(bodyAt + body.length);
-  head.writeInt32LE(2013, 12);
-  return Buffer.concat([head, body]);
-}
+import { type Document, primary, scriptedServer } from './scripted-server.ts';
 
 async function connect(server: BinaryServer, workload: string, settings: Readonly<Record<string, string>> = {}) {
   return await mongodbProtocol.connect(
@@ -119,7 +90,12 @@ test('the client of a secondary goes to the primary that its node names', async 
   const servers: Readonly<Record<string, BinaryServer>> = { n1: first, n2: second, n3: third };
   const connectFrom = (node: string) =>
     mongodbProtocol.connect(
-      contextOf(mongodbProtocol, { node, workload: 'g-counter', endpoint: name => servers[name]!.endpoint }),
+      contextOf(mongodbProtocol, {
+        node,
+        workload: 'g-counter',
+        nodeAt: (host, port) => (port === 27_017 ? host : null),
+        endpoint: name => servers[name]!.endpoint,
+      }),
     );
   await using client = await connectFrom('n2');
   expect(await outcome(client, { f: 'read' })).toBe('ok 4');
@@ -135,4 +111,23 @@ test.each([
   await using client = await connect(server, 'lin-kv');
   await outcome(client, read);
   expect(server.heard).toMatchObject([{ readConcern: { level } }]);
+});
+
+test.each([
+  [10_107, 'wrong-node'],
+  [13_435, 'wrong-node'],
+  [13, 'login-rejected'],
+  [391, undefined],
+  [462, undefined],
+])('error %i has the error code %s, and is not retried even if the server invites it', async (code, errorCode) => {
+  const errorLabels = ['RetryableWriteError', 'RetryableError', 'SystemOverloadedError'];
+  await using server = await scriptedServer(primary, { ...refused(code), errorLabels });
+  await using client = await connect(server, 'lin-kv');
+  await expect(client.invoke(write)).rejects.toSatisfy(error => error.errorCode === errorCode);
+  expect(server.heard).toHaveLength(1);
+});
+
+test('a primary that is not a node is never contacted', async () => {
+  await using server = await scriptedServer({ ok: 1, secondary: true, primary: 'elsewhere.invalid:27017' }, 'close');
+  await expect(connect(server, 'lin-kv')).rejects.toMatchObject({ errorCode: 'unresolved-redirect' });
 });

@@ -2,6 +2,7 @@
  * What the client makes of the answers of a server, which follow a script: the outcome of each operation, and what was asked.
  */
 import { afterEach, describe, expect, test } from 'vitest';
+import { completionOfError } from '../../../src/client/client.ts';
 import { natsProtocol } from '../../../src/client/nats/nats.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
@@ -19,13 +20,15 @@ async function served(...answers: readonly (string | { readonly raw: string })[]
   const inboxes: string[] = [];
   const server = await scriptedServer({
     words: request => request.split('\r\n'),
-    answer([line = '', ...lines]) {
-      if (line.startsWith('CONNECT')) return 'INFO {"server_name":"n1"}\r\nPONG\r\nPING';
+    banner: 'INFO {"server_name":"n1","version":"2.9.10","headers":true}',
+    answer(lines) {
+      if (lines.includes('PING')) return 'PONG';
+      const [, , inbox] = lines.find(each => /^H?PUB /.test(each))?.split(' ') ?? [];
+      if (inbox === undefined) return 'hang';
       const answer = left.shift() ?? 'hang';
-      const [, , inbox] = [line, ...lines].find(each => each.startsWith('HPUB'))?.split(' ') ?? [];
       const before = inboxes.at(-1) ?? '';
-      inboxes.push(inbox ?? '');
-      if (typeof answer !== 'string') return answer.raw.replace('{inbox}', inbox ?? '').replace('{before}', before);
+      inboxes.push(inbox);
+      if (typeof answer !== 'string') return answer.raw.replace('{inbox}', inbox).replace('{before}', before);
       return answer === 'hang' ? answer : `MSG ${inbox} 1 ${Buffer.byteLength(answer)}\r\n${answer}`;
     },
   });
@@ -58,7 +61,7 @@ describe('an operation', () => {
     [write, [refused(1)], 'info: no (1)'],
     [write, [noResponders], 'fail: no responders: the request was not delivered'],
     [write, [{ raw: 'close' }], 'info: closed by the server (EOF)'],
-    [write, [{ raw: "-ERR 'Stale Connection'" }], "info: -ERR 'Stale Connection'"],
+    [write, [{ raw: 'reset' }], 'info: connection lost (ECONNRESET)'],
     [cas, [stored(5), acknowledged], 'ok'],
     [cas, [stored(6)], 'fail "refused": the value is 6'],
     [cas, [stored(5), refused(10_071)], 'fail: no (10071)'],
@@ -102,15 +105,16 @@ describe('an operation', () => {
     expect(await outcome(client, { f: 'read', key: 5 })).toBe('ok 36');
   });
 
-  test('answers a question of the server before its own', async () => {
-    const server = await served(acknowledged);
-    await using client = await connect(natsProtocol, {
-      servers: { 'n1:4222': server },
-      nodes: ['n1'],
-      workload: 'lin-kv',
-    });
-    await outcome(client, write);
-    expect(server.heard.at(-1)).toMatch(/^1 PONG HPUB /);
+  test.each([
+    [{ raw: `-ERR 'Permissions Violation for Publish to "$KV.ordeal.3"'` }, 'fail', 'login-rejected'],
+    [{ raw: "-ERR 'User Authentication Expired'" }, 'info', undefined],
+    [{ raw: 'nonsense' }, 'info', undefined],
+    [refused(10_023), 'info', 'quota-exceeded'],
+  ])('that writes and gets %j is %s', async (answer, type, errorCode) => {
+    const around = { servers: { 'n1:4222': await served(answer) }, nodes: ['n1'], workload: 'lin-kv' };
+    await using client = await connect(natsProtocol, around);
+    const completion = await client.invoke(write).catch(completionOfError);
+    expect([completion.type, completion.errorCode]).toEqual([type, errorCode]);
   });
 });
 

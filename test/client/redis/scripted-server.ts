@@ -26,6 +26,8 @@ export interface Script {
   readonly answer: (command: readonly string[]) => Deed;
   /** Sent to every new connection, which is then closed. */
   readonly greeting?: string;
+  /** Sent to every new connection, which stays open. */
+  readonly banner?: string;
   readonly proxied?: boolean;
   /** The words of a request in another protocol. Each arrives in one chunk. */
   readonly words?: (request: string) => readonly string[];
@@ -43,6 +45,7 @@ export async function scriptedServer(script: Script): Promise<ScriptedServer> {
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', () => undefined);
     if (script.greeting !== undefined) socket.end(terminated(script.greeting));
+    if (script.banner !== undefined) socket.write(terminated(script.banner));
     socket.on('data', piece => {
       const requests = script.words ? [script.words(piece.toString())] : (parser.push(piece) as readonly string[][]);
       for (const words of requests) {
