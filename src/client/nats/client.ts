@@ -3,7 +3,7 @@
  *
  * JetStream compares the sequence numbers of messages and not values. So a cas first reads the value with its number, and then
  * writes only if the number is still the same. If the value that it reads is another, the outcome is `fail` with the value
- * `refused`, which counts as seen. If somebody has written in between, it is `fail` alone.
+ * `refused`, which counts as seen. If somebody has written in between, it is `fail` alone, or `info` on a replicated stream.
  *
  * How it can mislead: the leader of a stream answers reads from its own state. One that was cut off does not know yet that
  * another leads, so its reads are stale (`reads=leader`). `reads=confirmed` writes what was read once more, on condition that it
@@ -11,16 +11,18 @@
  * gets the condition wrong, as 2.9.10 does: then it can overwrite a newer write.
  */
 import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
-import { DefiniteError, withoutEffect } from '../client.ts';
+import type { Completion } from '../../history/event.ts';
+import { DefiniteError, messageOf, withoutEffect } from '../client.ts';
 import type { Connected, Operations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import type { NatsConnection } from './connection.ts';
-import { answerIn, hasCode, noMessageFound, writeInFlight, wrongLastSequence } from './errors.ts';
+import { answerIn, hasCode, isConflict, noMessageFound } from './errors.ts';
 import { elementOf, elementSubject, keySubject, type Stream } from './streams.ts';
 
 interface NatsClientOptions extends Connected {
   readonly connection: NatsConnection;
   readonly stream: Stream;
+  readonly replicas: number;
   readonly reads: 'confirmed' | 'leader' | 'direct';
 }
 
@@ -39,14 +41,13 @@ export const operations: Operations<NatsClientOptions> = {
       await publish(connection, keySubject(stream, key), { value });
       return { type: 'ok' };
     },
-    async cas({ connection, stream, reads }, { key, value }) {
+    async cas({ connection, stream, replicas, reads }, { key, value }) {
       const [from, to] = value as readonly [unknown, unknown];
       const subject = keySubject(stream, key);
       for (;;) {
         const held = await withoutEffect(lookUp(connection, stream, subject));
         if (JSON.stringify(held.value) === JSON.stringify(from)) {
-          await publish(connection, subject, { value: to, sequence: held.sequence });
-          return { type: 'ok' };
+          return await swap({ connection, replicas }, subject, { value: to, sequence: held.sequence });
         }
         // Another value counts as seen, like that of a read.
         if (reads !== 'confirmed' || (await withoutEffect(isConfirmed(connection, subject, held)))) {
@@ -112,13 +113,31 @@ async function publish(
   answerIn(await connection.ask({ subject, headers, body: JSON.stringify(value) }));
 }
 
+/**
+ * After a partition heals, a deposed leader and its successor both receive the message. The first reply wins, and it may be the
+ * rejection of the one while the other stores the message.
+ */
+async function swap(
+  { connection, replicas }: Pick<NatsClientOptions, 'connection' | 'replicas'>,
+  subject: string,
+  next: Held,
+): Promise<Completion> {
+  try {
+    await publish(connection, subject, next);
+    return { type: 'ok' };
+  } catch (error) {
+    if (replicas > 1 && isConflict(error)) return { type: 'info', error: messageOf(error) };
+    throw error;
+  }
+}
+
 /** Writes it once more if it is still the last, which needs a majority. Several readers may be in each other's way. */
 async function isConfirmed(connection: NatsConnection, subject: string, held: Held): Promise<boolean> {
   try {
     await publish(connection, subject, held);
     return true;
   } catch (error) {
-    if (hasCode(error, wrongLastSequence) || hasCode(error, writeInFlight)) return false;
+    if (isConflict(error)) return false;
     throw error;
   }
 }

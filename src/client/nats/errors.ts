@@ -11,8 +11,8 @@ import { DefiniteError, isDefiniteIn, type KnownError, quotaExceeded } from '../
 import { type NatsReply, noResponders } from './connection.ts';
 
 export const noMessageFound = 10_037;
-export const wrongLastSequence = 10_071;
-export const writeInFlight = 10_164;
+const wrongLastSequence = 10_071;
+const writeInFlight = 10_164;
 
 const jetStreamErrors: readonly KnownError<number>[] = [
   {
@@ -51,6 +51,10 @@ function refusal(code: number, description: string): Error {
   if (limitsExceeded.has(code)) return quotaExceeded(message, { definite });
   return Object.assign(definite ? new DefiniteError(message) : new Error(message), { code });
 }
+
+/** Definite only for the server that replied. */
+export const isConflict = (error: unknown): boolean =>
+  hasCode(error, wrongLastSequence) || hasCode(error, writeInFlight);
 
 export function hasCode(error: unknown, code: number): boolean {
   return error instanceof Error && 'code' in error && error.code === code;

@@ -44,7 +44,13 @@ export const natsProtocol = {
     const stream = streamOf(context);
     const connection = await openConnection(portOf(context, natsPort));
     return connectedClient(
-      { connection, stream, workload: context.workload, reads: context.settings.reads },
+      {
+        connection,
+        stream,
+        replicas: replicaCount(context),
+        workload: context.workload,
+        reads: context.settings.reads,
+      },
       operations,
     );
   },

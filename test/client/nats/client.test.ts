@@ -141,3 +141,14 @@ test.each([
   const { endpoint } = await served(JSON.stringify(info));
   expect(await natsProtocol.role(contextOf(natsProtocol, { endpoint: () => endpoint }))).toEqual({ leads });
 });
+
+test.each([
+  [10_071, '3', 'info'],
+  [10_164, '3', 'info'],
+  [10_071, '1', 'fail'],
+])('a cas rejected with %i by one of %s replicas is %s', async (code, replicas, type) => {
+  const { endpoint } = await served(stored(5), refused(code));
+  const context = contextOf(natsProtocol, { workload: 'lin-kv', settings: { replicas }, endpoint: () => endpoint });
+  await using client = await natsProtocol.connect(context);
+  expect(await client.invoke(cas).catch(completionOfError)).toMatchObject({ type });
+});
