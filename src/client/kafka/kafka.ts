@@ -7,9 +7,10 @@ import { LoginRejected } from '../client.ts';
 import { connectedClient } from '../connected-client.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { advertisedNode, parseAdvertised } from '../routing.ts';
+import { whileConnecting } from '../socket.ts';
 import { Brokers } from './brokers.ts';
 import { operations } from './client.ts';
-import { openConnection, requiresLogin } from './connection.ts';
+import { type KafkaConnection, openConnection, requiresLogin } from './connection.ts';
 import { coordinator, createTopic, type Metadata, metadata, type Partition, partitionCount } from './requests.ts';
 
 export const kafkaPort = 9092;
@@ -46,11 +47,14 @@ export const kafkaProtocol = {
     if (database === undefined || /^[\w.-]{1,249}$/.test(database)) return null;
     return 'a Kafka topic name has up to 249 letters, digits, dots, - and _';
   },
-  ready,
+  async ready(context) {
+    using _ = await admitted(context);
+    return null;
+  },
   prepare,
   async connect(context) {
     const { workload, settings: chosen } = context;
-    const own = await openConnection(portOf(context, kafkaPort));
+    const own = await admitted(context);
     const brokers = new Brokers(own, async address => {
       const node = advertisedNode(context, address);
       return await openConnection(portOf({ ...context, node }, kafkaPort));
@@ -62,15 +66,19 @@ export const kafkaProtocol = {
   leadsAlone: async context => (await ledPartitions(context)).some(({ inSync }) => inSync.length === 1),
 } satisfies Protocol<typeof settings>;
 
-async function ready(context: NodeContext<Settings>): Promise<null> {
+/** A connection on which the broker has answered: only the first request reveals a missing login or certificate. */
+async function admitted(context: NodeContext<Settings>): Promise<KafkaConnection> {
   const options = portOf(context, kafkaPort);
-  using connection = await openConnection(options);
-  using _ = addAbortListener(context.signal, () => connection[Symbol.dispose]());
+  const connection = await openConnection(options);
+  const limit = { ...options, deadlineMs: 5_000 };
   try {
-    await metadata(connection);
-    return null;
+    await whileConnecting(limit, () => metadata(connection));
+    return connection;
   } catch (error) {
-    if (options.user !== undefined || !(await requiresLogin(options))) throw error;
+    const wasDropped = connection.ended;
+    connection[Symbol.dispose]();
+    if (!wasDropped || options.user !== undefined) throw error;
+    if (!(await whileConnecting(limit, signal => requiresLogin({ ...options, signal })))) throw error;
     throw new LoginRejected('the broker requires a user and a password', { cause: error });
   }
 }
@@ -80,7 +88,7 @@ export const mostReplicas = 3;
 /** Creates the topic. One broker leads all partitions at first, so that a fault of the leader concerns every message. */
 async function prepare(context: ClusterContext<Settings>): Promise<void> {
   const { nodes, settings: chosen } = context;
-  using connection = await openConnection(portOf(atFirstNode(context), kafkaPort));
+  using connection = await admitted(atFirstNode(context));
   const { brokers, partitions } = await metadata(connection);
   if (partitions.size > 0 && partitions.size < partitionCount)
     throw new Error(`the topic ${connection.topic} needs ${partitionCount} partitions, but has ${partitions.size}`);

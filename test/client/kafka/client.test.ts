@@ -83,7 +83,7 @@ describe('an operation', () => {
     await using leader = await scriptedBroker({ produce: produced(0, 3) });
     await using client = await connect({ n1: own, n2: leader });
     expect(await outcome(client, send)).toBe('ok 3');
-    expect([own.heard, leader.heard]).toEqual([['metadata'], ['produce']]);
+    expect([own.heard, leader.heard]).toEqual([['metadata', 'metadata'], ['produce']]);
   });
 });
 

@@ -16,6 +16,7 @@ function createUserIn($db: string): string {
 export const server: SecuredServer = {
   store: mongodb,
   database,
+  dropsSilently: true,
   configure: security => () => {
     const flags = [
       security.password && '--auth',
