@@ -96,7 +96,7 @@ const machine: Readonly<Record<string, readonly string[]>> = {
   execa: ['runtime'],
   dockerode: ['runtime'],
   'node:dgram': ['runtime'],
-  'node:net': ['runtime', 'client', 'system'],
+  'node:net': ['history', 'runtime', 'client', 'system'],
   'node:http': ['runtime', 'client', 'system'],
   'node:worker_threads': ['checker', 'runtime', 'judge'],
   'node:fs': ['base', 'history', 'application', 'runtime', 'system', 'run', 'report', 'config', 'session', 'cli'],
@@ -197,7 +197,6 @@ describe('the architecture', () => {
   test('what writes a file hides secrets, or has a reason why there are none', () => {
     const withoutSecrets: Readonly<Record<string, string>> = {
       'application/recording-file.ts': 'runs in the process of the application, which has no configuration of ours',
-      'cli/check/page.ts': 'keeps a copy of what the user gave it',
       'cli/code-cache.ts': 'our own bytecode, and the names of flags and models',
       'cli/convert.ts': 'made from a history, in which they are hidden',
       'cli/record.ts': 'an empty file',
@@ -206,6 +205,7 @@ describe('the architecture', () => {
       'runtime/log-limit.ts': 'moves text within a log',
       'runtime/processes/process-log.ts':
         'a node writes it itself, and takes nothing from the environment by configuration',
+      'session/judge-stream.ts': 'keeps a copy of what the user gave it',
       'session/pool/warm-cluster.ts': 'copies logs, in which they are hidden',
       'system/toy/journal.ts': 'the data of a node, which does not outlive the run',
     };

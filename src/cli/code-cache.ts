@@ -43,7 +43,7 @@ export function runCached(url: URL, usage: string): void {
 /** Modules that few checks need are loaded on first use. */
 function builtIn(name: string): unknown {
   const load = (): object => process.getBuiltinModule(name) ?? {};
-  if (!/child_process|crypto|zlib|worker_threads|:os$|:module$/.test(name)) return load();
+  if (!/child_process|crypto|zlib|worker_threads|:(os|module|net)$/.test(name)) return load();
   return new Proxy({}, { get: (_, member) => Reflect.get(load(), member) as unknown });
 }
 

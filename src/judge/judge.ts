@@ -83,7 +83,7 @@ export function judgeInMemory(history: History, request: JudgeRequest): Judgemen
   return judgementOf(judgingHistory(history, task, checkerByName));
 }
 
-function taskOf(request: JudgeRequest): { readonly task: JudgeTask; readonly checkerByName: CheckerByName } {
+export function taskOf(request: JudgeRequest): { readonly task: JudgeTask; readonly checkerByName: CheckerByName } {
   const { file, model, initial, checkers, consistency = null, bail = false } = request;
   const { reading = {}, expectation = {}, budget = defaultBudget, excused = [] } = request;
   const own = [...(model === undefined ? [] : [model]), ...(checkers ?? [])].filter(isOwn);

@@ -179,7 +179,7 @@ function initialForNobody({ file }: JudgeTask): OrdealError {
   });
 }
 
-function factsOf(history: History, expectation: Expectation): Omit<HistoryFacts, 'notes'> {
+export function factsOf(history: History, expectation: Expectation): Omit<HistoryFacts, 'notes'> {
   const { header, truncated, eventCount, duration, faults, phases } = history;
   return {
     header,

@@ -2,6 +2,7 @@
  * What `ordeal check` does: judge and report each history; the gravest verdict is the exit code. A history that cannot be read
  * or judged is an error in its place, and the others are judged all the same.
  */
+import { join } from 'node:path';
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { noticeSignals } from '../../base/time.ts';
@@ -15,6 +16,8 @@ import { parseJson } from '../../history/json/parse.ts';
 import { isForeign } from '../../history/event.ts';
 import { fileName } from '../../history/read/read.ts';
 import { historiesAt } from '../../history/read/store-folder.ts';
+import { chunksOf, isPipe } from '../../history/read/pipe.ts';
+import { judgeStream } from '../../session/judge-stream.ts';
 import { judgeFile } from '../../session/judge-file.ts';
 import type { BankRules, Judgement } from '../../judge/judging.ts';
 import { suiteLine, textReport } from '../../report/terminal/terminal.ts';
@@ -23,6 +26,7 @@ import { printError } from '../failure.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { type ReadingFlags, readingOf, refuseOverwriting } from '../reading.ts';
 import { textWidth, usesColour } from '../screen.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
 
 export interface CheckFlags extends ReadingFlags, BankRules {
   readonly model?: string;
@@ -64,14 +68,20 @@ export async function checkSession(
     for (const history of reading.mergeWith ?? []) refuseOverwriting({ history, out: flags.report });
   const initial = flags.initial === undefined ? undefined : initialOf(flags.initial);
   // Loaded only for a page: it needs much that a verdict does not.
-  using page = flags.report === undefined ? null : (await import('./page.ts')).preparePage(flags.report, files);
+  const page = flags.report === undefined ? null : (await import('./page.ts')).preparePage(flags.report, files);
   using interrupt = onInterrupt(() => process.stderr.write('interrupted\n'));
   const checkFile = async (name: string): Promise<SuiteRun> => {
-    const file = page?.file ?? recording?.keptIn ?? name;
+    // A pipe can be read only once, so these two need a copy of it.
+    using copy = (page || flags.bail) && isPipe(name) ? temporaryFolder('check') : null;
+    const file = copy ? join(copy.path, 'history') : (recording?.keptIn ?? name);
     const { bail = false, model, consistency, checker } = flags;
     const checkers = checker.length === 0 ? {} : { checkers: checker };
     const request = { file, reading, budget, bail, initial, model, consistency, ...rulesOf(flags), ...checkers };
-    const judgement = await judgeFile(request, { signal: interrupt.signal, mayBlock: true }).catch((error: unknown) => {
+    const options = { signal: interrupt.signal, mayBlock: true, wholeBytes: page ? Infinity : wholeBytes, onNotice };
+    const judging = copy
+      ? judgeStream(chunksOf(name, interrupt.signal), request, options)
+      : judgeFile(request, options);
+    const judgement = await judging.catch((error: unknown) => {
       throw file === name ? error : renamed(error, { file, name: fileName(name) });
     });
     await noticeSignals();
@@ -80,7 +90,7 @@ export async function checkSession(
     const closing = [
       ...(recording?.interrupted ? ['interrupted: the command may not have finished'] : []),
       ...(flags.initial === undefined && beganOtherwise(judgement) ? [beginningHint] : []),
-      ...(page ? [page.write(judgement, verdict, reading)] : []),
+      ...(page ? [page.write(judgement, verdict, request)] : []),
     ];
     process.stdout.write(
       flags.json
@@ -103,6 +113,13 @@ export async function checkSession(
   if (!flags.json && !recording && (files.length > 1 || interrupt.signal.aborted))
     process.stdout.write(suiteLine(suite, { colour: usesColour(), noun: 'file' }));
   return suite;
+}
+
+/** About 400,000 operations. */
+const wholeBytes = 64 * 1024 * 1024;
+
+function onNotice(sentence: string): void {
+  process.stderr.write(`${sentence}\n`);
 }
 
 /** More time also allows more configurations, up to about 2 GB. */

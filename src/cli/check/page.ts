@@ -1,10 +1,7 @@
 /**
  * `ordeal check --report`: the page of one history.
  */
-import { appendFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
-import { readBlocks } from '../../history/read/blocks.ts';
 import type { Verdict } from '../../outcome/verdict.ts';
 import { fileName, readHistory } from '../../history/read/read.ts';
 import type { Judgement, Reading } from '../../judge/judging.ts';
@@ -13,13 +10,10 @@ import { requireWritable } from '../../report/page/page.ts';
 import { historyReport } from '../../report/report.ts';
 import { writePage } from '../../report/run-report/run-report.ts';
 import { refuseOverwriting } from '../reading.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
 
-export interface HistoryPage extends Disposable {
-  /** The history. Standard input is kept in a file, because it can be read only once and the page reads it again. */
-  readonly file: string;
+export interface HistoryPage {
   /** Returns a line that says where the page is, or why there is none: the verdict does not depend on it. */
-  write(judgement: Judgement, verdict: Verdict, reading: Reading): string;
+  write(judgement: Judgement, verdict: Verdict, source: { readonly file: string; readonly reading: Reading }): string;
 }
 
 /** Finds out before the work whether the page can be written. Errors: `ONE_REPORT`, `OUTPUT_IS_INPUT`, `CANNOT_WRITE_REPORT`. */
@@ -32,12 +26,8 @@ export function preparePage(path: string, [name = '', ...others]: readonly strin
   }
   refuseOverwriting({ history: name, out: path });
   requireWritable(path);
-  const kept = name === '-' ? temporaryFolder('check') : null;
-  const file = kept === null ? name : join(kept.path, 'history');
-  if (kept !== null) for (const { bytes } of readBlocks(name)) appendFileSync(file, bytes);
   return {
-    file,
-    write({ results, diagnosis }, verdict, reading) {
+    write({ results, diagnosis }, verdict, { file, reading }) {
       try {
         const history = readHistory(file, { ...reading, header: 'optional' });
         const reproduce = ordealCommand(...process.argv.slice(2));
@@ -47,6 +37,5 @@ export function preparePage(path: string, [name = '', ...others]: readonly strin
         return `report: could not be written: ${(error as Error).message}`;
       }
     },
-    [Symbol.dispose]: () => kept?.[Symbol.dispose](),
   };
 }

@@ -55,6 +55,13 @@ export function* readBlocks(path: string): Generator<Block> {
   }
 }
 
+export function* blocksOfText(text: string): Generator<Block> {
+  const bytes = Buffer.from(text);
+  const start = lastLine(bytes);
+  if (start > 0) yield { bytes: bytes.subarray(0, start), final: false };
+  yield { bytes: bytes.subarray(start), final: true };
+}
+
 /**
  * Returns the bytes that are held followed by the next ones of the file, or null at the end. It reads at least as much
  * as is held, so that a long line is not copied once for each chunk.
@@ -116,7 +123,7 @@ function read(path: string, file: number, buffer: Buffer): number {
   }
 }
 
-function unreadable(path: string, cause: unknown): OrdealError {
+export function unreadable(path: string, cause: unknown): OrdealError {
   const { code, message } = cause as NodeJS.ErrnoException;
   const reasons: Record<string, string> = {
     ENOENT: 'there is no such file',

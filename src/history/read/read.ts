@@ -10,7 +10,7 @@ import { upgradeHistory } from '../../legacy/history.ts';
 import type { History } from '../history.ts';
 import { memberOffset } from '../json/scan.ts';
 import { readApplication } from './application.ts';
-import { type Block, readBlocks } from './blocks.ts';
+import { type Block, blocksOfText, readBlocks } from './blocks.ts';
 import { EdnOperations } from './foreign/edn/edn.ts';
 import { CsvRows } from './foreign/csv.ts';
 import { type ForeignOptions, ForeignReader, type Source } from './foreign/foreign.ts';
@@ -40,6 +40,11 @@ export function readHistory(path: string, options: ReadOptions = {}): History {
   return upgradeHistory(readAsStored(path, options));
 }
 
+/** As `readHistory`, for text from standard input. */
+export function readText(text: string, options: ReadOptions): History {
+  return upgradeHistory(readAsStored('-', options, () => blocksOfText(text)));
+}
+
 const sources: Readonly<Record<FormatName, Source>> = {
   jsonl: JsonLines,
   json: JsonDocument,
@@ -49,12 +54,12 @@ const sources: Readonly<Record<FormatName, Source>> = {
   'jepsen-log': JepsenLog,
 };
 
-function readAsStored(path: string, options: ReadOptions): History {
+function readAsStored(path: string, options: ReadOptions, blocksOf = readBlocks): History {
   const { header = 'required', mergeWith = [] } = options;
   let reader: ForeignReader | undefined;
   for (const each of [path, ...mergeWith]) {
     const file = fileName(each);
-    const rest = readBlocks(each);
+    const rest = blocksOf(each);
     try {
       const leading = untilText(rest);
       const first = leading.at(-1) as Block;

@@ -83,12 +83,12 @@ export class LinearizabilityStream {
 
   /**
    * Adds the next event of the history. Returns an alarm or null; events are checked after every `interval` of them.
-   * There is at most one alarm.
+   * There is at most one alarm. `pair` matches a completion with its invocation, if the process does not.
    */
-  add(event: HistoryEvent): Alarm | null {
+  add(event: HistoryEvent, pair?: number): Alarm | null {
     if (this.alarm !== null || this.stopped !== null) return this.alarm;
-    if (event.type === 'invoke') this.call(event);
-    else if (event.type === 'ok' || event.type === 'fail' || event.type === 'info') this.complete(event);
+    if (event.type === 'invoke') this.call(event, pair);
+    else if (event.type === 'ok' || event.type === 'fail' || event.type === 'info') this.complete(event, pair);
     else return null;
     this.unchecked++;
     return this.unchecked < this.interval ? null : this.check();
@@ -122,20 +122,20 @@ export class LinearizabilityStream {
     return total;
   }
 
-  private call(event: InvokeEvent): void {
+  private call(event: InvokeEvent, pair = event.process): void {
     const asked = askedBy(event, this.operations++);
     this.amounts += Math.abs(this.model.amountOf?.(asked) ?? 0);
     this.stopped = this.hindranceOf(asked);
     if (this.stopped !== null) return;
     const key = keyOf(this.model, asked);
     const stream = this.givenUp.has(key) ? null : this.streamOf(key);
-    this.open.set(event.process, { key, stream, operation: stream?.call(asked) ?? null });
+    this.open.set(pair, { key, stream, operation: stream?.call(asked) ?? null });
     if (stream !== null) this.touched.set(stream, key);
   }
 
-  private complete(event: CompletionEvent): void {
-    const { key, stream, operation } = present(this.open.get(event.process), 'every completion has an invocation');
-    this.open.delete(event.process);
+  private complete(event: CompletionEvent, pair = event.process): void {
+    const { key, stream, operation } = present(this.open.get(pair), 'every completion has an invocation');
+    this.open.delete(pair);
     if (stream === null || operation === null || this.givenUp.has(key)) return;
     stream.ended(operation, event);
     this.stopped = this.hindranceOf(present(operation.ended));
