@@ -29,7 +29,7 @@ export const nats = {
         ? []
         : [
             {
-              guarantees: ['durability', 'convergence'],
+              guarantees: ['durability'],
               under: ['power-loss'],
               reason: 'JetStream acknowledges before it syncs, unless sync=always',
             },

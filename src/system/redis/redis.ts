@@ -37,13 +37,12 @@ export const redis = {
   pod({ nodes, settings: chosen }) {
     requireSingleNode(nodes, { name: 'redis', cluster: 'redis-sentinel' });
     const asLog = chosen['restore-as'] === 'auto' && chosen.persistence.startsWith('aof');
+    const rewriting =
+      chosen['rewrite-after'] === '64mb' ? [] : [`auto-aof-rewrite-min-size ${chosen['rewrite-after']}`];
     return {
       image: image(chosen.image),
       entrypoint: ['redis-server'],
-      command: asArguments([
-        `auto-aof-rewrite-min-size ${chosen['rewrite-after']}`,
-        ...serverDirectives(chosen.persistence),
-      ]),
+      command: asArguments([...serverDirectives(chosen.persistence), ...rewriting]),
       data: { path: dataPath },
       backup: {
         take: `redis-cli -e SAVE && cp ${dataPath}/dump.rdb $ORDEAL_BACKUP`,

@@ -5,7 +5,9 @@
  * a set or of a counter. Its workloads are therefore guesses, which an audit probes before it relies on them.
  */
 import type { Guarantee } from '../../../base/claims.ts';
+import { orElse } from '../../../base/or-else.ts';
 import { workloadsFor } from '../../../config/described/http-client.ts';
+import { faultKinds } from '../../../fault/kinds/catalogue.ts';
 import type { Workload } from '../../../generator/workload.ts';
 import { askedOperations, runnableWith } from '../../../run/carried-out.ts';
 import type { PlannedRun } from '../../../run/plan.ts';
@@ -35,11 +37,20 @@ export function candidateWorkloads(planned: PlannedRun, isChosen: boolean): read
     .filter(
       workload =>
         names.includes(workload.name) &&
+        !lacksItsFault(workload, planned) &&
         !workload.audit?.unsoundThrough?.includes(askedOperations(workload, system).of) &&
         refusalOf(() => bestCapabilities({ ...planned, workload })) === null,
     );
   const all = builtIn.some(({ name }) => name === own.name) ? builtIn : [own, ...builtIn];
   return all.toSorted((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** A workload that exists to check one fault, such as a restore, adds nothing without it. */
+function lacksItsFault({ checkers }: Workload, planned: PlannedRun): boolean {
+  const kind = faultKinds.find(({ judgedBy }) => judgedBy !== undefined && checkers.includes(judgedBy));
+  return (
+    kind?.needs?.({}).some(need => !orElse(() => bestCapabilities(planned), null)?.capabilities.has(need)) ?? false
+  );
 }
 
 export function areWorkloadsGuessed({ plan: { system } }: PlannedRun): boolean {
