@@ -27,6 +27,8 @@ function membersOf(results) {
  * fail it too. If those say that an operation never succeeded, `vacuous` agrees with them as well.
  */
 function recordedIn(results) {
+  // The no-op model of Knossos accepts every history.
+  if (/:model (\{\}|#knossos\.model\.NoOp)/.test(results)) return null;
   const members = membersOf(results);
   const isBare = /[{ ]:(configs|final-paths|lost|anomalies) /.test(
     members

@@ -5,7 +5,7 @@
  * that what is finished survives the worker.
  */
 import { present } from '../base/assert.ts';
-import { OrdealError } from '../base/errors.ts';
+import { conflict, OrdealError } from '../base/errors.ts';
 import { enumerate } from '../base/text.ts';
 import { anomaliesIn } from '../checker/anomalies.ts';
 import type { CheckerOptions } from '../checker/catalogue.ts';
@@ -66,6 +66,8 @@ export function* judgingHistory(
   checkerByName: CheckerByName,
 ): Generator<JudgingStep> {
   const { history, task } = adapt(given, asked);
+  if (task.bank?.total !== undefined && !history.bank)
+    throw conflict("--total applies only to another tool's bank history", 'omit it');
   const readings = [...otherReadings(history, task)];
   const measures = measuresOf(history);
   const names = [...new Set([...measures, ...chosenCheckers(task, history), ...(task.required ?? [])])];

@@ -1,12 +1,14 @@
 /**
  * Judges a history in a file as a user asks for it: a consistency may also have the name that a store gives it, `postgres:read-committed`.
  */
+import { OrdealError } from '../base/errors.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
 import { consistencyOf, type StorePromise } from '../config/consistency.ts';
 import { fromElle } from '../judge/adapters/elle-levels.ts';
 import { type JudgeRequest, judge, nameOf } from '../judge/judge.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { JudgeOptions } from '../judge/workers.ts';
+import { workloadCheckers } from '../workloads/catalogue.ts';
 
 /**
  * Errors: those of reading (`CANNOT_READ_HISTORY`, `MALFORMED_HISTORY`, `HISTORY_TOO_LARGE`), of names (`UNKNOWN_CHECKER`, `UNKNOWN_CONSISTENCY`,
@@ -16,7 +18,11 @@ export async function judgeFile(request: JudgeRequest, options: JudgeOptions = {
   const stores = [request.consistency, ...(request.required ?? [])].some(name => name?.includes(':'))
     ? await import('../config/store-promises.ts')
     : null;
-  return await judge(asUserMeans(request, stores?.storePromises() ?? []), options);
+  return await judge(asUserMeans(request, stores?.storePromises() ?? []), options).catch((error: unknown) => {
+    const checker = ['set-full', ...workloadCheckers.map(nameOf)].find(name => name === request.model);
+    const isMisplaced = checker && error instanceof OrdealError && error.code === 'UNKNOWN_MODEL';
+    throw isMisplaced ? error.with({ hint: `it is a checker: pass --checker ${checker}` }) : error;
+  });
 }
 
 /** A run passes the model of its workload whether or not a checker needs it; a user who names one wants it judged. */

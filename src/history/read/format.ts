@@ -46,7 +46,7 @@ export function guessFormat(head: Buffer, options: FieldOptions = {}): FormatNam
 export function cannotGuess(file: string): OrdealError {
   return new OrdealError('the format of the history could not be detected', {
     code: 'UNKNOWN_FORMAT',
-    hint: `it is none of these: ${formats.map(({ name, summary }) => `${name} (${summary})`).join('; ')}. Name the format with --format`,
+    hint: `it is none of these: ${formats.map(({ name, summary }) => `${name} (${summary})`).join('; ')}. Remove any comment or code fence above the data, or name the format with --format`,
     place: { file },
   });
 }

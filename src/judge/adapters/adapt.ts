@@ -2,6 +2,7 @@
 import { enumerate, showValue } from '../../base/text.ts';
 import { consistenciesIn, isConsistency } from '../../checker/consistency/levels.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { rewritten } from '../../history/columns/rewrite.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import { fileName } from '../../history/read/read.ts';
@@ -55,10 +56,12 @@ export function adapt(history: History, task: JudgeTask): Prepared {
   }
 }
 
-function translate(given: History, asked: JudgeTask): Prepared {
+function translate(read: History, asked: JudgeTask): Prepared {
   const { model, checkers } = asked;
   const names = [...(model === null ? [] : [model]), ...(checkers ?? []).filter(name => !isConsistency(name))];
   const isOpen = names.length === 0 && checkers?.length !== 0;
+  const hasCapitals = read.operations.functions.some(f => f !== f.toLowerCase());
+  const given = hasCapitals ? rewritten(read, ({ f }) => ({ f: f.toLowerCase() })) : read;
   const adapter = adapters.find(
     one => (isOpen || one.serves.some(name => names.includes(name))) && one.recognises(given),
   );

@@ -48,6 +48,8 @@ function lastReadsAmidWrites({ operations }: History): readonly number[] {
   return [...operations.byKey().values()].flatMap(ids => {
     const own = Array.from(ids, id => operations.get(id));
     const last = own.findLast(({ f, outcome }) => f === 'read' && outcome === 'ok')?.call ?? -1;
+    // A final read that failed is not replaced by an earlier one.
+    if (own.at(-1)?.f === 'read' && own.at(-1)?.outcome !== 'ok') return [];
     const additions = own.filter(({ f }) => f !== 'read');
     const isLater = (one: Operation): boolean => (one.outcome === 'ok' ? one.return : one.call) > last;
     return additions.some(isLater) && additions.some(one => one.outcome === 'ok' && !isLater(one)) ? [last] : [];

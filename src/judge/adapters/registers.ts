@@ -12,6 +12,7 @@ export const registers: Adapter = {
   // Other workloads of Jepsen write single values and read collections.
   recognises: history =>
     usesOnly(history, 'read', 'write', 'cas') &&
+    !usesOnly(history, 'write') &&
     (some(history, ({ f, input }) => f === 'write' && isCompound(input)) || !reads(history, isCompound)),
   adapt: () => ({ model: 'cas-register' }),
 };
@@ -21,15 +22,19 @@ export const keyValueStore: Adapter = {
   serves: ['kv', 'key-value'],
   recognises: history =>
     usesOnly(history, ...keyValue.functions, 'append', 'read', 'write') &&
-    (uses(history, 'get') || uses(history, 'put') || uses(history, 'delete')),
-  adapt(history, { names }) {
+    (uses(history, 'get') ||
+      ((uses(history, 'put') || uses(history, 'delete')) && (uses(history, 'read') || uses(history, 'cas')))),
+  adapt(given, { names }) {
+    // Go records the zero value where there is no result.
+    const isBlank = ({ f, output }: Operation): boolean => output === '' && f !== 'get' && f !== 'read';
+    const history = some(given, isBlank) ? rewritten(given, one => (isBlank(one) ? { output: undefined } : {})) : given;
     // Porcupine's store holds strings, and an absent key reads as "".
     const isText = (one: Operation): boolean =>
       one.f === 'get'
         ? one.outcome !== 'ok' || typeof one.output === 'string'
         : one.f === 'put' && typeof one.input === 'string';
     if (uses(history, 'append') || (!names.includes('key-value') && !some(history, one => !isText(one))))
-      return { model: 'kv' };
+      return { history, model: 'kv' };
     return {
       history: rewritten(history, onRegister),
       model: 'cas-register',

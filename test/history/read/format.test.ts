@@ -30,7 +30,7 @@ describe('the format of a file', () => {
   test('that is not recognised is refused with a list of all formats', () => {
     const error = refusedWith(() => readText('hello\nworld\n', { header: 'optional' }));
     expect(`${error.code}: ${error.message}`).toBe('UNKNOWN_FORMAT: the format of the history could not be detected');
-    expect(error.hint).toMatch(/^it is none of these: jsonl \(.*\); edn \(.*\); jepsen-log \(.*\). Name the format/);
+    expect(error.hint).toMatch(/^it is none of these: jsonl \(.*\); edn \(.*\); jepsen-log \(.*\).*--format/);
   });
 
   test('can be named, and an unknown name is refused with the nearest one', () => {

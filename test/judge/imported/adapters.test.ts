@@ -30,6 +30,7 @@ const workloads: [name: string, history: string, right: string, wrong: string][]
   ],
   ['lin-kv', edn('0 write [0 1]', '0 cas [0 1 2]', '0 write [1 3]', '0 read [0 nil] -> [0 $]'), '2', '1'],
   ['key-value', edn('0 put "a"', '0 delete nil', '0 get nil -> $'), 'nil', '"a"'],
+  ['a key-value store in Go', edn('0 Put "a" -> ""', '0 Append "b" -> ""', '0 Get "" -> $'), '"ab"', '"a"'],
   ['lock', edn('0 acquire nil', '0 $ nil', '1 acquire nil'), 'release', 'acquire'],
   ['total-queue', edn('0 enqueue 1', '0 enqueue 2', '0 dequeue nil -> 2', '0 drain nil -> $'), '[1]', '[]'],
   ['bank', edn('0 read nil -> {0 5, 1 5}', transfer(4), '0 read nil -> {0 $, 1 9}'), '1', 'nil'],
@@ -133,4 +134,11 @@ test('a store folder has one history for each run', () => {
   symlinkSync('b/1', join(store, 'latest'));
   expect(historiesAt(store)).toEqual(['a/1', 'b/1'].map(run => join(store, run, 'history.edn')));
   expect(historiesAt(join(store, 'latest'))).toEqual([join(store, 'latest/history.edn')]);
+});
+
+test('a history that observes nothing cannot pass', () => {
+  const failedRead = '{:process 1, :type :invoke, :f :read}\n{:process 1, :type :fail, :f :read}\n';
+  expect(checked(edn('0 add 1') + failedRead, { model: 'counter' })).toBe('vacuous');
+  expect(checked(edn('0 add 1', '0 read nil -> [1]', '0 add 2') + failedRead)).toBe('vacuous');
+  expect(checked(edn('0 write 1'))).toBe('NOTHING_TO_JUDGE');
 });

@@ -74,7 +74,8 @@ export class CsvRows implements OperationSource {
   private valueOf(cell: string, column: string): unknown {
     if (/^(?:|null|NULL|nil|None)$/.test(cell)) return null;
     if (/^(?:true|false)$/i.test(cell)) return cell.toLowerCase() === 'true';
-    if (/^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]\d+)?$/.test(cell)) return numberIn(cell);
+    // A spreadsheet rounds long numbers when it writes them as 1.23457E+11.
+    if (/^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+|E-\d+|E\+?0?\d)?$/.test(cell)) return numberIn(cell);
     if (this.reader.fields.fieldOf(column) === undefined) return cell;
     if (/^(?:-?\d(?:[.,]\d+)?E\+\d+|-?\d[\d.]*,[\d,.]+|#?N\/A|NA|NaN|-)$/.test(cell)) {
       const hint = 'export numbers unformatted, leave missing values empty, and write text and lists as JSON';

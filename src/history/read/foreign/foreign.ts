@@ -110,7 +110,9 @@ export class ForeignReader {
       const last = this.sources.at(-1);
       if (!(error instanceof Malformed) || !last) throw error;
       const { line, file = last.file } = error.details;
-      throw malformedHistory(error, {
+      // A skipped line often explains why a later one does not fit.
+      const hint = this.operations.doubts.get('line')?.message ?? error.details.hint;
+      throw malformedHistory(new Malformed(error.message, { ...error.details, hint }), {
         file,
         ...(line === undefined ? last.source.placeOf(error) : { line, column: 1 }),
       });

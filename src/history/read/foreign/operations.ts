@@ -31,7 +31,7 @@ export class ForeignOperations {
   private readonly assembly = new HistoryAssembly({ ownsValues: true, isImported: true });
   private readonly ignored = new IgnoredFields();
   private readonly conflated = new ConflatedValues();
-  private readonly doubts = new Map<Doubt['code'], Doubt>();
+  readonly doubts = new Map<Doubt['code'], Doubt>();
   private readonly marks = { finals: [] as number[], rewinds: [] as number[] };
   private readonly clock = new Clock();
   private readonly hasKeyField: boolean;
