@@ -8,6 +8,7 @@ import { refuseOtherData } from '../../checker/consistency/levels.ts';
 import { chooseSystem } from '../../config/plan/choose-system.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
 import type { RunRequest } from '../../config/request.ts';
+import { storePromises } from '../../config/store-promises.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import { describeSystem, type PlannedRun } from '../../run/plan.ts';
@@ -38,7 +39,7 @@ export async function subjectOf(name: string, request: RunRequest): Promise<Subj
       'remove attach, and the audit starts its own clusters',
     );
   const { consistency, ...rest } = request;
-  if (consistency !== undefined) consistencyOf(consistency);
+  if (consistency !== undefined) consistencyOf(consistency, storePromises());
   const base = await planRun({ ...(request.workload === undefined ? rest : request), nemesis: [] });
   const { system, workload, imports } = base.plan;
   if (workload === ownTestsWorkload)
@@ -82,7 +83,7 @@ export async function planFor(
 }
 
 function acceptsLevel({ model, checkers }: Workload, consistency: string): boolean {
-  const levels = consistencyOf(consistency).split(',');
+  const levels = consistencyOf(consistency, storePromises()).split(',');
   return (
     model !== null && checkers.includes('linearizable') && refusalOf(() => refuseOtherData(levels, model)) === null
   );

@@ -81,6 +81,8 @@ describe('settings', () => {
       image: 'built-in',
       version: 'image',
       'upgrade-to': 'none',
+      'snapshot-count': '10000',
+      'batch-limit': '10000',
     });
     for (const setting of Object.values(etcd.settings.shape)) expect(setting.description).toMatch(/.{20}/);
   });
