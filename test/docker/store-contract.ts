@@ -59,6 +59,7 @@ export function storeContract(store: DockerDescription): void {
       endpoint: cluster.endpoint.bind(cluster),
       nodeAt: cluster.nodeAt.bind(cluster),
       settings,
+      connection: store.connection ?? {},
       workload,
       clock,
       signal,

@@ -2,6 +2,7 @@
  * One bucket on one node, addressed by path, over a single connection and without retries.
  */
 import type { JsonObject } from '../../base/json-object.ts';
+import { couldNotConnect } from '../client.ts';
 import { type HttpAnswer, HttpConnection } from '../http-connection.ts';
 import type { ConnectOptions } from '../socket.ts';
 import { errorFor, s3CodeOf } from './errors.ts';
@@ -22,6 +23,8 @@ export class Bucket implements AsyncDisposable {
   private readonly path: string;
   private readonly region: string;
   private readonly signal: AbortSignal | undefined;
+  /** MinIO closes the connection after rejecting a put, without saying so. The next write would be lost with it. */
+  private mustReconnect = false;
 
   constructor(options: ConnectOptions, region: string) {
     this.connection = new HttpConnection(options);
@@ -81,12 +84,15 @@ export class Bucket implements AsyncDisposable {
   }
 
   private async send(request: S3Request): Promise<HttpAnswer> {
+    if (this.mustReconnect) await this.connection.open(this.signal).catch(couldNotConnect);
+    this.mustReconnect = false;
     const answer = await this.connection.exchange(await this.sign(request), this.signal);
     const isSuccess = answer.status === 200 || answer.status === 204;
     if (isSuccess && request.method === 'GET') return answer;
     // A write can still fail after its status has been sent.
     const error = this.readXml(answer.body, 'Error');
     if (isSuccess && error === null) return answer;
+    this.mustReconnect = request.method === 'PUT';
     throw errorFor(answer, error);
   }
 
