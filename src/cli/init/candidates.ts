@@ -20,6 +20,8 @@ export interface Candidate extends ServiceSettings {
   readonly speaks?: string;
   /** A proxy, user interface or monitor. */
   readonly isTool: boolean;
+  /** Whether it was seen to keep running. */
+  readonly stays?: boolean;
   /** A tool or a job. */
   readonly isAuxiliary: boolean;
   readonly port: number | undefined;
@@ -51,7 +53,9 @@ export function candidatesOf({ services }: Compose): readonly Candidate[] {
       tls: known?.product.tls?.test(settings.text) ?? false,
     };
   });
-  return candidates.map(each => (hasOwnPort(each, candidates) ? { ...each, port: each.ports[0], portFrom: 'declared' } : each));
+  return candidates.map(each =>
+    hasOwnPort(each, candidates) ? { ...each, port: each.ports[0], portFrom: 'declared' } : each,
+  );
 }
 
 /** Nodes that each declare another port, and never the default, probably set it where we cannot see it. */
@@ -98,7 +102,7 @@ function portOf(
   { healthy }: Service,
 ): Pick<Candidate, 'port' | 'portFrom'> {
   const checked = portIn(/https?:\/\/\S+/.exec(healthy?.test.join(' ') ?? '')?.[0]);
-  if (!known) return { port: checked ?? ports[0], portFrom: 'declared' };
+  if (!known) return { port: portIn(/ --?port[ =](\d+)/.exec(text)?.[1]) ?? checked ?? ports[0], portFrom: 'declared' };
   const set = known.product.portSettings?.map(each => portIn(settingIn(text, [each]))).find(Boolean);
   return set ? { port: set, portFrom: 'settings' } : { port: known.product.port, portFrom: 'usual' };
 }

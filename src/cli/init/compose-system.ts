@@ -68,9 +68,10 @@ export function composeSystem({ files, compose, environment, candidates, isProve
 function nodeLines({ front, behind, rivals }: Layout): readonly string[] {
   const unseen = portDoubt(front) && 'from images, commands and depends_on';
   const doubt = rivals.length > 0 ? `the store could also be ${namesOf(rivals).join(', ')}` : unseen;
+  const isUniform = behind.length === 0 && new Set(front.map(({ image }) => image)).size === 1;
   const ports = portsOf(front);
   const lines = [
-    `nodes: ${inYaml(namesOf(front))}${guess(doubt ?? (behind.length > 0 ? 'these serve the clients' : null))}`,
+    `nodes: ${inYaml(namesOf(front))}${guess(doubt ?? (isUniform ? null : 'these serve the clients'))}`,
     ...(typeof ports === 'object' ? [`ports: ${inYaml(ports)}${guess(portDoubt(front))}`] : []),
     "# data: /data  # a node's data directory, for disk faults",
   ];

@@ -56,8 +56,8 @@ export function layoutOf(all: Family): Layout {
       : [];
   });
   const rivals = families.filter(family => family !== store && !below.some(({ members }) => members === family));
-  const listening = all.filter(each => each.speaks && !each.isTool && !servers.includes(each));
-  return { front: front?.members ?? [], behind: [...roles, ...below], rivals: [...rivals.flat(), ...listening] };
+  const running = all.filter(each => each.stays && !each.isTool && !servers.includes(each));
+  return { front: front?.members ?? [], behind: [...roles, ...below], rivals: [...rivals.flat(), ...running] };
 }
 
 /** A group without clients gets no connection settings. */

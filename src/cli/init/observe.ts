@@ -57,7 +57,12 @@ export async function observe(project: FoundProject, options: ObserveOptions): P
     if (clock.now() > Math.min(changed + quietMs[stage] * nanosPerMs, begin + longestMs * nanosPerMs)) break;
     await sleep(clock, 500, signal);
   }
-  return { ...project, candidates: project.candidates.map(each => withSighting(each, seen.get(each))) };
+  return {
+    ...project,
+    candidates: project.candidates.map(each =>
+      withSighting({ ...each, stays: seen.get(each)?.exitCode === null }, seen.get(each)),
+    ),
+  };
 }
 
 /** Every service runs as a node, whose sockets can be listed, except for jobs that others wait for. */

@@ -71,7 +71,7 @@ async function selfTest(
   const { request } = parseRunFile(text, configurationName, { environment: process.env });
   const attempt = await attemptRun(await planRun(request), { out: directory, keep: 'failures', signal, onProgress });
   if (attempt.isClean || attempt.error) return attempt.error;
-  return new OrdealError(`a run without faults has the verdict ${attempt.got}`, {
+  return new OrdealError(`a run without faults did not pass: ${attempt.verdict.reasons[0] ?? attempt.got}`, {
     code: 'SELF_TEST_FAILED',
     exit: attempt.exit,
     hint: `npx ordeal report ${attempt.directory}`,

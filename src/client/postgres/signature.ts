@@ -35,8 +35,9 @@ export const postgresSignature: Signature = {
     { family: 'crate', image: /^crate$/, port: 5432, logins: [{ user: ['crate'] }] },
     {
       family: 'postgres',
-      image: /citus|postgres|auto.failover/,
-      when: /^service=.*worker/m,
+      image: /citus/,
+      program: /^postgres$/,
+      when: /^service=.*worker.*\nimage=.*citus/m,
       backend: 'worker',
       port: 5432,
     },
