@@ -1,5 +1,10 @@
 /** Recognises Hazelcast members. */
-import { httpGreeting, type Signature, variable } from '../signature.ts';
+import { type Signature, variable } from '../signature.ts';
+
+/** An authentication request for the default cluster, with the correlation ID "ordl". The REST API is off by default. */
+const authentication = atob(
+  'KAAAAADAAAEAAG9yZGwAAAAA/////wEAAAAAAAAAAAAAAAAAAAAAAQkAAAAAAGRldgYAAAAABAYAAAAABAkAAAAAAE5KUwkAAAAAADUuMwwAAAAAAG9yZGVhbAYAAAAAEAYAAAAAKA==',
+);
 
 export const hazelcastSignature: Signature = {
   protocol: 'hazelcast',
@@ -11,5 +16,6 @@ export const hazelcastSignature: Signature = {
       portSettings: [variable('HZ_NETWORK_PORT_PORT')],
     },
   ],
-  greeting: { send: httpGreeting('GET /hazelcast/health'), answer: /nodeState/i },
+  // A rejection repeats the correlation ID as well.
+  greeting: { send: `CP2${authentication}`, answer: /^[^]{10}ordl/ },
 };
