@@ -13,13 +13,18 @@ import { ordealCommand } from '../report/commands.ts';
 import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import { bestCapabilities } from './audit/survey/capabilities.ts';
 import { catalogueMoves, whyImpossible, whyUnavailable } from './audit/survey/moves.ts';
-import { supportedWorkloads } from './audit/survey/workloads.ts';
+import { suits, supportedWorkloads } from './audit/survey/workloads.ts';
 
 export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): RunScope {
   const { plan, faults } = planned;
   const available = orElse(() => bestCapabilities(planned), null);
+  const workloads = supportedWorkloads(planned);
   const moves = catalogueMoves(planned).filter(
-    move => available && whyUnavailable(move, planned, available) === null && whyImpossible(move, planned) === null,
+    move =>
+      available &&
+      workloads.some(workload => suits(move, { ...planned, workload })) &&
+      whyUnavailable(move, planned, available) === null &&
+      whyImpossible(move, planned) === null,
   );
   return {
     system: describeSystem(plan),
@@ -33,7 +38,7 @@ export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): R
       }),
     ),
     applicable: {
-      workloads: supportedWorkloads(planned).map(({ name }) => name),
+      workloads: workloads.map(({ name }) => name),
       faults: [...new Map(moves.map(({ kind, family }) => [kind, { kind, family }])).values()],
     },
     command: auditCommand(planned),

@@ -36,7 +36,7 @@ const kindsOf = ({ schedule }: Pick<Episode, 'schedule'>) => [...new Set(schedul
 const seeded = Random.fromSeed(1);
 const etcd = await surveyed({ system: 'etcd' });
 const etcdKinds = new Set(etcd.space.moves.map(({ kind }) => kind));
-const singleCount = etcdKinds.size + etcd.space.workloads.length;
+const singleCount = etcdKinds.size + etcd.space.workloads.filter(({ needsFault }) => !needsFault).length;
 
 test.each([1, 3])('with %i shards, every workload and fault kind is tried before any are combined', count => {
   const singles = Array.from({ length: count }, (_, at) =>

@@ -14,6 +14,8 @@ export interface LayoutOptions {
 const withoutFaultsMs = 2_500;
 /** How long a fault waits for a state of the system. */
 const patienceMs = 4_000;
+/** Lets a fault that another one builds on finish, and clients write in between. */
+const preparationMs = 3_500;
 /** No fault begins later, so that long faults and long rests do not make an episode endless. */
 const latestBeginMs = 7_000;
 
@@ -27,7 +29,7 @@ export function layOut(setup: Setup, wanted: readonly Move[], { space, atOnce, r
   for (const move of moves) {
     const freeMs = Math.min(...lanes);
     const rested = schedule.map(earlier => {
-      const restMs = spacing.restMs(earlier, move);
+      const restMs = move.after ? preparationMs * slower : spacing.restMs(earlier, move);
       return restMs > 0 ? earlier.endMs + restMs : earlier.beginMs;
     });
     const beginMs = Math.max(freeMs, ...rested);

@@ -92,7 +92,7 @@ export class Planner {
       const lead =
         space.moves.length === 0 || draw === mostDraws ? null : present(pickKind(space.moves, random)[0]).kind;
       const episode = this.best(() => randomEpisode(space, lead, random), candidates);
-      if (!episode || (lead !== null && episode.moves.length === 0)) continue;
+      if (!episode || ((lead !== null || episode.workload.needsFault) && episode.moves.length === 0)) continue;
       this.stale = this.coverage.hasNewPair(episode) ? 0 : this.stale + 1;
       if (this.stale >= stalePairs) this.stage = 'focus';
       return episode;

@@ -17,7 +17,7 @@ export type Single = { readonly rank: number; readonly turn: number } & (
 /** By rank, with workloads and faults taking turns. */
 export function singlesOf({ workloads, moves }: Space): readonly Single[] {
   const kinds = [...new Map(moves.map(({ kind, rank }) => [kind, { kind, rank }])).values()];
-  return [workloads.map(({ name, rank }) => ({ workload: name, rank })), kinds]
+  return [workloads.filter(({ needsFault }) => !needsFault).map(({ name, rank }) => ({ workload: name, rank })), kinds]
     .flatMap(list => [...groupBy<(typeof list)[number], number>(list, ({ rank }) => rank).values()])
     .flatMap(peers => peers.map((each, turn) => ({ ...each, turn })))
     .toSorted((one, other) => one.rank - other.rank || one.turn - other.turn);

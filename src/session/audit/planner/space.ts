@@ -29,6 +29,8 @@ export interface WorkloadChoice {
   /** See `WorkloadAuditTraits`. */
   readonly rank: number;
   readonly faults: readonly string[];
+  /** Whether it tests nothing without faults. */
+  readonly needsFault?: boolean;
   /** Null stands for the workload's default. */
   readonly keyCounts: readonly (number | null)[];
   readonly valueSizes: readonly (number | null)[];

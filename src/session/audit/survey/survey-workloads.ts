@@ -8,7 +8,7 @@ import type { PlannedRun } from '../../../run/plan.ts';
 import { requirePossible } from '../../../run/run.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
-import { areWorkloadsGuessed, candidateWorkloads, rankOf } from './workloads.ts';
+import { areWorkloadsGuessed, candidateWorkloads, faultCheckedBy, rankOf } from './workloads.ts';
 
 export interface WorkloadSurveyOptions {
   /** The workloads to which the audit is restricted. They are not probed. */
@@ -32,7 +32,12 @@ export async function surveyWorkloads(
   const whyNot = async (planned: PlannedRun): Promise<string | null> => {
     const { workload } = planned.plan;
     if (only || (request.workload !== undefined && workload === base.plan.workload)) return null;
-    if (!probe || !areWorkloadsGuessed(base)) return whyTooWeak(planned, plans);
+    if (
+      !probe ||
+      !areWorkloadsGuessed(base) ||
+      (faultCheckedBy(planned.workload) && planned.workload.operationsOf === base.plan.workload)
+    )
+      return whyTooWeak(planned, plans);
     // One client and no faults: a failure then shows a misunderstanding rather than a bug in replication.
     const quiet = {
       concurrency: '1',
@@ -74,6 +79,7 @@ export function choiceOf({ workload }: PlannedRun, { base, request }: Subject): 
     name: workload.name,
     rank: request.workload !== undefined && workload.name === base.plan.workload ? 1 : rankOf(workload),
     faults: workload.audit?.faults ?? [],
+    needsFault: faultCheckedBy(workload) !== undefined,
     keyCounts: workload.isKeyed ? [null, 2, 30] : [null],
     valueSizes: workload.audit?.canPadValues && takesLists ? [null, 1_000, 10_000] : [null],
   };

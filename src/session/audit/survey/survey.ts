@@ -15,6 +15,7 @@ import { type Available, bestCapabilities } from './capabilities.ts';
 import { catalogueMoves, kindNames, scheduledMoves, whyImpossible, whyUnavailable } from './moves.ts';
 import { refusalOf } from './refusal.ts';
 import { choiceOf, surveyWorkloads, type WorkloadSurveyOptions } from './survey-workloads.ts';
+import { suits } from './workloads.ts';
 
 export interface Survey extends Pick<AuditRecord, 'workloads' | 'faults'> {
   readonly space: Space;
@@ -104,16 +105,12 @@ async function surveyFaults(
     descriptionOf(usual.plan.system) !== null &&
     gains(bestCapabilities(overlaid)).length > 0;
   const byOverlay = mayOverlay ? await capabilitiesOf(overlaid).then(gains, noneIfRefused) : [];
-  const workloadsFor = ({ kind }: Move): readonly string[] => {
-    const { judgedBy } = faultKind(kind, usual.faults);
-    return usable
-      .filter(({ workload }) => judgedBy === undefined || workload.checkers.includes(judgedBy))
-      .map(({ plan }) => plan.workload);
-  };
+  const workloadsFor = (move: Move): readonly string[] =>
+    usable.filter(planned => suits(move, planned)).map(({ plan }) => plan.workload);
   const whyNot = (move: Move): string | null =>
     whyExcluded(move) ??
     (byOverlay.includes(move) ? null : whyUnavailable(move, usual, direct)) ??
-    (workloadsFor(move).length > 0 ? null : 'no selected workload can check it');
+    (workloadsFor(move).length > 0 ? null : 'it applies to none of the workloads');
   const moves = all
     .filter(move => whyNot(move) === null)
     .map(move => ({

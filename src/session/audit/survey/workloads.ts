@@ -7,11 +7,13 @@
 import type { Guarantee } from '../../../base/claims.ts';
 import { orElse } from '../../../base/or-else.ts';
 import { workloadsFor } from '../../../config/described/http-client.ts';
-import { faultKinds } from '../../../fault/kinds/catalogue.ts';
+import type { FaultKind } from '../../../fault/fault.ts';
+import { faultKind, faultKinds } from '../../../fault/kinds/catalogue.ts';
 import type { Workload } from '../../../generator/workload.ts';
 import { askedOperations, runnableWith } from '../../../run/carried-out.ts';
 import type { PlannedRun } from '../../../run/plan.ts';
 import { workloads } from '../../../workloads/catalogue.ts';
+import type { Move } from '../planner/space.ts';
 import { bestCapabilities } from './capabilities.ts';
 import { refusalOf } from './refusal.ts';
 
@@ -45,9 +47,24 @@ export function candidateWorkloads(planned: PlannedRun, isChosen: boolean): read
   return all.toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 
-/** A workload that exists to check one fault, such as a restore, adds nothing without it. */
-function lacksItsFault({ checkers }: Workload, planned: PlannedRun): boolean {
-  const kind = faultKinds.find(({ judgedBy }) => judgedBy !== undefined && checkers.includes(judgedBy));
+/** The fault that a workload exists to check, such as a restore. Without it, the workload tests nothing. */
+export function faultCheckedBy({ checkers }: Workload): FaultKind | undefined {
+  return faultKinds.find(({ judgedBy }) => judgedBy !== undefined && checkers.includes(judgedBy));
+}
+
+/** Whether an episode with this fault and this workload can test anything. */
+export function suits({ kind, aim }: Move, { workload, system, plan, faults }: PlannedRun): boolean {
+  const { judgedBy, needs } = faultKind(kind, faults);
+  if (judgedBy !== undefined) return workload.checkers.includes(judgedBy);
+  if (faultCheckedBy(workload)) return false;
+  if (!needs(aim.parameters).includes('pause-clients')) return true;
+  // Only a client that is a separate process can be paused.
+  const isDesignedFor = workload.audit?.faults?.includes(kind) === true && system.workloads.includes(workload.name);
+  return isDesignedFor || ('described' in plan.system && plan.system.described.client.type === 'command');
+}
+
+function lacksItsFault(workload: Workload, planned: PlannedRun): boolean {
+  const kind = faultCheckedBy(workload);
   return (
     kind?.needs?.({}).some(need => !orElse(() => bestCapabilities(planned), null)?.capabilities.has(need)) ?? false
   );
