@@ -88,7 +88,7 @@ test('ordeal check asks about the beginning when something was there that nobody
 
 test('ordeal check --json says that a history is incomplete', () => {
   const args = [main, 'check', '-', '--model', 'register', '--json'];
-  const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8', input: inLog.trimEnd() });
+  const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8', input: inLog.slice(0, -2) });
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: 'unknown',
     history: { truncated: expect.stringMatching(/line/) },
