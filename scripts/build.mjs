@@ -28,9 +28,8 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
-/** What users start and import. Programs and workers that the source starts itself are found in the source. */
+/** What users import. Programs and workers that the source starts itself are found in the source. */
 const entryPoints = {
-  ordeal: 'src/cli/launch.ts',
   index: 'src/index.ts',
   check: 'src/checker/check.ts',
   models: 'src/model/catalogue.ts',
@@ -64,7 +63,13 @@ linkCommand();
 
 async function buildAll() {
   for (const folder of ['build', 'dist']) rmSync(folder, { recursive: true, force: true });
-  const [, , packages] = await Promise.all([compileModules(), bundleViewer(), bundlePackage(), bundleCheckScript()]);
+  const [, , packages] = await Promise.all([
+    compileModules(),
+    bundleViewer(),
+    bundlePackage(),
+    bundleCheckScript(),
+    bundleLauncher(),
+  ]);
   for (const path of named.data) cpSync(path, join('dist', path), { recursive: true });
   cpSync('build/report/viewer', 'dist/report/viewer', { recursive: true });
   copyTypes();
@@ -127,6 +132,7 @@ async function bundlePackage() {
     entryPoints: {
       ...entryPoints,
       ...Object.fromEntries(started),
+      'chunks/main': 'src/cli/main.ts',
       'chunks/store-promises': 'src/config/store-promises.ts',
     },
     outdir: 'dist',
@@ -145,9 +151,24 @@ async function bundlePackage() {
     logLevel: 'warning',
     plugins: [{ name: 'commonjs', setup: supportCommonJs }],
   });
-  chmodSync('dist/ordeal.js', 0o755);
   const folders = Object.keys(metafile.inputs).flatMap(path => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
   return new Set(folders);
+}
+
+/** Apart from the package, so that it imports no shared chunk. */
+async function bundleLauncher() {
+  const setup = ({ onResolve }) =>
+    onResolve({ filter: /\/main\.ts$/ }, () => ({ path: './chunks/main.js', external: true }));
+  await build({
+    entryPoints: ['src/cli/launch.ts'],
+    outfile: 'dist/ordeal.js',
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    logLevel: 'warning',
+    plugins: [{ name: 'commands', setup }],
+  });
+  chmodSync('dist/ordeal.js', 0o755);
 }
 
 /**
@@ -155,8 +176,11 @@ async function bundlePackage() {
  * module, so what it imports from the rest of the package must return plain data.
  */
 async function bundleCheckScript() {
-  const setup = ({ onResolve }) =>
+  const setup = ({ onResolve }) => {
     onResolve({ filter: /\/store-promises\.ts$/ }, () => ({ path: './store-promises.js', external: true }));
+    // Never imported: the launcher does not use the script for `--report`.
+    onResolve({ filter: /^\.\/page\.ts$/ }, ({ kind }) => (kind === 'dynamic-import' ? { external: true } : undefined));
+  };
   const { outputFiles } = await build({
     entryPoints: ['src/cli/check/main.ts'],
     bundle: true,
@@ -196,8 +220,7 @@ function supportCommonJs({ onResolve, onLoad }) {
 
 /** Copies the type declarations that users need, with those of dependencies, which are not installed with this package. */
 function copyTypes() {
-  const { ordeal: _, ...imported } = entryPoints;
-  const compiled = Object.values(imported).map(path => path.replace(/^src\/(.*)\.ts$/, 'build/$1.d.ts'));
+  const compiled = Object.values(entryPoints).map(path => path.replace(/^src\/(.*)\.ts$/, 'build/$1.d.ts'));
   const files = new Set(compiled);
   const targetOf = file => file.replace(/^build|^node_modules/, 'dist/types');
   for (const file of files) {

@@ -197,7 +197,7 @@ describe('the architecture', () => {
   test('what writes a file hides secrets, or has a reason why there are none', () => {
     const withoutSecrets: Readonly<Record<string, string>> = {
       'application/recording-file.ts': 'runs in the process of the application, which has no configuration of ours',
-      'cli/code-cache.ts': 'our own bytecode, and the names of flags and models',
+      'cli/code-cache.ts': 'our own bytecode',
       'cli/convert.ts': 'made from a history, in which they are hidden',
       'cli/record.ts': 'an empty file',
       'report/page/page.ts': 'made from the files of a run, in which they are hidden',

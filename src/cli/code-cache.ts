@@ -13,29 +13,28 @@ const fs = process.getBuiltinModule('node:fs');
 const path = process.getBuiltinModule('node:path');
 
 interface Cache {
-  /** V8 compiles only the functions that run, so each new kind of usage extends the cache. */
-  readonly usages: readonly string[];
+  /** The exit codes of the runs that made it. A failure runs more functions, which are then added. */
+  readonly statuses: readonly number[];
   readonly code: Buffer;
 }
 
 /** The value of the script; see `scripts/build.mjs`. */
 type Start = (require: (name: string) => unknown, load: (name: string) => Promise<unknown>, url: string) => void;
 
-const mostUsages = 64;
-const mostFiles = 8;
+const mostFiles = 24;
 
-/** The script is ASCII, and its first line is a comment with its hash. */
+/** The script is ASCII, and its first line is a comment with its hash. V8 caches only the functions that ran, so each `usage` has its own file. */
 export function runCached(url: URL, usage: string): void {
   const source = fs.readFileSync(url, 'latin1');
-  const file = cacheFile(source.slice('// '.length, source.indexOf('\n')));
+  const file = cacheFile(
+    `${source.slice('// '.length, source.indexOf('\n'))}-${checksumOf(Buffer.from(usage)).toString('hex')}`,
+  );
   const cache = file === null ? null : readCache(file);
   const vm = process.getBuiltinModule('node:vm');
   const script = new vm.Script(source, { filename: url.href, ...(cache && { cachedData: cache.code }) });
-  const usages = cache && !script.cachedDataRejected ? cache.usages : [];
+  const statuses = cache && !script.cachedDataRejected ? cache.statuses : [];
   process.on('exit', status => {
-    const now = `${status} ${usage}`;
-    if (file !== null && usages.length < mostUsages && !usages.includes(now))
-      writeCache(file, script, [...usages, now]);
+    if (file !== null && !statuses.includes(status)) writeCache(file, script, [...statuses, status]);
   });
   (script.runInThisContext() as Start)(builtIn, name => import(new URL(name, url).href), url.href);
 }
@@ -54,7 +53,7 @@ function cacheFile(hash: string): string | null {
   return path.join(root, 'ordeal', 'code', `${hash}-${process.version}-${process.platform}-${process.arch}`);
 }
 
-/** The file holds a checksum of the rest, a line of JSON with the usages, and the code. */
+/** The file holds a checksum of the rest, a line of JSON with the statuses, and the code. */
 function readCache(file: string): Cache | null {
   let descriptor: number | undefined;
   try {
@@ -65,7 +64,7 @@ function readCache(file: string): Cache | null {
     const content = bytes.subarray(4);
     if (!checksumOf(content).equals(bytes.subarray(0, 4))) return null;
     const end = content.indexOf('\n');
-    return { usages: JSON.parse(content.toString('utf8', 0, end)) as string[], code: content.subarray(end + 1) };
+    return { statuses: JSON.parse(content.toString('utf8', 0, end)) as number[], code: content.subarray(end + 1) };
   } catch {
     return null;
   } finally {
@@ -73,7 +72,7 @@ function readCache(file: string): Cache | null {
   }
 }
 
-function writeCache(file: string, script: Script, usages: readonly string[]): void {
+function writeCache(file: string, script: Script, statuses: readonly number[]): void {
   const folder = path.dirname(file);
   try {
     // Not `recursive`, which never returns below /proc, and would create a missing home directory.
@@ -85,7 +84,7 @@ function writeCache(file: string, script: Script, usages: readonly string[]): vo
       .map(name => path.join(folder, name))
       .toSorted((one, other) => fs.statSync(other).mtimeMs - fs.statSync(one).mtimeMs);
     for (const old of newestFirst.slice(mostFiles - 1)) fs.unlinkSync(old);
-    const content = Buffer.concat([Buffer.from(`${JSON.stringify(usages)}\n`), script.createCachedData()]);
+    const content = Buffer.concat([Buffer.from(`${JSON.stringify(statuses)}\n`), script.createCachedData()]);
     const partial = `${file}.${process.pid}`;
     fs.writeFileSync(partial, Buffer.concat([checksumOf(content), content]), { mode: 0o600, flag: 'wx' });
     fs.renameSync(partial, file);

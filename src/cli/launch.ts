@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 /**
  * The executable. `check` often has less to do than Node needs to load its modules, so the build also packs it into
- * one script, which starts from a code cache. Every other command is an ordinary module.
+ * one script, which starts from a code cache. Every other command is an ordinary module, and so is `check --report`, which
+ * would double the size of the script.
  */
 import { runCached } from './code-cache.ts';
 
@@ -10,7 +11,7 @@ const enableCompileCache = (): void =>
   (process.getBuiltinModule('node:module') as { readonly enableCompileCache?: () => void }).enableCompileCache?.();
 
 const [command, ...words] = process.argv.slice(2);
-if (command === 'check') {
+if (command === 'check' && !words.some(word => word.startsWith('--report'))) {
   // The flags and the model decide which functions run.
   const usage = words.filter((word, at) => word.startsWith('-') || /^(-m|--model)$/.test(words[at - 1] ?? ''));
   runCached(new URL('chunks/check-script.js', import.meta.url), usage.map(word => word.split('=')[0]).join(' '));

@@ -5,8 +5,18 @@
  * the caller's event loop never stands still for longer than `limitMs`.
  */
 import { type RunningScriptOptions, runInThisContext } from 'node:vm';
+import { sum } from '../base/sum.ts';
+import { noticeSignals } from '../base/time.ts';
 import { sizeOnDisk } from '../history/read/blocks.ts';
-import { type CheckerByName, type Judgement, type JudgeTask, judgementOf, judging } from './judging.ts';
+import {
+  type CheckerByName,
+  type Judgement,
+  type JudgeTask,
+  type JudgingStep,
+  judgementOf,
+  judging,
+} from './judging.ts';
+import { lateOptimisation } from './late-optimisation.ts';
 
 /** About 5,000 operations. */
 const smallBytes = 512 * 1024;
@@ -30,19 +40,38 @@ export function judgeAtOnce(task: JudgeTask, checkerByName: CheckerByName): Judg
 /** About 150,000 operations. */
 const mediumBytes = 24 * 1024 * 1024;
 const usualCompression = 10;
-/** SIGTERM waits this long at most. */
-const blockingMs = 3_000;
+/** Below this size, nothing runs long enough to be optimised. */
+const tinyBytes = 64 * 1024;
+/** For each step. SIGTERM waits this long at most. */
+const blockingMs = 5_000;
 
 /**
  * For a caller with nothing else to do: judges a medium history under its whole budget. Returns null when the history is
- * larger, after `blockingMs`, and on Ctrl-C, which the listeners of the process then receive.
+ * larger, when a step takes too long, and on Ctrl-C, which the listeners of the process then receive.
  */
-export function judgeBlocking(task: JudgeTask, checkerByName: CheckerByName): Judgement | null {
-  if (sizeOnDisk(task.file) * (task.file.endsWith('.gz') ? usualCompression : 1) > mediumBytes) return null;
+export async function judgeBlocking(
+  task: JudgeTask,
+  checkerByName: CheckerByName,
+  signal?: AbortSignal,
+): Promise<Judgement | null> {
+  const files = [task.file, ...(task.reading.mergeWith ?? [])];
+  const size = sum(files.map(file => sizeOnDisk(file) * (file.endsWith('.gz') ? usualCompression : 1)));
+  const { timeMs } = task.budget;
+  if (size > mediumBytes) return null;
+  // An attempt that is ended would add too much to such a budget.
+  if (timeMs > blockingMs / 2 && timeMs < 10 * blockingMs) return judgeAtOnce(task, checkerByName);
+  using _ = size > tinyBytes ? lateOptimisation() : null;
   // Helper threads would outlive an attempt that is ended. A budget of nearly nothing still decides what `judgeAtOnce` does.
-  const alone = { ...task.budget, timeMs: Math.max(task.budget.timeMs, budget.timeMs), threads: 1 };
-  const limit = { timeout: blockingMs, breakOnSigint: true };
-  return withinLimit(() => judgementOf(judging({ ...task, budget: alone }, checkerByName)), limit);
+  const alone = { ...task.budget, timeMs: Math.max(timeMs, budget.timeMs), threads: 1 };
+  const work = judging({ ...task, budget: alone }, checkerByName);
+  const steps: JudgingStep[] = [];
+  for (;;) {
+    const next = withinLimit(() => work.next(), { timeout: blockingMs, breakOnSigint: true });
+    if (next?.done) return judgementOf(steps);
+    await noticeSignals();
+    if (next === null || signal?.aborted) return null;
+    steps.push(next.value);
+  }
 }
 
 /** Returns null when the task was ended. Only code that is started by `vm` can be ended from outside. */

@@ -67,7 +67,9 @@ export async function judge(request: JudgeRequest, options: JudgeOptions = {}): 
   const { task, checkerByName } = taskOf(request);
   options.signal?.throwIfAborted();
   if (task.imports.some(isOutOfReach)) return judgementOf(judging(task, checkerByName));
-  const judgement = (options.mayBlock ? judgeBlocking : judgeAtOnce)(task, checkerByName);
+  const judgement = options.mayBlock
+    ? await judgeBlocking(task, checkerByName, options.signal)
+    : judgeAtOnce(task, checkerByName);
   if (judgement) return judgement;
   options.signal?.throwIfAborted();
   return await judgeInWorkers(task, options).catch((error: unknown) => {

@@ -5,7 +5,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { formats } from '../../history/read/format.ts';
 import { collect } from '../flag-values.ts';
 import { fieldOption, formatOption, ignoreFieldOption, independentOption, orderOption } from '../reading.ts';
-import type { CheckFlags } from './check-session.ts';
+import { type CheckFlags, checkSession } from './check-session.ts';
 
 const examples = `
 Examples:
@@ -56,7 +56,6 @@ export const subcommand = new Command('check')
   .addOption(orderOption())
   .addHelpText('after', examples)
   .action(async (files: readonly string[], flags: CheckFlags) => {
-    const { checkSession } = await import('./check-session.ts');
     process.exitCode = (await checkSession(files, flags)).exit;
   });
 

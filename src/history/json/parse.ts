@@ -15,6 +15,7 @@ export function parseJson(text: string, exact?: readonly string[]): unknown {
   } catch {
     checkJson(text, exact);
   }
+  if (typeof value === 'string') return value;
   const count = countMembers(value, maximumDepth + 1);
   if ((count !== 0 && count !== countColons(text)) || mayLoseDigits.test(text)) checkJson(text, exact);
   return value;

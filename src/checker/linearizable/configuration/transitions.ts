@@ -154,7 +154,7 @@ export class Transitions {
       if (old[from] === -1) continue;
       let slot = placeOf(old[from]!, old[from + 1]!);
       while (this.entries[(slot & this.mask) * entryLength] !== -1) slot++;
-      this.entries.set(old.subarray(from, from + entryLength), (slot & this.mask) * entryLength);
+      for (let at = 0; at < entryLength; at++) this.entries[(slot & this.mask) * entryLength + at] = old[from + at]!;
     }
   }
 

@@ -48,7 +48,8 @@ export class Spellings {
     }
     const at = this.begins[this.count] as number;
     if (at + length > this.bytes.length) this.bytes = grown(this.bytes, Math.max(at + length, this.bytes.length * 2));
-    this.bytes.set(bytes.subarray(begin, end), at);
+    if (length > long) this.bytes.set(bytes.subarray(begin, end), at);
+    else for (let offset = 0; offset < length; offset++) this.bytes[at + offset] = bytes[begin + offset] as number;
     this.hashes[this.count] = hash;
     this.ids[this.count] = id;
     this.begins[++this.count] = at + length;
