@@ -71,7 +71,9 @@ export class ColumnOperations implements Operations {
   }
 
   get(id: number): Operation {
-    assert(Number.isInteger(id) && id >= 0 && id < this.length, `there is no operation #${id} of ${this.length}`);
+    const exists = Number.isInteger(id) && id >= 0 && id < this.length;
+    // This runs millions of times, so the message is made only when it is needed.
+    if (!exists) assert(false, `there is no operation #${id} of ${this.length}`);
     const c = this.columns;
     const outcome = outcomes[c.outcome[id] as number] as Outcome;
     const output = c.output[id] as number;
