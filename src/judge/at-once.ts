@@ -66,10 +66,12 @@ export async function judgeBlocking(
   const work = judging({ ...task, budget: alone }, checkerByName);
   const steps: JudgingStep[] = [];
   for (;;) {
-    const next = withinLimit(() => work.next(), { timeout: blockingMs, breakOnSigint: true });
-    if (next?.done) return judgementOf(steps);
+    // `breakOnSigint` removes the listeners for a moment, which drops a signal that is still pending.
     await noticeSignals();
-    if (next === null || signal?.aborted) return null;
+    if (signal?.aborted) return null;
+    const next = withinLimit(() => work.next(), { timeout: blockingMs, breakOnSigint: true });
+    if (next === null) return null;
+    if (next.done) return judgementOf(steps);
     steps.push(next.value);
   }
 }
