@@ -4,6 +4,7 @@
 import { countOf, enumerate, showValue } from '../base/text.ts';
 import type { Anomaly } from '../checker/checker.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
+import { withoutFollowers } from '../checker/convergence/followers.ts';
 import { staleOrLost, type Violation, violationTitle } from '../checker/violations.ts';
 import { silentNodes } from '../workloads/shared/ending.ts';
 import { nameFault } from '../history/event.ts';
@@ -90,7 +91,7 @@ function mayBeLost(sentences: readonly string[]): Doubt | null {
 function mayBeKept(history: History, { kind }: Anomaly): Doubt | null {
   if (kind !== 'lost-element') return null;
   const answers = lastAnswers(history, ({ f }) => f === 'read');
-  const silent = silentNodes(history, answers);
+  const silent = withoutFollowers(history, silentNodes(history, answers));
   if (answers.length === 0 || silent.length === 0) return null;
   return {
     title: 'Acknowledged writes are missing on the replicas that responded',
