@@ -29,7 +29,9 @@ export const compared = [
 
 export const registers = [1_000, 2_000, 5_000, 10_000].flatMap(operations =>
   [10, 15, 20].flatMap(clients =>
-    [0, 0.02, 0.1, 0.5].map((faulty, seed) => history('CAS', 'lagging', [operations, clients], { info: 0.1, faulty, seed })),
+    [0, 0.02, 0.1, 0.5].map((faulty, seed) =>
+      history('CAS', 'lagging', [operations, clients], { info: 0.1, faulty, seed }),
+    ),
   ),
 );
 
@@ -42,7 +44,12 @@ export const hard = [
   history('Queue, five values, timeouts', 'repeating-queue', [1_000, 10], { info: 0.05 }),
   history('Stack, five values', 'repeating-stack', [1_000, 10]),
   history('Stack, timeouts', 'stack', [300, 10], { info: 0.05 }),
-  history('Register transactions, stale snapshots, `serializable`', 'rw-register', [2_000, 50], lagging('serializable')),
+  history(
+    'Register transactions, stale snapshots, `serializable`',
+    'rw-register',
+    [2_000, 50],
+    lagging('serializable'),
+  ),
   history('The same, `read-committed`', 'rw-register', [10_000, 50], lagging('read-committed')),
 ];
 

@@ -83,8 +83,11 @@ ${table(['Hard history', 'Operations', 'Clients', 'ms'], rows)}`;
 
 function growth() {
   const rows = growing.map(spec => {
-    const [small, large] = [1, 10].map(factor => measured(checkOf({ ...spec, operations: factor * spec.operations }), 30));
-    for (const { status } of [small, large]) assert.equal(status, spec.faulty > 0 || spec.validity !== 'valid' ? 1 : 0, spec.name);
+    const [small, large] = [1, 10].map(factor =>
+      measured(checkOf({ ...spec, operations: factor * spec.operations }), 30),
+    );
+    for (const { status } of [small, large])
+      assert.equal(status, spec.faulty > 0 || spec.validity !== 'valid' ? 1 : 0, spec.name);
     const factor = name => `×${(large[name] / small[name]).toFixed(1)}`;
     return [spec.name, count(spec.operations), factor('seconds'), factor('megabytes')];
   });

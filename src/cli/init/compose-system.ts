@@ -3,7 +3,7 @@ import { basename, isAbsolute, join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { countOf } from '../../base/text.ts';
 import { type Compose, loadCompose } from '../../config/compose/compose.ts';
-import { composeFileIn, invalidCompose, settingsIn } from '../../config/compose/project.ts';
+import { composeFileIn, settingsIn } from '../../config/compose/project.ts';
 import { startedWith } from '../../config/compose/started.ts';
 import { UserEnvironment } from '../../config/environment/user-environment.ts';
 import { type Candidate, candidatesOf } from './candidates.ts';
@@ -31,7 +31,7 @@ export function findProject(folder: string, given: readonly string[] = []): Foun
   const environment = new UserEnvironment(process.env);
   const compose = loadCompose({ file, overrides: others.length > 0 ? others : undefined, environment });
   if (compose.services.size > 0) return { files, compose, environment, candidates: candidatesOf(compose) };
-  throw new OrdealError(`${basename(file)} has no services`, { code: invalidCompose, place: { file } });
+  throw new OrdealError(`${basename(file)} has no services`, { code: 'INVALID_COMPOSE', place: { file } });
 }
 
 /** Throws when ordeal cannot run the nodes. */

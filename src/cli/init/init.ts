@@ -81,7 +81,12 @@ export function initialFile(
 ): FoundSystem & { readonly text: string } {
   const found = project ? composeSystem(project) : (stdioProgram(folder) ?? imageSystem(folder) ?? toy);
   const { request } = parseRunFile(found.system, join(folder, file), { environment: process.env });
-  const { workload, nemesis, nodes, groups = [] } = makePlan({
+  const {
+    workload,
+    nemesis,
+    nodes,
+    groups = [],
+  } = makePlan({
     ...request,
     ...(found.workload ? { workload: found.workload } : {}),
   });

@@ -16,7 +16,7 @@ import { entriesIfAny, entriesOf, type Field, invalidValue, memberOf, type Membe
 import { fallbackModel } from './fallback.ts';
 import { declaredFiles } from './granted-files.ts';
 import { declaredNetworks, fixedAddressesIn } from './networks.ts';
-import { type ComposeFile, invalidCompose, type Model, type Project, projectName, projectOf } from './project.ts';
+import { type ComposeFile, type Model, type Project, projectName, projectOf } from './project.ts';
 import { type Dependencies, linksOf } from './relations.ts';
 import { resolvedModel } from './resolved.ts';
 import { replicasOf, type Service, type ServiceContext, serviceOf } from './service.ts';
@@ -48,13 +48,13 @@ export function loadCompose(given: ComposeFile): Compose {
   try {
     return composeOf(resolvedModel(project, command), project);
   } catch (rejection) {
-    if (!(rejection instanceof OrdealError) || rejection.code !== invalidCompose) throw rejection;
+    if (!(rejection instanceof OrdealError) || rejection.code !== 'INVALID_COMPOSE') throw rejection;
     // The fallback points at the line of a mistake, and a file that works without Compose must keep working with it.
     try {
       const compose = composeOf(fallbackModel(project), project);
       return { ...compose, notices: [`using the built-in reader (${rejection.message})`] };
     } catch (error) {
-      throw error instanceof OrdealError && error.code === invalidCompose ? error : rejection;
+      throw error instanceof OrdealError && error.code === 'INVALID_COMPOSE' ? error : rejection;
     }
   }
 }

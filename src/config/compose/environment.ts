@@ -24,7 +24,6 @@ import {
 import { type EnvironmentFile, parseEnvironmentFile } from '../environment/env-file.ts';
 import type { UserEnvironment } from '../environment/user-environment.ts';
 import type { Lookup } from '../environment/variables.ts';
-import { invalidCompose } from './project.ts';
 
 /** Its directory is the folder of the compose file. */
 export interface EnvironmentContext extends FileContext {
@@ -48,7 +47,7 @@ export function lookupIn(files: readonly string[], environment: UserEnvironment,
       return name => outer(name) ?? environment.take(name, values.get(name) ?? undefined, source) ?? earlier(name);
     } catch (error) {
       if (error instanceof OrdealError) throw error;
-      throw new OrdealError((error as Error).message, { code: invalidCompose, place: { file } });
+      throw new OrdealError((error as Error).message, { code: 'INVALID_COMPOSE', place: { file } });
     }
   }, outer);
 }

@@ -23,7 +23,7 @@ import {
 } from '../yaml/field.ts';
 import { lookupIn } from './environment.ts';
 import { withInherited } from './inherited.ts';
-import { invalidCompose, type Model, type Project, projectName } from './project.ts';
+import { type Model, type Project, projectName } from './project.ts';
 
 const topKeys = ['services', 'volumes', 'networks', 'configs', 'secrets', 'name', 'version', 'include', 'models'];
 
@@ -33,7 +33,7 @@ export function fallbackModel(project: Project): Model {
   rejectOtherFiles(project);
   environment.show(text);
   const lookup = lookupIn(project.variableFiles, environment);
-  const top = fieldOf(parseYaml(text, file, { merge: true, isCompose: true }), invalidCompose);
+  const top = fieldOf(parseYaml(text, file, { merge: true, isCompose: true }), 'INVALID_COMPOSE');
   const name = optional(entriesOf(top), 'name', field => someTextOf(interpolated(field, lookup)));
   const shown = name === undefined || hide(name) !== name ? basename(directory) : name;
   const withProject: Lookup = key => lookup(key) ?? (key === 'COMPOSE_PROJECT_NAME' ? projectName(shown) : undefined);

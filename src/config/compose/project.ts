@@ -37,8 +37,6 @@ export interface Model {
   readonly lookup: Lookup;
 }
 
-export const invalidCompose = 'INVALID_COMPOSE';
-
 /** Both in the order in which Docker Compose looks for them. */
 const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const overrideNames = ['compose', 'docker-compose'].flatMap(base => [`${base}.override.yml`, `${base}.override.yaml`]);

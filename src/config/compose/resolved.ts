@@ -9,7 +9,7 @@ import type { ComposeCommand } from '../../runtime/docker/engine/compose-command
 import type { Lookup } from '../environment/variables.ts';
 import type { DocumentPath, YamlDocument } from '../yaml/document.ts';
 import { entriesIfAny, entriesOf, fieldOf, memberOf, textOf } from '../yaml/field.ts';
-import { invalidCompose, type Model, type Project } from './project.ts';
+import { type Model, type Project } from './project.ts';
 import { expanded, registerSecrets, type Source, sourcesOf, valuesOf } from './sources.ts';
 
 interface Output {
@@ -29,7 +29,7 @@ export function resolvedModel(project: Project, command: ComposeCommand): Model 
   const active = run('config', '--format=json');
   if ('failure' in active) {
     const message = `Docker Compose rejects the project: ${hide(active.failure)}`;
-    throw new OrdealError(message, { code: invalidCompose, place: { file } });
+    throw new OrdealError(message, { code: 'INVALID_COMPOSE', place: { file } });
   }
   // A configuration may name a service of an inactive profile as a node.
   const declared = sources.flatMap(({ top }) => valuesOf(memberOf(top, 'services')));
@@ -40,7 +40,7 @@ export function resolvedModel(project: Project, command: ComposeCommand): Model 
   // Compose sorts the services; the order in the files decides which node comes first.
   const position = (name: string): number => declared.findIndex(({ path }) => path.at(-1) === name);
   const services = Object.entries({ ...all.services, ...started }).toSorted(([a], [b]) => position(a) - position(b));
-  const top = fieldOf(documentOf({ ...all, services: Object.fromEntries(services) }, sources), invalidCompose);
+  const top = fieldOf(documentOf({ ...all, services: Object.fromEntries(services) }, sources), 'INVALID_COMPOSE');
 
   for (const service of valuesOf(memberOf(top, 'services'))) {
     for (const [name, { value }] of entriesIfAny(memberOf(service, 'environment')))

@@ -18,7 +18,7 @@ import {
   withEachText,
 } from '../yaml/field.ts';
 import { type EnvironmentContext, environmentFile, lookupIn, pairsOf } from './environment.ts';
-import { invalidCompose, type Project } from './project.ts';
+import { type Project } from './project.ts';
 import { wordsOf } from './service.ts';
 
 export interface Source extends EnvironmentContext {
@@ -37,7 +37,7 @@ export function sourcesOf({ files, directory, environment, variableFiles, namedA
     const text = readText(file, `the compose file ${basename(file)}`, failure);
     environment.show(text);
     const document = parseYaml(text, file, { merge: true, isCompose: true, anyTags: true });
-    sources.set(key, { ...context, top: fieldOf(document, invalidCompose) });
+    sources.set(key, { ...context, top: fieldOf(document, 'INVALID_COMPOSE') });
   };
   for (const file of files) add(file, root);
   // The loop also visits what it adds.

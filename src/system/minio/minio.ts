@@ -44,7 +44,11 @@ export const minio = {
 function pod({ nodes, settings: { image, region } }: PodContext<Settings>): NodeSpec {
   const drives = nodes.map(({ peerAddress }) => `http://${peerAddress}:${s3Port}/data/drive`);
   return {
-    image: chosenImage(image, { name: 'minio', build: { directory: packageFile('src/system/minio/image') }, onlyFor: { architecture: 'amd64', otherwise: 'quay.io/minio/minio:RELEASE.2025-01-20T14-49-07Z' } }),
+    image: chosenImage(image, {
+      name: 'minio',
+      build: { directory: packageFile('src/system/minio/image') },
+      onlyFor: { architecture: 'amd64', otherwise: 'quay.io/minio/minio:RELEASE.2025-01-20T14-49-07Z' },
+    }),
     entrypoint: ['minio', 'server'],
     command: nodes.length === 1 ? ['/data/drive'] : drives,
     environment: {

@@ -241,9 +241,7 @@ describe('a client', () => {
     };
     expect(await named(encodeReply(['10.0.0.9', '6379']))).toBe('redirected to 10.0.0.9:6379, which is not a node');
     expect(await named('*-1')).toBe('the sentinel knows no primary');
-    expect(await named('-ERR No such master with that name')).toBe(
-      'ERR No such master with that name',
-    );
+    expect(await named('-ERR No such master with that name')).toBe('ERR No such master with that name');
     expect(await named(encodeReply(['10.0.0.2', '6379']))).toBe('connect ECONNREFUSED 127.0.0.1:1');
   });
 
