@@ -58,15 +58,20 @@ export class StackSpace implements Space<Node> {
     const empty = open.find(one => kind[one] === kinds.empty);
     if (empty !== undefined && items === null) return [this.paired(node, { pop: empty, push: -1, deadline: -1 })];
     const returning = events[at]! >> 1;
-    const pushes = sequence.mostUrgent(open.filter(one => kind[one] === kinds.insert));
+    const pushes = sequence.byReturn(open.filter(one => kind[one] === kinds.insert));
     const found: Node[] = [];
     for (const pop of sequence.mostUrgent(open.filter(one => kind[one] !== kinds.insert))) {
       const own = value[pop]!;
       found.push(...this.popped(node, pop, lookAhead));
-      const push = pushes.find(one => value[one] === own) ?? sequence.nextInfo(own, { used, before: at });
-      // A pair leaves no trace, so it can wait until one of the two returns.
-      if (push !== -1 && (pop === returning || push === returning))
-        found.push(this.paired(node, { pop, push, deadline: -1 }));
+      const partners = this.leastFlexible(
+        pushes.filter(one => value[one] === own),
+        items,
+      );
+      for (const push of partners.length > 0 ? partners : [sequence.nextInfo(own, { used, before: at })]) {
+        // A pair leaves no trace, so it can wait until one of the two returns.
+        if (push !== -1 && (pop === returning || push === returning))
+          found.push(this.paired(node, { pop, push, deadline: -1 }));
+      }
     }
     if (kind[returning] !== kinds.insert) return found;
     const more = this.onTop(items, { push: returning, deadline: at });
@@ -86,6 +91,22 @@ export class StackSpace implements Space<Node> {
     for (let item = path.at(-1)!.items; item !== null; item = item.below)
       moments[item.deadline]!.pushes.push(item.push);
     return moments.flatMap(({ first, pushes }) => [...first, ...pushes.toReversed()]);
+  }
+
+  /**
+   * Which of these open pushes of one value, in order of returns, a pop may have to take. The first to return is not always
+   * best: if it was also called first, it may be the only one that fits below an item.
+   */
+  private leastFlexible(pushes: readonly number[], items: Items | null): readonly number[] {
+    if (pushes.length < 2) return pushes;
+    let least = Infinity;
+    return pushes.filter(push => {
+      let depth = 0;
+      for (let item = items; item !== null && this.sequence.call[push]! < item.deadline; item = item.below) depth++;
+      if (depth >= least) return false;
+      least = depth;
+      return true;
+    });
   }
 
   private paired(parent: Node, taken: Taken): Node {
