@@ -14,6 +14,7 @@ import type {
   ReplicaEvent,
   RoleEvent,
 } from './event.ts';
+import type { SuspectedField } from './imported.ts';
 import type { LineNumbers } from './line-numbers.ts';
 import type { Operation } from './operation.ts';
 import type { RecordedTransaction } from './recorded-transaction.ts';
@@ -61,6 +62,7 @@ export interface History {
   readonly application?: readonly RecordedTransaction[];
   /** The recorded times that contradict the order of the lines, by event index. */
   readonly earlierTimes?: ReadonlyMap<number, number>;
+  readonly suspectedFields?: readonly SuspectedField[];
   /** Whether events with equal times had to be put in an order that the file does not state. */
   readonly hasForcedTies?: boolean;
   /** What the balances of a bank must satisfy besides a constant total. */

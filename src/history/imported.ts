@@ -15,6 +15,15 @@ export interface Doubt {
 
 const doubtCodes = ['field', 'line', 'value', 'key', 'outcome', 'order', 'no-sessions', 'no-real-time'] as const;
 
+/** An unread field that may hold keys or times. It is not stored; its doubt is. */
+export interface SuspectedField {
+  readonly name: string;
+  readonly role: 'key' | 'time';
+  /** By event index: the key of an invocation, or the rank of a time. */
+  readonly values: ReadonlyMap<number, unknown>;
+  readonly hint: string;
+}
+
 export interface Imported {
   readonly doubts?: readonly Doubt[];
   /** Indexes of the events marked `:final?`. */

@@ -14,7 +14,8 @@ export const set: Adapter = {
     usesOnly(history, 'add', 'broadcast', 'read', 'final-read', 'strong-read') &&
     (uses(history, 'broadcast') ||
       (uses(history, 'add')
-        ? reads(history, Array.isArray) || !reads(history, isNumber)
+        ? reads(history, Array.isArray) ||
+          !(reads(history, isNumber) || (usesOnly(history, 'add', 'read') && repeatsAmounts(history)))
         : reads(history, Array.isArray))),
   adapt(given, { names }) {
     // Maelstrom compares the messages of a node as a set.
@@ -42,6 +43,12 @@ export const set: Adapter = {
     return { ...choice, history: { ...history, header }, note };
   },
 };
+
+/** A set test adds each element once. */
+function repeatsAmounts({ operations }: History): boolean {
+  const additions = [...operations].filter(({ f, input }) => f === 'add' && isNumber(input));
+  return new Set(additions.map(({ key, input }) => JSON.stringify([key, input]))).size < additions.length;
+}
 
 /** The invocation of the last read of each key, if it follows an acknowledged addition but not all of them. */
 function lastReadsAmidWrites({ operations }: History): readonly number[] {

@@ -1,8 +1,12 @@
 /** Where a file can be understood in a second way, it is checked in both. A verdict stands only if they agree. */
+import { OrdealError } from '../../base/errors.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { columnsOf } from '../../history/columns/columns.ts';
+import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
+import type { SuspectedField } from '../../history/imported.ts';
 import { byRecordedTimes, withTiesConcurrent } from '../../history/read/foreign/time-order.ts';
+import { eventsOf } from '../../history/write/events.ts';
 import type { JudgeTask } from '../task.ts';
 import { ambiguous } from './doubts.ts';
 
@@ -35,6 +39,16 @@ export function* otherReadings(history: History, task: JudgeTask): Generator<Oth
       hint: 'record finer times, or pass --ignore-field process to treat operations that touch as concurrent',
     };
   }
+  for (const field of history.suspectedFields ?? []) {
+    yield {
+      // Its doubt already prevents a pass.
+      questions: ['invalid'],
+      history: () => ({ ...readWith(history, field), ...(bank && { bank }) }),
+      task,
+      message: `the history is valid if the unknown field "${field.name}" is the ${field.role}, but not otherwise`,
+      hint: field.hint,
+    };
+  }
   if (task.guessesInitial && (task.model === 'multi-register' || columnsOf(history.operations).values.includes(0))) {
     yield {
       questions: ['invalid'],
@@ -46,6 +60,15 @@ export function* otherReadings(history: History, task: JudgeTask): Generator<Oth
   }
 }
 
+function readWith(history: History, { role, values }: SuspectedField): History {
+  if (role === 'key') return rewritten(history, ({ key, call }) => ({ key: JSON.stringify([key, values.get(call)]) }));
+  // An event without a rank gets that of the previous event of its process.
+  return byRecordedTimes(
+    history,
+    new Map(eventsOf(history).map(({ index }) => [index, Number(values.get(index) ?? 0)])),
+  );
+}
+
 /** Throws `AMBIGUOUS_HISTORY`. */
 export function confirmed(
   result: CheckResult,
@@ -54,7 +77,14 @@ export function confirmed(
 ): CheckResult {
   for (const { questions, history, task, message, hint } of readings) {
     if (!questions.includes(result.validity)) continue;
-    const other = check(history(), task);
+    let other: CheckResult;
+    try {
+      other = check(history(), task);
+    } catch (error) {
+      // A reading that the checker rejects does not excuse a violation.
+      if (result.validity === 'invalid' && error instanceof OrdealError) continue;
+      throw error;
+    }
     if (other.validity === result.validity) continue;
     if (other.validity !== 'unknown') throw ambiguous(task, message, hint);
     if (result.validity === 'valid')

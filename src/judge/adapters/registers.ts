@@ -35,6 +35,17 @@ export const keyValueStore: Adapter = {
         : one.f === 'put' && typeof one.input === 'string';
     if (uses(history, 'append') || (!names.includes('key-value') && !some(history, one => !isText(one))))
       return { history, model: 'kv' };
+    if (
+      !names.includes('key-value') &&
+      !some(history, one => one.f !== 'delete' && !isText(one)) &&
+      some(history, ({ output }) => output === '')
+    ) {
+      return {
+        history: rewritten(history, ({ f }) => (f === 'delete' ? { f: 'put', input: '' } : {})),
+        model: 'kv',
+        note: 'an absent key reads as "", so delete puts ""; --model key-value requires null',
+      };
+    }
     return {
       history: rewritten(history, onRegister),
       model: 'cas-register',

@@ -51,7 +51,10 @@ export class ForeignReader {
   constructor(options: ForeignOptions, { hasKeyField }: { readonly hasKeyField: boolean }) {
     this.options = options;
     this.fields = new Fields(options);
-    this.operations = new ForeignOperations(options.independent ?? 'guess', hasKeyField);
+    this.operations = new ForeignOperations(options.independent ?? 'guess', {
+      hasKeyField,
+      trustsLines: options.order === 'lines',
+    });
     this.records = new Records(this.operations, {
       byTime: options.order === 'time' || options.mergeWith !== undefined,
     });

@@ -2,10 +2,12 @@
  * Decides whether the fields that were not read could change a verdict.
  *
  * A field that seems to stand in for a missing one makes the file ambiguous. One that contradicts what was read is a doubt.
+ * Keys and times under any other name are found by `suspected-fields.ts`.
  */
 import { nearest } from '../../../base/by-name.ts';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { isJsonObject } from '../../../base/json-object.ts';
+import { isTransaction } from '../../access.ts';
 import type { Doubt } from '../../imported.ts';
 import { Malformed } from '../../malformed.ts';
 import { plainName } from './fields.ts';
@@ -24,6 +26,8 @@ const roles = Object.keys(lookalikes) as readonly Role[];
 interface Usage {
   readonly role: Role | null;
   previous?: unknown;
+  /** The first successful cas on which the field is false; null once it was false on a successful write. */
+  denial?: RawOperation | null;
   /** By function: the first record that has this field but no value; null once a record has had both. */
   readonly instead: Map<unknown, RawOperation | null>;
 }
@@ -37,7 +41,7 @@ export class IgnoredFields {
   }
 
   /** `f` is the function of the operation, which a completion need not repeat. Throws `Malformed`. */
-  observe(raw: RawOperation, { f, isTimed }: { readonly f: unknown; readonly isTimed: boolean }): void {
+  observe(raw: RawOperation, { f, isOrdered }: { readonly f: unknown; readonly isOrdered: boolean }): void {
     for (const [name, value] of raw.others ?? []) {
       let usage = this.usages.get(name);
       if (!usage) this.usages.set(name, (usage = { role: roleOf(name), instead: new Map() }));
@@ -45,12 +49,16 @@ export class IgnoredFields {
       const { role, instead, previous = value } = usage;
       if (role === 'key' && raw.type === 'invoke' && raw.key === undefined) throw standsIn(name, 'key', raw);
       if (role === 'time') {
-        if (!isTimed && typeof value !== 'object' && (value as number) < (previous as number))
+        if (!isOrdered && typeof value !== 'object' && (value as number) < (previous as number))
           throw standsIn(name, 'time', raw);
         usage.previous = value;
       } else if (carrierOf(f) === raw.type) {
         if ((raw.value ?? null) !== null) instead.set(f, null);
         else if (!instead.has(f)) instead.set(f, raw);
+      }
+      if (raw.type === 'ok' && value === false) {
+        if (carrierOf(f) === 'invoke') usage.denial = null;
+        else if (usage.denial === undefined && /^cas$/i.test(String(f)) && raw.value !== false) usage.denial = raw;
       }
       if (raw.type === 'ok' && contradicts(role, value, { f, value: raw.value ?? null })) this.doubt(name, raw);
     }
@@ -59,7 +67,8 @@ export class IgnoredFields {
   /** Throws `Malformed`. */
   doubts(): readonly Doubt[] {
     const likeliestFirst = [...this.usages].toSorted(([, a], [, b]) => +(b.role === 'value') - +(a.role === 'value'));
-    for (const [name, { role, instead }] of likeliestFirst) {
+    for (const [name, { role, instead, denial }] of likeliestFirst) {
+      if (denial) this.doubt(name, denial);
       for (const raw of instead.values()) {
         // An explicit null is probably the answer, unless the field is named like one.
         if (raw && (raw.value === undefined || role === 'value'))
@@ -85,16 +94,22 @@ function roleOf(name: string): Role | null {
 
 function contradicts(role: Role | null, other: unknown, { f, value }: Pick<RawOperation, 'f' | 'value'>): boolean {
   if (role === 'error') return Boolean(other);
-  if (role !== 'value' && role !== 'type') return false;
+  const isFailure =
+    typeof other === 'string' && /^(fail(ed|ure)?|error|abort(ed)?|timed?.?out|refused|rejected)$/i.test(other);
+  if (role !== 'value' && role !== 'type' && !isFailure && !hasReadResults(other)) return false;
   if (canonicalJson(other) === canonicalJson(value)) return false;
   const isRead = carrierOf(f) === 'ok';
   if (other === false) return !(isRead && value === null);
-  if (typeof other === 'string' && /fail|err|abort|time.?.?out|unknown|refused/i.test(other)) return true;
+  if (typeof other === 'string' && /fail|err|abort|time.?.?out|unknown|refused|rejected/i.test(other)) return true;
   if (role === 'type') return typeof other === 'number' && other >= 400 && !(isRead && value === null);
   // Clients often keep the whole response beside the value.
   if (other === true || isJsonObject(other) || (typeof other === 'string' && /^(ok|success)$/i.test(other)))
     return false;
   return isRead || Array.isArray(other);
+}
+
+function hasReadResults(value: unknown): boolean {
+  return isTransaction(value) && value.some(([f, , result = null]) => f.startsWith('r') && result !== null);
 }
 
 function standsIn(name: string, field: string, { line, file }: RawOperation): Malformed {

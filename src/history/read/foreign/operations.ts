@@ -24,17 +24,20 @@ import { evidenceOf, type Independence, isKeyedCas, isTuple } from './independen
 import { detachOpenOperations, NamedProcesses } from './named-processes.ts';
 import { NemesisWindows } from './nemesis-windows.ts';
 import { carrierOf, isGiven, isOfClient, type RawOperation } from './raw-operation.ts';
+import { SuspectedFields } from './suspected-fields.ts';
 
 export class ForeignOperations {
   /** The recorded times that went back, by event index. */
   readonly earlierTimes = new Map<number, number>();
   private readonly assembly = new HistoryAssembly({ ownsValues: true, isImported: true });
   private readonly ignored = new IgnoredFields();
+  private readonly suspected = new SuspectedFields();
   private readonly conflated = new ConflatedValues();
   readonly doubts = new Map<Doubt['code'], Doubt>();
   private readonly marks = { finals: [] as number[], rewinds: [] as number[] };
   private readonly clock = new Clock();
   private readonly hasKeyField: boolean;
+  private readonly trustsLines: boolean;
   private readonly nemesis = new NemesisWindows();
   private readonly named = new NamedProcesses();
   private readonly isGuessed: boolean;
@@ -49,7 +52,11 @@ export class ForeignOperations {
   private nemesisLines = 0;
   private latest = 0;
 
-  constructor(independence: Independence, hasKeyField: boolean) {
+  constructor(
+    independence: Independence,
+    { hasKeyField, trustsLines }: Record<'hasKeyField' | 'trustsLines', boolean>,
+  ) {
+    this.trustsLines = trustsLines;
     this.hasKeyField = hasKeyField;
     this.isGuessed = independence === 'guess';
     this.isIndependent = this.isGuessed ? null : independence === 'yes';
@@ -118,11 +125,32 @@ export class ForeignOperations {
       notes.push(message);
       this.doubt('no-sessions', message);
     }
-    const doubts = [...this.doubts.values(), ...this.ignored.doubts(), ...this.conflated.doubts(history.operations)];
+    const { length, functions } = history.operations;
+    const suspicions = [
+      ...this.suspected.suspicions({ operations: length, functions: functions.length, isOrdered: this.isOrdered }),
+    ];
+    const suspectedFields = suspicions.flatMap(({ field }) => field ?? []);
+    const doubts = [
+      ...this.doubts.values(),
+      ...suspicions.map(({ doubt }) => doubt),
+      ...this.ignored.doubts(),
+      ...this.conflated.doubts(history.operations),
+    ];
     const found = Object.entries({ ...this.marks, doubts }).filter(([, list]) => list.length > 0);
     const imported = { ...history.header.imported, ...Object.fromEntries(found) };
     const header = found.length > 0 ? { ...history.header, imported } : history.header;
-    return { ...history, header, faults, lines: this.lineNumbers, notes };
+    return {
+      ...history,
+      header,
+      faults,
+      lines: this.lineNumbers,
+      notes,
+      ...(suspectedFields.length > 0 && { suspectedFields }),
+    };
+  }
+
+  private get isOrdered(): boolean {
+    return this.trustsLines || this.isTimed === true;
   }
 
   /** Where keys have a field, a written `[1, null]` is more likely a list than a pair. */
@@ -225,7 +253,11 @@ export class ForeignOperations {
     } else if (type === 'invoke' && this.isGuessed && this.header === null && Array.isArray(value)) {
       if (this.evidenceOf(raw) === 'yes') throw this.otherThanBefore(f, true);
     }
-    if (raw.others) this.ignored.observe(raw, { f, isTimed: this.isTimed === true });
+    if (raw.others) {
+      const context = { f, isOrdered: this.isOrdered };
+      this.ignored.observe(raw, context);
+      this.suspected.observe(raw, context);
+    }
     if (typeof raw.node === 'number') raw.node = String(raw.node);
     if (raw.echo === true) raw.value = undefined;
     raw.error = textOf(raw.error);

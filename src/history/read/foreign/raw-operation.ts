@@ -69,5 +69,6 @@ const writers = new Set<unknown>(['write', 'put', 'add', 'append', 'enqueue', 'p
 
 /** The type of the event that carries the data of a function; null if that is not known. */
 export function carrierOf(f: unknown): 'invoke' | 'ok' | null {
-  return observers.has(f) ? 'ok' : writers.has(f) ? 'invoke' : null;
+  const name = typeof f === 'string' ? f.toLowerCase() : f;
+  return observers.has(name) ? 'ok' : writers.has(name) ? 'invoke' : null;
 }

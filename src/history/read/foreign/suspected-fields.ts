@@ -1,0 +1,146 @@
+/**
+ * Finds unread fields whose values behave like keys or like times, whatever they are called.
+ *
+ * Merging two keys can hide a violation, and so can ignoring a clock that contradicts the lines. A name can only clear a field:
+ * by its values alone, the host that served a request looks like a key.
+ */
+import { groupBy } from '../../../base/group-by.ts';
+import { isJsonObject } from '../../../base/json-object.ts';
+import type { Doubt, SuspectedField } from '../../imported.ts';
+import type { RawOperation } from './raw-operation.ts';
+
+/** Names that say who sent a request, where to, or how it went. */
+const descriptive = new RegExp(
+  `^(${[
+    '(client|worker|thread|process|session|conn|connection|host|node|server|replica|leader)(id|name|addr|address)?',
+    '(request|req|op|operation|trace|span|correlation|txn|tx|msg)(id|index)',
+    '(latency|duration|elapsed|took|rtt|timeout|poll)(ms|us|ns|s|sec|seconds|millis|micros|nanos)?',
+    'pid|tid|ip|port|attempts?|retry|retries|method|consistency|code|status|statuscode|revision|term',
+    'level|logger|caller|msg|message|note|comment|debug|exception',
+  ].join('|')})$`,
+);
+/** These are keys only if they repeat. */
+const serial = /^(id|uuid|seq|seqno|sequence|line|row|column\d+)$/;
+/** In fewer operations, a key need not occur twice. */
+const fewOperations = 10;
+
+interface Sample {
+  readonly index: number;
+  readonly process: unknown;
+  readonly f: unknown;
+  readonly isCall: boolean;
+  readonly value: unknown;
+}
+
+interface Track {
+  /** The outermost field, which `--ignore-field` takes. */
+  readonly root: string;
+  readonly samples: Sample[];
+  /** By process: the value on its open invocation. */
+  readonly open: Map<unknown, unknown>;
+  /** False once a completion differs from its invocation. */
+  isStable: boolean;
+}
+
+export class SuspectedFields {
+  /** By path. Null for a descriptive name. */
+  private readonly tracks = new Map<string, Track | null>();
+
+  /** `isOrdered`: whether the file or the user states the order of events. */
+  observe(raw: RawOperation, { f, isOrdered }: { readonly f: unknown; readonly isOrdered: boolean }): void {
+    const { process } = raw;
+    const isCall = raw.type === 'invoke';
+    const visit = (root: string, path: string, given: unknown): void => {
+      const track = this.trackOf(root, path);
+      if (track === null || given === null) return;
+      if (isJsonObject(given)) {
+        for (const name in given) visit(root, `${path}.${name}`, given[name]);
+        return;
+      }
+      const isOpen = track.open.has(process);
+      if (!isCall && !isOpen && (isOrdered || !isTime(given))) return;
+      const value = Array.isArray(given) ? JSON.stringify(given) : given;
+      const isCopy = !isCall && track.open.get(process) === value;
+      if (isCall) track.open.set(process, value);
+      else if (track.open.delete(process) && !isCopy) track.isStable = false;
+      if (isCopy || (!track.isStable && (isOrdered || !isTime(value)))) return;
+      track.samples.push({ index: raw.index as number, process, f, isCall, value });
+    };
+    for (const [name, value] of raw.others ?? []) visit(name, name, value);
+  }
+
+  /** `field` is set if its values suffice to check the history in that way. */
+  *suspicions(file: Shape): Generator<{ readonly doubt: Doubt; readonly field?: SuspectedField }> {
+    for (const [name, track] of this.tracks) {
+      if (track === null) continue;
+      const suspicion = (role: SuspectedField['role'], values: ReadonlyMap<number, unknown> | null) => {
+        const hint = `pass --field ${role}=${name} if it is, or --ignore-field ${track.root}`;
+        const doubt: Doubt = { code: 'field', message: `the ignored field "${name}" may be the ${role}; ${hint}` };
+        return { doubt, ...(values && { field: { name, role, values, hint } }) };
+      };
+      const calls = track.isStable ? track.samples.filter(({ isCall }) => isCall) : [];
+      const groups = [...groupBy(calls, ({ value }) => value).values()];
+      const isOnAll = calls.length === file.operations;
+      const splits = groups.length > (isOnAll ? 1 : 0);
+      // A test writes a key and also reads it.
+      const isShared = groups.some(([first, ...rest]) => rest.some(({ f }) => file.functions === 1 || f !== first?.f));
+      const isTooShort = isOnAll && file.operations < fewOperations && !serial.test(lastName(name));
+      if (splits && (isShared || isTooShort))
+        yield suspicion('key', isShared ? new Map(calls.map(({ index, value }) => [index, value])) : null);
+      if (!file.isOrdered && isContraryClock(track.samples))
+        yield suspicion('time', track.isStable ? null : ranksOf(track.samples));
+    }
+  }
+
+  private trackOf(root: string, path: string): Track | null {
+    if (!this.tracks.has(path))
+      this.tracks.set(
+        path,
+        descriptive.test(lastName(path)) ? null : { root, samples: [], open: new Map(), isStable: true },
+      );
+    return this.tracks.get(path) ?? null;
+  }
+}
+
+interface Shape {
+  readonly operations: number;
+  readonly functions: number;
+  readonly isOrdered: boolean;
+}
+
+function lastName(path: string): string {
+  return path.toLowerCase().replaceAll(/^.*\.|[^a-z\d]/g, '');
+}
+
+/** A clock mostly advances within a process. It may step back, and joined logs may use the same process. */
+function isContraryClock(samples: readonly Sample[]): boolean {
+  const times = samples.filter(({ value }) => isTime(value));
+  const stepsOf = (own: readonly Sample[]): readonly number[] =>
+    own.slice(1).map(({ value }, at) => compareTimes(value, own[at]?.value));
+  if (2 * times.length < samples.length || !stepsOf(times).some(step => step < 0)) return false;
+  const steps = [...groupBy(times, ({ process }) => process).values()].flatMap(stepsOf);
+  return 2 * steps.filter(step => step < 0).length <= steps.filter(step => step > 0).length;
+}
+
+/** Equal times have the same rank. */
+function ranksOf(samples: readonly Sample[]): ReadonlyMap<number, number> {
+  const instants = [...groupBy(samples, ({ value }) => value)].toSorted(([one], [other]) => compareTimes(one, other));
+  return new Map(instants.flatMap(([, own], rank) => own.map(({ index }) => [index, rank] as const)));
+}
+
+/** A number with or without a unit, a date, a time of day, or a list such as `[seconds, nanoseconds]`. */
+function isTime(value: unknown): boolean {
+  if (Array.isArray(value)) return value.length === 2 && value.every(part => typeof part === 'number');
+  return (
+    typeof value === 'number' || (typeof value === 'string' && /^[[+T]?\d[-\d.,/TZ_ hmnsuµ\]]*$|\d:\d\d/.test(value))
+  );
+}
+
+function compareTimes(one: unknown, other: unknown): number {
+  if (typeof one === 'number' && typeof other === 'number') return one - other;
+  const [left, right] = [String(one), String(other)];
+  const byDate = left.includes(':') ? Date.parse(left) - Date.parse(right) : 0;
+  // Padding makes whole numbers of any length compare as text. Fractions already do.
+  const padded = (text: string): string => text.replaceAll(/(?<![.\d])\d+/g, digits => digits.padStart(24, '0'));
+  return byDate || +(padded(left) > padded(right)) - +(padded(left) < padded(right));
+}

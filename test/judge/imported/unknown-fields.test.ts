@@ -1,0 +1,101 @@
+/** An unread field is judged by its values, so its name cannot hide a violation. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { fuzzRuns } from '../../fuzz-runs.ts';
+import { scratchDirectory } from '../../history/files.ts';
+import { checked, edn, jsonl } from './checked.ts';
+
+const operation = (process: number, f: string, value: unknown, call: object = {}, end: object = call) => [
+  { process, type: 'invoke', f, value: /read/i.test(f) ? null : value, ...call },
+  { process, type: 'ok', f, value, ...end },
+];
+const names = fc.stringMatching(/^zq[a-z]{3,6}$/);
+const steps = fc.array(fc.tuple(fc.nat(2), fc.nat(2)), { minLength: 1, maxLength: 12 });
+
+test('a store that ignores keys does not pass, wherever the keys are', { timeout: 60_000 }, () => {
+  const folder = scratchDirectory();
+  const forms = [key => key, key => `user/${key}`, key => ['t', key], key => ({ part: key })];
+  const property = fc.property(names, steps, fc.boolean(), (name, rounds, isRepeated) => {
+    for (const form of forms) {
+      const on = (key: number) => [{ [name]: form(key) }, isRepeated ? undefined : {}] as const;
+      const events = [
+        ...rounds
+          .slice(1)
+          .flatMap(([process, key], at) => [
+            ...operation(process, 'write', at, ...on(key)),
+            ...operation(0, 'read', at, ...on(key)),
+          ]),
+        ...operation(0, 'write', 99, ...on(0)),
+        ...operation(1, 'read', 99, ...on(1)),
+      ];
+      expect(checked(jsonl(events), {}, folder)).toBe('unknown');
+      expect(checked(jsonl(events), { reading: { ignoredFields: [name] } }, folder)).toBe('pass');
+    }
+  });
+  fc.assert(property, { numRuns: fuzzRuns(100, 10) });
+});
+
+test('a correct store does not fail because its keys were not read', () => {
+  const text = (read: number) =>
+    jsonl([
+      ...operation(0, 'write', 1, { cell: 'a' }),
+      ...operation(0, 'write', 2, { cell: 'b' }),
+      ...operation(1, 'read', read, { cell: 'a' }),
+    ]);
+  expect(checked(text(1))).toBe('AMBIGUOUS_HISTORY');
+  expect(checked(text(1), { reading: { fields: { key: 'cell' } } })).toBe('pass');
+  expect(checked(text(7))).toBe('fail');
+});
+
+test.for<[string, (time: number) => unknown]>([
+  ['numbers', time => time],
+  ['long numbers', time => String(17n * 10n ** 17n + BigInt(time))],
+  ['ISO dates', time => `2026-01-31T10:00:00.0000${String(time).padStart(2, '0')}Z`],
+  ['HTTP dates', time => new Date(time * 1e9).toUTCString()],
+  ['times of day', time => `${time}:00:00`],
+  ['durations', time => `${time}ms`],
+  ['pairs', time => [5, time]],
+  ['objects', time => ({ seconds: time })],
+])('joined logs with %s in an unknown field get no verdict from their lines', ([, form]) => {
+  const text = (read: unknown, { process = 1, end = 'zeit' } = {}) =>
+    jsonl([
+      ...operation(process, 'write', 0, { zeit: form(1) }, { [end]: form(2) }),
+      ...operation(process, 'read', read, { zeit: form(10) }, { [end]: form(11) }),
+      ...operation(0, 'write', 1, { zeit: form(8) }, { [end]: form(9) }),
+    ]);
+  for (const shape of [{}, { process: 0 }, { end: 'ende' }]) expect(checked(text(0, shape))).toBe('unknown');
+  expect([1, 7].map(read => checked(text(read)))).toEqual(['AMBIGUOUS_HISTORY', 'fail']);
+  expect(checked(text(0), { reading: { order: 'lines' } })).toBe('pass');
+});
+
+test('fields that cannot be keys or contrary times change no verdict', () => {
+  const events = (last: number) =>
+    Array.from({ length: 20 }, (_, at) => {
+      const f = at % 2 ? 'read' : 'write';
+      const common = { build: 7, ticket: `t${at}`, verb: f, host: `n${at % 3}`, ...(at === 4 && { remark: 'slow' }) };
+      const end = { ...common, tick: 2 * at + 1, cost: (at * 7) % 2 };
+      return operation(at % 3, f, at === 19 ? last : at >> 1, { ...common, tick: 2 * at }, end);
+    }).flat();
+  expect([9, 8].map(last => checked(jsonl(events(last))))).toEqual(['pass', 'fail']);
+});
+
+test('a response or an outcome in an unknown field prevents a pass', () => {
+  const [write, read] = [operation(0, 'write', 1), operation(1, 'read', 2)];
+  const hidden = [
+    [...write, ...operation(0, 'cas', [1, 2], {}, { won: false }), ...read],
+    [...operation(0, 'write', 2, {}, { fate: 'aborted' }), ...read],
+    [...operation(1, 'READ', null, {}, { seen: 9 }), ...operation(0, 'WRITE', 1)],
+    [...operation(1, 'txn', [['r', 1, null]], {}, { done: [['r', 1, 9]] }), ...operation(0, 'txn', [['w', 1, 1]])],
+  ];
+  expect(hidden.map(events => checked(jsonl(events)))).toEqual(hidden.map(() => 'unknown'));
+});
+
+test('a store of strings may answer "" for a deleted key', () => {
+  const text = (read: string) => edn('0 get nil -> ""', '0 put "a"', '0 delete nil', `0 get nil -> "${read}"`);
+  expect(['', 'a'].map(read => checked(text(read)))).toEqual(['pass', 'fail']);
+  expect(checked(text(''), { model: 'key-value' })).toBe('fail');
+});
+
+test('a counter that was never read is vacuous', () => {
+  expect(checked(edn('0 add 1', '0 add 1'))).toBe('vacuous');
+});
