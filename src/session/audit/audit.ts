@@ -130,6 +130,8 @@ export class Audit {
         other.kinds.join() === first.kinds.join(),
     );
     const { workload, kinds, status } = first;
+    // A finding that does not fail the audit must not keep it from testing the other guarantees.
+    if (status === 'observed' || (status === 'quarantined' && kinds.length === 0)) return;
     this.planner.avoid(isKnown && kinds.length > 0 ? { kinds } : { workload, kinds });
     if (status === 'violated' && !isKnown)
       this.investigations = this.investigations.then(() => this.shrink({ planned, outcome, findings }, options));

@@ -1,7 +1,10 @@
 /**
- * What an audit does with a finding, on a pool whose runs take no time and lose writes whenever a node is killed.
+ * What an audit does with a finding, on a pool whose runs take no time.
  */
 import { expect, test } from 'vitest';
+import { type Claims, strongClaims } from '../../../src/base/claims.ts';
+import { defaultPolicy } from '../../../src/outcome/policy.ts';
+import type { Plan } from '../../../src/run/plan.ts';
 import { crashOf } from '../../../src/outcome/problems.ts';
 import { decideRun } from '../../../src/outcome/run.ts';
 import { Audit } from '../../../src/session/audit/audit.ts';
@@ -14,19 +17,17 @@ import { scopeOf } from '../../../src/session/run-scope.ts';
 import { Workplace } from '../../promises/ordeal.ts';
 import { auditRecord } from '../../report/audit-records.ts';
 
-test('a finding is shrunk, gets a rate, and is not hunted again', async () => {
+async function auditWith(fails: (plan: Plan) => boolean, claims: Claims = strongClaims) {
   using place = new Workplace();
   const run = async ({ name, planned }: PooledCase): Promise<CaseOutcome> => {
     const { plan } = planned;
     const scope = scopeOf(planned, plan.schedule.map(({ kind }) => ({ fault: { kind, tookEffect: true } })) as never);
-    const problems = plan.schedule.some(({ kind }) => kind === 'kill')
-      ? [{ ...crashOf('', plan), id: 'lost-write' }]
-      : [];
+    const problems = fails(plan) ? [{ ...crashOf('', plan), id: 'lost-write' }] : [];
     const record = { end: 'complete' as const, problems, scope };
     const judgement = { operationCount: 1, results: [], diagnosis: { findings: [] } };
     const finished = { ...planned, record, judgement, facts: { crashed: null } } as never;
     return {
-      ...decideRun(record),
+      ...decideRun(record, { ...defaultPolicy, claims }),
       name,
       plan,
       expect: null,
@@ -36,7 +37,7 @@ test('a finding is shrunk, gets a rate, and is not hunted again', async () => {
       error: null,
     };
   };
-  const subject = await subjectOf('', { seed: '1' });
+  const subject = await subjectOf('', { seed: '1', claims });
   const found = await survey(subject, { workloads: ['lin-kv'] });
   const audit = new Audit(
     subject,
@@ -59,6 +60,16 @@ test('a finding is shrunk, gets a rate, and is not hunted again', async () => {
     onShrunk: plan => shrunk.push(plan),
     onNotice: sentence => expect.unreachable(sentence),
   });
+  return { audit, shrunk };
+}
+
+test('behaviour outside the claims does not end the search', async () => {
+  const { audit } = await auditWith(() => true, { except: [{ guarantees: ['durability'], reason: 'a cache' }] });
+  expect(audit.record).toMatchObject({ episodes: 30, findings: [{ status: 'observed' }] });
+});
+
+test('a finding is shrunk, gets a rate, and is not hunted again', async () => {
+  const { audit, shrunk } = await auditWith(plan => plan.schedule.some(({ kind }) => kind === 'kill'));
   expect(shrunk).toMatchObject([{ schedule: [{ kind: 'kill' }] }]);
   expect(audit.record).toMatchObject({
     episodes: 30,
