@@ -1,7 +1,7 @@
 /**
  * Decides which problems of a run fall outside the claims of its store. They are reported as observed behaviour.
  *
- * An exception applies to the whole run once one of its faults has begun, so it can hide a violation that another fault caused.
+ * An exception applies to the rest of the run once one of its faults has begun, so it can hide a violation that another fault caused.
  * An audit therefore never combines such a fault with others.
  */
 import type { ClaimException, Claims, Guarantee } from '../base/claims.ts';
@@ -37,7 +37,12 @@ export function unclaimedProblems(
     problems.flatMap(problem => {
       const guarantee = guaranteeAtStake(problem);
       const exception = guarantee && exceptionFor(claims, guarantee, scope);
-      return exception ? [[problem, exception] as const] : [];
+      if (!exception) return [];
+      const before = problem.kind === 'violation' ? problem.faultsBefore : undefined;
+      const faults = scope.faults.filter(({ kind }) => before?.includes(kind) ?? true);
+      // A later fault can turn a stale read into a loss, but it cannot have caused that read.
+      const early = before && guarantee === 'durability' ? 'consistency' : guarantee;
+      return exceptionFor(claims, early, { ...scope, faults }) ? [[problem, exception] as const] : [];
     }),
   );
 }

@@ -16,7 +16,7 @@ import { abortedBy, harnessProblem, type Problem, type RunRecord, type Violation
 import { crossedThresholds, type Threshold } from './thresholds.ts';
 
 export type Checked = Pick<Judgement, 'header' | 'results' | 'diagnosis' | 'coverage'> &
-  Partial<Pick<Judgement, 'truncated'>>;
+  Partial<Pick<Judgement, 'truncated' | 'faults' | 'operations'>>;
 
 /** A history that is checked on its own has no facts. */
 export function recordOf(
@@ -28,7 +28,7 @@ export function recordOf(
   const { crashed, errors = [], notReady = [], interrupted, endedEarly, starved, traffic } = facts;
   return {
     problems: [
-      ...diagnosis.findings.map(finding => violationOf(finding, checked)),
+      ...diagnosis.findings.map(finding => violationOf(finding, checked, facts)),
       ...(crashed ? [crashOf(crashed, checked.header)] : []),
       ...undiagnosed(checked),
       ...errors.map(message => internalError('RUNNER', message)),
@@ -81,7 +81,10 @@ export function crashOf(message: string, { workload }: { readonly workload: stri
   return { kind: 'violation', id, signature, aliases: [], isTimeDependent: false, title, messages: [message] };
 }
 
-function violationOf({ violation: id, signature, title, checker }: Finding, { results, diagnosis }: Checked): Problem {
+function violationOf(finding: Finding, checked: Checked, { stalled }: Partial<RunFacts>): Problem {
+  const { violation: id, signature, title, checker } = finding;
+  const { results, diagnosis } = checked;
+  const faultsBefore = faultsBeforeFirstCase(finding, checked);
   const others = new Set<unknown>(diagnosis.findings.map(({ violation }) => violation).filter(each => each !== id));
   const own = results.filter(
     result => result.checker === checker || decisiveIn(result).some(({ violation }) => violation === id),
@@ -93,10 +96,25 @@ function violationOf({ violation: id, signature, title, checker }: Finding, { re
     id,
     signature,
     aliases: [...new Set([...aliases, ...signaturesOf({ signature }).filter(other => other !== signature)])],
-    isTimeDependent: dependsOnTime(id),
+    isTimeDependent: dependsOnTime(id) && !(stalled && id === 'not-converged'),
+    ...(faultsBefore && { faultsBefore }),
     title,
     messages: own.map(summaryOf),
   };
+}
+
+/** Only a case of linearizability cites all of its proof; other checkers infer from later reads. */
+function faultsBeforeFirstCase(
+  { checker, cases }: Finding,
+  { faults, operations: cited }: Checked,
+): readonly string[] | null {
+  if (checker !== 'linearizable' || !faults || !cited) return null;
+  const returns = new Map(cited.map(operation => [operation.id, operation.return]));
+  const ends = cases
+    .filter(({ operations }) => operations.some(({ part }) => part === 'wrong'))
+    .map(({ operations }) => operations.reduce((last, { id }) => Math.max(last, returns.get(id) ?? Infinity), 0));
+  const end = Math.min(...ends);
+  return [...new Set(faults.filter(({ begin }) => begin < end).map(({ fault }) => fault.kind))];
 }
 
 function undiagnosed({ results, diagnosis: { findings, unexplained } }: Checked): readonly Problem[] {

@@ -36,6 +36,8 @@ export interface ViolationProblem {
   readonly aliases: readonly string[];
   /** Whether it might have gone away with more time. */
   readonly isTimeDependent: boolean;
+  /** The fault kinds that had begun by its first inconsistent response. @default any of the run */
+  readonly faultsBefore?: readonly string[];
   readonly title: string;
   readonly messages: readonly string[];
 }

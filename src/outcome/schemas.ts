@@ -11,7 +11,13 @@ import { runVerdicts } from './verdict.ts';
 const text = z.string();
 const texts = z.array(text);
 const problem = { code: text, title: text.exactOptional(), messages: texts };
-const violation = { id: text, signature: text, aliases: texts, isTimeDependent: z.boolean() };
+const violation = {
+  id: text,
+  signature: text,
+  aliases: texts,
+  isTimeDependent: z.boolean(),
+  faultsBefore: texts.exactOptional(),
+};
 
 export const exitSchema = z.literal(Object.values(exitCode));
 

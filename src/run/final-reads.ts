@@ -34,6 +34,7 @@ import type { OpenSystem } from '../system/system.ts';
 import { isFailure } from './interpreter/backoff.ts';
 import { deadlines } from './nemesis/heal.ts';
 import { askClients, type Stage } from './stage.ts';
+import { StallWatch } from './stall-watch.ts';
 
 export interface FinalReadsOptions extends Stage {
   /** The keys that were used while faults were active. */
@@ -43,19 +44,26 @@ export interface FinalReadsOptions extends Stage {
   readonly firstProcess: number;
   /** Sees every recorded event. @default no node may leave a read to a leader */
   readonly leadership?: Leadership;
+  /** Returns evidence that the host is overloaded, or null. Replicas that differ then get more time. */
+  readonly starvation?: () => string | null;
 }
+
+/** `stalled`: the replicas differ, and not for lack of CPU time; see `stall-watch.ts`. */
+export type FinalReadsEnd = 'agreed' | 'stalled' | 'gave-up';
 
 const pauseMs = 250;
 /** How much longer the run waits while an answer is missing altogether. */
 const forTheSilent = 3;
+/** The same while replicas differ on an overloaded host. */
+const forTheStarved = 4;
 /** After so many failures in a row, a node is left alone until the next round: a silent one would take minutes for each. */
 const mostFailures = 3;
 
-/** Each node is asked for everything by a client of its own; then the copies are compared; then the next round begins. Returns whether all agreed. */
-export async function finalReads(options: FinalReadsOptions): Promise<boolean> {
+/** Each node is asked for everything by a client of its own; then the copies are compared; then the next round begins. */
+export async function finalReads(options: FinalReadsOptions): Promise<FinalReadsEnd> {
   const { plan, recorder, clock, signal } = options;
   const reads = options.workload.finalReads(options.keys);
-  if (reads.length === 0) return true;
+  if (reads.length === 0) return 'agreed';
   recorder.phase('final-reads');
   const wanted: Wanted = {
     nodes: plan.nodes,
@@ -64,9 +72,11 @@ export async function finalReads(options: FinalReadsOptions): Promise<boolean> {
   };
   const longestRoundMs = mostFailures * plan.operationTimeoutMs + pauseMs;
   const standings = createStandings(options.workload.answers);
+  const stall = new StallWatch(plan.convergenceDeadlineMs);
   let { firstProcess } = options;
   let missing = unansweredReads(standings, wanted);
   let waitedMs = 0;
+  let isStarved = false;
   let lookedAt = clock.now();
   for (let round = 0; !signal.aborted; round++) {
     // A node that failed is asked for other reads first, so that in the end it was asked for all of them.
@@ -74,19 +84,27 @@ export async function finalReads(options: FinalReadsOptions): Promise<boolean> {
     const inOrder = [...reads.slice(first), ...reads.slice(0, first)];
     const unfinished = new Set<NodeName>();
     const isLate = () => clock.now() - lookedAt >= plan.convergenceDeadlineMs * forTheSilent * nanosPerMs;
-    firstProcess = await askEveryNode({ ...options, firstProcess }, { reads: inOrder, standings, unfinished, isLate });
+    const asked = await askEveryNode({ ...options, firstProcess }, { reads: inOrder, standings, unfinished, isLate });
+    firstProcess = asked.nextProcess;
     standings.take({ time: clock.now(), copies: await recordCopies(options) });
-    if (unfinished.size === 0 && haveAgreed(standings, wanted) && isAccountedFor(standings, options)) return true;
+    if (unfinished.size === 0 && haveAgreed(standings, wanted) && isAccountedFor(standings, options)) return 'agreed';
     if (unfinished.size > 0 && isLate()) break;
     const missingBefore = missing;
     missing = unansweredReads(standings, wanted);
     const roundMs = Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
     waitedMs = missing < missingBefore ? 0 : waitedMs + roundMs;
     lookedAt = clock.now();
-    if (waitedMs >= plan.convergenceDeadlineMs * (missing > 0 ? forTheSilent : 1)) break;
+    stall.see(standings, {
+      durationMs: roundMs,
+      slowestMs: missing + unfinished.size > 0 ? Infinity : asked.slowestMs,
+    });
+    if (stall.isStalled) return 'stalled';
+    if (waitedMs >= plan.convergenceDeadlineMs) isStarved ||= Boolean(options.starvation?.());
+    const patience = missing > 0 ? forTheSilent : stall.isSplit && isStarved ? forTheStarved : 1;
+    if (waitedMs >= plan.convergenceDeadlineMs * patience) break;
     await sleep(clock, pauseMs, signal).catch(() => undefined);
   }
-  return false;
+  return 'gave-up';
 }
 
 function isAccountedFor({ subjects }: Standings, { accounts }: FinalReadsOptions): boolean {
@@ -103,14 +121,18 @@ interface Round {
   readonly isLate: () => boolean;
 }
 
-/** Returns the first process of the next round. */
-async function askEveryNode(options: FinalReadsOptions, round: Round): Promise<number> {
+/** `slowestMs` is `Infinity` if a read failed. */
+async function askEveryNode(
+  options: FinalReadsOptions,
+  round: Round,
+): Promise<{ readonly nextProcess: number; readonly slowestMs: number }> {
   const { plan, workload, signal, firstProcess } = options;
   const { reads, standings, unfinished, isLate } = round;
   const asked = new Map<ProcessId, InvokeEvent>();
   const readOn: ReadOn = (read, answer) => workload.readOn?.(read, answer) ?? null;
   const inTime: ReadOn = (read, answer) => (isLate() ? null : readOn(read, answer));
-  return await askClients(options, {
+  let slowestMs = 0;
+  const nextProcess = await askClients(options, {
     generator: eachThread(() => untilSilent(toTheEnd(reads, inTime))),
     threads: plan.nodes.length,
     isFailure: isSilent,
@@ -118,7 +140,9 @@ async function askEveryNode(options: FinalReadsOptions, round: Round): Promise<n
     firstProcess,
     onEvent(event) {
       if (event.type === 'invoke') asked.set(event.process, event);
-      const { node = null, f = '', key = null, value: input } = asked.get(event.process) ?? {};
+      const { node = null, f = '', key = null, value: input, time = 0 } = asked.get(event.process) ?? {};
+      if (event.type !== 'invoke')
+        slowestMs = Math.max(slowestMs, isSilent(event) ? Infinity : (event.time - time) / nanosPerMs);
       if (event.type !== 'ok' || node === null) return;
       standings.take({ time: event.time, node, f, key, input, value: event.value ?? null, operation: null });
       const read = { f, key, value: input };
@@ -127,6 +151,7 @@ async function askEveryNode(options: FinalReadsOptions, round: Round): Promise<n
       else unfinished.add(node);
     },
   });
+  return { nextProcess, slowestMs };
 }
 
 type ReadOn = NonNullable<Workload['readOn']>;

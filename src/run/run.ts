@@ -56,6 +56,8 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   readonly onEvent?: (event: HistoryEvent) => void;
   /** Called instead of rejecting when the run was complete and only stopping it failed, so that its facts survive. */
   readonly onStopError?: (error: unknown) => void;
+  /** Returns evidence that the host has been overloaded so far, or null. */
+  readonly starvation?: () => string | null;
   /** See `RecorderOptions`. */
   readonly onLines?: ((lines: string) => void) | undefined;
   /** Called with what takes long before the first event, such as building an image. */
@@ -77,6 +79,8 @@ export interface RunFacts {
   readonly endedEarly?: string;
   /** Evidence that the host was overloaded. Monitored only in parallel runs. */
   readonly starved?: string;
+  /** Set when the replicas responded promptly but kept the same disagreement, which overload does not explain. */
+  readonly stalled?: boolean;
   /** Faults of the schedule that never began. */
   readonly skipped: readonly SkippedFault[];
   /** Services that got neither a request nor a fault that took effect. */
@@ -285,7 +289,7 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   const [errors, notReady] = [[...nemesis.errors], [...nemesis.notReady]];
   const isHealed = errors.length + notReady.length === 0;
   const used = safety ?? { keys: [], accounts: null, nextProcess: firstProcess };
-  const { agreed = false, unsettled = [] } = !signal.aborted && isHealed ? await converge(acts, used, tests) : {};
+  const { agreed = false, stalled, unsettled = [] } = !signal.aborted && isHealed ? await converge(acts, used, tests) : {};
   notReady.push(...unsettled);
   // Messages are reported per operation, so those of the probe must not count.
   const traffic = open.traffic?.();
@@ -298,6 +302,7 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   return {
     errors,
     ...(notReady.length > 0 ? { notReady } : {}),
+    ...(stalled && { stalled }),
     crashed,
     skipped,
     ...(traffic && { traffic }),
@@ -316,14 +321,15 @@ async function converge(
   acts: Acts,
   { nextProcess, ...used }: Pick<SafetyOutcome, 'keys' | 'accounts' | 'nextProcess'>,
   tests: OwnTestsRun | null,
-): Promise<{ readonly agreed: boolean; readonly unsettled: readonly string[] }> {
+): Promise<{ readonly agreed: boolean; readonly stalled: boolean; readonly unsettled: readonly string[] }> {
   acts.recorder.phase('settle');
   const lacking = await settle(acts, acts.plan.convergenceDeadlineMs);
-  const agreed = await finalReads({ ...acts, ...used, firstProcess: nextProcess });
+  const end = await finalReads({ ...acts, ...used, firstProcess: nextProcess });
+  const agreed = end === 'agreed';
   if (!agreed && !acts.signal.aborted) acts.misconfiguration.requireLogins();
   const unsettled = agreed && lacking !== null ? await neverSettled(acts) : [];
   await tests?.last();
-  return { agreed, unsettled };
+  return { agreed, stalled: end === 'stalled', unsettled };
 }
 
 /** Returns the number of the next process. Throws when the client does not understand the system. */

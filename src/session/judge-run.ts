@@ -70,7 +70,11 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     // Nodes die and go silent when the host fails under them. What they returned before still counts.
     const isLost = error instanceof OrdealError && error.code === 'DOCKER_LOST';
     const hasHostFailed = error && (isLost || judged.truncated !== null || fullDisk(directory) !== null);
-    const facts = { ...found, ...(notes.length > 0 && { notes }), ...(hasHostFailed && { crashed: null }) };
+    const facts = {
+      ...found,
+      ...(notes.length > 0 && { notes }),
+      ...(hasHostFailed && { crashed: null, stalled: false }),
+    };
     const own = {
       ...recordOf({ ...judged, results }, facts, thresholds),
       scope,

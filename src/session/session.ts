@@ -32,7 +32,7 @@ export interface SessionOptions {
   readonly bail?: boolean;
   /** `failures`: a run that passes gets no report, and keeps only its plan and its verdict. @default 'everything' */
   readonly keep?: 'everything' | 'failures';
-  /** Called after the run. Returns evidence that the host was overloaded, or null. */
+  /** Called during the final reads and after the run. Returns evidence that the host was overloaded, or null. */
   readonly starvation?: () => string | null;
   /** Called when the run has a directory, which it keeps even if it cannot start. */
   readonly onDirectory?: (directory: RunDirectory) => void;

@@ -14,7 +14,10 @@ import type { Completion, Invocation } from '../../src/history/event.ts';
 import type { History } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read/read.ts';
 import { Recorder } from '../../src/history/record/recorder.ts';
-import { finalReads } from '../../src/run/final-reads.ts';
+import { finalReads, type FinalReadsEnd } from '../../src/run/final-reads.ts';
+import { recordOf } from '../../src/outcome/problems.ts';
+import { decideRun } from '../../src/outcome/run.ts';
+import { checkedBy } from '../outcome/checked.ts';
 import type { Plan } from '../../src/run/plan.ts';
 import type { OpenSystem } from '../../src/system/system.ts';
 import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
@@ -33,7 +36,10 @@ type Store = (asked: { readonly node: string; readonly key: number; readonly ms:
 } | null;
 
 /** All nodes answered before the faults. Then `keys` keys are read until the run gives up. */
-async function readFinally(store: Store, { keys = 1, freezes = [] as readonly number[] } = {}): Promise<History> {
+async function readFinally(
+  store: Store,
+  { keys = 1, freezes = [] as readonly number[], starved = null as string | null } = {},
+): Promise<History & { readonly ending: FinalReadsEnd }> {
   const clock = new FakeClock();
   const path = join(folder, `${Math.random()}.jsonl`);
   const workload = workloadByName('lww-map');
@@ -69,15 +75,29 @@ async function readFinally(store: Store, { keys = 1, freezes = [] as readonly nu
     signal: new AbortController().signal,
     keys: Array.from({ length: keys }, (_, key) => key),
     firstProcess: nodes.length,
+    starvation: () => starved,
   });
   for (const ms of freezes) {
     await clock.until(ms);
     clock.freeze(12_000);
   }
-  await clock.run(reading);
+  const ending = await clock.run(reading);
   await recorder[Symbol.asyncDispose]();
-  return readHistory(path);
+  return { ...readHistory(path), ending };
 }
+
+test.each<[string, (ms: number) => ReturnType<Store>, string]>([
+  ['responds promptly and stays behind', () => ({ value: 0 }), 'fail'],
+  ['responds slowly and stays behind', () => ({ value: 0, afterMs: 400 }), 'unknown'],
+  ['is behind and falls silent', ms => (ms < 2_000 ? { value: 0 } : null), 'unknown'],
+  ['keeps making progress', ms => ({ value: Math.floor(ms / 15_000) }), 'unknown'],
+  ['catches up all at once after the deadline', ms => ({ value: ms < 18_000 ? 0 : 99 }), 'pass'],
+])('on an overloaded host, a replica that %s', async (_, lagging, verdict) => {
+  const starved = 'busy';
+  const history = await readFinally(({ node, ms }) => (node === 'n3' ? lagging(ms) : { value: 99 }), { starved });
+  const record = recordOf(checkedBy(convergence, history), { starved, stalled: history.ending === 'stalled' });
+  expect(decideRun(record).got).toBe(verdict);
+});
 
 describe('a store that is slow is not silent', () => {
   test('when a node comes back after the deadline', async () => {
@@ -181,7 +201,7 @@ test('a queue on one node is drained, and a message that comes late is waited fo
     open: { connect: async () => ({ invoke, [Symbol.asyncDispose]: async () => undefined }) } as unknown as OpenSystem,
     ...{ workload, accounts, recorder, clock, signal: new AbortController().signal, keys: [], firstProcess: 0 },
   });
-  expect([await clock.run(reading), messages]).toEqual([true, []]);
+  expect([await clock.run(reading), messages]).toEqual(['agreed', []]);
 });
 
 describe('logs whose answers hold two messages at most', () => {

@@ -2,7 +2,8 @@
  * Runs plans side by side, as many as the machine has room for, on clusters that stay warm.
  *
  * A *job* is a place for one run at a time, and keeps the cluster of its last run if that run has passed. Whoever waits for a warm
- * cluster goes first. A run that was starved, and did not pass for a reason that depends on time, is repeated.
+ * cluster goes first. A run that was starved, and did not pass for a reason that depends on time, is repeated. No other run starts
+ * meanwhile, because the pool itself may have caused the overload.
  */
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -64,6 +65,7 @@ export class Pool implements AsyncDisposable {
   private readonly clock: Clock;
   private readonly meter: LoadMeter;
   private readonly busy = new Map<WarmCluster, PlannedRun>();
+  private readonly repeating = new Set<WarmCluster>();
   private readonly closing: Promise<void>[] = [];
   /** The names of the cases that have had a turn. */
   private readonly begun = new Set<string>();
@@ -104,10 +106,12 @@ export class Pool implements AsyncDisposable {
         if (!isOpen || attempt === mostAttempts || outcome.directory === null) return outcome;
         rmSync(outcome.directory, { recursive: true, force: true });
         this.repeated++;
+        this.repeating.add(job);
       }
     } finally {
       this.running.delete(shown);
       this.busy.delete(job);
+      this.repeating.delete(job);
       this.idle = [...this.idle, job];
       // Whoever gets the outcome may no longer want what waits.
       this.clock.schedule(0, () => this.admit());
@@ -154,7 +158,7 @@ export class Pool implements AsyncDisposable {
     for (const { admit } of this.waiting.filter(isUnwanted)) admit(null);
     this.waiting = this.waiting.filter(each => !isUnwanted(each));
     const warmFor = ({ kind }: Waiting) => this.idle.find(job => kind !== null && job.kind === kind);
-    while (this.busy.size < this.limit && ![...this.busy.values()].some(mustRunAlone)) {
+    while (this.busy.size < this.limit && this.repeating.size === 0 && ![...this.busy.values()].some(mustRunAlone)) {
       const next =
         this.waiting.find(({ name }) => !this.begun.has(name)) ??
         this.waiting.find(each => each.out === this.waiting[0]?.out && warmFor(each)) ??
