@@ -28,7 +28,7 @@ complain() {
   return 1
 }
 
-# usage: short_night WORD; writes ordeal.yaml, and sets what follows "ordeal run" and what the report of two shards must say.
+# usage: short_night WORD; writes ordeal.yaml, and sets what follows "ordeal audit" and what the report of two shards must say.
 # Episodes are counted and not timed, so that a slow machine runs the same ones.
 # shellcheck disable=SC2034
 short_night() {
@@ -39,5 +39,5 @@ short_night() {
     unknown) night_says='shard 2 of 2 did not report results' ;;
   esac
   printf 'system: toy\nnodes: 3\n%s\n' "$bug" >ordeal.yaml
-  night_run='ordeal.yaml --episodes 2 --seed 1'
+  night_run='ordeal.yaml --episodes 2 --seed 1 --bail'
 }
