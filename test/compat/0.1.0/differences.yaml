@@ -104,12 +104,16 @@
 - FaultKind.needs() may be "power"
 - FaultKind.needs() may be "stall"
 - FaultKind.needs() may be "upgrade"
+- FormatName may be "csv"
+- FormatName may be "json"
 - HistoryEvent may be another object
 - JudgeRequest.checkers may be another object
 - JudgeRequest.model may be another object
 - PhaseEvent.name may be "liveness"
 - PhaseName may be "liveness"
 - Plan.consistency may be string
+- Reading.format may be "csv"
+- Reading.format may be "json"
 - Recorder.phase(0) may be "liveness"
 - RecorderOptions.onEvent(0) may be another object
 - ReportData.phases.name may be "liveness"

@@ -19,5 +19,7 @@
 - Finding.violation may be "write-not-visible"
 - Finding.violation may be "writes-unavailable"
 - PhaseEvent.name may be "liveness"
+- Reading.format may be "csv"
+- Reading.format may be "json"
 - Reading.format may be "porcupine"
 - SessionOptions.onEvent(0) may be another object
