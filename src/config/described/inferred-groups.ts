@@ -1,6 +1,6 @@
 /**
- * Interprets a plain list of nodes in which some services declare other ports than the client's. With another image, such a service
- * has another role and gets only faults. With the same image, it may have a port of its own.
+ * Interprets a plain list of nodes in which some services declare other ports than the client's. With another image and name, such a
+ * service has another role and gets only faults. With the same image, it may have a port of its own.
  */
 import type { NodeName } from '../../base/names.ts';
 import type { PodSpec } from '../../runtime/docker/spec.ts';
@@ -22,7 +22,10 @@ export function inferredGroups(group: DescribedGroup, { pods, clientPorts }: Dec
   const usual = group.nodes.filter(node => portsOf(node).some(port => clientPorts.includes(port)));
   if (group.nodePorts || usual.length === 0) return [group];
   const odd = group.nodes.filter(node => portsOf(node).length > 0 && !usual.includes(node));
-  const foreign = odd.filter(node => !usual.map(productOf).includes(productOf(node)));
+  // db3 beside db1 and db2 is a replica, even if it runs a fork and declares only a metrics port.
+  const isPeer = (node: NodeName): boolean =>
+    usual.some(other => productOf(other) === productOf(node) || stem([other]) === stem([node]));
+  const foreign = odd.filter(node => !isPeer(node));
   if (foreign.length === 0) return [group];
   const { readyDeadlineMs } = group;
   const roles = [...new Set(foreign.map(productOf))].map(product => ({
@@ -32,9 +35,12 @@ export function inferredGroups(group: DescribedGroup, { pods, clientPorts }: Dec
     ...(readyDeadlineMs !== undefined && { readyDeadlineMs }),
   }));
   const groups = [{ ...group, nodes: group.nodes.filter(node => !foreign.includes(node)) }, ...roles];
-  const stem = ([first = '']: readonly NodeName[]): string => first.replace(/(?<=\D)[-_]?\d+$/, '');
   const areDistinct = new Set(groups.map(({ nodes }) => stem(nodes))).size === groups.length;
   return groups.map(each => ({ ...each, name: areDistinct ? stem(each.nodes) : (each.nodes[0] ?? '') }));
+}
+
+function stem([first = '']: readonly NodeName[]): string {
+  return first.replace(/(?<=\D)[-_]?\d+$/, '');
 }
 
 /** A node that declares none of the client's ports may listen on those that it declares in the same positions. */
