@@ -29,6 +29,10 @@ export interface Product {
   readonly when?: RegExp;
   /** The name of its group, if it serves other nodes instead of clients. */
   readonly backend?: string;
+  /** The client that asks this backend where to connect. The backend's port is that client's second one. */
+  readonly discoveryClient?: string;
+  /** Settings that keep the client away from replicas, which may lag in a healthy cluster. */
+  readonly primaryOnly?: Readonly<Record<string, string>>;
   /** It holds no data, and is left out where other servers of its family exist. */
   readonly isAgent?: true;
   readonly port: number;

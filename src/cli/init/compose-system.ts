@@ -48,7 +48,10 @@ export function composeSystem({ files, compose, environment, candidates, isProve
     isVariant: front.some(({ isVariant }) => isVariant),
     port: sample?.port,
     portDoubt: portDoubt(front),
+    backends: behind.flatMap(({ members }) => members),
   });
+  const primaryOnly = front.length > 1 && sample?.known?.product.primaryOnly;
+  const settings = primaryOnly ? `settings: ${inYaml(primaryOnly)}  # replicas may lag; remove to read them too\n` : '';
   const connection = connectionBlock(front, environment);
   const lines = [
     `compose: ${inYaml(files.length > 1 ? files : files[0])}`,
@@ -59,7 +62,7 @@ export function composeSystem({ files, compose, environment, candidates, isProve
     names.length > 0 ? `, ${words} ${names.join(', ')}` : '';
   return {
     found: `${files.join(', ')} with ${countOf(own.length, 'node')}: ${own.join(', ')}${more('with faults also on', others)}${more('supported by', support)}${client.found}`,
-    system: `system:\n${indented(lines).join('\n')}\n${client.system}`,
+    system: `system:\n${indented(lines).join('\n')}\n${client.system}${settings}`,
     todo: [client.todo ?? [], connection.todo].flat().join('\nto do: ') || undefined,
     isTemplate: client.isTemplate,
   };

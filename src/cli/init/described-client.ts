@@ -3,8 +3,8 @@
  * HTTP requests to adapt.
  */
 import { genericSignatures } from '../../client/signatures.ts';
-import type { Known } from './candidates.ts';
-import { type FoundSystem, guess } from './found-system.ts';
+import type { Candidate, Known } from './candidates.ts';
+import { type FoundSystem, guess, inYaml } from './found-system.ts';
 
 interface Server {
   readonly known: Known | null;
@@ -13,6 +13,8 @@ interface Server {
   readonly port: number | undefined;
   /** Null if the port was observed. */
   readonly portDoubt: string | null;
+  /** The nodes without clients. */
+  readonly backends?: readonly Candidate[];
 }
 
 /** `system` is only the member `client`, and `found` the end of a sentence. */
@@ -22,13 +24,16 @@ export function describedClient({
   isVariant,
   port,
   portDoubt,
+  backends = [],
 }: Server): FoundSystem {
   if (known && !genericSignatures.includes(known.signature)) {
     const { signature, product, by } = known;
-    const { protocol } = (isVariant && signature.variant) || signature;
+    const finder = backends.find(each => each.known?.product.discoveryClient);
+    const protocol = finder?.known?.product.discoveryClient ?? ((isVariant && signature.variant) || signature).protocol;
+    const ports = [port ?? product.port, finder?.port ?? []].flat();
     const mark = guess(by === 'greeting' ? null : `protocol from the ${by}`, portDoubt);
     return {
-      system: `  client: {system: ${protocol}, ports: [${port ?? product.port}]}${mark}\n`,
+      system: `  client: {system: ${protocol}, ports: ${inYaml(ports)}}${mark}\n`,
       found: `; using the ${protocol} client`,
     };
   }

@@ -54,6 +54,7 @@ export const postgresSignature: Signature = {
       image: /postgres(?!t)|postgis|patroni|spilo|citus|timescale|pgvector|pgedge|auto.failover/,
       program: /^(postgres|patroni|pg_basebackup|pg_autoctl)$/,
       marker: /^(PATRONI_NAME|PGDATA|REPMGR_NODE_NAME)=/m,
+      primaryOnly: { reads: 'primary' },
       port: 5432,
       portSettings: [
         /(?:-c +|--|^)port *= *(\d+)/m,

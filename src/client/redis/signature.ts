@@ -17,6 +17,7 @@ export const redisSignature: Signature = {
     {
       ...redis,
       backend: 'sentinel',
+      discoveryClient: 'redis-sentinel',
       program: /^(redis|valkey|keydb)-(server|sentinel)$/,
       image: /redis|valkey|keydb|^sentinel/,
       when: /^service=(?!.*(master|primary|slave|replica)).*sentinel|^image=.*sentinel$|^command=.*( -| redis| valkey)-sentinel\s/m,

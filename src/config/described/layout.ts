@@ -5,6 +5,7 @@ import type { NodeName } from '../../base/names.ts';
 import { soleGroup } from '../../fault/scope.ts';
 import type { PodSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedClient, DescribedSystem } from '../../system/described/described.ts';
+import { portsOf } from '../../system/described/stored.ts';
 import type { DescribedGroup, GroupTraits, PortsByNode } from '../../system/described/traits.ts';
 import type { UserEnvironment } from '../environment/user-environment.ts';
 import { optional, someTextOf } from '../yaml/field.ts';
@@ -78,12 +79,19 @@ function longestDeadline(groups: readonly DescribedGroup[]): Pick<GroupTraits, '
 }
 
 function withPorts(pods: Pods, groups: readonly DescribedGroup[], clientPorts: readonly number[]): Pods {
+  const served = groups
+    .filter(({ clients }) => !clients)
+    .flatMap(({ nodes, nodePorts }) =>
+      nodes.flatMap(node => [...(nodePorts?.[node] ?? []), ...portsOf({ pods }, node)]),
+    );
+  // A secondary port that a group without clients serves is not one of the other nodes.
+  const ownPorts = clientPorts.filter((port, index) => index === 0 || !served.includes(port));
   const complete = (pod: PodSpec, node: NodeName): PodSpec => {
     const { clients, ready, primary, nodePorts, guessedPorts } = present(
       groups.find(({ nodes }) => nodes.includes(node)),
     );
     const asked = [
-      ...(clients && !guessedPorts?.[node] ? clientPorts : []),
+      ...(clients && !guessedPorts?.[node] ? ownPorts : []),
       ...(ready ? [ready.port] : []),
       ...(typeof primary === 'object' ? [primary.port] : []),
     ];

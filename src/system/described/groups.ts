@@ -71,14 +71,27 @@ function delegated(
   group: DescribedGroup,
   { groups, queries, declaredPorts }: GroupSurroundings,
 ): PortMap {
-  const others = groups.filter(({ clients }) => group.clients && !clients).flatMap(({ nodes }) => nodes);
+  const others = groups.filter(({ clients }) => group.clients && !clients);
   return new Map(
     queries.ports.slice(1).flatMap(port => {
-      const servers = others.filter(other => declaredPorts(other).includes(port));
+      const servers = others.flatMap(other => serversOf(port, other, declaredPorts));
       const server = servers[group.nodes.indexOf(node) % servers.length];
-      return server === undefined || declaredPorts(node).includes(port) ? [] : [[port, { node: server, port }]];
+      return server === undefined || declaredPorts(node).includes(port) ? [] : [[port, server]];
     }),
   );
+}
+
+/** With ports per node, the port of any one node stands for the corresponding port of the others. */
+function serversOf(
+  port: number,
+  { nodes, nodePorts = {} }: DescribedGroup,
+  declaredPorts: GroupSurroundings['declaredPorts'],
+): readonly { readonly node: NodeName; readonly port: number }[] {
+  const position = Math.max(-1, ...Object.values(nodePorts).map(ports => ports.indexOf(port)));
+  return nodes.flatMap(node => {
+    const real = nodePorts[node]?.[position] ?? port;
+    return declaredPorts(node).includes(real) ? [{ node, port: real }] : [];
+  });
 }
 
 async function failureOf(command: string, { probe }: ProbeContext): Promise<string | null> {
