@@ -55,6 +55,8 @@ async function finish() {
 async function wordsOf(input) {
   const { splitCommand } = await import('../build/config/command.js');
   const text = inputs[input].replaceAll('\\\n', '');
+  for (const [, name] of text.matchAll(/\$\{?([A-Za-z_]\w*)/g))
+    if (name in env) console.log(`::warning::the input "${input}" does not expand $${name}; use a workflow expression`);
   try {
     return text.trim() === '' ? [] : splitCommand(text);
   } catch (error) {
