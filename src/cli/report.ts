@@ -16,19 +16,12 @@ import { runAgain } from '../report/commands.ts';
 import { findRuns, findShardRecords } from '../report/many-runs/find-runs.ts';
 import { makeIndex, writeIndex } from '../report/many-runs/many-runs.ts';
 import { indexText } from '../report/many-runs/terminal.ts';
-import {
-  citedOperations,
-  readRun,
-  type RecordedRun,
-  runReport,
-  titleOf,
-  writePage,
-} from '../report/run-report/run-report.ts';
+import { citedOperations, readRun, type RecordedRun, titleOf, writePage } from '../report/run-report/run-report.ts';
 import { readOutcome } from '../report/stored-outcome.ts';
 import { remarksOn } from '../report/terminal/remarks.ts';
 import { suiteLine, textReport } from '../report/terminal/terminal.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
-import { writeReportFiles } from '../session/write-report.ts';
+import { redactedReport, writeReportFiles } from '../session/write-report.ts';
 import { textWidth, usesColour } from './screen.ts';
 import { describeError } from './failure.ts';
 
@@ -93,7 +86,7 @@ async function reportRun(path: string, flags: ReportFlags): Promise<Reported> {
   const { format, out } = flags;
   const directory = runDirectory(path);
   const run = await readOrJudge(directory);
-  const report = () => runReport(run, shownPath(directory.plan));
+  const report = () => redactedReport(run, shownPath(directory.plan));
   if (format === 'html') {
     if (out === undefined) writeReportFiles(directory, report());
     else writePage(out, report());
@@ -150,7 +143,7 @@ async function writeMissingReports(directories: readonly RunDirectory[]): Promis
   for (const [at, directory] of missing.entries()) {
     process.stderr.write(`report ${at + 1} of ${missing.length}: ${shownPath(directory.report)}\n`);
     try {
-      writeReportFiles(directory, runReport(await readOrJudge(directory), shownPath(directory.plan)));
+      writeReportFiles(directory, redactedReport(await readOrJudge(directory), shownPath(directory.plan)));
     } catch (error) {
       process.stderr.write(`${describeError(error)}\n`);
     }

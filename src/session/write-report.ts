@@ -6,9 +6,10 @@ import { existsSync } from 'node:fs';
 import { reasonOf } from '../base/host-error.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import { shownPath } from '../base/shown-path.ts';
+import { withoutPassword } from '../config/plan/password.ts';
 import type { Report } from '../report/data.ts';
 import { writeWhole } from '../report/page/page.ts';
-import { readRun, runReport, writePage } from '../report/run-report/run-report.ts';
+import { type RecordedRun, readRun, runReport, writePage } from '../report/run-report/run-report.ts';
 import { type RunDirectory, removeRecordings } from '../run/run-directory.ts';
 import { type JudgedRun, writeVerdict } from './write-verdict.ts';
 
@@ -18,11 +19,16 @@ export function writeReport(directory: RunDirectory, judged: JudgedRun, isBrief 
     if (isBrief) removeRecordings(directory);
     writeVerdict(directory.verdict, judged);
     if (isBrief) return 'the run passed, and only failures are saved';
-    writeReportFiles(directory, runReport(readRun(directory), hide(shownPath(directory.plan))));
+    writeReportFiles(directory, redactedReport(readRun(directory), hide(shownPath(directory.plan))));
     return null;
   } catch (error) {
     return `${reasonOf(error)}${existsSync(directory.verdict) ? '' : '; verdict.json is missing too'}`;
   }
+}
+
+/** The report of a run, without the literal password that its plan may hold. */
+export function redactedReport(run: RecordedRun, planPath: string): Report {
+  return runReport({ ...run, plan: withoutPassword(run.plan) }, planPath);
 }
 
 export function writeReportFiles(directory: RunDirectory, report: Report): void {

@@ -9,7 +9,7 @@ import { containerKeys } from '../compose/service.ts';
 import type { FileContext } from '../forms.ts';
 import { entriesOf, type Field, invalidKey, invalidValue, memberOf, membersOf, required } from '../yaml/field.ts';
 import { clientHint, clientOf, workloadsOf } from './client.ts';
-import { connectionOf } from './connection.ts';
+import { connectionOf, passwordNotices } from './connection.ts';
 import { groupKeys } from './groups.ts';
 import { layoutOf, usualPorts } from './layout.ts';
 import { composeNodes, imageNodes, runningNodes } from './nodes.ts';
@@ -84,7 +84,7 @@ export function describedOf(field: Field, context: FileContext): Described {
   return {
     choice,
     nodes: layout.nodes,
-    notices: [...nodes.notices, ...layout.notices],
+    notices: [...nodes.notices, ...layout.notices, ...passwordNotices(choice)],
     ...(isRunning && { isRunning }),
   };
 }

@@ -9,6 +9,7 @@ import type { Verdict } from '../../outcome/verdict.ts';
 import type { Report as CurrentReport, LeftOut, ReportData, ReportFault } from '../../report/data.ts';
 import { historyReport as currentHistoryReport, type ReportSource } from '../../report/report.ts';
 import * as current from '../../report/run-report/run-report.ts';
+import { redactedReport } from '../../session/write-report.ts';
 import { textReport as currentTextReport, type TextReport } from '../../report/terminal/terminal.ts';
 import type { RunFacts as CurrentFacts } from '../../run/run.ts';
 import { conclude as decide } from '../outcome.ts';
@@ -56,7 +57,7 @@ export function readRun(directory: OldDirectory): RecordedRun & { readonly verdi
 /** `planPath` appears in the command that repeats the run. */
 export function runReport(run: RecordedRun, planPath: string): Report {
   const whole = { ...diagnosed(run), directory: wholeDirectory(run.directory), facts: currentFacts(run.facts) };
-  return oldReport(current.runReport(whole, planPath));
+  return oldReport(redactedReport(whole, planPath));
 }
 
 /** The report of a history that was checked without its run. */
