@@ -7,6 +7,7 @@ import { commandClient } from '../../src/client/command.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
 import type { ClientPipe } from '../../src/runtime/processes/client-processes.ts';
 import { FakeClock, settled } from '../fake-clock.ts';
+import { anyMessage, mentioning, rejectionOf, withSnapshot } from '../messages.ts';
 import { answering, ScriptedPipe } from './scripted-pipe.ts';
 
 const hello = { process: 3, node: 'n1', colour: 'red' };
@@ -29,25 +30,29 @@ describe('hello', () => {
   });
 
   test.each([
-    ['says why it cannot', '{"type":"fail","error":"no such node"}', 'no such node'],
-    ['says something else', 'starting up...', 'responded to hello with "starting up..."'],
-    ['says something else in JSON', '{"type":"ok"}', 'responded to hello with "{\\"type\\":\\"ok\\"}"'],
-  ])('a process that %s is rejected, and ended', async (_, line, error) => {
+    ['says why it cannot', '{"type":"fail","error":"no such node"}'],
+    ['says something else', 'starting up...'],
+    ['says something else in JSON', '{"type":"ok"}'],
+  ])('a process that %s is rejected, and ended', async (_, line) => {
     const pipe = new ScriptedPipe((_message, self) => self.say(line));
-    await expect(connected(pipe)).rejects.toThrow(error);
+    await expect(connected(pipe)).rejects.toThrowErrorMatchingSnapshot();
     expect(pipe.disposed).toBe(true);
   });
 
   test('fails when the process exits', async () => {
     const pipe = new ScriptedPipe((_message, self) => self.end());
-    await expect(connected(pipe)).rejects.toThrow('the client program exited before it was ready');
+    await expect(connected(pipe)).rejects.toThrowErrorMatchingInlineSnapshot(
+      `[Error: the client program exited before it was ready]`,
+    );
   });
 
   test('fails at the deadline when the process does not answer, and the process is stopped', async () => {
     const pipe = new ScriptedPipe(() => undefined);
     const clock = new FakeClock();
     const client = commandClient({ pipe, hello, clock, readyDeadlineMs: 700 });
-    await expect(clock.run(client)).rejects.toThrow('hello to the client program: no response within 700 ms');
+    expect(withSnapshot(await rejectionOf(clock.run(client)), 'message')).toMatchObject({
+      message: mentioning('700 ms'),
+    });
     expect(pipe.disposed).toBe(true);
   });
 });
@@ -74,26 +79,22 @@ describe('an operation', () => {
   });
 
   test.each([
-    ['no JSON', 'oops', 'the client said "oops": not a JSON object'],
-    ['NaN', '{"type":"ok","id":1,"value":NaN}', 'NaN}": not a JSON object'],
-    ['a list', '[1]', 'the client said "[1]": not a JSON object'],
-    ['an empty line', '', 'the client said "": not a JSON object'],
-    ['another type', '{"type":"done","id":1}', 'its "type" is not one of ok, fail, info'],
-    ['another id', '{"type":"ok","id":2}', 'its "id" is not 1'],
-    ['no id', '{"type":"fail"}', 'its "id" is not 1'],
-    ['an error that is not a string', '{"type":"fail","id":1,"error":5}', 'its "error" is not a string'],
-    ['a long line', 'x'.repeat(500), `"${'x'.repeat(198)}…: not a JSON object`],
+    ['no JSON', 'oops', mentioning('"oops"')],
+    ['NaN', '{"type":"ok","id":1,"value":NaN}', anyMessage],
+    ['a list', '[1]', mentioning('"[1]"')],
+    ['an empty line', '', mentioning('""')],
+    ['another type', '{"type":"done","id":1}', mentioning('"type"')],
+    ['another id', '{"type":"ok","id":2}', mentioning('"id"', '1')],
+    ['no id', '{"type":"fail"}', mentioning('"id"', '1')],
+    ['an error that is not a string', '{"type":"fail","id":1,"error":5}', mentioning('"error"')],
+    ['a long line', 'x'.repeat(500), anyMessage],
   ])(
     'is info when it is answered with %s; then nothing more is asked, and the run does not pass',
     async (_, line, error) => {
       const pipe = answering((_message, self) => self.say(line));
       await using client = await connected(pipe);
       const ended = await invoke(client, add);
-      expect(ended).toEqual({
-        type: 'info',
-        error: expect.stringContaining(error) as string,
-        errorCode: 'malformed-response',
-      });
+      expect(withSnapshot(ended, 'error')).toEqual({ type: 'info', error, errorCode: 'malformed-response' });
       await expect(invoke(client, add)).rejects.toThrow(DefiniteError);
       expect(pipe.written.length).toBe(2);
     },
@@ -102,9 +103,9 @@ describe('an operation', () => {
   test('is info when the process exits before it answers', async () => {
     const pipe = answering((_message, self) => self.end());
     await using client = await connected(pipe);
-    expect(await invoke(client, add)).toEqual({
+    expect(withSnapshot(await invoke(client, add), 'error')).toEqual({
       type: 'info',
-      error: 'the client program ended',
+      error: anyMessage,
       errorCode: 'client-ended',
     });
   });
@@ -131,9 +132,9 @@ describe('an operation', () => {
       [Symbol.asyncDispose]: async () => undefined,
     };
     await using other = await connected(unheard);
-    expect(await invoke(other, add)).toEqual({
+    expect(withSnapshot(await invoke(other, add), 'error')).toEqual({
       type: 'info',
-      error: "cannot read the client's output: EIO",
+      error: mentioning('EIO'),
       errorCode: 'client-ended',
     });
   });
@@ -143,16 +144,18 @@ describe('an operation', () => {
     await using client = await connected(gone);
     gone.end();
     await settled();
-    await expect(invoke(client, add)).rejects.toThrow(
-      new CodedFailure({ error: 'not sent: the client program ended', errorCode: 'client-ended' }),
-    );
+    expect(withSnapshot(await rejectionOf(invoke(client, add)), 'message')).toMatchObject({
+      name: 'DefiniteError',
+      errorCode: 'client-ended',
+    });
 
     const talkative = answering(() => undefined);
     await using other = await connected(talkative);
     talkative.say('hi');
     await settled();
-    const reason = 'not sent: the client said "hi": no request was pending';
-    await expect(invoke(other, add)).rejects.toThrow(new CodedFailure({ error: reason, errorCode: 'client-ended' }));
+    const refusal = withSnapshot(await rejectionOf(invoke(other, add)), 'message');
+    expect(refusal).toBeInstanceOf(CodedFailure);
+    expect(refusal).toMatchObject({ errorCode: 'client-ended', message: mentioning('"hi"') });
     expect([gone, talkative].map(({ written }) => written.length)).toEqual([1, 1]);
   });
 
@@ -161,7 +164,7 @@ describe('an operation', () => {
     const client = await connected(pipe);
     const open = invoke(client, add);
     await client[Symbol.asyncDispose]();
-    expect(await open).toEqual({ type: 'info', error: 'the client was closed', errorCode: 'client-ended' });
+    expect(withSnapshot(await open, 'error')).toEqual({ type: 'info', error: anyMessage, errorCode: 'client-ended' });
     expect(pipe.disposed).toBe(true);
   });
 });
@@ -209,7 +212,7 @@ describe('a process', () => {
     const pipe = processOf(smallSet);
     await using client = await commandClient({ pipe, hello, clock: systemClock(), readyDeadlineMs: 30_000 });
     const ended = await invoke(client, { ...add, value: 'die' });
-    expect(ended).toEqual({ type: 'info', error: 'the client program ended', errorCode: 'client-ended' });
+    expect(withSnapshot(ended, 'error')).toEqual({ type: 'info', error: anyMessage, errorCode: 'client-ended' });
     await expect(invoke(client, read)).rejects.toThrow(DefiniteError);
   });
 });

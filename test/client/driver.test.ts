@@ -6,6 +6,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { amqpProtocol } from '../../src/client/amqp/amqp.ts';
 import { driver, pinnedDriver, pinnedVersions } from '../../src/client/driver.ts';
 import { describedSystem } from '../../src/system/described/described.ts';
+import { mentioning, thrownBy, withSnapshot } from '../messages.ts';
 import { contextOf } from './context.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-driver-'));
@@ -35,13 +36,16 @@ test('a client that a configuration names uses the driver in the folder of that 
 });
 
 test('a missing driver is an error that says how to install it, and where', () => {
-  expect(() => driver('no-such-driver', folder)).toThrow(
-    expect.objectContaining({
-      code: 'DRIVER_MISSING',
-      message: 'the npm package no-such-driver is needed to talk to this store, and is not installed',
-      hint: `npm install no-such-driver, in ${folder}`,
-    }),
-  );
+  expect(
+    withSnapshot(
+      thrownBy(() => driver('no-such-driver', folder)),
+      'message',
+    ),
+  ).toMatchObject({
+    code: 'DRIVER_MISSING',
+    message: mentioning('no-such-driver'),
+    hint: mentioning('no-such-driver', folder),
+  });
 });
 
 test("a pinned driver is the tested version, whichever one the user's project has", () => {

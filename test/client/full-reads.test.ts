@@ -109,5 +109,7 @@ test('Cassandra follows the paging state', () =>
 test('a read fails when the server stops before the end that it reported', async () => {
   await expect(readToEnd(broker([1], 0), new Map([[0, 0]]))).rejects.toThrow('high watermark');
   await expect(readNats([1], 0)).rejects.toThrow('0 of 1');
-  expect(() => keyValues({ kvs: [], more: true })).toThrow('part of the range');
+  expect(() => keyValues({ kvs: [], more: true })).toThrowErrorMatchingInlineSnapshot(
+    `[Error: the server returned only part of the range]`,
+  );
 });

@@ -18,6 +18,7 @@ import { linKv } from '../../src/workloads/lin-kv/workload.ts';
 import type { Invocation } from '../../src/history/event.ts';
 import { askedOperations } from '../../src/run/carried-out.ts';
 import { testClient } from '../../src/run/self-test/self-test.ts';
+import { mentioning, rejectionOf, withSnapshot } from '../messages.ts';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -222,8 +223,12 @@ describe.each([
 
   test('a create that is missing, or that overwrites, is found before a run that needs it', async () => {
     const hint = expect.stringContaining('client.functions.create');
-    await expect(selfTest(casCounter, withoutCreate)).rejects.toMatchObject({
-      message: expect.stringContaining('a cas from null, which never returns ok'),
+    const error = (await rejectionOf(selfTest(casCounter, withoutCreate))) as Error;
+    // The keys in the later lines depend on the number of retries.
+    expect(error.message.split('\n')[0]).toMatchSnapshot();
+    expect(error).toMatchObject({
+      code: 'CLIENT_DOES_NOT_WORK',
+      message: mentioning('null'),
       hint,
     });
     const overwriting = `${withoutCreate}\n    create:${/write:(.*)/.exec(withoutCreate)?.[1]}`;
@@ -277,9 +282,9 @@ describe('an operation of several steps', () => {
   test('does not pass over a damaged answer that it keeps something from, whatever that speaks of', async () => {
     const port = await listening((_, response) => response.end('{"timeout":30,"version":3#'));
     await using client = await clientFor(steps(get, put), port);
-    expect(await ending(client, write)).toEqual({
+    expect(withSnapshot(await ending(client, write), 'error')).toEqual({
       type: 'fail',
-      error: 'no value at $.version: status 200, {"timeout":30,"version":3#',
+      error: mentioning('$.version', '200', '{"timeout":30,"version":3#'),
       errorCode: 'missing-value',
     });
   });
@@ -300,7 +305,7 @@ describe('an operation of several steps', () => {
     const twice = steps('{request: PUT /begin, ok: 200}', '{request: PUT /commit, ok: 200}');
     await using client = await clientFor(twice, port);
     const { type, error } = await ending(client, write);
-    expect([type, error]).toEqual(['info', expect.stringContaining('could not connect: ')]);
+    expect([type, error]).toEqual(['info', mentioning('ECONNREFUSED')]);
   });
 
   test.each([

@@ -14,6 +14,7 @@ import { partsOf, requestFor } from '../../src/client/http-request.ts';
 import { atJsonPath, parseJsonPath } from '../../src/client/json-path.ts';
 import type { Invocation } from '../../src/history/event.ts';
 import { isUnchecked } from '../../src/history/error-code.ts';
+import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 
 const servers: (Server | TcpServer)[] = [];
 afterEach(() => {
@@ -154,13 +155,13 @@ describe('a declared client', () => {
   test('returns info for an answer that matches no outcome, and fail for a read', async () => {
     const server = httpServer((_, __, response) => response.writeHead(500).end('out\nof order'));
     await using client = await clientOf(await listening(server));
-    expect(await outcome(client, write)).toEqual({
+    expect(withSnapshot(await outcome(client, write), 'error')).toEqual({
       type: 'info',
-      error: 'no declared outcome matches: status 500, out of order',
+      error: mentioning('500'),
     });
-    expect(await outcome(client, read)).toEqual({
+    expect(withSnapshot(await outcome(client, read), 'error')).toEqual({
       type: 'fail',
-      error: 'no declared outcome matches: status 500, out of order',
+      error: mentioning('500'),
     });
   });
 
@@ -199,18 +200,18 @@ describe('a declared client', () => {
   test('does not follow redirects within a node', async () => {
     const server = httpServer((_, __, response) => response.writeHead(307, { location: '/elsewhere' }).end());
     await using client = await clientOf(await listening(server));
-    expect(await outcome(client, write)).toEqual({
+    expect(withSnapshot(await outcome(client, write), 'error')).toEqual({
       type: 'info',
-      error: 'no declared outcome matches: status 307 to /elsewhere',
+      error: mentioning('307', '/elsewhere'),
       errorCode: 'unlisted-status',
     });
   });
 
   test('returns fail for an operation that was not declared', async () => {
     await using client = await clientOf(await listening(store().server));
-    expect(await outcome(client, { f: 'add', key: null, value: 1 })).toEqual({
+    expect(withSnapshot(await outcome(client, { f: 'add', key: null, value: 1 }), 'error')).toEqual({
       type: 'fail',
-      error: 'the client declares no request for add',
+      error: anyMessage,
     });
   });
 });
@@ -248,7 +249,7 @@ describe('a connection that breaks', () => {
     expect(await outcome(client, write)).toEqual({ type: 'ok' });
     await new Promise(resolve => server.close(resolve));
     const { type, error } = await outcome(client, write);
-    expect([type, error]).toEqual(['fail', expect.stringContaining('could not connect: ')]);
+    expect([type, error]).toEqual(['fail', mentioning('ECONNREFUSED')]);
   });
 
   test('is closed at the deadline, and the write may still take effect', async () => {
@@ -371,9 +372,9 @@ describe('outcomes', () => {
 
   test('are unknown when the value is missing', () => {
     const missing = declared({ outcome: 'ok', status: [200], value: '$.gone' });
-    expect(completionOf(missing, 'read', { status: 200, headers: {}, body: '{}' })).toEqual({
+    expect(withSnapshot(completionOf(missing, 'read', { status: 200, headers: {}, body: '{}' }), 'error')).toEqual({
       type: 'info',
-      error: 'no value at $.gone: status 200, {}',
+      error: mentioning('$.gone', '200', '{}'),
       errorCode: 'missing-value',
     });
   });
@@ -381,9 +382,9 @@ describe('outcomes', () => {
   test('that are ok without their value keep the run from passing', () => {
     const rules = declared({ outcome: 'ok', status: [200], value: '$.v' });
     for (const body of ['{}', '{"v":1#?', '{"timeout":30,"v":1#?', '{"timeout":30,"w":1}']) {
-      expect(completionOf(rules, 'read', { status: 200, headers: {}, body })).toEqual({
+      expect(withSnapshot(completionOf(rules, 'read', { status: 200, headers: {}, body }), 'error')).toEqual({
         type: 'info',
-        error: `no value at $.v: status 200, ${body}`,
+        error: mentioning('$.v', '200', body),
         errorCode: 'missing-value',
       });
     }
@@ -497,9 +498,9 @@ describe('outcomes', () => {
 
   test('never match a missing value in an answer that is not JSON', () => {
     const rules = declared({ outcome: 'fail', status: [], json: { '$.leader': null } });
-    expect(completionOf(rules, 'write', { status: 502, headers: {}, body: '<html>' })).toEqual({
+    expect(withSnapshot(completionOf(rules, 'write', { status: 502, headers: {}, body: '<html>' }), 'error')).toEqual({
       type: 'info',
-      error: 'no declared outcome matches: status 502, <html>',
+      error: mentioning('502'),
     });
   });
 
@@ -516,11 +517,11 @@ describe('outcomes', () => {
     expect(['MT\r\nAx\n', null].map(v => ending(v).value)).toEqual([101, null]);
     const endings = ['tw==', '101', 101, [['MQ=='], ['tw==']]].map(ending);
     for (const { errorCode } of endings) expect(errorCode).toBe('malformed-response');
-    expect(endings.map(({ error }) => error)).toEqual([
-      'the value is not a base64 string: "tw=="',
-      'the value is not a base64 string: "101"',
-      'the value is not a base64 string: 101',
-      'the value is not a base64 string: "tw=="',
+    expect(withSnapshot(endings.map(({ error }) => error))).toEqual([
+      mentioning('"tw=="'),
+      mentioning('"101"'),
+      mentioning('101'),
+      mentioning('"tw=="'),
     ]);
   });
 

@@ -7,6 +7,7 @@ import type { Invocation } from '../../src/history/event.ts';
 import { type Body, type Message, parseMessage } from '../../src/runtime/stdio/message.ts';
 import { type Endpoint, NotDeliveredError } from '../../src/runtime/stdio/network/endpoint.ts';
 import { exchanges, workloadByName } from '../../src/workloads/catalogue.ts';
+import { startingWith, withSnapshot } from '../messages.ts';
 
 /** A node that records the requests, and gives the same answer to all of them. */
 function answering(reply: Body | Error): { readonly endpoint: Endpoint; readonly asked: unknown[]; closed: boolean } {
@@ -194,8 +195,8 @@ describe('errors', () => {
   });
 
   test('about a missing key observe nothing for a cas that expected null', async () => {
-    expect(await outcome({ ...cas, value: [null, 2], reply: { type: 'error', code: 20 } })).toBe(
-      'fail: the node ignores create_if_not_exists',
+    expect(withSnapshot(await outcome({ ...cas, value: [null, 2], reply: { type: 'error', code: 20 } }))).toEqual(
+      startingWith('fail:', 'create_if_not_exists'),
     );
   });
 
@@ -231,12 +232,14 @@ describe('errors', () => {
   test('without a valid code mean info', async () => {
     const write = { workload: 'lin-kv', f: 'write', key: 'x', value: 1 };
     const codes = [undefined, null, '11', 11.5, [11]];
-    expect(await Promise.all(codes.map(code => outcome({ ...write, reply: { type: 'error', code } })))).toEqual([
-      'info: malformed error: its code is nothing',
-      'info: malformed error: its code is null',
-      'info: malformed error: its code is "11"',
-      'info: malformed error: its code is 11.5',
-      'info: malformed error: its code is [11]',
+    expect(
+      withSnapshot(await Promise.all(codes.map(code => outcome({ ...write, reply: { type: 'error', code } })))),
+    ).toEqual([
+      startingWith('info:'),
+      startingWith('info:', 'null'),
+      startingWith('info:', '"11"'),
+      startingWith('info:', '11.5'),
+      startingWith('info:', '[11]'),
     ]);
   });
 
@@ -283,21 +286,21 @@ describe('a reply is info, with the reason, when it', () => {
       },
       { workload: 'lww-map', f: 'get', key: 'x', reply: { type: 'get_ok' } },
     ];
-    expect(await Promise.all(cases.map(outcome))).toEqual([
-      'info: malformed read_ok from n1: it has no "value"',
-      'info: malformed echo_ok from n1: it has no "echo"',
-      'info: malformed generate_ok from n1: it has no "id"',
-      'info: malformed read_ok from n1: its "messages" is not an array',
-      'info: malformed read_ok from n1: its "value" is not an array',
-      'info: malformed read_ok from n1: "value" is not a number',
-      'info: malformed read_ok from n1: "value" is too large to be represented exactly',
-      'info: malformed send_ok from n1: "offset" is not an integer',
-      'info: malformed poll_ok from n1: its "msgs" is not an object',
-      'info: malformed poll_ok from n1: its messages of "k" are not an array',
-      'info: malformed poll_ok from n1: among its messages of "k" is one that is not [offset, message]',
-      'info: malformed poll_ok from n1: an offset among the messages of "k" is not an integer',
-      'info: malformed list_committed_offsets_ok from n1: the offset of "k" is not an integer',
-      'info: malformed get_ok from n1: it has no "value"',
+    expect(withSnapshot(await Promise.all(cases.map(outcome)))).toEqual([
+      startingWith('info:', 'read_ok', 'n1', '"value"'),
+      startingWith('info:', 'echo_ok', 'n1', '"echo"'),
+      startingWith('info:', 'generate_ok', 'n1', '"id"'),
+      startingWith('info:', 'read_ok', 'n1', '"messages"'),
+      startingWith('info:', 'read_ok', 'n1', '"value"'),
+      startingWith('info:', 'read_ok', 'n1', '"value"'),
+      startingWith('info:', 'read_ok', 'n1', '"value"'),
+      startingWith('info:', 'send_ok', 'n1', '"offset"'),
+      startingWith('info:', 'poll_ok', 'n1', '"msgs"'),
+      startingWith('info:', 'poll_ok', 'n1', '"k"'),
+      startingWith('info:', 'poll_ok', 'n1', '"k"'),
+      startingWith('info:', 'poll_ok', 'n1', '"k"'),
+      startingWith('info:', 'list_committed_offsets_ok', 'n1', '"k"'),
+      startingWith('info:', 'get_ok', 'n1', '"value"'),
     ]);
   });
 });

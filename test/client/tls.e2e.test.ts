@@ -12,6 +12,7 @@ import { parseYaml } from '../../src/config/yaml/document.ts';
 import { fieldOf } from '../../src/config/yaml/field.ts';
 import { describedSystem } from '../../src/system/described/described.ts';
 import { complaint } from '../config/complaint.ts';
+import { startingWith, withSnapshot } from '../messages.ts';
 import { contextOf } from './context.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-tls-'));
@@ -80,6 +81,10 @@ test('a store is asked, and found ready, when the given authority signed its cer
 });
 
 test('a file that is no certificate is refused with its place', () => {
-  expect(complaint(() => specFor('{ca: missing.pem}'))).toContain('INVALID_CONFIGURATION: ca: cannot be read: ENOENT');
-  expect(complaint(() => specFor('{ca: store.key}'))).toContain('ca: is not a PEM certificate at run.yaml:1:');
+  expect(withSnapshot(complaint(() => specFor('{ca: missing.pem}')))).toEqual(
+    startingWith('INVALID_CONFIGURATION:', 'ENOENT', '(key tls.ca)'),
+  );
+  expect(withSnapshot(complaint(() => specFor('{ca: store.key}')))).toEqual(
+    startingWith('INVALID_CONFIGURATION:', 'run.yaml:1', '(key tls.ca)'),
+  );
 });

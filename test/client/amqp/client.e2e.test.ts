@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { amqpProtocol } from '../../../src/client/amqp/amqp.ts';
 import type { Client } from '../../../src/client/client.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 import { type ScriptedBroker, scriptedBroker, type Turn } from './scripted-broker.ts';
@@ -78,7 +79,7 @@ describe('dequeue', () => {
       'fail: Channel closed by server: 404 (NOT-FOUND) with message "because"',
       'get',
     ]);
-    expect(await ask(dequeue, 'hang')).toEqual(['fail: dequeue: no response within 2000 ms', 'get']);
+    expect(withSnapshot(await ask(dequeue, 'hang'))).toEqual([startingWith('fail:', '2000 ms'), 'get']);
   });
 });
 

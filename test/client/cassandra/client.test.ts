@@ -4,6 +4,7 @@
 import { describe, expect, test } from 'vitest';
 import { cassandraProtocol } from '../../../src/client/cassandra/cassandra.ts';
 import { levels } from '../../../src/client/cassandra/query.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 import { type Answer, applied, done, refused, rows, type ScriptedNode, scriptedNode, warned } from './scripted-node.ts';
@@ -26,32 +27,32 @@ describe('an operation', () => {
     ['that writes', 'quorum', write, done, 'ok'],
     ['that writes by Paxos', 'serial', write, applied(true), 'ok'],
     ['that finds the expected value', 'serial', cas, applied(true), 'ok'],
-    ['that finds another value', 'serial', cas, applied(false), 'fail "refused": the current value differs'],
+    ['that finds another value', 'serial', cas, applied(false), startingWith('fail "refused":')],
     ['without replicas', 'quorum', write, refused(0x1000, quorum), 'fail: no (0x1000)'],
     ['without replicas for Paxos', 'serial', cas, refused(0x1000, serial), 'fail: no (0x1000)'],
     ['that lost its replicas after Paxos', 'serial', cas, refused(0x1000, quorum), 'info: no (0x1000)'],
     ['not confirmed in time', 'quorum', write, refused(0x1100, quorum), 'info: no (0x1100)'],
     ['refused for an unknown reason', 'quorum', write, refused(0x1800, quorum), 'info: no (0x1800)'],
     ['on a joining node', 'quorum', write, refused(0x1002, quorum), 'info: no (0x1002)'],
-    ['not answered', 'quorum', write, 'close', 'info: closed by the server (EOF)'],
-    ['that reads and is not answered', 'quorum', read, 'close', 'fail: closed by the server (EOF)'],
+    ['not answered', 'quorum', write, 'close', startingWith('info:', 'EOF')],
+    ['that reads and is not answered', 'quorum', read, 'close', startingWith('fail:', 'EOF')],
     ['that reads and is too late', 'serial', read, refused(0x1200, serial), 'fail: no (0x1200)'],
   ])('%s (%s)', async (_, consistency, asked, answer, expected) => {
     await using node = await scriptedNode(answer);
     await using client = await connect(node, consistency);
     // The driver rewrites the messages of some errors.
-    expect((await outcome(client, asked)).replace(/: .* \(0x/, ': no (0x')).toBe(expected);
+    expect(withSnapshot((await outcome(client, asked)).replace(/: .* \(0x/, ': no (0x'))).toEqual(expected);
     expect(node.heard).toHaveLength(1);
   });
 });
 
 test.each([
-  ['only some nodes have joined', rows('a'), 'a node knows only 2 of 3 nodes'],
-  ['they have different tables', rows('a', 'b'), 'the nodes do not agree on the tables yet'],
-])('as long as %s, no table is created', async (_, answer, expected) => {
+  ['only some nodes have joined', rows('a')],
+  ['they have different tables', rows('a', 'b')],
+])('as long as %s, no table is created', async (_, answer) => {
   await using node = await scriptedNode(answer);
   const context = contextOf(cassandraProtocol, { endpoint: () => node.endpoint });
-  await expect(cassandraProtocol.prepare(context)).rejects.toThrow(expected);
+  await expect(cassandraProtocol.prepare(context)).rejects.toThrowErrorMatchingSnapshot();
   expect(node.heard.filter(statement => statement.startsWith('CREATE'))).toEqual([]);
 });
 

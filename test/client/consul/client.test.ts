@@ -3,6 +3,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { consulProtocol } from '../../../src/client/consul/consul.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Answer, type ScriptedServer, scriptedServer } from '../http-server.ts';
 import { type Asked, outcome } from '../outcome.ts';
@@ -29,8 +30,8 @@ describe('an operation', () => {
     ['that finds none', read, [nothing], 'ok null'],
     ['that writes', write, [[200, 'true']], 'ok'],
     ['that finds the expected value', cas, [held(5), [200, 'true']], 'ok'],
-    ['that finds another value', cas, [held(4)], 'fail "refused": the value is 4'],
-    ['that was overtaken', cas, [held(5), [200, 'false']], 'fail: another client has written since the value was read'],
+    ['that finds another value', cas, [held(4)], startingWith('fail "refused":', '4')],
+    ['that was overtaken', cas, [held(5), [200, 'false']], startingWith('fail:')],
     ['without a leader', write, [[500, 'No cluster leader']], 'fail: No cluster leader (HTTP 500)'],
     [
       'whose leader was deposed',
@@ -43,7 +44,7 @@ describe('an operation', () => {
     ['that only reads before it fails', cas, ['reset'], 'fail: read ECONNRESET'],
   ])('%s', async (_, asked, answers, expected) => {
     await using server = await scriptedServer(...answers);
-    expect(await ask(asked, server)).toBe(expected);
+    expect(withSnapshot(await ask(asked, server))).toEqual(expected);
   });
 });
 

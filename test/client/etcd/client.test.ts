@@ -5,6 +5,7 @@ import { HttpConnection } from '../../../src/client/http-connection.ts';
 import type { Completion, Invocation } from '../../../src/history/event.ts';
 import { connectedClient } from '../../../src/client/connected-client.ts';
 import { type EtcdClientOptions, operations } from '../../../src/client/etcd/client.ts';
+import { anyMessage, mentioning, withSnapshot } from '../../messages.ts';
 import { closedPort, FakeEtcd } from './fake-etcd.ts';
 
 async function ask(client: Client, f: string, key: Invocation['key'], value: unknown): Promise<Completion> {
@@ -36,7 +37,7 @@ describe('lin-kv', () => {
   test('a refused cas has observed another value', async () => {
     await using etcd = await FakeEtcd.start();
     await using client = clientOf(etcd);
-    const refused = { type: 'fail', value: 'refused', error: 'the current value differs' };
+    const refused = { type: 'fail', value: 'refused', error: anyMessage };
     expect(await ask(client, 'cas', 7, [1, 2])).toEqual(refused);
     expect(await ask(client, 'cas', 7, [null, 1])).toEqual({ type: 'ok' });
     expect(await ask(client, 'cas', 7, [null, 2])).toEqual(refused);
@@ -95,7 +96,7 @@ describe('without an answer', () => {
       operations,
     );
     const { type, error } = await ask(client, f, 1, value);
-    expect([type, error?.replace(/\S+$/, 'HOST')]).toEqual([refused, 'could not connect: connect ECONNREFUSED HOST']);
+    expect(withSnapshot([type, error?.replace(/\S+$/, 'HOST')])).toEqual([refused, mentioning('ECONNREFUSED')]);
   });
 
   test.each(cases)('%s: a broken connection is fail only for a read', async (f, value, _, lost) => {

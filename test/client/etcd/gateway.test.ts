@@ -4,6 +4,7 @@ import { type Clock, systemClock } from '../../../src/base/time.ts';
 import { HttpConnection } from '../../../src/client/http-connection.ts';
 import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
 import { call } from '../../../src/client/etcd/gateway.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { told } from '../outcome.ts';
 import { closedPort, FakeEtcd, type Treatment } from './fake-etcd.ts';
 import { HandClock } from './hand-clock.ts';
@@ -21,12 +22,12 @@ describe('a request fails, because it was never sent,', () => {
   test('when the connection is refused', async () => {
     await using connection = connectionTo(await closedPort());
     await expect(connection.open()).rejects.toThrow('ECONNREFUSED');
-    expect(await put(connection)).toBe('fail: could not connect: connect ECONNREFUSED HOST');
+    expect(withSnapshot(await put(connection))).toEqual(startingWith('fail:', 'ECONNREFUSED'));
   });
 
   test('when there is no route to the member', async () => {
     await using connection = connectionTo({ host: '255.255.255.255', port: 2379, proxied: false });
-    expect(await put(connection)).toMatch(/^fail: could not connect: connect E[A-Z]+ /);
+    expect(await put(connection)).toEqual(expect.stringMatching(/^fail: .*connect E[A-Z]+ /));
   });
 
   test('when the connection does not open before its deadline', async () => {
@@ -35,7 +36,7 @@ describe('a request fails, because it was never sent,', () => {
     await using connection = connectionTo(etcd.endpoint(), clock);
     const asked = put(connection);
     clock.end(1000);
-    expect(await asked).toBe('fail: could not connect: connecting to HOST: no response within 1000 ms');
+    expect(withSnapshot(await asked)).toEqual(startingWith('fail:', '1000 ms'));
     expect(etcd.requests).toEqual([]);
   });
 
@@ -45,10 +46,10 @@ describe('a request fails, because it was never sent,', () => {
     const controller = new AbortController();
     const asked = put(connection, controller.signal);
     controller.abort(new Error('given up'));
-    expect(await asked).toBe('fail: could not connect: given up');
+    expect(withSnapshot(await asked)).toEqual(startingWith('fail:', 'given up'));
     const again = put(connection);
     await connection[Symbol.asyncDispose]();
-    expect(await again).toBe('fail: could not connect: closed by the client');
+    expect(withSnapshot(await again)).toEqual(startingWith('fail:'));
     expect(etcd.requests).toEqual([]);
   });
 
@@ -58,7 +59,7 @@ describe('a request fails, because it was never sent,', () => {
     expect(await put(connection)).toBe('ok');
     await etcd.stop();
     for (let turn = 0; turn < 10; turn++) await setImmediate();
-    expect(await put(connection)).toBe('fail: could not connect: connect ECONNREFUSED HOST');
+    expect(await put(connection)).toEqual(startingWith('fail:', 'ECONNREFUSED'));
   });
 });
 

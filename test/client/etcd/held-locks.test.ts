@@ -3,6 +3,7 @@ import { completionOfError } from '../../../src/client/client.ts';
 import { type HeldLocks, invokeLock } from '../../../src/client/etcd/held-locks.ts';
 import { HttpConnection } from '../../../src/client/http-connection.ts';
 import type { Completion } from '../../../src/history/event.ts';
+import { anyMessage, withSnapshot } from '../../messages.ts';
 import { FakeEtcd } from './fake-etcd.ts';
 import { HandClock } from './hand-clock.ts';
 
@@ -41,8 +42,8 @@ test('a client whose lease has ended is told so when it releases the lock, and c
   await using one = client(etcd);
   await one.acquire();
   etcd.expireLeases();
-  expect(await one.release()).toEqual({ type: 'fail', error: 'the lock was lost' });
-  expect(await one.release()).toEqual({ type: 'fail', error: 'the client does not hold the lock' });
+  expect(withSnapshot(await one.release(), 'error')).toEqual({ type: 'fail', error: anyMessage });
+  expect(withSnapshot(await one.release(), 'error')).toEqual({ type: 'fail', error: anyMessage });
   expect(await one.acquire()).toMatchObject({ type: 'ok' });
 });
 

@@ -5,6 +5,7 @@ import { compiledFile } from '../../../src/base/package-files.ts';
 import { systemClock } from '../../../src/base/time.ts';
 import type { Client } from '../../../src/client/client.ts';
 import { commandClient } from '../../../src/client/command.ts';
+import { anyMessage, withSnapshot } from '../../messages.ts';
 import { FakeEtcd } from './fake-etcd.ts';
 
 interface Running extends AsyncDisposable {
@@ -57,7 +58,7 @@ describe("the lock's client as a process", () => {
     await etcd.seen('lease/grant');
     running.child.stdin.end();
     expect(await running.exit).toBe(0);
-    expect(await adding).toEqual({ type: 'info', error: 'the client program ended', errorCode: 'client-ended' });
+    expect(withSnapshot(await adding, 'error')).toEqual({ type: 'info', error: anyMessage, errorCode: 'client-ended' });
   });
 
   test('continues its operation after it was paused with the lock', async () => {

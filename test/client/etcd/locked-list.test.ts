@@ -5,6 +5,7 @@ import { completionOfError } from '../../../src/client/client.ts';
 import { invokeLockedList } from '../../../src/client/etcd/locked-list.ts';
 import { HttpConnection } from '../../../src/client/http-connection.ts';
 import type { Completion } from '../../../src/history/event.ts';
+import { anyMessage, mentioning, withSnapshot } from '../../messages.ts';
 import { FakeEtcd, type Treatment } from './fake-etcd.ts';
 import { HandClock } from './hand-clock.ts';
 
@@ -83,7 +84,7 @@ describe.each(modes)('%s', (_, fenced) => {
     const adding = one.add(3);
     await etcd.seen('lock/lock');
     one.clock.end(lockDeadlineMs);
-    expect(await adding).toEqual({ type: 'fail', error: 'lock/lock: no response within 5000 ms' });
+    expect(withSnapshot(await adding, 'error')).toEqual({ type: 'fail', error: mentioning('5000 ms') });
     expect(etcd.requests).toEqual(['lease/grant', 'lock/lock', 'lease/revoke']);
     expect(etcd.get(listKey)).toBe(null);
   });
@@ -128,9 +129,9 @@ describe.each(modes)('%s', (_, fenced) => {
     await using etcd = await FakeEtcd.start();
     await using one = holder(etcd, fenced);
     etcd.set(listKey, '{}');
-    expect(await one.add(3)).toEqual({
+    expect(withSnapshot(await one.add(3), 'error')).toEqual({
       type: 'fail',
-      error: 'the store holds a corrupt value: {}',
+      error: mentioning('{}'),
       errorCode: 'corrupt-value',
     });
     expect(await one.read()).toEqual({ type: 'ok', value: {} });
@@ -158,7 +159,7 @@ describe.each(modes)('%s', (_, fenced) => {
     const adding = one.add(3);
     await etcd.seen(writing, fenced ? 2 : 1);
     one.clock.end(1500);
-    expect(await adding).toEqual({ type: 'info', error: `${writing}: no response within 1500 ms` });
+    expect(withSnapshot(await adding, 'error')).toEqual({ type: 'info', error: mentioning(writing, '1500 ms') });
   });
 
   test.each([
@@ -201,8 +202,8 @@ describe('a client that has lost its lock before it writes', () => {
   });
 
   test('is refused with a fence', async () => {
-    const ended = { type: 'fail', error: 'refused: the lock was lost before the write' };
-    expect(await overtaken(true)).toEqual({ ended, list: '[8]' });
+    const ended = { type: 'fail', error: anyMessage };
+    expect(withSnapshot(await overtaken(true))).toEqual({ ended, list: '[8]' });
   });
 
   test('writes nothing with a fence when it lost the lock before it read', async () => {
@@ -212,7 +213,7 @@ describe('a client that has lost its lock before it writes', () => {
       etcd.expireLeases();
       return 'carry-out';
     });
-    expect(await one.add(3)).toEqual({ type: 'fail', error: 'the lock was lost before the list was read' });
+    expect(withSnapshot(await one.add(3), 'error')).toEqual({ type: 'fail', error: anyMessage });
     expect(etcd.get(listKey)).toBe(null);
   });
 });
@@ -221,6 +222,6 @@ test('an unknown operation is refused', async () => {
   await using etcd = await FakeEtcd.start();
   await using one = holder(etcd);
   const ended = await one.invoke('remove', 1);
-  expect(ended).toEqual({ type: 'fail', error: 'there is no operation "remove"' });
+  expect(withSnapshot(ended, 'error')).toEqual({ type: 'fail', error: mentioning('"remove"') });
   expect(etcd.requests).toEqual([]);
 });

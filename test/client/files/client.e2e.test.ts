@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline';
 import { beforeAll, expect, test } from 'vitest';
 import { packageFile } from '../../../src/base/package-files.ts';
 import { filesMissing, filesProtocol } from '../../../src/client/files/files.ts';
+import { mentioning, rejectionOf, startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 
@@ -45,7 +46,11 @@ test('a write creates a file, and the next one replaces all of it', async () => 
 
 test('of several clients that create a file, one wins, and no draft is left', async () => {
   const outcomes = await Promise.all([0, 1, 2].map(content => ask({ f: 'cas', key: 2, value: [null, content] })));
-  expect(outcomes.toSorted()).toEqual(['fail "refused": the file exists', 'fail "refused": the file exists', 'ok']);
+  expect(withSnapshot(outcomes.toSorted())).toEqual([
+    startingWith('fail "refused":'),
+    startingWith('fail "refused":'),
+    'ok',
+  ]);
   expect(await ask({ f: 'read', key: 2 })).toBe(`ok ${outcomes.indexOf('ok')}`);
   expect(readdirSync(folder).filter(name => name.startsWith('.'))).toEqual([]);
 });
@@ -54,7 +59,10 @@ test('a cluster has not settled while a mount does not reach all its servers', a
   const endpoint = () => ({ host: '127.0.0.1', port, proxied: false });
   const context = contextOf(filesProtocol, { workload: 'file-register', endpoint });
   mkdirSync(join(folder, 'cut-off'));
-  await expect(filesMissing(context)).rejects.toThrow('ENOTCONN: the mount does not reach all servers');
+  expect(withSnapshot(await rejectionOf(filesMissing(context)), 'message')).toMatchObject({
+    name: 'DefiniteError',
+    message: mentioning('ENOTCONN'),
+  });
   rmSync(join(folder, 'cut-off'), { recursive: true });
   expect(await filesMissing(context)).toBeNull();
 });

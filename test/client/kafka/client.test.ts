@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { kafkaProtocol } from '../../../src/client/kafka/kafka.ts';
 import { batchOf, decodeBatches } from '../../../src/client/kafka/records.ts';
 import { int16, int32 } from '../../../src/client/wire.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 import {
@@ -38,28 +39,23 @@ const list: Asked = { f: 'list_committed_offsets', value: ['0'] };
 describe('an operation', () => {
   test.each<[string, Asked, Answers, string]>([
     ['stored', send, { produce: produced(0, 17) }, 'ok 17'],
-    ['refused before it is stored', send, { produce: produced(19, -1) }, 'fail: fewer replicas are in sync'],
-    ['not confirmed in time', send, { produce: produced(7, -1) }, 'info: the followers did not confirm in time'],
-    ['caught by an election', send, { produce: produced(6, -1) }, 'info: the broker does not lead the partition'],
-    ['refused for an unknown reason', send, { produce: produced(99, -1) }, "info: Kafka's error 99"],
-    ['not answered', send, { produce: 'close' }, 'info: closed by the server (EOF)'],
-    ['without a leader', send, { metadata: ledBy(-1) }, 'fail: partition 0 has no leader'],
-    ['whose leader is down', send, { metadata: ledBy(2) }, 'fail: connect ECONNREFUSED'],
+    ['refused before it is stored', send, { produce: produced(19, -1) }, startingWith('fail:')],
+    ['not confirmed in time', send, { produce: produced(7, -1) }, startingWith('info:', 'followers')],
+    ['caught by an election', send, { produce: produced(6, -1) }, startingWith('info:', 'partition')],
+    ['refused for an unknown reason', send, { produce: produced(99, -1) }, startingWith('info:', '99')],
+    ['not answered', send, { produce: 'close' }, startingWith('info:', 'EOF')],
+    ['without a leader', send, { metadata: ledBy(-1) }, startingWith('fail:', 'partition', '0')],
+    ['whose leader is down', send, { metadata: ledBy(2) }, 'fail: connect ECONNREFUSED HOST'],
     ['answered from the start of the log', poll, { fetch: fetched(0, '5', '6') }, 'ok {"0":[[1,6]]}'],
-    ['beyond the end', poll, { fetch: fetched(1) }, 'fail: the log has no such offset'],
-    ['that reads and is not answered', poll, { fetch: 'close' }, 'fail: closed by the server (EOF)'],
+    ['beyond the end', poll, { fetch: fetched(1) }, startingWith('fail:')],
+    ['that reads and is not answered', poll, { fetch: 'close' }, startingWith('fail:', 'EOF')],
     ['committed', commit, { commit: committed(0) }, 'ok'],
-    ['committed perhaps', commit, { commit: committed(16) }, 'info: the broker is not the coordinator'],
-    ['committed, without a coordinator', commit, { coordinator: 'close' }, 'fail: closed by the server (EOF)'],
+    ['committed perhaps', commit, { commit: committed(16) }, startingWith('info:')],
+    ['committed, without a coordinator', commit, { coordinator: 'close' }, startingWith('fail:', 'EOF')],
     ['listed', list, { committed: listed(4), commit: committed(0) }, 'ok {"0":4}'],
     ['listed before any commit', list, { committed: listed(-1), commit: committed(0) }, 'ok {}'],
-    ['listed by another broker', list, { committed: notListed(16) }, 'fail: the broker is not the coordinator'],
-    [
-      'listed by a replaced coordinator',
-      list,
-      { committed: listed(4), commit: committed(16) },
-      'fail: the broker is not the coordinator',
-    ],
+    ['listed by another broker', list, { committed: notListed(16) }, startingWith('fail:')],
+    ['listed by a replaced coordinator', list, { committed: listed(4), commit: committed(16) }, startingWith('fail:')],
   ])('%s', async (_, asked, answers, expected) => {
     await using broker = await scriptedBroker({
       metadata: ledBy(1),
@@ -67,7 +63,7 @@ describe('an operation', () => {
       ...answers,
     });
     await using client = await connect({ n1: broker });
-    expect((await outcome(client, asked)).replace(/ \(\d+\)$| than .*| HOST$/, '')).toBe(expected);
+    expect(withSnapshot(await outcome(client, asked))).toEqual(expected);
   });
 
   test('a message that is not JSON is returned as it is', async () => {

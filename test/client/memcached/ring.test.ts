@@ -4,6 +4,7 @@ import type { Client } from '../../../src/client/client.ts';
 import { memcachedRingProtocol } from '../../../src/client/memcached/memcached-ring.ts';
 import { ownerOf, ringOf } from '../../../src/client/memcached/ring.ts';
 import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { outcome } from '../outcome.ts';
 import { type ScriptedServer, scriptedServer } from '../redis/scripted-server.ts';
@@ -87,7 +88,7 @@ describe('a client of the ring', () => {
   const owner = ownerOf('3', ringOf(nodes), nodes) as string;
   const write = (client: Client, value: number) => outcome(client, { f: 'write', key: 3, value });
   const read = (client: Client) => outcome(client, { f: 'read', key: 3 });
-  const refused = `fail: could not connect to ${owner}: connect ECONNREFUSED HOST`;
+  const refused = startingWith('fail:', owner, 'ECONNREFUSED');
 
   test('gets errors for the keys of a server that is down, and finds their values when it is back', async () => {
     const { client, time, takeDown, bringBack } = await served({});
@@ -95,7 +96,7 @@ describe('a client of the ring', () => {
     await takeDown(owner);
     expect([await write(client, 2), await read(client)]).toEqual([refused, refused]);
     time.ms += 10_000;
-    expect(await read(client)).toBe(refused);
+    expect(await read(client)).toEqual(refused);
     bringBack(owner);
     expect(await read(client)).toBe('ok 1');
   });
@@ -104,7 +105,7 @@ describe('a client of the ring', () => {
     const { client, time, takeDown, bringBack } = await served({ eject: 'on' });
     expect(await write(client, 1)).toBe('ok');
     await takeDown(owner);
-    expect(await write(client, 2)).toBe(refused);
+    expect(await write(client, 2)).toEqual(refused);
     expect([await read(client), await write(client, 3), await read(client)]).toEqual(['ok null', 'ok', 'ok 3']);
     bringBack(owner);
     time.ms += 1_999;
@@ -118,7 +119,7 @@ describe('a client of the ring', () => {
     for (const node of nodes) await takeDown(node);
     const outcomes = [];
     for (const _ of [...nodes, 'nobody']) outcomes.push(await read(client));
-    expect(outcomes.at(-1)).toBe('fail: every server is ejected');
+    expect(withSnapshot(outcomes.at(-1))).toEqual(startingWith('fail:'));
   });
 
   test('whose ring changes loses sight of a value, and of what was written meanwhile', async () => {

@@ -3,6 +3,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { mongodbProtocol } from '../../../src/client/mongodb/mongodb.ts';
+import { mentioning, rejectionOf, startingWith, withSnapshot } from '../../messages.ts';
 import { type BinaryServer } from '../binary-server.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
@@ -26,18 +27,18 @@ describe('an operation', () => {
     ['that finds none', read, found(), 'ok null'],
     ['that writes', write, { ok: 1, n: 1 }, 'ok'],
     ['that finds the expected value', cas, { ok: 1, n: 1 }, 'ok'],
-    ['that finds another value', cas, { ok: 1, n: 0, ...found({ value: '7' }) }, 'fail "refused": the value is 7'],
+    ['that finds another value', cas, { ok: 1, n: 0, ...found({ value: '7' }) }, startingWith('fail "refused":', '7')],
     [
       'that a former primary compares with an old value',
       cas,
       { ok: 1, n: 0, ...found({ value: '5' }) },
-      'fail: the node compared with an old value',
+      startingWith('fail:'),
     ],
     [
       'that expects nothing and finds a value',
       { ...cas, value: [null, 6] },
       { ok: 1, n: 1, ...found({ value: '7' }) },
-      'fail "refused": the value is 7',
+      startingWith('fail "refused":', '7'),
     ],
     ['that expects nothing and finds it', { ...cas, value: [null, 6] }, { ok: 1, n: 1, upserted: [{}] }, 'ok'],
     ['refused because the node is not the primary', write, refused(10_107), 'fail: no (10107)'],
@@ -53,14 +54,14 @@ describe('an operation', () => {
       'written and not confirmed',
       write,
       { ok: 1, n: 1, writeConcernError: { code: 10_107, errmsg: 'no' } },
-      'info: not confirmed by enough nodes: no (10107)',
+      startingWith('info:', '10107'),
     ],
-    ['not answered', write, 'close', 'info: closed by the server (EOF)'],
-    ['that reads and is not answered', read, 'close', 'fail: closed by the server (EOF)'],
+    ['not answered', write, 'close', startingWith('info:', 'EOF')],
+    ['that reads and is not answered', read, 'close', startingWith('fail:', 'EOF')],
   ])('%s', async (_, asked, reply, expected) => {
     await using server = await scriptedServer(primary, reply);
     await using client = await connect(server, 'lin-kv');
-    expect(await outcome(client, asked)).toBe(expected);
+    expect(withSnapshot(await outcome(client, asked))).toEqual(expected);
   });
 });
 
@@ -99,7 +100,7 @@ test('the client of a secondary goes to the primary that its node names', async 
     );
   await using client = await connectFrom('n2');
   expect(await outcome(client, { f: 'read' })).toBe('ok 4');
-  await expect(connectFrom('n3')).rejects.toThrow('n3 knows no primary');
+  expect(withSnapshot(await rejectionOf(connectFrom('n3')), 'message')).toMatchObject({ message: mentioning('n3') });
 });
 
 test.each([

@@ -5,6 +5,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { type Connection, createServer } from 'mysql2';
 import { expect, test, vi } from 'vitest';
 import { mysqlProtocol } from '../../../src/client/mysql/mysql.ts';
+import { withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 
@@ -97,7 +98,7 @@ test.each<[string, Script, string]>([
 ])('a transaction %s', async (_, script, expected) => {
   await using server = await scriptedServer(script);
   await using client = await connect(server);
-  expect(await outcome(client, transaction)).toBe(expected);
+  expect(withSnapshot(await outcome(client, transaction))).toEqual(expected);
 });
 
 test('after an error that leaves a transaction open, it is rolled back before the next one begins', async () => {

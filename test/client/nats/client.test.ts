@@ -4,6 +4,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { completionOfError } from '../../../src/client/client.ts';
 import { natsProtocol } from '../../../src/client/nats/nats.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 import { type ScriptedServer, scriptedServer } from '../redis/scripted-server.ts';
@@ -54,24 +55,24 @@ describe('an operation', () => {
     [read, [stored('é\r\n')], 'ok "é\\r\\n"'],
     [read, ['{"message":{"seq":7}}'], 'ok ""'],
     [read, [refused(10_037)], 'ok null'],
-    [read, [noResponders], 'fail: no responders: the request was not delivered'],
-    [read, [{ raw: 'close' }], 'fail: closed by the server (EOF)'],
+    [read, [noResponders], startingWith('fail:')],
+    [read, [{ raw: 'close' }], startingWith('fail:', 'EOF')],
     [write, [acknowledged], 'ok'],
     [write, [refused(10_077)], 'info: no (10077)'],
     [write, [refused(1)], 'info: no (1)'],
-    [write, [noResponders], 'fail: no responders: the request was not delivered'],
-    [write, [{ raw: 'close' }], 'info: closed by the server (EOF)'],
-    [write, [{ raw: 'reset' }], 'info: connection lost (ECONNRESET)'],
+    [write, [noResponders], startingWith('fail:')],
+    [write, [{ raw: 'close' }], startingWith('info:', 'EOF')],
+    [write, [{ raw: 'reset' }], startingWith('info:', 'ECONNRESET')],
     [cas, [stored(5), acknowledged], 'ok'],
-    [cas, [stored(6)], 'fail "refused": the value is 6'],
+    [cas, [stored(6)], startingWith('fail "refused":', '6')],
     [cas, [stored(5), refused(10_071)], 'fail: no (10071)'],
     [cas, [stored(5), refused(10_164)], 'fail: no (10164)'],
-    [cas, [{ raw: 'close' }], 'fail: closed by the server (EOF)'],
-    [cas, [stored(5), { raw: 'close' }], 'info: closed by the server (EOF)'],
-  ] as const)('%j answered with %j is %s', async (asked, answers, expected) => {
+    [cas, [{ raw: 'close' }], startingWith('fail:', 'EOF')],
+    [cas, [stored(5), { raw: 'close' }], startingWith('info:', 'EOF')],
+  ] as const)('%j answered with %j', async (asked, answers, expected) => {
     const around = { servers: { 'n1:4222': await served(...answers) }, nodes: ['n1'], workload: 'lin-kv' };
     await using client = await connect(natsProtocol, { ...around, settings: { reads: 'leader' } });
-    expect(await outcome(client, asked)).toBe(expected);
+    expect(withSnapshot(await outcome(client, asked))).toEqual(expected);
   });
 
   test('that compares writes only if the message is still the last one', async () => {

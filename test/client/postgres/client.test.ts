@@ -4,6 +4,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { hide } from '../../../src/base/secrets/secrets.ts';
 import { postgresProtocol } from '../../../src/client/postgres/postgres.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 import { type Answer, type ScriptedServer, scriptedServer } from './scripted-server.ts';
@@ -44,12 +45,7 @@ describe('a transaction', () => {
     ['that finds nothing', transaction, {}, 'ok [["r",3,null],["append",3,7]]'],
     ['that others disturb', transaction, { SELECT: refused('40001') }, 'fail: no (40001)'],
     ['refused when it is committed', transaction, { COMMIT: refused('40001') }, 'fail: no (40001)'],
-    [
-      'that had failed before',
-      transaction,
-      { COMMIT: { done: 'ROLLBACK' } },
-      'fail: the transaction had failed before',
-    ],
+    ['that had failed before', transaction, { COMMIT: { done: 'ROLLBACK' } }, startingWith('fail:')],
     ['whose server is stopped before COMMIT', transaction, { SELECT: refused('57P01', 'FATAL') }, 'fail: no'],
     ['whose server is stopped at COMMIT', transaction, { COMMIT: refused('57P01', 'FATAL') }, 'info: no'],
     ['whose server has no room for its log at COMMIT', transaction, { COMMIT: refused('53100', 'PANIC') }, 'info: no'],
@@ -66,7 +62,7 @@ describe('a transaction', () => {
   ])('%s', async (_, asked, answers, expected) => {
     await using server = await scriptedServer(answers);
     await using client = await connect(server);
-    expect(await outcome(client, asked)).toBe(expected);
+    expect(withSnapshot(await outcome(client, asked))).toEqual(expected);
   });
 
   test('is rolled back after an error, and the connection goes on', async () => {
@@ -82,8 +78,8 @@ describe('a transaction', () => {
   test('is rolled back on purpose as often as the setting says, but not if it only reads', async () => {
     await using server = await scriptedServer({});
     await using client = await connect(server, 'list-append', { rollbacks: '100' });
-    expect([await outcome(client, transaction), await outcome(client, reading)]).toEqual([
-      'fail: rolled back on purpose',
+    expect(withSnapshot([await outcome(client, transaction), await outcome(client, reading)])).toEqual([
+      startingWith('fail:'),
       'ok [["r",3,null]]',
     ]);
   });
@@ -112,12 +108,12 @@ test.each<[string, Asked, Readonly<Record<string, Answer | 'close'>>, string]>([
     'a cas that finds another value',
     { f: 'cas', key: 3, value: [5, 6] },
     { UPDATE: { done: 'UPDATE 0' } },
-    'fail "refused": the current value differs',
+    startingWith('fail "refused":'),
   ],
 ])('a single statement: %s', async (_, asked, answers, expected) => {
   await using server = await scriptedServer(answers);
   await using client = await connect(server, 'lin-kv');
-  expect(await outcome(client, asked)).toBe(expected);
+  expect(withSnapshot(await outcome(client, asked))).toEqual(expected);
 });
 
 test('the password of a named user comes from the environment, and is hidden in whatever is written', async () => {
@@ -131,10 +127,12 @@ test('the password of a named user comes from the environment, and is hidden in 
 test('a damaged balance is read as it is, and no transfer replaces it', async () => {
   await using server = await scriptedServer({ SELECT: { rows: ['5-'] } });
   await using client = await connect(server, 'bank');
-  expect([
-    await outcome(client, { f: 'read', value: [0, 1] }),
-    await outcome(client, { f: 'transfer', value: [0, 1, 5] }),
-  ]).toEqual(['ok ["5-","5-"]', 'fail: the store holds a corrupt value: "5-"']);
+  expect(
+    withSnapshot([
+      await outcome(client, { f: 'read', value: [0, 1] }),
+      await outcome(client, { f: 'transfer', value: [0, 1, 5] }),
+    ]),
+  ).toEqual(['ok ["5-","5-"]', startingWith('fail:', '"5-"')]);
 });
 
 test('a balance that is the text null is no empty account', async () => {

@@ -5,6 +5,7 @@ import { redisClient } from '../../../src/client/redis/client.ts';
 import { openConnection } from '../../../src/client/redis/connection.ts';
 import { redisErrors } from '../../../src/client/redis/errors.ts';
 import { Route } from '../../../src/client/redis/route.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { type Asked, outcome, told } from '../outcome.ts';
 import { type Deed, type Script, type ScriptedServer, scriptedServer } from './scripted-server.ts';
 
@@ -72,9 +73,9 @@ describe('operations', () => {
     [read, '$-1', 'ok null'],
     [write, '+OK', 'ok'],
     [cas, ':1', 'ok'],
-    [cas, ':0', 'fail "refused": the value was not the expected one'],
-  ])('%j answered with %j is %s', async (operation, reply, expected) => {
-    expect(await outcomes(reply, [operation])).toEqual([expected]);
+    [cas, ':0', startingWith('fail "refused":')],
+  ])('%j answered with %j', async (operation, reply, expected) => {
+    expect(withSnapshot(await outcomes(reply, [operation]))).toEqual([expected]);
   });
 
   test.each([
@@ -92,13 +93,13 @@ describe('operations', () => {
   });
 
   test.each([
-    ['+OK', 'an unexpected reply: "OK"', [cas]],
-    [':7', 'an unexpected reply: 7', [read, write, cas]],
-    ['*0', 'an unexpected reply: []', [read, write, cas]],
-    ['$1\r\nx', 'an unexpected reply: "x"', [write, cas]],
-  ])('a reply that the command cannot have proves nothing about a write: %j', async (reply, error, operations) => {
-    const expected = operations.map(operation => `${operation === read ? 'fail' : 'info'}: ${error}`);
-    expect(await outcomes(reply, operations)).toEqual(expected);
+    ['+OK', [cas]],
+    [':7', [read, write, cas]],
+    ['*0', [read, write, cas]],
+    ['$1\r\nx', [write, cas]],
+  ])('a reply that the command cannot have proves nothing about a write: %j', async (reply, operations) => {
+    const expected = operations.map(operation => startingWith(operation === read ? 'fail:' : 'info:'));
+    expect(withSnapshot(await outcomes(reply, operations))).toEqual(expected);
   });
 
   test('a value that is not JSON is returned as it is', async () => {
@@ -172,12 +173,12 @@ describe('error replies', () => {
 
 describe('a connection that is lost', () => {
   test.each([
-    ['close', 'closed by the server (EOF)'],
-    ['reset', 'connection lost (ECONNRESET)'],
-    ['what is this\r\n', 'not RESP2: "what is this"'],
-    [['$5\r\n1'], 'closed by the client'],
-    ['hang', 'closed by the client'],
-  ] as const)('by %j while an answer is awaited: info for a write, fail for a read', async (deed, reason) => {
+    ['close', false],
+    ['reset', false],
+    ['what is this\r\n', false],
+    [['$5\r\n1'], true],
+    ['hang', true],
+  ] as const)('by %j while an answer is awaited: info for a write, fail for a read', async (deed, clientCloses) => {
     const ends: string[] = [];
     for (const operation of [write, cas, read]) {
       const { client, server } = await served({ answer: () => deed });
@@ -185,10 +186,10 @@ describe('a connection that is lost', () => {
         client.invoke({ key: null, value: null, ...operation }, { signal: new AbortController().signal }),
       );
       await expect.poll(() => server.heard.length, patience).toBe(1);
-      if (reason === 'closed by the client') await client[Symbol.asyncDispose]();
+      if (clientCloses) await client[Symbol.asyncDispose]();
       ends.push(await end);
     }
-    expect(ends).toEqual([`info: ${reason}`, `info: ${reason}`, `fail: ${reason}`]);
+    expect(withSnapshot(ends)).toEqual([startingWith('info:'), startingWith('info:'), startingWith('fail:')]);
   });
 
   test('between two operations is opened again before the next, and nothing is sent twice', async () => {
@@ -204,13 +205,13 @@ describe('a connection that is lost', () => {
     expect(await outcome(client, write)).toBe('ok');
     await server.hangUp();
     await server.stop();
-    expect(await outcome(client, write)).toBe('fail: could not connect: connect ECONNREFUSED HOST');
+    expect(withSnapshot(await outcome(client, write))).toEqual(startingWith('fail:', 'ECONNREFUSED'));
   });
 
   test('is not opened again after the client was closed', async () => {
     const { client, server } = await served({ answer: () => '+OK' });
     await client[Symbol.asyncDispose]();
-    expect(await outcome(client, write)).toBe('fail: closed by the client');
+    expect(withSnapshot(await outcome(client, write))).toEqual(startingWith('fail:'));
     expect(server.heard).toEqual([]);
   });
 });
@@ -221,21 +222,21 @@ describe('a write that replicas must confirm', () => {
   test.each([
     [':1', 'ok'],
     [':2', 'ok'],
-    [':0', 'info: written, and not confirmed: 0 of 1 replicas within 500 ms'],
-    ['-UNBLOCKED force unblock', 'info: written, and not confirmed: UNBLOCKED force unblock'],
-    ['-ERR WAIT cannot be used', 'info: written, and not confirmed: ERR WAIT cannot be used'],
-    ['close', 'info: written, and not confirmed: closed by the server (EOF)'],
-    ['reset', 'info: written, and not confirmed: connection lost (ECONNRESET)'],
-  ] as const)('and WAIT is answered with %j: %s', async (reply, expected) => {
+    [':0', startingWith('info:', '0', '1', '500 ms')],
+    ['-UNBLOCKED force unblock', startingWith('info:', 'UNBLOCKED')],
+    ['-ERR WAIT cannot be used', startingWith('info:', 'WAIT')],
+    ['close', startingWith('info:', 'EOF')],
+    ['reset', startingWith('info:', 'ECONNRESET')],
+  ] as const)('and WAIT is answered with %j', async (reply, expected) => {
     const { client, server } = await served(confirming(reply), { workload: 'g-set', wait: 1 });
-    expect(await outcome(client, { f: 'add', value: 7 })).toBe(expected);
+    expect(withSnapshot(await outcome(client, { f: 'add', value: 7 }))).toEqual(expected);
     expect(server.heard).toEqual(['1 SADD ordeal:set 7', '1 WAIT 1 500']);
   });
 
   test('does not wait when nothing was written', async () => {
     const script: Script = { answer: ([name]) => (name === 'EVAL' ? ':0' : name === 'GET' ? '$-1' : '-READONLY no') };
     const { client, server } = await served(script, { wait: 1 });
-    expect(await outcome(client, cas)).toBe('fail "refused": the value was not the expected one');
+    expect(withSnapshot(await outcome(client, cas))).toEqual(startingWith('fail "refused":'));
     expect(await outcome(client, read)).toBe('ok null');
     expect(await outcome(client, write)).toBe('fail: READONLY no');
     expect(server.heard.filter(command => command.includes('WAIT'))).toEqual([]);

@@ -2,6 +2,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Client } from '../../../src/client/client.ts';
 import { redisClusterProtocol } from '../../../src/client/redis/redis-cluster.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { type Asked, outcome } from '../outcome.ts';
 import { type Deed, type ScriptedServer, scriptedServer } from './scripted-server.ts';
 import { connect } from './servers.ts';
@@ -98,7 +99,7 @@ test('a node that does not answer for a key is left, and the own node is asked w
   expect(await outcome(client, write)).toBe('ok');
   await servers['n2:6379']?.hangUp();
   await servers['n2:6379']?.stop();
-  expect(await outcomes(client, write, write)).toEqual(['fail: could not connect: connect ECONNREFUSED HOST', 'ok']);
+  expect(withSnapshot(await outcomes(client, write, write))).toEqual([startingWith('fail:', 'ECONNREFUSED'), 'ok']);
   expect(heard).toEqual(['n1 SET', 'n2 SET', 'n1 SET', 'n3 SET']);
 });
 

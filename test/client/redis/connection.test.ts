@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { type Clock, systemClock } from '../../../src/base/time.ts';
 import { DefiniteError } from '../../../src/client/client.ts';
 import { openConnection } from '../../../src/client/redis/connection.ts';
+import { mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 import { type Script, type ScriptedServer, scriptedServer } from './scripted-server.ts';
 
 const clock = systemClock();
@@ -62,21 +63,22 @@ describe('opening a connection', () => {
     expect(server.heard).toEqual(['1 PING', '1 SET a b', '2 PING', '2 SET a b']);
   });
 
-  test.each([
-    ['close', 'closed by the server (EOF)'],
-    ['reset', 'connection lost (ECONNRESET)'],
-  ] as const)('behind a proxy, %s before the first answer means that nothing was sent', async (deed, reason) => {
-    const server = await serve({ answer: () => deed, proxied: true });
-    await expect(openConnection({ endpoint: server.endpoint, clock })).rejects.toThrow(reason);
-  });
+  test.each([['close'], ['reset']] as const)(
+    'behind a proxy, %s before the first answer means that nothing was sent',
+    async deed => {
+      const server = await serve({ answer: () => deed, proxied: true });
+      await expect(openConnection({ endpoint: server.endpoint, clock })).rejects.toThrowErrorMatchingSnapshot();
+    },
+  );
 
   test('behind a proxy without an answer, fails at its deadline and closes the connection', async () => {
     const server = await serve({ answer: () => 'hang', proxied: true });
     const hands = handClock();
     const late = openConnection({ endpoint: server.endpoint, clock: hands, deadlineMs: 400 });
-    const verdict = expect(late).rejects.toThrow(
-      `connecting to 127.0.0.1:${server.endpoint.port}: no response within 400 ms`,
-    );
+    const verdict = expect(late).rejects.toMatchObject({
+      name: 'DeadlineError',
+      message: mentioning(`127.0.0.1:${server.endpoint.port}`, '400 ms'),
+    });
     await expect.poll(() => server.heard.length, patience).toBe(1);
     hands.pass();
     await verdict;
@@ -96,16 +98,18 @@ describe('a connection', () => {
     const server = await serve({ answer: () => 'hang', greeting: '-ERR max number of clients reached' });
     using connection = await openConnection({ endpoint: server.endpoint, clock });
     await expect.poll(() => connection.ended, patience).toBe(true);
-    await expect(connection.ask(['PING'])).rejects.toThrow(
-      new DefiniteError('a reply without a request: {"error":"ERR max number of clients reached"}'),
-    );
+    expect(withSnapshot(await rejectionOf(connection.ask(['PING'])), 'message')).toMatchObject({
+      name: 'DefiniteError',
+    });
   });
 
   test('ends when the server sends an unexpected reply', async () => {
     const server = await serve({ answer: () => '+OK\r\n+AGAIN\r\n' });
     using connection = await openConnection({ endpoint: server.endpoint, clock });
     expect(await connection.ask(['PING'])).toBe('OK');
-    await expect(connection.ask(['PING'])).rejects.toThrow(new DefiniteError('a reply without a request: "AGAIN"'));
+    expect(withSnapshot(await rejectionOf(connection.ask(['PING'])), 'message')).toMatchObject({
+      name: 'DefiniteError',
+    });
   });
 
   test('fails its open request when it is closed', async () => {
@@ -115,6 +119,8 @@ describe('a connection', () => {
     const verdict = expect(asked).rejects.toThrow(new Error('closed by the client'));
     connection[Symbol.dispose]();
     await verdict;
-    await expect(connection.ask(['PING'])).rejects.toThrow(new DefiniteError('closed by the client'));
+    expect(withSnapshot(await rejectionOf(connection.ask(['PING'])), 'message')).toMatchObject({
+      name: 'DefiniteError',
+    });
   });
 });

@@ -66,15 +66,13 @@ describe('replies', () => {
     expect(parsed('_\r\n~0\r\n~2\r\n+a\r\n_\r\n')).toEqual([null, [], ['a', null]]);
   });
 
-  test.each([
-    ['HTTP/1.1 400 Bad Request\r\n', 'not RESP2: "HTTP/1.1 400 Bad Request"'],
-    [':1.5\r\n', 'not RESP2: the number "1.5"'],
-    ['$-2\r\n', 'not RESP2: a length of -2'],
-    ['*x\r\n', 'not RESP2: the number "x"'],
-    ['$1\r\nab\r\n', 'not RESP2: a bulk string is longer than announced'],
-  ])('%j is refused', (bytes, message) => {
-    expect(() => parsed(bytes)).toThrow(new ProtocolError(message));
-  });
+  test.each([['HTTP/1.1 400 Bad Request\r\n'], [':1.5\r\n'], ['$-2\r\n'], ['*x\r\n'], ['$1\r\nab\r\n']])(
+    '%j is refused',
+    bytes => {
+      expect(() => parsed(bytes)).toThrow(ProtocolError);
+      expect(() => parsed(bytes)).toThrowErrorMatchingSnapshot();
+    },
+  );
 });
 
 describe('commands', () => {

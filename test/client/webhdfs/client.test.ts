@@ -3,6 +3,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { dataNodesMissing, webHdfsProtocol } from '../../../src/client/webhdfs/webhdfs.ts';
+import { anyMessage, mentioning, startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Answer, type ScriptedServer, scriptedServer } from '../http-server.ts';
 import { type Asked, outcome } from '../outcome.ts';
@@ -51,17 +52,12 @@ describe('a client that writes and renames', () => {
     ['shows an empty file as it is', read, [redirect(), [200, '']], 'ok ""'],
     ['reads null where there is no file', read, [thrown('FileNotFound', 404)], 'ok null'],
     ['does not take every 404 for a missing file', read, [[404, '<html>']], 'fail: HTTP 404'],
-    [
-      'follows no redirect out of the cluster',
-      read,
-      [redirect('far')],
-      'fail: redirected to far:9864, which is not a node',
-    ],
+    ['follows no redirect out of the cluster', read, [redirect('far')], startingWith('fail:', 'far:9864')],
     [
       'is refused a name that is taken',
       create,
       [...drafted, thrown('FileAlreadyExists')],
-      'fail "refused": the file exists',
+      startingWith('fail "refused":'),
     ],
     [
       'has failed if the draft has',
@@ -73,7 +69,7 @@ describe('a client that writes and renames', () => {
     ['knows nothing after another error of the rename', write, [...drafted, thrown('IO')], 'info: IOException: why'],
     ['knows nothing if the rename is not answered', write, [...drafted, 'reset'], 'info: read ECONNRESET'],
   ])('%s', async (_, asked, answers, told) => {
-    expect((await ask(asked, answers)).told).toBe(told);
+    expect(withSnapshot((await ask(asked, answers)).told)).toEqual(told);
   });
 });
 
@@ -84,7 +80,7 @@ describe('a client that writes in place', () => {
       'is refused a file that is being written',
       create,
       [redirect(), thrown('AlreadyBeingCreated')],
-      'fail "refused": the file exists',
+      startingWith('fail "refused":'),
     ],
     ['has failed if it is not redirected', write, ['reset'], 'fail: read ECONNRESET'],
     [
@@ -94,16 +90,16 @@ describe('a client that writes in place', () => {
       'info: SafeModeException: why',
     ],
   ])('%s', async (_, asked, answers, told) => {
-    expect((await ask(asked, answers, { writes: 'in-place' })).told).toBe(told);
+    expect(withSnapshot((await ask(asked, answers, { writes: 'in-place' })).told)).toEqual(told);
   });
 });
 
 test.each([
   [{}, null],
-  [{ NumStaleDataNodes: 1 }, 'the NameNode hears from 1 of 2 DataNodes'],
-  [{ FSState: 'safeMode' }, 'the NameNode is in safe mode: it misses blocks, or room on its disk'],
+  [{ NumStaleDataNodes: 1 }, mentioning('1', '2')],
+  [{ FSState: 'safeMode' }, anyMessage],
 ])('the cluster is complete when all DataNodes are heard and writes are accepted: %j', async (state, missing) => {
   const beans = [{ NumLiveDataNodes: 2, NumStaleDataNodes: 0, FSState: 'Operational', ...state }];
   await using server = await scriptedServer([200, JSON.stringify({ beans })]);
-  expect(await dataNodesMissing(contextAt(server))).toBe(missing);
+  expect(withSnapshot(await dataNodesMissing(contextAt(server)))).toEqual(missing);
 });

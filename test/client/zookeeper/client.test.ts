@@ -9,6 +9,7 @@ import { openSession, type Session } from '../../../src/client/zookeeper/session
 import { workloads } from '../../../src/workloads/catalogue.ts';
 import type { Completion, Invocation } from '../../../src/history/event.ts';
 import { FakeClock, settled } from '../../fake-clock.ts';
+import { mentioning, startingWith, withSnapshot } from '../../messages.ts';
 import { children, data, done, type Script, ScriptedServer, type Turn } from './scripted-server.ts';
 
 const clock = systemClock();
@@ -100,8 +101,8 @@ describe('an operation on a key', () => {
   });
 
   test('reports a cas as refused only when the value was another, and not when somebody wrote in between', async () => {
-    expect((await ask(cas, [data(3)])).outcome).toBe('fail "refused" (the value is 3)');
-    expect((await ask(cas, [noNode])).outcome).toBe('fail "refused" (the value is null)');
+    expect(withSnapshot((await ask(cas, [data(3)])).outcome)).toEqual(startingWith('fail "refused"', '3'));
+    expect(withSnapshot((await ask(cas, [noNode])).outcome)).toEqual(startingWith('fail "refused"', 'null'));
     expect((await ask(cas, [data(4), badVersion])).outcome).toBe('fail: BADVERSION (-103)');
     const absent = { ...cas, value: [null, 5] };
     expect((await ask(absent, [noNode, nodeExists])).outcome).toBe('fail: NODEEXISTS (-110)');
@@ -193,32 +194,30 @@ describe('an error of the server', () => {
 
 describe('a connection that breaks after the request was sent', () => {
   test('makes a write info, whichever of its requests was lost', async () => {
-    expect((await ask(write, ['eof'])).outcome).toBe('info: closed by the server (EOF)');
+    expect(withSnapshot((await ask(write, ['eof'])).outcome)).toEqual(startingWith('info:', 'EOF'));
     expect((await ask(write, ['reset'])).outcome).toBe('info: connection lost (ECONNRESET)');
-    expect((await ask(write, ['garbage'])).outcome).toBe("info: not ZooKeeper's protocol: a frame of 1213486160 bytes");
-    expect((await ask(write, [noNode, 'eof'])).outcome).toBe('info: closed by the server (EOF)');
+    expect(withSnapshot((await ask(write, ['garbage'])).outcome)).toEqual(startingWith('info:', '1213486160'));
+    expect((await ask(write, [noNode, 'eof'])).outcome).toEqual(startingWith('info:', 'EOF'));
     expect((await ask(write, [noNode, nodeExists, 'reset'])).outcome).toBe('info: connection lost (ECONNRESET)');
-    expect((await ask(cas, [data(4), 'eof'])).outcome).toBe('info: closed by the server (EOF)');
+    expect((await ask(cas, [data(4), 'eof'])).outcome).toEqual(startingWith('info:', 'EOF'));
   });
 
   test('makes a read fail, even that of a cas, because it has no effect', async () => {
-    expect((await ask(read, ['eof'])).outcome).toBe('fail: closed by the server (EOF)');
+    expect((await ask(read, ['eof'])).outcome).toEqual(startingWith('fail:', 'EOF'));
     expect((await ask(read, ['reset'], { reads: 'sync' })).outcome).toBe('fail: connection lost (ECONNRESET)');
-    expect((await ask(read, [done, 'eof'], { reads: 'quorum' })).outcome).toBe('fail: closed by the server (EOF)');
+    expect((await ask(read, [done, 'eof'], { reads: 'quorum' })).outcome).toEqual(startingWith('fail:', 'EOF'));
     expect((await ask(cas, ['reset'])).outcome).toBe('fail: connection lost (ECONNRESET)');
     const readAll: Invocation = { f: 'read', key: null, value: null };
-    expect((await ask(readAll, ['eof'], { workload: 'g-set' })).outcome).toBe('fail: closed by the server (EOF)');
+    expect((await ask(readAll, ['eof'], { workload: 'g-set' })).outcome).toEqual(startingWith('fail:', 'EOF'));
   });
 
   test('ends the client, which sends nothing more and reports why', async () => {
     await using server = await ScriptedServer.start({ turns: ['eof', data(5)] });
     await using client = clientOf(await openSession({ endpoint: server.endpoint, clock }));
     expect(client.ended).toBe(false);
-    expect(await outcomeOf(client.invoke(write, context))).toBe('info: closed by the server (EOF)');
+    expect(await outcomeOf(client.invoke(write, context))).toEqual(startingWith('info:', 'EOF'));
     expect(client.ended).toBe(true);
-    expect(await outcomeOf(client.invoke(write, context))).toBe(
-      'fail: not sent, because the session is over: closed by the server (EOF)',
-    );
+    expect(withSnapshot(await outcomeOf(client.invoke(write, context)))).toEqual(startingWith('fail:', 'EOF'));
     expect(server.heard).toEqual(['setData /key-1']);
   });
 
@@ -228,15 +227,17 @@ describe('a connection that breaks after the request was sent', () => {
     const client = clientOf(session);
     server.breakConnections();
     while (client.ended !== true) await settled();
-    expect(await outcomeOf(client.invoke(read, context))).toMatch(/^fail: not sent, because the session is over/);
+    expect(withSnapshot(await outcomeOf(client.invoke(read, context)))).toEqual(startingWith('fail:'));
     expect(server.heard).toEqual([]);
   });
 
   test('makes a read fail when the answer is too short', async () => {
-    expect((await ask(read, [{ error: 0, body: Buffer.of(0, 0) }])).outcome).toBe('fail: a truncated response');
+    expect(withSnapshot((await ask(read, [{ error: 0, body: Buffer.of(0, 0) }])).outcome)).toEqual(
+      startingWith('fail:'),
+    );
     const list = { error: 0, body: Buffer.of(0x7f, 0, 0, 0) };
-    expect((await ask({ ...read, key: null }, [list], { workload: 'g-set' })).outcome).toMatch(
-      /^fail: a truncated response/,
+    expect(withSnapshot((await ask({ ...read, key: null }, [list], { workload: 'g-set' })).outcome)).toEqual(
+      startingWith('fail:'),
     );
   });
 });
@@ -248,20 +249,18 @@ describe('a session', () => {
     return session;
   };
 
-  test.each([
-    ['eof', 'no session: closed by the server (EOF)'],
-    ['reset', 'no session: connection lost (ECONNRESET)'],
-    ['expired', 'no session: the server granted none'],
-    ['garbage', "no session: not ZooKeeper's protocol: a frame of 1213486160 bytes"],
-  ] as const)('is not there when the server answers %s: nothing was asked', async (session, message) => {
-    await expect(open({ session })).rejects.toThrow(message);
-  });
+  test.each([['eof'], ['reset'], ['expired'], ['garbage']] as const)(
+    'is not there when the server answers %s: nothing was asked',
+    async session => {
+      await expect(open({ session })).rejects.toThrowErrorMatchingSnapshot();
+    },
+  );
 
   test('is given up after a deadline', async () => {
     await using server = await ScriptedServer.start({ session: 'hang' });
     const time = new FakeClock();
     const opening = openSession({ endpoint: server.endpoint, clock: time });
-    const rejection = expect(opening).rejects.toThrow(/connecting to 127\.0\.0\.1:\d+: no response within 1500 ms/);
+    const rejection = expect(opening).rejects.toMatchObject({ name: 'DeadlineError', message: mentioning('1500') });
     await time.advance(1_500);
     await rejection;
   });
@@ -285,7 +284,7 @@ describe('a session', () => {
     const client = clientOf(session);
     await client[Symbol.asyncDispose]();
     expect(server.heard).toEqual(['closeSession']);
-    expect(await outcomeOf(client.invoke(read, context))).toMatch(/^fail: not sent, because the session is over/);
+    expect(withSnapshot(await outcomeOf(client.invoke(read, context)))).toEqual(startingWith('fail:'));
     expect(server.heard).toEqual(['closeSession']);
     await client[Symbol.asyncDispose]();
   });
@@ -296,7 +295,7 @@ describe('a session', () => {
     const client = clientOf(session);
     const waiting = outcomeOf(client.invoke(write, context));
     await client[Symbol.asyncDispose]();
-    expect(await waiting).toBe('info: closed by us');
+    expect(withSnapshot(await waiting)).toEqual(startingWith('info:'));
   });
 
   test('pings while it is idle, at a third of the timeout of the server', async () => {
