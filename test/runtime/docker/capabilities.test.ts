@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Capability } from '../../../src/runtime/cluster.ts';
 import { clusterCapabilities } from '../../../src/runtime/docker/capabilities.ts';
+import { anyMessage, mentioning, withSnapshot } from '../../messages.ts';
 
 test('what is missing has a reason, and the overlay is named where it would help', () => {
   const kernel = {
@@ -22,24 +23,22 @@ test('what is missing has a reason, and the overlay is named where it would help
     );
   const always = {
     kill: 'it never returns',
-    disk: 'the store has no data folder on a volume of its own',
-    wipe: 'the store has no data folder on a volume of its own',
-    stall:
-      'it needs a Docker Engine on this machine, ordeal as root, and a store with a data folder on a volume of its own',
-    power:
-      'it needs a Docker Engine on this machine, ordeal as root, and a store with a data folder on a volume of its own',
-    upgrade: 'no other version is known: choose one with upgrade-to',
+    disk: anyMessage,
+    wipe: anyMessage,
+    stall: mentioning('root'),
+    power: mentioning('root'),
+    upgrade: mentioning('upgrade-to'),
     members: expect.stringContaining('membership'),
-    backup: 'the system does not define a backup procedure or a data directory',
+    backup: mentioning('backup'),
     clock: expect.stringContaining('faketime'),
-    'move-shards': 'the store has no shards, or ordeal cannot move them',
+    'move-shards': mentioning('shards'),
   };
-  expect(reasons(false)).toEqual({
+  expect(withSnapshot(reasons(false))).toEqual({
     ...always,
-    delay: 'this kernel says: no netem; available with --network overlay',
-    duplicate: 'available with --network overlay',
-    reorder: 'available with --network overlay',
-    corrupt: 'available with --network overlay',
+    delay: mentioning('this kernel says: no netem', '--network overlay'),
+    duplicate: mentioning('--network overlay'),
+    reorder: mentioning('--network overlay'),
+    corrupt: mentioning('--network overlay'),
   });
-  expect(reasons(true)).toEqual(always);
+  expect(withSnapshot(reasons(true))).toEqual(always);
 });

@@ -8,6 +8,7 @@ import { currentContext } from '../../../src/runtime/docker/engine/context.ts';
 import { addressesIn, chooseSubnet, fixedSubnet } from '../../../src/runtime/docker/network/subnet.ts';
 import type { DependencyCondition } from '../../../src/runtime/docker/spec.ts';
 import { type Startable, startInOrder } from '../../../src/runtime/docker/start-order.ts';
+import { mentioning, thrownBy, withSnapshot } from '../../messages.ts';
 
 describe('the subnet of a run', () => {
   test('does not overlap any other subnet, wider or narrower', () => {
@@ -73,7 +74,12 @@ describe('the context of the Docker command line', () => {
 
   test('is refused by its name when it does not exist', () => {
     vi.stubEnv('DOCKER_CONTEXT', 'gone');
-    expect(() => currentContext()).toThrow('there is no Docker context "gone"');
+    expect(
+      withSnapshot(
+        thrownBy(() => currentContext()),
+        'message',
+      ),
+    ).toMatchObject({ code: 'BAD_DOCKER_CONTEXT', message: mentioning('"gone"') });
   });
 });
 

@@ -8,6 +8,7 @@ import { keepSecret } from '../../../src/base/secrets/secrets.ts';
 import { shownPath } from '../../../src/base/shown-path.ts';
 import { systemClock } from '../../../src/base/time.ts';
 import { LocalClientProcesses } from '../../../src/runtime/processes/client-processes.ts';
+import { anyMessage, mentioning, withSnapshot } from '../../messages.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-clients-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -38,28 +39,33 @@ async function outcomeOf(...command: readonly string[]) {
 
 test('a line without end is an error', async () => {
   const outcome = await outcomeOf('head', '--bytes=70M', '/dev/zero');
-  expect(outcome).toEqual({ lines: [], error: 'a line is longer than 64 MiB' });
+  expect(withSnapshot(outcome, 'error')).toEqual({ lines: [], error: mentioning('64 MiB') });
 });
 
 test('a client program runs in the given folder, and what it writes to standard error is kept', async () => {
   program('noisy.sh', '#!/bin/sh\necho "{}"\necho one >&2\necho two >&2\nexit 3\n');
-  expect(await outcomeOf('./noisy.sh')).toEqual({
+  expect(withSnapshot(await outcomeOf('./noisy.sh'), 'story')).toEqual({
     lines: ['{}'],
-    story: 'it exited with code 3; on standard error it wrote:\none\ntwo',
+    story: mentioning('3'),
     files: ['client-3.log: one\ntwo\n'],
   });
-  expect(await outcomeOf('sh', '-c', 'printf last')).toEqual({
+  expect(withSnapshot(await outcomeOf('sh', '-c', 'printf last'), 'story')).toEqual({
     lines: ['last'],
-    story: 'it exited with code 0; on standard error it wrote nothing',
+    story: mentioning('0'),
     files: [],
   });
 });
 
 test('a client program may print secrets: its log has their names', async () => {
   using _secret = keepSecret('PASSWORD', 'hunter2');
-  expect(await outcomeOf('sh', '-c', 'printf "login hun" >&2; sleep 0.1; echo ter2 >&2; printf hunter2 >&2')).toEqual({
+  expect(
+    withSnapshot(
+      await outcomeOf('sh', '-c', 'printf "login hun" >&2; sleep 0.1; echo ter2 >&2; printf hunter2 >&2'),
+      'story',
+    ),
+  ).toEqual({
     lines: [],
-    story: 'it exited with code 0; on standard error it wrote:\nlogin ${PASSWORD}\n${PASSWORD}',
+    story: mentioning('0', '${PASSWORD}', '${PASSWORD}'),
     files: ['client-3.log: login ${PASSWORD}\n${PASSWORD}\n'],
   });
 });
@@ -75,9 +81,9 @@ test('with secrets, a line without end reaches the log while it is written', asy
 });
 
 test('a line that is not in UTF-8 is an error, and no line with other characters', async () => {
-  expect(await outcomeOf('printf', '"\\xc3\\xa4\\xe2\\x80\\xa8"\\n"\\xff"\\n')).toEqual({
+  expect(withSnapshot(await outcomeOf('printf', '"\\xc3\\xa4\\xe2\\x80\\xa8"\\n"\\xff"\\n'), 'error')).toEqual({
     lines: ['"ä\u2028"'],
-    error: 'the response is not valid UTF-8',
+    error: anyMessage,
   });
 });
 
@@ -88,11 +94,11 @@ test('a client program that cannot be started is an error that says what to chan
   for (const file of ['./plain.py', './bad.py', './gone.py', 'plain.py', 'no-such-command']) {
     errors.push((await outcomeOf(file)).error);
   }
-  expect(errors).toEqual([
-    'the client program ./plain.py cannot be started: it is not executable (chmod +x DIR/plain.py)',
-    'the client program ./bad.py cannot be started: the interpreter in its first line (#!) does not exist (install it, or name another one in the command)',
-    'the client program ./gone.py cannot be started: there is no file DIR/gone.py (give a path relative to DIR, or a command that is on the PATH)',
-    'the client program plain.py cannot be started: there is no such command (write ./plain.py for the file in DIR)',
-    'the client program no-such-command cannot be started: there is no such command (give a path relative to DIR, or a command that is on the PATH)',
+  expect(withSnapshot(errors)).toEqual([
+    mentioning('./plain.py', 'DIR/plain.py'),
+    mentioning('./bad.py'),
+    mentioning('./gone.py', 'DIR/gone.py', 'PATH'),
+    mentioning('plain.py', './plain.py'),
+    mentioning('no-such-command', 'PATH'),
   ]);
 });

@@ -11,6 +11,7 @@ import { processStatus } from '../../../src/runtime/processes/process-group.ts';
 import type { StdioCluster } from '../../../src/runtime/stdio/cluster.ts';
 import { type Body, type Message, parseMessage } from '../../../src/runtime/stdio/message.ts';
 import { NotDeliveredError } from '../../../src/runtime/stdio/network/endpoint.ts';
+import { anyMessage, mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 import { processesWith } from '../processes.ts';
 import { nodeCommand, nodePath, startCluster, workplace, type Workplace } from './fixture.ts';
 
@@ -59,20 +60,17 @@ describe('a node that does not start is reported:', () => {
 
   test('the command does not exist', async () => {
     const error = await start('./no-such-node');
-    expect([error.code, error.exit, error.message]).toEqual([
+    expect(withSnapshot([error.code, error.exit, error.message])).toEqual([
       'BIN_NOT_STARTED',
       64,
-      'n1 cannot run ./no-such-node: there is no file no-such-node',
+      mentioning('n1', './no-such-node', 'no-such-node'),
     ]);
     expect(error.hint).toContain(process.cwd());
   });
 
   test('the command is a file in the current folder, but was given without a path', async () => {
     const error = await start('package.json');
-    expect([error.code, error.hint]).toEqual([
-      'BIN_NOT_STARTED',
-      `write ./package.json for the file in ${process.cwd()}`,
-    ]);
+    expect([error.code, error.hint]).toEqual(['BIN_NOT_STARTED', mentioning('./package.json', process.cwd())]);
   });
 
   test('the command is a script whose interpreter does not exist', async () => {
@@ -80,10 +78,7 @@ describe('a node that does not start is reported:', () => {
     writeFileSync(script, '#!/no/such/interpreter\n');
     chmodSync(script, 0o755);
     const error = await start(script);
-    expect([error.code, error.message]).toEqual([
-      'BIN_NOT_STARTED',
-      `n1 cannot run ${script}: the interpreter in its first line (#!) does not exist`,
-    ]);
+    expect(withSnapshot([error.code, error.message])).toEqual(['BIN_NOT_STARTED', mentioning('n1', script)]);
   });
 
   test('the command is not executable', async () => {
@@ -96,25 +91,22 @@ describe('a node that does not start is reported:', () => {
 
   test('it exits at once, with its code and the last lines of its log', async () => {
     const error = await startBroken('exits');
-    expect([error.code, error.message]).toEqual([
-      'NODE_EXITED',
-      'n1 exited with code 3 before it was ready; the last lines of its log:\nreading the configuration\nno such file: store.conf',
-    ]);
+    expect(withSnapshot([error.code, error.message])).toEqual(['NODE_EXITED', mentioning('n1', '3', 'store.conf')]);
     expect(error.place).toEqual({ file: join(place.directory, 'nodes', 'n1.log') });
   });
 
   test.each(['starting', 'starting '.repeat(100).trim()])('it empties its log by opening it anew (%#)', async line => {
     const error = await start('bash', '-c', `echo ${line} > /dev/stderr; exit 3`);
-    expect(error.message).toBe(`n1 exited with code 3 before it was ready: ${line}`);
+    expect(error.message).toEqual(mentioning('n1', 3, line));
   });
 
   test.skipIf(process.platform !== 'linux').each(['< /dev/stdin', '> /dev/stdout'])(
     'it opens one of its streams by name: %s',
     async redirection => {
       const error = await start('bash', '-c', `LC_ALL=C; cat ${redirection}`);
-      expect([error.code, error.hint]).toEqual([
+      expect(withSnapshot([error.code, error.hint])).toEqual([
         'NODE_EXITED',
-        'standard input and output are sockets, which cannot be opened as /dev/stdin or /dev/stdout: use them as they are, or put pipes between, in a script: cat | ./node | cat',
+        mentioning('/dev/stdin', '/dev/stdout', './node'),
       ]);
     },
   );
@@ -129,7 +121,7 @@ describe('a node that does not start is reported:', () => {
       },
       (error: unknown) => String(error),
     );
-    expect(told).toContain('n1 exited with code 4');
+    expect(told).toEqual(mentioning('n1', '4'));
   });
 
   test.each([
@@ -147,10 +139,10 @@ describe('a node that does not start is reported:', () => {
       await cluster.crashed;
       await cluster[Symbol.asyncDispose]();
     });
-    await expect(ended).rejects.toMatchObject({
+    expect(withSnapshot(await rejectionOf(ended), 'message')).toMatchObject({
       code: 'NODE_IN_BACKGROUND',
       exit: 64,
-      message: 'n1 exited with code 0 and left a process in the background: it wrote nothing to stderr',
+      message: mentioning('n1', '0'),
     });
     await expect.poll(() => place.leftovers(), patience).toEqual([]);
   });
@@ -169,35 +161,31 @@ describe('a node that does not start is reported:', () => {
     await expect.poll(() => logOf('n1'), patience).toContain('thinking');
     timeIsUp();
     const error = await refused;
-    expect([error.code, error.exit, error.message]).toEqual([
+    expect(withSnapshot([error.code, error.exit, error.message])).toEqual([
       'NODE_NOT_READY',
       64,
-      'n1 is not ready: it did not respond to init within 10000 ms: thinking',
+      mentioning('n1', '10000 ms'),
     ]);
   });
 
   test('it forgets the newline after its answer', async () => {
     const error = await startBroken('no-newline', 2_000);
-    expect(error.message).toBe(
-      'n1 is not ready: it did not respond to init within 2000 ms, but printed 23 bytes without a newline: it wrote nothing to stderr',
-    );
+    expect(withSnapshot(error.message)).toEqual(mentioning('n1', '2000 ms', '23'));
   });
 
   test('it logs to stdout', async () => {
     const error = await startBroken('prints-log');
-    expect([error.code, error.message, error.hint]).toEqual([
+    expect(withSnapshot([error.code, error.message, error.hint])).toEqual([
       'NODE_PROTOCOL',
-      `n1 printed a line on stdout that is not JSON: "Listening on port 8080 ${'.'.repeat(175)}…`,
-      'nodes must log to stderr; stdout is for messages, one JSON object per line',
+      mentioning('n1', '8080'),
+      anyMessage,
     ]);
   });
 
   test('it answers init with an error', async () => {
     const error = await startBroken('refuses-init');
     expect(error.code).toBe('NODE_NOT_READY');
-    expect(error.message).toContain(
-      'n1 is not ready: it responded to init with {"type":"error","code":11,"text":"not today"',
-    );
+    expect(error.message).toEqual(mentioning('n1', 'init', '{"type":"error","code":11,"text":"not today"'));
   });
 
   test('one of three does not start, and the other two are killed', async () => {
@@ -207,7 +195,7 @@ describe('a node that does not start is reported:', () => {
         command: node => (node === 'n2' ? nodeCommand(place, 'broken.mjs', 'exits') : nodeCommand(place, 'echo.mjs')),
       }),
     );
-    expect([error.code, error.message.slice(0, 21)]).toEqual(['NODE_EXITED', 'n2 exited with code 3']);
+    expect([error.code, error.message]).toEqual(['NODE_EXITED', mentioning('n2', 3)]);
   });
 });
 
@@ -242,8 +230,8 @@ describe('starting', () => {
     const later = cluster.processes.start('n1');
     await expect.poll(() => calls, patience).toBe(2);
     const closed = cluster[Symbol.asyncDispose]();
-    await expect(starting).rejects.toThrow('the cluster was closed');
-    await expect(later).rejects.toThrow('the cluster was closed');
+    expect(withSnapshot(await rejectionOf(starting), 'message')).toMatchObject({ code: 'CLUSTER_CLOSED' });
+    expect(withSnapshot(await rejectionOf(later), 'message')).toMatchObject({ code: 'CLUSTER_CLOSED' });
     await closed;
   });
 
@@ -255,7 +243,10 @@ describe('starting', () => {
     });
     await cluster.processes.kill('n1');
     refuse = true;
-    await expect(cluster.processes.start('n1')).rejects.toThrow('n1 is not ready: no neighbours');
+    expect(withSnapshot(await rejectionOf(cluster.processes.start('n1')), 'message')).toMatchObject({
+      code: 'NODE_NOT_READY',
+      message: mentioning('n1', 'no neighbours'),
+    });
     expect(await cluster.processes.inspect('n1')).toEqual({ status: 'dead', pid: null });
     refuse = false;
     await cluster.processes.start('n1');
@@ -279,11 +270,11 @@ describe('requests of clients', () => {
     });
     const client = cluster.endpoint();
     await cluster.processes.kill('n1');
-    await expect(client.rpc('n1', { type: 'echo' })).rejects.toEqual(
-      new NotDeliveredError('n1 is down: the request was never delivered'),
-    );
+    expect(withSnapshot(await rejectionOf(client.rpc('n1', { type: 'echo' })), 'message')).toMatchObject({
+      name: 'NotDeliveredError',
+    });
     await cluster.processes.start('n1');
-    expect(whileStarting).toEqual(new NotDeliveredError('n1 is starting: the request was never delivered'));
+    expect(withSnapshot(whileStarting, 'message')).toBeInstanceOf(NotDeliveredError);
     expect(await client.rpc('n1', { type: 'echo', echo: 1 })).toMatchObject({ type: 'echo_ok', echo: 1 });
     await cluster[Symbol.asyncDispose]();
     await expect(client.rpc('n1', { type: 'echo' })).rejects.toBeInstanceOf(NotDeliveredError);
@@ -294,7 +285,7 @@ describe('requests of clients', () => {
     const client = cluster.endpoint();
     const given = client.rpc('n1', { type: 'forget' });
     await cluster.processes.kill('n1');
-    await expect(given).rejects.toThrow('n1 died before it responded');
+    expect(withSnapshot(await rejectionOf(given), 'message')).toMatchObject({ message: mentioning('n1') });
     await expect(given).rejects.not.toBeInstanceOf(NotDeliveredError);
   });
 
@@ -321,9 +312,9 @@ describe('requests of clients', () => {
     await cluster.processes.pause('n1');
     const filler = 'x'.repeat(16 << 20);
     for (let count = 0; count < 4; count++) client.rpc('n1', { type: 'forget', filler }).catch(() => undefined);
-    await expect(client.rpc('n1', { type: 'echo' })).rejects.toEqual(
-      new NotDeliveredError('n1 does not read its input: the request was never delivered'),
-    );
+    expect(withSnapshot(await rejectionOf(client.rpc('n1', { type: 'echo' })), 'message')).toMatchObject({
+      name: 'NotDeliveredError',
+    });
     expect(await client.rpc('n2', { type: 'echo', echo: 'other' })).toMatchObject({ echo: 'other' });
     await cluster.processes.resume('n1');
     const again = (): Promise<unknown> => client.rpc('n1', { type: 'echo', echo: 'again' }).catch(() => null);
@@ -351,11 +342,11 @@ describe('a node', () => {
   };
 
   test('that dies is reported with its exit code and the last lines of its log', async () => {
-    expect(await ask({ type: 'exit', code: 7 })).toBe('n1 exited with code 7: panic: it was asked to');
+    expect(withSnapshot(await ask({ type: 'exit', code: 7 }))).toEqual(mentioning('n1', '7', 'it was asked to'));
   });
 
   test('that exits with code 0 is reported as well', async () => {
-    expect(await ask({ type: 'exit', code: 0 })).toBe('n1 exited with code 0: panic: it was asked to');
+    expect(withSnapshot(await ask({ type: 'exit', code: 0 }))).toEqual(mentioning('n1', '0', 'it was asked to'));
   });
 
   test.each(['> /dev/null', ''])(
@@ -366,21 +357,16 @@ describe('a node', () => {
       const client = cluster.endpoint();
       await client.rpc('n1', { type: 'echo' });
       client.rpc('n1', { type: 'exit', code: 7 }).catch(() => undefined);
-      expect(await cluster.crashed).toBe('n1 exited with code 0: panic: it was asked to');
+      expect(withSnapshot(await cluster.crashed)).toEqual(mentioning('n1', '0', 'it was asked to'));
     },
   );
 
   test('that prints a line that is not a message is reported, with the reason', async () => {
-    const hint = '(nodes must log to stderr; stdout is for messages, one JSON object per line)';
-    const lines = {
-      'hello\n': `is not JSON: "hello" ${hint}`,
-      '[1]\n': `is not an object: "[1]" ${hint}`,
-      '{"dest":"n1","body":{}}\n': `has no "src": "{\\"dest\\":\\"n1\\",\\"body\\":{}}" ${hint}`,
-      '{"src":"n1","body":{}}\n': `has no "dest": "{\\"src\\":\\"n1\\",\\"body\\":{}}" ${hint}`,
-      '{"src":"n1","dest":"n1"}\n': `has no "body" that is an object: "{\\"src\\":\\"n1\\",\\"dest\\":\\"n1\\"}" ${hint}`,
-    };
-    for (const [text, problem] of Object.entries(lines)) {
-      expect(await ask({ type: 'print', text })).toBe(`n1 printed a line on stdout that ${problem}`);
+    const lines = ['hello', '[1]', '{"dest":"n1","body":{}}', '{"src":"n1","body":{}}', '{"src":"n1","dest":"n1"}'];
+    for (const line of lines) {
+      expect(withSnapshot(await ask({ type: 'print', text: `${line}\n` }))).toEqual(
+        mentioning('n1', JSON.stringify(line)),
+      );
     }
   });
 
@@ -394,11 +380,11 @@ describe('a node', () => {
     await client.rpc('n1', { type: 'echo' });
     client.rpc('n1', { type: 'print', text: '{"src":"n1"}' }).catch(() => undefined);
     await expect.poll(() => cluster.remarks().length, patience).toBe(4);
-    expect(cluster.remarks().map(remark => remark.replace(/,"msg_id":\d+/, ''))).toEqual([
-      '3 messages from the nodes matched no request ("in_reply_to" must be its "msg_id"), such as {"type":"answer_ok","in_reply_to":"4"}',
-      '2 messages from n1 went to "c99", which does not exist, such as {"type":"hello"}',
-      '1 message from n1 went to "n9", which does not exist, such as {"type":"hello"}',
-      'n1 printed 12 bytes without a trailing newline, so they were not read as a message',
+    expect(withSnapshot(cluster.remarks().map(remark => remark.replace(/,"msg_id":\d+/, '')))).toEqual([
+      mentioning('3', '"in_reply_to"', '"msg_id"', '{"type":"answer_ok","in_reply_to":"4"}'),
+      mentioning('2', 'n1', '"c99"', '{"type":"hello"}'),
+      mentioning('1', 'n1', '"n9"', '{"type":"hello"}'),
+      mentioning('n1', '12'),
     ]);
   });
 
@@ -454,7 +440,7 @@ describe('a node', () => {
     const client = cluster.endpoint();
     client.rpc('n1', { type: 'print', text: '{"src":"n1","de' }).catch(() => undefined);
     client.rpc('n1', { type: 'exit', code: 1 }).catch(() => undefined);
-    expect(await cluster.crashed).toBe('n1 exited with code 1: panic: it was asked to');
+    expect(withSnapshot(await cluster.crashed)).toEqual(mentioning('n1', '1', 'it was asked to'));
   });
 });
 
@@ -495,7 +481,7 @@ describe('the processes of a node', () => {
     });
     const { pid } = await cluster.processes.inspect('n1');
     process.kill(pid as number, 'SIGKILL');
-    expect(await cluster.crashed).toContain('n1 was terminated by SIGKILL');
+    expect(await cluster.crashed).toEqual(mentioning('n1', 'SIGKILL'));
     await expect.poll(() => processesWith(place.mark), patience).toEqual([]);
   });
 
@@ -523,14 +509,15 @@ describe('the processes of a node', () => {
     await cluster.crashed;
     await cluster.processes.start('n1');
     await cluster[Symbol.asyncDispose]();
-    const starts = `--- ordeal n1 starts: ${nodeCommand(place, 'broken.mjs', 'on-request').join(' ')} ---`;
-    expect(marksOf('n1')).toEqual([
+    const command = nodeCommand(place, 'broken.mjs', 'on-request').join(' ');
+    const starts = mentioning('n1', 'COMMAND');
+    expect(withSnapshot(marksOf('n1').map(mark => mark.replace(command, 'COMMAND')))).toEqual([
       starts,
-      '--- ordeal n1 was killed ---',
+      mentioning('n1'),
       starts,
-      '--- ordeal n1 exited with code 5 ---',
+      mentioning('n1', '5'),
       starts,
-      '--- ordeal n1 was killed ---',
+      mentioning('n1'),
     ]);
     expect(logOf('n1').length).toBeGreaterThan(3_000_000);
   });

@@ -41,5 +41,7 @@ test.each(['a]', '\\[a]', 'a[\\]]', '[a]]'])('the rule %s has a bracket that sta
 
 test('a rule that cannot be read is refused, because it may guard a secret', () => {
   expect(() => ignoredBy('[a')).toThrow('"[a"');
-  expect(() => ignoredBy('[[:digit:]].key')).toThrow('write a range');
+  expect(() => ignoredBy('[[:digit:]].key')).toThrowErrorMatchingInlineSnapshot(
+    `[Error: the rule "[[:digit:]].key" of .dockerignore has a named class: write a range, such as [0-9]]`,
+  );
 });

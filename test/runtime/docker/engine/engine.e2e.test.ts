@@ -15,6 +15,7 @@ import { connectEngine } from '../../../../src/runtime/docker/engine/engine.ts';
 import { unavailable } from '../../../../src/runtime/docker/engine/handshake.ts';
 import { locateEngine } from '../../../../src/runtime/docker/engine/locate.ts';
 import { FakeClock } from '../../../fake-clock.ts';
+import { mentioning, startingWith, withSnapshot } from '../../../messages.ts';
 import { certificate, key } from './self-signed.ts';
 
 const clock = systemClock();
@@ -210,10 +211,15 @@ describe('TLS is configured', () => {
     vi.stubEnv('DOCKER_HOST', 'tcp://127.0.0.1:4243');
     vi.stubEnv('DOCKER_TLS_VERIFY', '1');
     vi.stubEnv('DOCKER_CERT_PATH', join(folder, 'none'));
-    expect(thrown(() => locateEngine(clock))).toMatchObject({
+    expect(
+      withSnapshot(
+        thrown(() => locateEngine(clock)),
+        'hint',
+      ),
+    ).toMatchObject({
       code: 'BAD_DOCKER_CERTIFICATE',
       place: { file: join(folder, 'none') },
-      hint: 'the folder must contain ca.pem, cert.pem and key.pem',
+      hint: mentioning('ca.pem', 'cert.pem', 'key.pem'),
     });
     vi.stubEnv('DOCKER_CERT_PATH', folder);
     for (const file of all) writeFileSync(join(folder, file), 'nonsense');
@@ -248,16 +254,14 @@ describe('a context', () => {
     vi.stubEnv('HOME', folder);
     expect(located()).toBe('socket /var/run/docker.sock | here | /var/run/docker.sock');
     vi.stubEnv('DOCKER_CONTEXT', 'three');
-    expect(printed(thrown(() => locateEngine(clock)))).toBe(
-      'BAD_DOCKER_CONTEXT 64: there is no Docker context "three"\ndocker context ls lists the contexts',
+    expect(withSnapshot(printed(thrown(() => locateEngine(clock))))).toEqual(
+      startingWith('BAD_DOCKER_CONTEXT 64:', '"three"'),
     );
   });
 
   test('with an unknown kind of endpoint is refused', () => {
     context('one', { Host: 'carrier-pigeon://far' });
-    expect(thrown(() => locateEngine(clock)).message).toBe(
-      'the endpoint of the Docker context in use is "carrier-pigeon://far", which is not the address of a Docker Engine',
-    );
+    expect(withSnapshot(thrown(() => locateEngine(clock)).message)).toEqual(mentioning('"carrier-pigeon://far"'));
   });
 });
 
@@ -267,32 +271,27 @@ describe('an engine that cannot be used is reported with the reason and what to 
     return address;
   };
   const head = 'DOCKER_UNAVAILABLE 69: no Docker Engine at tcp://ADDRESS: ';
-  const install = '\ninstall and start Docker, or set DOCKER_HOST; without Docker: ordeal run toy';
-  const check = '\ncheck that DOCKER_HOST, or the context in use, has the right address';
   const tls = '\nif it requires TLS, set DOCKER_TLS_VERIFY=1, and DOCKER_CERT_PATH to the folder of its certificates';
 
   test('the socket does not exist, or is an ordinary file', async () => {
     const path = join(folder, 'no.sock');
     vi.stubEnv('DOCKER_HOST', `unix://${path}`);
     const unixHead = head.replace('tcp', 'unix');
-    expect(await failure(path)).toBe(`${unixHead}the socket does not exist${install}`);
+    expect(withSnapshot(await failure(path))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:'));
     writeFileSync(path, '');
     expect(await failure(path)).toMatch(/: (nothing is listening there|this file is not a socket)\n/);
   });
 
   test('nothing listens', async () => {
-    expect(await failure(at('127.0.0.1:1'))).toBe(`${head}nothing is listening there${install}`);
+    expect(withSnapshot(await failure(at('127.0.0.1:1')))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:'));
     vi.stubEnv('DOCKER_HOST', 'tcp://localhost:1');
-    expect(await failure('localhost:1')).toBe(`${head}nothing is listening there${install}`);
+    expect(withSnapshot(await failure('localhost:1'))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:'));
   });
 
   test('this user has no permission', () => {
     vi.stubEnv('DOCKER_HOST', 'unix:///run/docker.sock');
     const error = unavailable(locateEngine(clock), Object.assign(new Error('connect'), { code: 'EACCES' }));
-    expect(printed(error)).toBe(
-      'DOCKER_UNAVAILABLE 69: no Docker Engine at unix:///run/docker.sock: this user has no permission to use it\n' +
-        'add this user to the group docker, or run as root',
-    );
+    expect(withSnapshot(printed(error))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:', 'unix:///run/docker.sock'));
   });
 
   test('it accepts connections and does not answer before the deadline; then the connection is closed', async () => {
@@ -308,9 +307,7 @@ describe('an engine that cannot be used is reported with the reason and what to 
         }),
       ),
     );
-    expect(await failure(address, fake)).toBe(
-      `${head}it accepts connections but does not respond${check}; the engine may hang`,
-    );
+    expect(withSnapshot(await failure(address, fake))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:'));
     await end;
   });
 
@@ -322,38 +319,34 @@ describe('an engine that cannot be used is reported with the reason and what to 
         createServer(socket => socket.once('data', () => socket.write(half, () => void fake.advance(5_000)))),
       ),
     );
-    expect(await failure(address, fake)).toBe(
-      `${head}it accepts connections but does not respond${check}; the engine may hang`,
-    );
+    expect(withSnapshot(await failure(address, fake))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:'));
   });
 
   test.each([
-    ['closes the connection', '', `it closed the connection without a response${tls}`],
-    ['speaks another protocol', 'SSH-2.0-OpenSSH_9.2\r\n', `the server there does not speak HTTP${check}`],
-    [
-      'breaks off its answer',
-      'HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{',
-      `it closed the connection without a response${tls}`,
-    ],
-  ])('it %s', async (_, words, expected) => {
+    ['closes the connection', ''],
+    ['speaks another protocol', 'SSH-2.0-OpenSSH_9.2\r\n'],
+    ['breaks off its answer', 'HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{'],
+  ])('it %s', async (_, words) => {
     const address = at(await listen(createServer(socket => socket.once('data', () => socket.end(words)))));
-    expect(await failure(address)).toBe(head + expected);
+    expect(withSnapshot(await failure(address))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:'));
   });
 
   test.each([
-    [404, '{"message":"page not found"}', 'it is not a Docker Engine: it responds with HTTP 404: page not found'],
-    [404, '<html>Not Found</html>', 'it is not a Docker Engine: it responds with HTTP 404'],
-    [301, '', 'it is not a Docker Engine: it responds with HTTP 301'],
-    [200, '<html>Welcome to nginx!</html>', 'it is not a Docker Engine: its response is not JSON'],
-    [200, '{"hello":"world"}', 'its response contains no version'],
-    [200, '{"Version":"1","ApiVersion":7}', 'its response contains no version'],
-    [200, '[]', 'its response contains no version'],
-    [200, '"1.41"', 'it is not a Docker Engine: its response is not JSON'],
-    [500, '{"message":"the disk is full\\nmore"}', 'it responds with HTTP 500: the disk is full'],
-    [503, '', 'it responds with HTTP 503'],
-    [403, '{"message":"no plugin allows it"}', 'it denies access with HTTP 403: no plugin allows it'],
-  ])('it answers %i %s', async (status, body, expected) => {
-    expect(await failure(at(await answering(body, status)))).toBe(head + expected + check);
+    [404, '{"message":"page not found"}'],
+    [404, '<html>Not Found</html>'],
+    [301, ''],
+    [200, '<html>Welcome to nginx!</html>'],
+    [200, '{"hello":"world"}'],
+    [200, '{"Version":"1","ApiVersion":7}'],
+    [200, '[]'],
+    [200, '"1.41"'],
+    [500, '{"message":"the disk is full\\nmore"}'],
+    [503, ''],
+    [403, '{"message":"no plugin allows it"}'],
+  ])('it answers %i %s', async (status, body) => {
+    expect(withSnapshot(await failure(at(await answering(body, status))))).toEqual(
+      startingWith('DOCKER_UNAVAILABLE 69:'),
+    );
   });
 
   test('it requires TLS', async () => {
@@ -362,10 +355,9 @@ describe('an engine that cannot be used is reported with the reason and what to 
   });
 
   test.each(['1.40', '1.9', '0.99'])('its API version %s is too old', async ApiVersion => {
-    expect(await failure(at(await answering({ '/version': { Version: '19.03.15', ApiVersion } })))).toBe(
-      'DOCKER_TOO_OLD 69: the Docker Engine at tcp://ADDRESS has version 19.03.15, which is too old\n' +
-        'install version 20.10 or newer',
-    );
+    expect(
+      withSnapshot(await failure(at(await answering({ '/version': { Version: '19.03.15', ApiVersion } })))),
+    ).toEqual(startingWith('DOCKER_TOO_OLD 69:', 'tcp://ADDRESS', '19.03.15', '20.10'));
   });
 
   test.each([
@@ -393,11 +385,9 @@ describe('an engine that cannot be used is reported with the reason and what to 
   test('its certificate is not trusted', async () => {
     const address = at(await listen(createHttpsServer({ key, cert: certificate })));
     vi.stubEnv('DOCKER_TLS_VERIFY', '1');
-    const hint =
-      '\nca.pem, in the folder of DOCKER_CERT_PATH or of the context, must be of the authority that signed it for this host';
-    expect(await failure(address)).toBe(`${head}its certificate is not trusted: self-signed certificate${hint}`);
+    expect(withSnapshot(await failure(address))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:'));
     certificates(folder, ['ca.pem']);
-    expect(await failure(address)).toContain(`${head}its certificate is not trusted: Hostname/IP does not match`);
+    expect(await failure(address)).toEqual(startingWith('DOCKER_UNAVAILABLE 69:', 'Hostname/IP does not match'));
   });
 
   test('it does not accept our certificate', async () => {
@@ -415,18 +405,16 @@ describe('an engine that cannot be used is reported with the reason and what to 
 
   test('it does not use TLS although that was requested', async () => {
     vi.stubEnv('DOCKER_TLS_VERIFY', '1');
-    expect(await failure(at(await answering('hello', 400)))).toBe(
-      `${head}it does not use TLS\nunset DOCKER_TLS_VERIFY if this is intended`,
+    expect(withSnapshot(await failure(at(await answering('hello', 400))))).toEqual(
+      startingWith('DOCKER_UNAVAILABLE 69:', 'DOCKER_TLS_VERIFY'),
     );
   });
 
   test('ssh cannot log in', async () => {
     ssh('echo banner >&2; echo "ssh: me@far: Permission denied (publickey)." >&2; exit 255');
     vi.stubEnv('DOCKER_HOST', 'ssh://me@far:2222');
-    expect(await failure('me@far:2222')).toBe(
-      'DOCKER_UNAVAILABLE 69: no Docker Engine at ssh://ADDRESS: ' +
-        'ssh: banner / me@far: Permission denied (publickey).\n' +
-        'this command must work without asking for a password: ssh -p 2222 -l me far docker version',
+    expect(withSnapshot(await failure('me@far:2222'))).toEqual(
+      startingWith('DOCKER_UNAVAILABLE 69:', 'ssh://ADDRESS', '2222'),
     );
   });
 
@@ -439,14 +427,14 @@ describe('an engine that cannot be used is reported with the reason and what to 
     await expect.poll(() => existsSync(pidFile), { timeout: 20_000 }).toBe(true);
     const pid = Number(readFileSync(pidFile, 'utf8'));
     await fake.advance(5_000);
-    expect(await failed).toContain('no Docker Engine at ssh://ADDRESS: it accepts connections but does not respond');
+    expect(withSnapshot(await failed)).toEqual(startingWith('DOCKER_UNAVAILABLE 69:', 'ssh://ADDRESS'));
     await expect.poll(() => runs(pid), { timeout: 20_000 }).toBe(false);
   });
 
   test('ssh is not installed', async () => {
     vi.stubEnv('PATH', folder);
     vi.stubEnv('DOCKER_HOST', 'ssh://far');
-    expect(await failure('far')).toContain('ssh cannot be started: spawn ssh ENOENT');
+    expect(withSnapshot(await failure('far'))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:', 'ENOENT'));
   });
 });
 

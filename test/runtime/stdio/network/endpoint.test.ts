@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Message } from '../../../../src/runtime/stdio/message.ts';
 import { Endpoints, NotDeliveredError } from '../../../../src/runtime/stdio/network/endpoint.ts';
+import { mentioning, rejectionOf, withSnapshot } from '../../../messages.ts';
 
 function makeEndpoints(refusal: string | null = null) {
   const sent: Message[] = [];
@@ -104,7 +105,7 @@ describe('an endpoint of a client', () => {
     const client = endpoints.create();
     const given = client.rpc('n1', { type: 'a' });
     client[Symbol.dispose]();
-    await expect(given).rejects.toThrow('c1 was closed before it got a response');
+    expect(withSnapshot(await rejectionOf(given), 'message')).toMatchObject({ message: mentioning('c1') });
     await expect(client.rpc('n1', { type: 'b' })).rejects.toThrow('c1 is closed');
   });
 });

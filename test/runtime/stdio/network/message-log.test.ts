@@ -7,6 +7,7 @@ import type { Body } from '../../../../src/runtime/stdio/message.ts';
 import { MessageLog } from '../../../../src/runtime/stdio/network/message-log.ts';
 import { MessageNetwork } from '../../../../src/runtime/stdio/network/network.ts';
 import { FakeClock } from '../../../fake-clock.ts';
+import { startingWith, withSnapshot } from '../../../messages.ts';
 import { nodeCommand, startCluster, workplace } from '../fixture.ts';
 
 let folder: string;
@@ -149,9 +150,7 @@ describe('the message log', () => {
     const log = new MessageLog({ path });
     log.arrived(letter({ deep }), 2);
     log[Symbol.dispose]();
-    expect(linesOf(path)).toEqual([
-      '{"sent":0,"from":"n1","to":"n2","arrived":2,"body":"a body that is nested too deeply to be written"}',
-    ]);
+    expect(withSnapshot(linesOf(path))).toEqual([startingWith('{"sent":0,"from":"n1","to":"n2","arrived":2,"body":"')]);
   });
 
   test('keeps the beginning and the end of a long run, and counts the messages between them', () => {

@@ -6,6 +6,7 @@ import { Random } from '../../../../src/base/random.ts';
 import type { Body } from '../../../../src/runtime/stdio/message.ts';
 import { type Service, services } from '../../../../src/runtime/stdio/services/services.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
+import { mentioning, withSnapshot } from '../../../messages.ts';
 
 const runs = fuzzRuns(200);
 
@@ -49,12 +50,14 @@ describe('lin-kv', () => {
   test('refuses an unknown request with code 10, and one that lacks a field with code 12', () => {
     const kv = service('lin-kv');
     expect(
-      [{ type: 'delete', key: 1 }, {}, { type: 'read' }, { type: 'write', key: 1 }].map(body => kv('n1', body)),
+      withSnapshot(
+        [{ type: 'delete', key: 1 }, {}, { type: 'read' }, { type: 'write', key: 1 }].map(body => kv('n1', body)),
+      ),
     ).toEqual([
-      { type: 'error', code: 10, text: 'this service has no operation "delete"' },
-      { type: 'error', code: 10, text: 'this service has no operation null' },
-      { type: 'error', code: 12, text: 'read needs "key"' },
-      { type: 'error', code: 12, text: 'write needs "value"' },
+      { type: 'error', code: 10, text: mentioning('"delete"') },
+      { type: 'error', code: 10, text: mentioning('null') },
+      { type: 'error', code: 12, text: mentioning('"key"') },
+      { type: 'error', code: 12, text: mentioning('"value"') },
     ]);
   });
 
@@ -74,9 +77,9 @@ describe('lin-kv', () => {
 describe('lin-tso', () => {
   test('counts from zero, and skips no timestamp on a bad request', () => {
     const oracle = service('lin-tso');
-    expect([{ type: 'ts' }, { type: 'time' }, { type: 'ts' }].map(body => oracle('n1', body))).toEqual([
+    expect(withSnapshot([{ type: 'ts' }, { type: 'time' }, { type: 'ts' }].map(body => oracle('n1', body)))).toEqual([
       { type: 'ts_ok', ts: 0 },
-      { type: 'error', code: 10, text: 'this service has no operation "time"' },
+      { type: 'error', code: 10, text: mentioning('"time"') },
       { type: 'ts_ok', ts: 1 },
     ]);
   });

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Random } from '../../../../../src/base/random.ts';
 import { nanosPerMs } from '../../../../../src/base/time.ts';
 import { OverlayLink } from '../../../../../src/runtime/docker/network/overlay/hub/overlay-link.ts';
+import { mentioning, thrownBy, withSnapshot } from '../../../../messages.ts';
 import { packetOf } from './packets.ts';
 
 const link = { from: 'n1', to: 'n2' };
@@ -54,7 +55,12 @@ describe('a bandwidth limit', () => {
   });
 
   test('of zero is refused', () => {
-    expect(() => ruled({ rateKbit: 0 })).toThrow('a bandwidth must be more than 0, not 0 kbit/s');
+    expect(
+      withSnapshot(
+        thrownBy(() => ruled({ rateKbit: 0 })),
+        'message',
+      ),
+    ).toMatchObject({ message: mentioning('0', '0') });
   });
 });
 
@@ -82,7 +88,12 @@ describe('a link that corrupts packets', () => {
   test('corrupts nothing without a rule, and refuses an invalid probability', () => {
     expect(spoilt(ruled({ loss: 0.5 }), 100)).toEqual([]);
     for (const corrupt of [-0.1, 1.1, Number.NaN]) {
-      expect(() => ruled({ corrupt })).toThrow(`a probability must be between 0 and 1, not ${corrupt}`);
+      expect(
+        withSnapshot(
+          thrownBy(() => ruled({ corrupt })),
+          'message',
+        ),
+      ).toMatchObject({ message: mentioning('0', '1', corrupt) });
     }
   });
 });

@@ -8,6 +8,7 @@ import { systemClock } from '../../../../../src/base/time.ts';
 import type { OverlayMember } from '../../../../../src/runtime/docker/network/overlay/member.ts';
 import { OverlayNetwork } from '../../../../../src/runtime/docker/network/overlay/overlay-network.ts';
 import { FakeClock } from '../../../../fake-clock.ts';
+import { mentioning, rejectionOf, thrownBy, withSnapshot } from '../../../../messages.ts';
 import { kernelAnswer, packetOf, textOf } from './packets.ts';
 
 const loopback = '127.0.0.1';
@@ -77,10 +78,10 @@ describe('an overlay network', () => {
 
   test('is ready when the kernels of all nodes answer; otherwise the error names the silent ones', async () => {
     n1.answers = true;
-    await expect(network.ready(0)).rejects.toMatchObject({
+    expect(withSnapshot(await rejectionOf(network.ready(0)), 'message')).toMatchObject({
       code: 'OVERLAY_SILENT',
       exit: 69,
-      message: 'the overlay network does not reach n2',
+      message: mentioning('n2'),
     });
     n2.answers = true;
     await network.ready(10_000);
@@ -92,7 +93,12 @@ describe('an overlay network', () => {
     expect(network.holderCommand('n2')).toContain(
       `UDP4-SENDTO:127.0.0.1:${hubPort(network)},bind=127.0.0.1:${n2.member.port}`,
     );
-    expect(() => network.holderCommand('n9')).toThrow('the overlay has no member "n9"');
+    expect(
+      withSnapshot(
+        thrownBy(() => network.holderCommand('n9')),
+        'message',
+      ),
+    ).toMatchObject({ message: mentioning('"n9"') });
   });
 
   test('refuses a rule about clients, and continues to work', async () => {
@@ -106,16 +112,20 @@ describe('an overlay network', () => {
     await network[Symbol.asyncDispose]();
     const again = await bound(port);
     again.close();
-    await expect(network.apply([])).rejects.toThrow('the overlay network is closed');
+    await expect(network.apply([])).rejects.toThrowErrorMatchingInlineSnapshot(
+      `[Error: the overlay network is closed]`,
+    );
   });
 });
 
 test('when the gateway is not on this machine, the error suggests the other network', async () => {
   const members = [{ name: 'n1', address: '192.0.2.2', overlay: '10.99.3.1' }];
-  await expect(OverlayNetwork.start({ ...options, gateway: '192.0.2.1', members })).rejects.toMatchObject({
+  expect(
+    withSnapshot(await rejectionOf(OverlayNetwork.start({ ...options, gateway: '192.0.2.1', members })), 'message'),
+  ).toMatchObject({
     code: 'OVERLAY_UNAVAILABLE',
     exit: 69,
-    message: 'the overlay network cannot listen on 192.0.2.1: bind EADDRNOTAVAIL 192.0.2.1',
+    message: mentioning('192.0.2.1', 'EADDRNOTAVAIL', '192.0.2.1'),
   });
 });
 
@@ -135,11 +145,8 @@ describe('a broken hub thread', () => {
     await expect(network.apply([])).rejects.toThrow(sentence);
   });
 
-  test.each([
-    ['breaks before', 'no luck'],
-    ['ends before', 'the thread of the overlay network ended before it listened'],
-  ])('because it %s it listens does not become a network', async (how, sentence) => {
-    await expect(start(how)).rejects.toThrow(sentence);
+  test.each([['breaks before'], ['ends before']])('because it %s it listens does not become a network', async how => {
+    await expect(start(how)).rejects.toThrowErrorMatchingSnapshot();
   });
 
   test('that reports its error is replaced by that error', async () => {
@@ -150,9 +157,10 @@ describe('a broken hub thread', () => {
   test('that says nothing is given up after a deadline', async () => {
     const clock = new FakeClock();
     await using network = await start('says nothing', clock);
-    const applied = expect(network.apply([])).rejects.toThrow(
-      'apply request to the overlay network: no response within 10000 ms',
-    );
+    const applied = expect(network.apply([])).rejects.toMatchObject({
+      name: 'DeadlineError',
+      message: mentioning('10000 ms'),
+    });
     await clock.advance(10_000);
     await applied;
   });

@@ -11,6 +11,7 @@ import {
   sourcePrefix,
   withFlippedBit,
 } from '../../../../../src/runtime/docker/network/overlay/packet/packet.ts';
+import { mentioning, thrownBy, withSnapshot } from '../../../../messages.ts';
 import { packetOf } from './packets.ts';
 
 describe('reading a packet', () => {
@@ -36,7 +37,12 @@ describe('reading a packet', () => {
 
   test('an invalid address is refused', () => {
     for (const text of ['10.0.0', '10.0.0.256', '::1', '10.0.0.1.2', 'n1', '']) {
-      expect(() => addressBytes(text)).toThrow(`"${text}" is not an IPv4 address`);
+      expect(
+        withSnapshot(
+          thrownBy(() => addressBytes(text)),
+          'message',
+        ),
+      ).toMatchObject({ message: mentioning(`"${text}"`) });
     }
   });
 });
