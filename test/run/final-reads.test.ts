@@ -23,6 +23,7 @@ import type { OpenSystem } from '../../src/system/system.ts';
 import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
 import { FakeClock } from '../fake-clock.ts';
 import { testHeader } from '../history/build.ts';
+import { mentioning, withSnapshot } from '../messages.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-final-reads-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -102,26 +103,22 @@ test.each<[string, (ms: number) => ReturnType<Store>, string]>([
 describe('a store that is slow is not silent', () => {
   test('when a node comes back after the deadline', async () => {
     const history = await readFinally(({ node, ms }) => (node === 'n3' && ms < 11_000 ? null : { value: 5 }));
-    expect(explanations(convergence, history)[0]).toMatch(
-      /^all 3 replicas converged \(first check\); n3 did not respond in the first \d+\.\d+ s of the final reads$/,
-    );
+    expect(withSnapshot(explanations(convergence, history)[0])).toEqual(mentioning('3', 'n3'));
   });
 
   test('when it comes back in the middle of a round, after some of the keys had been asked for', async () => {
     const history = await readFinally(({ node, ms }) => (node === 'n3' && ms < 9_500 ? null : { value: 5 }), {
       keys: 40,
     });
-    expect(explanations(convergence, history)[0]).toMatch(
-      /^all 3 replicas converged \(first check\); n3 did not respond in the first \d+\.\d+ s of the final reads$/,
-    );
+    expect(withSnapshot(explanations(convergence, history)[0])).toEqual(mentioning('3', 'n3'));
   });
 
   test('when it comes back late with old data, and has as long as the others to catch up', async () => {
     const history = await readFinally(({ node, ms }) =>
       node === 'n3' && ms < 18_000 ? (ms < 12_000 ? null : { value: 4 }) : { value: 5 },
     );
-    expect(explanations(convergence, history)[0]).toMatch(
-      /^all 3 replicas converged 1[78]\.\d+ s after healing; n3 did not respond in the first 12\./,
+    expect(withSnapshot(explanations(convergence, history)[0])).toEqual(
+      expect.stringMatching(/\b3\b.* 1[78]\.\d+ s.*n3.* 12\./),
     );
   });
 
@@ -180,8 +177,8 @@ describe('the run gives up', () => {
     const history = await readFinally(({ node, key }) => (node === 'n3' && key < 5 ? null : { value: 5 }), {
       keys: 20,
     });
-    expect(explanations(convergence, history)[0]).toMatch(
-      /^After healing, n3 never responded to get 0, get 1, get 2, get 3 and get 4, although it was queried \d+ times/,
+    expect(withSnapshot(explanations(convergence, history)[0])).toEqual(
+      mentioning('n3', 'get 0', 'get 1', 'get 2', 'get 3', 'get 4'),
     );
   });
 });
@@ -242,9 +239,7 @@ describe('logs whose answers hold two messages at most', () => {
   }
 
   test('are polled until nothing comes', async () => {
-    expect(explanations(kafka, await pollFinally(() => 5))).toEqual([
-      '10 acknowledged messages in 3 logs, none lost or moved in 21 polls',
-    ]);
+    expect(withSnapshot(explanations(kafka, await pollFinally(() => 5)))).toEqual([mentioning('10', '3', '21')]);
     expect(shortVerdict(kafka, await pollFinally(() => 4))).toBe('unseen-message');
   });
 

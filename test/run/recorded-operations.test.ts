@@ -10,6 +10,7 @@ import { jsonLines } from '../../src/history/write/jsonl.ts';
 import { type Added, addRecorded } from '../../src/run/recorded-operations.ts';
 import { Story } from '../checker/story.ts';
 import { explanations, verdictOf } from '../checker/verdicts.ts';
+import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -85,28 +86,20 @@ test('what happened while the files were read is left out, because only some of 
     'read info',
     'assertions ok',
   ]);
-  expect(recordedAnd('info', [model + at(1, read)]).added).toEqual({
-    error: 'the files of a could not be read, so some of the operations that the tests have recorded are missing',
+  expect(withSnapshot(recordedAnd('info', [model + at(1, read)]).added, 'error')).toEqual({
+    error: anyMessage,
   });
 });
 
 test.each([
-  ['no model', at(1, read), 'the operations that the tests have recorded have no model'],
-  ['a model that does not exist', `{"model": "x"}\n${at(1, read)}`, 'there is no model'],
-  ['a clock that stands still', model + at(1, read) + at(1, answered()), 'has not advanced since its last line (/o'],
-  ['an answer to nothing', model + at(1, answered()), 'that it has not begun (/o/ordeal.jsonl in a, line 2)'],
-  [
-    'a number that JSON cannot hold',
-    model + at(1, write(2 ** 60)),
-    'too large to be represented exactly (/o/ordeal.jsonl in a',
-  ],
-  [
-    'another unit of time',
-    `${model}{"time": 1, "process": 1, "type": "invoke"}\n`,
-    '"time" must be the nanoseconds since 1970',
-  ],
+  ['no model', at(1, read), anyMessage],
+  ['a model that does not exist', `{"model": "x"}\n${at(1, read)}`, anyMessage],
+  ['a clock that stands still', model + at(1, read) + at(1, answered()), mentioning('/o')],
+  ['an answer to nothing', model + at(1, answered()), mentioning('/o/ordeal.jsonl', '2')],
+  ['a number that JSON cannot hold', model + at(1, write(2 ** 60)), mentioning('/o/ordeal.jsonl')],
+  ['another unit of time', `${model}{"time": 1, "process": 1, "type": "invoke"}\n`, mentioning('"time"', '1970')],
 ])('%s is an error of the run, whose history stays as it is', (_, text, message) => {
   const { added, history } = recorded(text);
-  expect(added).toEqual({ error: expect.stringContaining(message) as string });
+  expect(withSnapshot(added, 'error')).toEqual({ error: message });
   expect(history.operations.length).toBe(2);
 });

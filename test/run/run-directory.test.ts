@@ -8,6 +8,7 @@ import { expect, test } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { causeOfEnd, createRunDirectory } from '../../src/run/run-directory.ts';
+import { anyMessage, withSnapshot } from '../messages.ts';
 
 test('each run replaces the link to the latest one, and leaves nothing beside it', async () => {
   const root = mkdtempSync(join(tmpdir(), 'ordeal-latest-'));
@@ -22,7 +23,11 @@ test('each run replaces the link to the latest one, and leaves nothing beside it
 test('an error that comes from a limit of this machine is a sentence with exit code 69, every other one stays as it is', () => {
   const directory = { path: tmpdir() } as Parameters<typeof causeOfEnd>[1];
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC', path: '/x/y' });
-  expect(causeOfEnd(full, directory)).toMatchObject({ message: 'the disk is full', place: { file: '/x/y' }, exit: 69 });
+  expect(withSnapshot(causeOfEnd(full, directory), 'message')).toMatchObject({
+    message: anyMessage,
+    place: { file: '/x/y' },
+    exit: 69,
+  });
   for (const other of [new Error('a bug'), new OrdealError('a typo', { code: 'TYPO' })]) {
     expect(causeOfEnd(other, directory)).toBe(other);
   }

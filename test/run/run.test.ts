@@ -20,6 +20,7 @@ import type { OpenSystem, System } from '../../src/system/system.ts';
 import { shortVerdict } from '../checker/verdicts.ts';
 import { FakeClock } from '../fake-clock.ts';
 import { FakeCluster } from '../fault/fake-cluster.ts';
+import { mentioning, rejectionOf, startingWith, withSnapshot } from '../messages.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-run-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -140,7 +141,7 @@ describe('a run', () => {
       () => 'ended',
       (error: OrdealError) => `${error.hint}\n${error.message}`,
     );
-    expect(await clock.run(ended)).toMatch(/^\.\/conf does not exist; .*the client does not work with this store/s);
+    expect(withSnapshot(await clock.run(ended))).toEqual(startingWith('./conf does not exist;'));
   });
 
   test('is refused before its nodes start when the nemesis cannot be carried out on this host', async () => {
@@ -158,7 +159,10 @@ describe('a run', () => {
     const schedule = [{ id: 1, beginMs: 0, endMs: 50, kind: 'kill', target: 'one', parameters: {} }];
     const planned = { ...plan, schedule };
     const running = run({ ...options(planned), system });
-    await expect(running).rejects.toThrow('this cluster lacks kill (no signals here), which the nemesis needs (kill)');
+    expect(withSnapshot(await rejectionOf(running), 'message')).toMatchObject({
+      code: 'FAULT_UNAVAILABLE',
+      message: mentioning('kill', 'kill'),
+    });
     expect(started).toBe(false);
   });
 
@@ -185,9 +189,10 @@ describe('a run', () => {
         return { ...(await system.open(given)), [Symbol.asyncDispose]: async () => void log.push('closed') };
       },
     };
-    await expect(clock.run(run({ ...options(plan), clock, system: slow }))).rejects.toThrow(
-      'no response within 30000 ms',
-    );
+    await expect(clock.run(run({ ...options(plan), clock, system: slow }))).rejects.toMatchObject({
+      name: 'DeadlineError',
+      message: mentioning('30000 ms'),
+    });
     await clock.advance(20_000);
     expect(log).toEqual(['opened', 'closed']);
   });

@@ -24,6 +24,7 @@ import {
   type OperationRecorder,
 } from '../../../src/run/interpreter/interpreter.ts';
 import { FakeClock } from '../../fake-clock.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { FakeRecorder } from './fake-recorder.ts';
 
 const read: Invocation = { f: 'read', key: 'x', value: null };
@@ -202,11 +203,11 @@ describe('deadlines', () => {
   test('a client that never answers does not block the run: its operation ends as info', async () => {
     const { clock, recorder, start } = bench(() => never);
     await clock.run(start({ generator: reads(2) }));
-    expect(recorder.lines).toEqual([
+    expect(withSnapshot(recorder.lines)).toEqual([
       '0 ms  p0 n1 read x',
-      '100 ms  p0 info timeout: no response within 100 ms',
+      startingWith('100 ms  p0 info', '100 ms'),
       '100 ms  p1 n1 read x',
-      '200 ms  p1 info timeout: no response within 100 ms',
+      startingWith('200 ms  p1 info', '100 ms'),
     ]);
     expect(clock.waiting).toBe(0);
   });
@@ -223,7 +224,7 @@ describe('deadlines', () => {
       '40 ms  p1 n1 write 2',
       '80 ms  p1 ok 2',
       '80 ms  p1 n1 write 3',
-      '100 ms  p0 info timeout: no response within 100 ms',
+      startingWith('100 ms  p0 info', '100 ms'),
       '120 ms  p1 ok 3',
     ]);
   });
@@ -235,7 +236,7 @@ describe('deadlines', () => {
     await clock.run(start({ generator: limit(2, numbered) }));
     expect(recorder.lines).toEqual([
       '0 ms  p0 n1 write 0',
-      '100 ms  p0 info timeout: no response within 100 ms',
+      startingWith('100 ms  p0 info', '100 ms'),
       '100 ms  p1 n1 write 1',
       '150 ms  p1 ok "late 1"',
     ]);
@@ -250,7 +251,7 @@ describe('deadlines', () => {
       return never;
     });
     await clock.run(start({ generator: limit(2, numbered) }));
-    expect(told).toEqual(['DeadlineError: write: no response within 100 ms']);
+    expect(withSnapshot(told)).toEqual([startingWith('DeadlineError:', '100 ms')]);
     expect((unread as InvokeContext | null)?.signal.aborted).toBe(true);
   });
 
@@ -268,7 +269,7 @@ describe('deadlines', () => {
   test('when the generator is done, operations in flight are awaited until their deadlines', async () => {
     const { clock, recorder, start } = bench(({ value }) => (value === 0 ? never : after(clock, 70, { type: 'ok' })));
     await clock.run(start({ generator: limit(2, numbered), threads: 2 }));
-    expect(recorder.lines.slice(2)).toEqual(['70 ms  p1 ok', '100 ms  p0 info timeout: no response within 100 ms']);
+    expect(recorder.lines.slice(2)).toEqual(['70 ms  p1 ok', startingWith('100 ms  p0 info', '100 ms')]);
   });
 });
 
@@ -286,11 +287,11 @@ describe('connecting', () => {
       return connected(async () => ({ type: 'ok' }), log);
     };
     await clock.run(start({ generator: reads(4), connect }));
-    expect(recorder.lines).toEqual([
+    expect(withSnapshot(recorder.lines)).toEqual([
       '0 ms  p0 n1 read x',
-      '0 ms  p0 fail could not connect: ECONNREFUSED 10.0.0.1:2379',
+      startingWith('0 ms  p0 fail', 'ECONNREFUSED 10.0.0.1:2379'),
       '1 ms  p0 n1 read x',
-      '1 ms  p0 fail could not connect: ECONNREFUSED 10.0.0.1:2379',
+      startingWith('1 ms  p0 fail', 'ECONNREFUSED 10.0.0.1:2379'),
       '3 ms  p0 n1 read x',
       '3 ms  p0 ok',
       '3 ms  p0 n1 read x',
@@ -313,9 +314,9 @@ describe('connecting', () => {
       }, log);
     };
     await clock.run(start({ generator: delay(200 * nanosPerMs, limit(2, numbered)), connect }));
-    expect(recorder.lines.map(line => line.replace(/^[\d.]+ ms {2}/, ''))).toEqual([
+    expect(withSnapshot(recorder.lines.map(line => line.replace(/^[\d.]+ ms {2}/, '')))).toEqual([
       'p0 n1 write 0',
-      'p0 fail could not connect: no response within 100 ms',
+      startingWith('p0 fail', '100 ms'),
       'p0 n1 write 1',
       'p0 ok',
     ]);
@@ -443,7 +444,7 @@ describe('the order of threads', () => {
       '0 ms  p2 n1 write 2',
       '3 ms  p0 ok 0',
       '3 ms  p2 ok 2',
-      '100 ms  p1 info timeout: no response within 100 ms',
+      startingWith('100 ms  p1 info', '100 ms'),
       '100 ms  p4 n1 write 3',
       '103 ms  p4 ok 3',
       '103 ms  p4 n1 write 4',
@@ -489,7 +490,7 @@ describe('ending', () => {
       '30 ms  p0 ok 0',
       '30 ms  p0 n1 write 2',
       '60 ms  p0 ok 2',
-      '100 ms  p1 info timeout: no response within 100 ms',
+      startingWith('100 ms  p1 info', '100 ms'),
     ]);
     expect(result).toEqual({ nextProcess: 4, operations: 3 });
     expect(log.toSorted()).toEqual(['close n1 p0', 'close n1 p1', 'open n1 p0', 'open n1 p1']);

@@ -10,6 +10,7 @@ import type { AwaitedState } from '../../../src/fault/awaited-state.ts';
 import type { ScheduledFault } from '../../../src/fault/fault.ts';
 import { readHistory } from '../../../src/history/read/read.ts';
 import { runAndJudge } from '../../../src/session/session.ts';
+import { mentioning, withSnapshot } from '../../messages.ts';
 import { fault, isolate, reasons, stage } from './stage.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-awaited-'));
@@ -72,11 +73,11 @@ test('a state that does not occur in time, or before the end of the run, leaves 
   await late.clock.until(5_600);
   late.system.alone = true;
   await late.clock.until(7_000);
-  expect(reasons(late.nemesis)).toEqual(['primary-alone did not occur']);
+  expect(withSnapshot(reasons(late.nemesis))).toEqual([mentioning('primary-alone')]);
   const ended = scene([killWhen('new-primary')]);
   await ended.clock.until(1_000);
   await ended.clock.run(ended.nemesis.heal());
-  expect(reasons(ended.nemesis)).toEqual(['new-primary did not occur']);
+  expect(withSnapshot(reasons(ended.nemesis))).toEqual([mentioning('new-primary')]);
   expect([late.times, ended.times, ended.clock.waiting]).toEqual([[], [], 0]);
 });
 

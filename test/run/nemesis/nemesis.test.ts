@@ -12,6 +12,7 @@ import { settled } from '../../fake-clock.ts';
 import { FakeCluster } from '../../fault/fake-cluster.ts';
 import { everything } from '../../fault/prepare.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
+import { anyMessage, mentioning, withSnapshot } from '../../messages.ts';
 import { fault, healed, isolate, reasons, stage } from './stage.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-nemesis-'));
@@ -93,7 +94,7 @@ describe('the nemesis', () => {
   test('a fault without effect is recorded as such, and is no error', async () => {
     const { clock, records, nemesis } = stage([isolate({})]);
     await clock.until(500);
-    expect(records[1]).toMatchObject({ tookEffect: false, evidence: 'nothing was sent on 8 links' });
+    expect(withSnapshot(records[1], 'evidence')).toMatchObject({ tookEffect: false, evidence: mentioning('8') });
     expect(nemesis.errors).toEqual([]);
   });
 
@@ -108,7 +109,7 @@ describe('the nemesis', () => {
     await clock.until(300);
     expect(cluster.statuses()).toBe('n1 dead, n2 dead, n3 paused, n4 paused, n5 paused');
     await clock.until(1000);
-    expect(nemesis.skipped).toEqual([{ id: 4, kind: 'pause', target: 'n1', reason: 'another fault is acting on n1' }]);
+    expect(withSnapshot(nemesis.skipped)).toEqual([{ id: 4, kind: 'pause', target: 'n1', reason: mentioning('n1') }]);
     expect(records.map(({ id }) => id)).toEqual([1, 2, 2, 3, 1, 3, 5, 5]);
     expect(nemesis.errors).toEqual([]);
   });
@@ -119,7 +120,7 @@ describe('the nemesis', () => {
       fault({ id: 2, kind: 'pause', target: 'one', beginMs: 200 }),
     ]);
     await clock.until(600);
-    expect(nemesis.skipped.map(({ reason }) => reason)).toEqual(['another fault is acting on every node']);
+    expect(withSnapshot(nemesis.skipped.map(({ reason }) => reason))).toEqual([anyMessage]);
     expect(records.map(({ id }) => id)).toEqual([1, 1]);
     expect(nemesis.errors).toEqual([]);
   });
@@ -160,7 +161,7 @@ describe('the nemesis', () => {
     );
     await clock.until(20_000);
     expect(records[0]?.targets).toHaveLength(1);
-    expect(records[0]?.description).toMatch(/^n\d \(no primary is known, so the seed chose a node\)$/);
+    expect(withSnapshot(records[0]?.description)).toEqual(expect.stringMatching(/^n\d \(.+\)$/));
     expect(nemesis.errors).toEqual([]);
   });
 
@@ -180,12 +181,12 @@ describe('the nemesis', () => {
     ]);
     scene.cluster.die('n2');
     await scene.clock.until(1000);
-    expect(scene.records[0]).toMatchObject({
+    expect(withSnapshot(scene.records[0], 'description')).toMatchObject({
       targets: ['n3'],
-      description: 'n3 (n2 is dead, but not because of a fault)',
+      description: mentioning('n3', 'n2'),
     });
-    expect(scene.nemesis.skipped).toEqual([
-      { id: 2, kind: 'kill', target: 'n2', reason: 'n2 is dead, but not because of a fault' },
+    expect(withSnapshot(scene.nemesis.skipped)).toEqual([
+      { id: 2, kind: 'kill', target: 'n2', reason: mentioning('n2') },
     ]);
     expect(scene.records.map(({ id }) => id)).toEqual([1, 1, 3, 3]);
     await healed(scene);
@@ -243,7 +244,7 @@ describe('when something goes wrong', () => {
     const { clock, nemesis } = stage([fault({})], { cluster, ledger });
     await clock.until(200);
     expect(seen).toEqual([{ id: 1, phase: 'begin', kind: 'kill', description: 'n2', targets: ['n2'] }]);
-    expect(reasons(nemesis)).toEqual(['did not begin: n2: no such process']);
+    expect(withSnapshot(reasons(nemesis))).toEqual([mentioning('n2', 'no such process')]);
     expect(nemesis.errors).toEqual([]);
     expect(openFaults(path)).toEqual([]);
   });
@@ -259,12 +260,15 @@ describe('when something goes wrong', () => {
     );
     await clock.until(150);
     expect(cluster.statuses()).toBe('n1 running, n2 running, n3 running');
-    expect(records[1]).toMatchObject({ tookEffect: false, evidence: 'did not begin: n2: operation not permitted' });
+    expect(withSnapshot(records[1], 'evidence')).toMatchObject({
+      tookEffect: false,
+      evidence: mentioning('n2', 'operation not permitted'),
+    });
     await clock.until(600);
     expect(records.map(({ id }) => id)).toEqual([1, 1, 2, 2]);
     expect(records[3]).toMatchObject({ tookEffect: true });
     expect(open()).toEqual([]);
-    expect(reasons(nemesis)).toEqual(['did not begin: n2: operation not permitted']);
+    expect(withSnapshot(reasons(nemesis))).toEqual([mentioning('n2', 'operation not permitted')]);
     expect(nemesis.errors).toEqual([]);
   });
 
@@ -275,7 +279,7 @@ describe('when something goes wrong', () => {
     await clock.until(10_000);
     expect(reasons(nemesis)).toEqual([]);
     await clock.until(10_100);
-    expect(reasons(nemesis)).toEqual(['did not begin: begin: no response within 10000 ms']);
+    expect(withSnapshot(reasons(nemesis))).toEqual([mentioning('10000 ms')]);
     await nemesis.done;
     expect(nemesis.errors).toEqual([]);
   });
@@ -305,12 +309,10 @@ describe('when something goes wrong', () => {
     };
     const scene = stage([fault({}), fault({ id: 2, beginMs: 600, endMs: 700 })], { cluster });
     await scene.clock.until(800);
-    expect(scene.nemesis.errors).toEqual([
-      'fault #1 (kill n2) could not be undone: n2: exited with code 1: port in use',
-    ]);
+    expect(withSnapshot(scene.nemesis.errors)).toEqual([mentioning('#1', 'kill', 'n2', 'n2', '1')]);
     expect(scene.open()).toEqual([1]);
-    expect(scene.nemesis.skipped).toEqual([
-      { id: 2, kind: 'kill', target: 'n2', reason: 'fault #1 (kill n2) was not over yet' },
+    expect(withSnapshot(scene.nemesis.skipped)).toEqual([
+      { id: 2, kind: 'kill', target: 'n2', reason: mentioning('#1', 'kill', 'n2') },
     ]);
     expect(scene.records).toHaveLength(1);
     cluster.before = () => undefined;
@@ -332,11 +334,11 @@ describe('when something goes wrong', () => {
     await healed(scene);
     expect(scene.open().toSorted(byNumber)).toEqual([1, 2]);
     expect(scene.records.map(({ id }) => id).toSorted(byNumber)).toEqual([1, 2]);
-    expect(scene.nemesis.errors.toSorted()).toEqual([
-      'fault #1 (kill n2) could not be undone: n2: disk full',
-      'fault #2 (partition n3) could not be undone: no route',
-      'n2 could not be restarted: disk full',
-      'the network could not be healed: no route',
+    expect(withSnapshot(scene.nemesis.errors.toSorted())).toEqual([
+      mentioning('#1', 'kill', 'n2', 'n2', 'disk full'),
+      mentioning('#2', 'partition', 'n3', 'no route'),
+      mentioning('n2', 'disk full'),
+      mentioning('no route'),
     ]);
   });
 
@@ -362,9 +364,9 @@ describe('when something goes wrong', () => {
     await clock.until(200);
     cluster.before = deed => (deed === 'counters' ? new Promise<void>(() => undefined) : undefined);
     await clock.until(20_000);
-    expect(records[1]).toMatchObject({
+    expect(withSnapshot(records[1], 'evidence')).toMatchObject({
       tookEffect: false,
-      evidence: 'could not be measured: measurement: no response within 5000 ms',
+      evidence: mentioning('5000 ms'),
     });
     expect(cluster.rules).toEqual([]);
     expect(open()).toEqual([]);
@@ -384,7 +386,7 @@ describe('when something goes wrong', () => {
     const scene = stage([fault({ kind: 'broken' })], { ownKinds: [broken] });
     await scene.clock.until(1000);
     await healed(scene);
-    expect(scene.nemesis.errors).toEqual(['fault #1 (broken n2) could not be prepared: context.cluster is undefined']);
+    expect(withSnapshot(scene.nemesis.errors)).toEqual([mentioning('#1', 'n2', 'context.cluster is undefined')]);
   });
 
   test('a fault that cannot be recorded does not begin', async () => {
@@ -416,9 +418,7 @@ describe('healing', () => {
     expect(scene.cluster.rules).toEqual([]);
     expect(scene.cluster.statuses()).toBe('n1 running, n2 running, n3 running, n4 running, n5 running');
     expect(scene.open()).toEqual([]);
-    expect(scene.nemesis.skipped).toEqual([
-      { id: 5, kind: 'kill', target: 'n5', reason: 'the run was over before the fault began' },
-    ]);
+    expect(withSnapshot(scene.nemesis.skipped)).toEqual([{ id: 5, kind: 'kill', target: 'n5', reason: anyMessage }]);
     expect(scene.nemesis.errors).toEqual([]);
     expect(scene.clock.waiting).toBe(0);
     expect(
@@ -585,7 +585,7 @@ describe('with a network that can be probed', () => {
     cluster.finds = () => true;
     const { clock, nemesis, records, open } = stage([isolate({ endMs: 9000 })], { cluster });
     await clock.until(1100);
-    expect(reasons(nemesis)).toEqual(['did not begin: still open after the cut: n2>n1 n2>n3 n1>n2 n3>n2']);
+    expect(withSnapshot(reasons(nemesis))).toEqual([mentioning('n2>n1', 'n2>n3', 'n1>n2', 'n3>n2')]);
     expect(nemesis.errors).toEqual([]);
     expect(records[1]).toMatchObject({ tookEffect: false });
     expect(cluster.rules).toEqual([]);
@@ -598,11 +598,9 @@ describe('with a network that can be probed', () => {
     await scene.clock.until(200);
     cluster.finds = ({ from, to }) => (from === 'n2' && to === 'n3' ? false : null);
     await scene.clock.until(4000);
-    expect(scene.nemesis.errors).toEqual([
-      'fault #1 (partition n2) could not be undone: still closed after the cut was healed: n2>n3',
-    ]);
+    expect(withSnapshot(scene.nemesis.errors)).toEqual([mentioning('#1', 'partition', 'n2', 'n2>n3')]);
     await healed(scene);
-    expect(scene.nemesis.errors.slice(1)).toEqual(['the network could not be healed: n2>n3 still closed']);
+    expect(withSnapshot(scene.nemesis.errors.slice(1))).toEqual([mentioning('n2>n3')]);
     expect(scene.open()).toEqual([1]);
   });
 
@@ -633,9 +631,9 @@ describe('with a network that can be probed', () => {
     await scene.clock.until(200);
     cluster.before = deed => (deed === 'probe' ? new Promise<void>(() => undefined) : undefined);
     await healed(scene);
-    expect(scene.nemesis.errors).toEqual([
-      'fault #1 (partition n2) could not be undone: end: no response within 60000 ms',
-      'the network could not be healed: probing the network: no response within 10000 ms',
+    expect(withSnapshot(scene.nemesis.errors)).toEqual([
+      mentioning('#1', 'partition', 'n2', '60000 ms'),
+      mentioning('10000 ms'),
     ]);
     expect(cluster.rules).toEqual([]);
     expect(scene.clock.waiting).toBe(0);
@@ -660,7 +658,7 @@ describe('limits, disks, clocks and clients', () => {
     };
     await scene.clock.until(2000);
     expect(cluster.broken()).toEqual([left]);
-    expect(scene.nemesis.errors).toEqual([`fault #1 (${kind} n2) could not be undone: n2: no`]);
+    expect(withSnapshot(scene.nemesis.errors)).toEqual([mentioning('#1', kind, 'n2', 'n2')]);
     cluster.before = () => undefined;
     await healed(scene);
     expect(cluster.broken()).toEqual([]);
@@ -674,9 +672,7 @@ describe('limits, disks, clocks and clients', () => {
     await scene.clock.until(200);
     cluster.before = each => (each === deed ? new Promise<void>(() => undefined) : undefined);
     await healed(scene);
-    expect(scene.nemesis.errors[1]).toBe(
-      `${what} of n2 could not be restored: ${what} of n2: no response within 10000 ms`,
-    );
+    expect(withSnapshot(scene.nemesis.errors[1])).toEqual(mentioning(what, 'n2', what, 'n2', '10000 ms'));
     expect(scene.open()).toEqual([1]);
     expect(scene.clock.waiting).toBe(0);
   });
@@ -691,7 +687,7 @@ describe('limits, disks, clocks and clients', () => {
       if (deed === 'resume client' && calls++ < 2) throw new Error('no');
     };
     await healed(scene);
-    expect(scene.nemesis.errors).toEqual(['fault #1 (pause-clients all) could not be undone: c1: no; c2: no']);
+    expect(withSnapshot(scene.nemesis.errors)).toEqual([mentioning('#1', 'c1', 'c2')]);
     expect(cluster.broken()).toEqual([]);
     expect(scene.open()).toEqual([]);
   });
@@ -706,9 +702,9 @@ describe('limits, disks, clocks and clients', () => {
       throw new Error('operation not permitted');
     };
     await healed(scene);
-    expect(scene.nemesis.errors).toEqual([
-      'fault #1 (pause-clients all) could not be undone: c1: operation not permitted',
-      'client c1 could not be resumed: operation not permitted',
+    expect(withSnapshot(scene.nemesis.errors)).toEqual([
+      mentioning('#1', 'c1', 'operation not permitted'),
+      mentioning('c1', 'operation not permitted'),
     ]);
     expect(scene.open()).toEqual([1]);
   });
@@ -742,8 +738,8 @@ describe('limits, disks, clocks and clients', () => {
   test('two such faults never hit the same node at once', async () => {
     const scene = stage([fault({ kind: 'cpu' }), fault({ id: 2, kind: 'clock', beginMs: 200 })], { cluster: all() });
     await scene.clock.until(1000);
-    expect(scene.nemesis.skipped).toEqual([
-      { id: 2, kind: 'clock', target: 'n2', reason: 'another fault is acting on n2' },
+    expect(withSnapshot(scene.nemesis.skipped)).toEqual([
+      { id: 2, kind: 'clock', target: 'n2', reason: mentioning('n2') },
     ]);
   });
 });

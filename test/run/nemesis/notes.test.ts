@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import { leaderNote, noLeaderNote, skippedNote } from '../../../src/run/nemesis/notes.ts';
+import { anyMessage, withSnapshot } from '../../messages.ts';
 
 test('faults of the leader have a note when the system cannot tell who leads', () => {
   const noteFor = (nemesis: string, system = {}) => leaderNote(makePlan({ nemesis: [nemesis] }), system);
-  expect(noteFor('partition-primary')).toEqual([
-    'toy cannot report its leader, so the targets of leader faults were chosen by the seed',
-  ]);
+  expect(withSnapshot(noteFor('partition-primary'))).toEqual([anyMessage]);
   expect(noteFor('partition-primary', { role: () => Promise.resolve(null) })).toEqual([]);
   expect(noteFor('partition-one')).toEqual([]);
 });
@@ -18,16 +17,14 @@ test('of a described system, the note says where to write who leads', () => {
     client: { type: 'command' as const, command: ['a'], directory: '/' },
     workloads: [],
   };
-  expect(leaderNote({ ...plan, system: { name: 'mine', bugs: [], described } }, {})).toEqual([
-    'mine cannot report its leader, so the targets of leader faults were chosen by the seed (set primary: in its description)',
+  expect(withSnapshot(leaderNote({ ...plan, system: { name: 'mine', bugs: [], described } }, {}))).toEqual([
+    anyMessage,
   ]);
 });
 
 test('so they have when every node could tell, and none ever led', () => {
   const aimed = makePlan({ nemesis: ['pause-primary'] });
-  expect(noLeaderNote(aimed, false)).toEqual([
-    'no node ever reported being the leader, so the targets of leader faults were chosen by the seed',
-  ]);
+  expect(withSnapshot(noLeaderNote(aimed, false))).toEqual([anyMessage]);
   expect(noLeaderNote(aimed, true)).toEqual([]);
   expect(noLeaderNote(makePlan({ nemesis: ['pause-one'] }), false)).toEqual([]);
 });

@@ -11,6 +11,7 @@ import { scheduleOf } from '../../../src/fault/schedule.ts';
 import { targetSize } from '../../../src/fault/target.ts';
 import { FakeCluster } from '../../fault/fake-cluster.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
+import { anyMessage, mentioning, withSnapshot } from '../../messages.ts';
 import { fault, healed, isolate, reasons, type Stage, stage } from './stage.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -44,7 +45,7 @@ describe('faults of nodes', () => {
     expect(down).toEqual({ now: 0, most: 1 });
     const begun = scene.records.filter(({ tookEffect }) => tookEffect === true).length;
     expect([begun, reasons(scene.nemesis).length]).toEqual([3, schedule.length - 3]);
-    expect(reasons(scene.nemesis)[0]).toMatch(/^fault #1 \(kill n\d\) was not over yet$/);
+    expect(withSnapshot(reasons(scene.nemesis)[0])).toEqual(mentioning('#1', 'kill'));
     expect(scene.nemesis.errors).toEqual([]);
   });
 
@@ -90,7 +91,7 @@ describe('faults of nodes', () => {
     await scene.clock.until(300);
     expect(scene.cluster.statuses()).toBe('n1 dead, n2 dead, n3 running, n4 running, n5 running');
     await scene.clock.until(8_000);
-    expect(reasons(scene.nemesis)).toEqual(['fault #2 (kill n2) was not over yet']);
+    expect(withSnapshot(reasons(scene.nemesis))).toEqual([mentioning('#2', 'kill', 'n2')]);
   });
 });
 
@@ -134,7 +135,7 @@ describe('a fault that must be alone', () => {
       'begin 3 at 2100',
       'end 3 at 3000',
     ]);
-    expect(reasons(scene.nemesis)).toEqual(['fault #2 (kill n3) was not over yet']);
+    expect(withSnapshot(reasons(scene.nemesis))).toEqual([mentioning('#2', 'kill', 'n3')]);
   });
 });
 
@@ -158,7 +159,7 @@ describe('the first fault', () => {
     await scene.clock.until(1_000);
     answer();
     await scene.clock.until(3_000);
-    expect(reasons(scene.nemesis)).toEqual(['no write had succeeded yet']);
+    expect(withSnapshot(reasons(scene.nemesis))).toEqual([anyMessage]);
     expect(scene.times).toEqual(['begin 2 at 1000', 'end 2 at 2000']);
   });
 });
@@ -173,9 +174,7 @@ describe('a node that does not get ready after its restart', () => {
     scene.cluster.before = deed => (deed === 'start' ? notReady() : undefined);
     await scene.clock.until(1_000);
     expect(scene.nemesis.errors).toEqual([]);
-    expect(scene.nemesis.notReady).toEqual([
-      'after fault #1 (kill n2), either the system does not recover from this fault, or its nodes need more time to start (ready: {within: 2m}): n2 is not ready after 30 s: nothing listens',
-    ]);
+    expect(withSnapshot(scene.nemesis.notReady)).toEqual([mentioning('#1', 'kill', 'n2', 'n2', '30')]);
     await healed(scene);
     expect([scene.nemesis.errors, scene.nemesis.notReady.length]).toEqual([[], 1]);
   });
@@ -186,7 +185,7 @@ describe('a node that does not get ready after its restart', () => {
     scene.cluster.die('n2');
     scene.cluster.before = deed => (deed === 'start' ? notReady() : undefined);
     await healed(scene);
-    expect(scene.nemesis.notReady).toEqual(['n2 could not be restarted: n2 is not ready after 30 s: nothing listens']);
+    expect(withSnapshot(scene.nemesis.notReady)).toEqual([mentioning('n2', 'n2', '30')]);
   });
 
   test('has as much time in the healing as after a fault', async () => {

@@ -1,6 +1,7 @@
 /** Time without faults, for which a test may ask. */
 import { expect, test } from 'vitest';
 import { sleep } from '../../../src/base/time.ts';
+import { anyMessage, withSnapshot } from '../../messages.ts';
 import { fault, isolate, reasons, stage } from './stage.ts';
 
 test('active faults end at once, none begins before the time is over, and then they go on', async () => {
@@ -14,7 +15,7 @@ test('active faults end at once, none begins before the time is over, and then t
   expect(cluster.rules).toEqual([]);
   await clock.until(5_000);
   expect(times).toEqual(['begin 1 at 100', 'end 1 at 1000', 'begin 3 at 2500', 'end 3 at 4000']);
-  expect(reasons(nemesis)).toEqual(['a test had requested a fault-free period']);
+  expect(withSnapshot(reasons(nemesis))).toEqual([anyMessage]);
 });
 
 test('the time begins when nothing is left of the active faults', async () => {

@@ -10,6 +10,7 @@ import { fieldOf } from '../../../src/config/yaml/field.ts';
 import { parseYaml } from '../../../src/config/yaml/document.ts';
 import { linKv } from '../../../src/workloads/lin-kv/workload.ts';
 import { testClient } from '../../../src/run/self-test/self-test.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 import { FakeRecorder } from '../interpreter/fake-recorder.ts';
 
 const values = new Map<string, number>();
@@ -77,7 +78,9 @@ async function told(mistake: Partial<typeof right>, listening = port): Promise<s
   } catch (error) {
     if (!(error instanceof OrdealError)) throw error;
     expect(error.exit).toBe(64);
-    return `${error.message}\n${error.hint}`.replaceAll(/10000\d+/g, 'KEY').replaceAll(String(port), 'PORT');
+    return `${error.code}: ${error.message}\n${error.hint}`
+      .replaceAll(/10000\d+/g, 'KEY')
+      .replaceAll(String(port), 'PORT');
   }
 }
 
@@ -89,34 +92,14 @@ test('a client that is described rightly passes, and nothing is recorded', async
 });
 
 test('the error has the request and the answer, and those before it', async () => {
-  expect(await told({ read: right.read.replace('$.value', '$.version') })).toBe(
-    `the client does not work with this store: 101 was written, but read never returns it
-  n1 <- PUT /kv/KEY {"value":101} (application/json)
-  n1 -> status 204, interpreted as ok
-  n1 <- GET /kv/KEY
-  n1 -> status 200, {"value":101,"version":7}, interpreted as ok with the value 7
-correct the requests in client.functions, or how their responses are classified`,
+  expect(withSnapshot(await told({ read: right.read.replace('$.value', '$.version') }))).toEqual(
+    startingWith('CLIENT_DOES_NOT_WORK:', '101'),
   );
 });
 
-const neverRead = '101 was written, but read never returns it';
-const neverNull = 'the key KEY was never written, but read never returns null for it';
-const neverWritten = 'write never returns ok';
-const neverRefused = 'cas returns ok, although the key does not have the expected value';
-
-test.each<[string, Partial<typeof right>, string, string]>([
-  [
-    'the path',
-    { read: right.read.replace('kv', 'kw') },
-    neverRead,
-    'status 404, interpreted as ok with the value null',
-  ],
-  [
-    'the path, without the key',
-    { read: right.read.replace('{key}', 'key') },
-    neverRead,
-    'status 404, interpreted as ok with the value null',
-  ],
+test.each<[string, Partial<typeof right>, string]>([
+  ['the path', { read: right.read.replace('kv', 'kw') }, startingWith('status 404', 'ok', 'null')],
+  ['the path, without the key', { read: right.read.replace('{key}', 'key') }, startingWith('status 404', 'ok', 'null')],
   [
     'the path, with one key for all',
     {
@@ -124,96 +107,65 @@ test.each<[string, Partial<typeof right>, string, string]>([
       write: right.write.replace('{key}', 'key'),
       cas: right.cas.replace('{key}', 'key'),
     },
-    neverNull,
-    'status 200, {"value":102,"version":7}, interpreted as ok with the value 102',
+    startingWith('status 200, {"value":102,"version":7}', 'ok', '102'),
   ],
   [
     'the path into the answer',
     { read: right.read.replace('$.value', '$.val') },
-    neverRead,
-    'fail: no value at $.val: status 200, {"value":101,"version":7}',
+    startingWith('fail:', '$.val', '200', '{"value":101,"version":7}'),
   ],
   [
     'the path into the answer, which finds the whole',
     { read: right.read.replace('$.value', '$') },
-    neverRead,
-    'status 200, {"value":101,"version":7}, interpreted as ok with the value {"value":101,"version":7}',
+    startingWith('status 200, {"value":101,"version":7}', 'ok', '{"value":101,"version":7}'),
   ],
   [
     'a value that is text',
     { read: right.read.replace('kv', 'quoted').replace('$.value', 'body') },
-    neverRead,
-    'status 200, "<101>", interpreted as ok with the value "\\"<101>\\""',
+    startingWith('status 200, "<101>"', 'ok', '"\\"<101>\\""'),
   ],
   [
     'an empty response for a missing key',
     { read: right.read.replace('kv', 'empty').replace('$.value', 'body') },
-    neverNull,
-    'status 200, interpreted as ok with the value ""',
+    startingWith('status 200', 'ok', '""'),
   ],
-  [
-    'no outcome for a missing key',
-    { read: right.read.replace(', not-found: null', '') },
-    neverNull,
-    'fail: no declared outcome matches: status 404',
-  ],
+  ['no outcome for a missing key', { read: right.read.replace(', not-found: null', '') }, startingWith('fail:', '404')],
   [
     'no content-type',
     { write: right.write.replace("{value: '{value}'}", '\'{"value":{value}}\'') },
-    neverWritten,
-    'info: no declared outcome matches: status 415, JSON, please',
+    startingWith('info:', '415'),
   ],
-  [
-    'the method',
-    { write: right.write.replace('PUT', 'PATCH') },
-    neverWritten,
-    'info: no declared outcome matches: status 405',
-  ],
-  [
-    'the status of ok',
-    { write: right.write.replace('ok: 204', 'ok: 200') },
-    neverWritten,
-    'info: no declared outcome matches: status 204',
-  ],
+  ['the method', { write: right.write.replace('PUT', 'PATCH') }, startingWith('info:', '405')],
+  ['the status of ok', { write: right.write.replace('ok: 204', 'ok: 200') }, startingWith('info:', '204')],
   [
     'a body without the value',
     { write: right.write.replace("'{value}'", '1') },
-    neverRead,
-    'status 200, {"value":1,"version":7}, interpreted as ok with the value 1',
+    startingWith('status 200, {"value":1,"version":7}', 'ok', '1'),
   ],
   [
     'a refusal that is taken for a write',
     { write: right.write.replace('PUT', 'PATCH').replace('ok: 204', 'ok: 405') },
-    neverRead,
-    'status 404, interpreted as ok with the value null',
+    startingWith('status 404', 'ok', 'null'),
   ],
   [
     'a refused cas that is ok by its status',
     { cas: right.cas.replace('kv', 'swap').replace('204', '200') },
-    neverRefused,
-    'status 200, {"swapped":false}, interpreted as ok',
+    startingWith('status 200, {"swapped":false}', 'ok'),
   ],
   [
     'a refused cas that is ok',
     { cas: right.cas.replace('ok: 204, refused: 409', 'ok: [204, 409]') },
-    neverRefused,
-    'status 409, another value, interpreted as ok',
+    startingWith('status 409, another value', 'ok'),
   ],
-  [
-    'a cas that expects the new value',
-    { cas: right.cas.replace('{from}', '{to}') },
-    'cas never returns ok',
-    'fail: refused: status 409, another value',
-  ],
+  ['a cas that expects the new value', { cas: right.cas.replace('{from}', '{to}') }, startingWith('fail:', '409')],
   [
     'a cas that is always refused',
     { cas: right.cas.replace('ok: 204, refused: 409', 'ok: 200, refused: [204, 409]') },
-    'cas never returns ok',
-    'fail: refused: status 204',
+    startingWith('fail:', '204'),
   ],
-])('a mistake in %s is found', async (_, mistake, what, answer) => {
+])('a mistake in %s is found', async (_, mistake, answer) => {
   const [sentence, ...lines] = (await told(mistake)).split('\n');
-  expect([sentence, lines.at(-2)?.slice(8)]).toEqual([`the client does not work with this store: ${what}`, answer]);
+  expect(withSnapshot([sentence, lines.at(-2)?.slice(8)])).toEqual([startingWith('CLIENT_DOES_NOT_WORK:'), answer]);
 });
 
 test('a text where a number was written comes with the way to convert it, and so does an empty answer', async () => {
@@ -233,10 +185,7 @@ test('a text where a number was written comes with the way to convert it, and so
 
 test('a port on which nothing listens is found', async () => {
   // Which node is asked last depends on the time.
-  expect(
-    (await told({}, 1)).replaceAll('n2', 'n1'),
-  ).toBe(`the client does not work with this store: write never returns ok
-  n1 <- write KEY 101
-  n1 -> fail: could not connect: connect ECONNREFUSED 127.0.0.1:1
-fix the client; if the store only needs longer to start, configure ready:`);
+  expect(withSnapshot((await told({}, 1)).replaceAll('n2', 'n1'))).toEqual(
+    startingWith('CLIENT_DOES_NOT_WORK:', 'n1', '101', 'n1', 'ECONNREFUSED', '127.0.0.1:1'),
+  );
 });

@@ -11,6 +11,7 @@ import { askedOperations } from '../../../src/run/carried-out.ts';
 import { testClient } from '../../../src/run/self-test/self-test.ts';
 import { answering, ScriptedPipe } from '../../client/scripted-pipe.ts';
 import { FakeClock } from '../../fake-clock.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 
 type Answer = Readonly<Record<string, unknown>>;
 type Script = ConstructorParameters<typeof ScriptedPipe>[0];
@@ -62,7 +63,9 @@ async function told(start: Start, inVain?: Start, workload = linKv, known = 'lin
     return 'fine';
   } catch (error) {
     if (!(error instanceof OrdealError)) throw error;
-    return `${error.message}\n${error.hint}`.replaceAll(/10000\d+/g, 'KEY').replaceAll(/(id\\?":)\d+/g, '$1N');
+    return `${error.code}: ${error.message}\n${error.hint}`
+      .replaceAll(/10000\d+/g, 'KEY')
+      .replaceAll(/(id\\?":)\d+/g, '$1N');
   }
 }
 
@@ -75,7 +78,7 @@ test('a program may answer a refused cas with false, but not a write with a valu
     answer['type'] === 'fail' ? { ...answer, type: 'ok', value: false } : answer;
   expect(await told(program((answer, pipe) => pipe.say(says(answer))))).toBe('fine');
   const chatty = program((answer, pipe) => pipe.say({ value: 'OK', ...answer }));
-  expect(await told(chatty)).toContain('write returns a value, which the model cas-register');
+  expect(withSnapshot(await told(chatty))).toEqual(startingWith('CLIENT_DOES_NOT_WORK:'));
 });
 
 test('a refusal by a node that refuses everything does not hide a client that always says ok elsewhere', async () => {
@@ -88,20 +91,22 @@ test('nor does it hide a write that is answered with a value', async () => {
     pipe.say(node === 'n1' ? { ...(!answer['creates'] && { value: 'OK' }), ...answer } : { ...answer, type: 'fail' }),
   );
   for (const workload of [linKv, fileRegister]) {
-    expect(await told(chatty, undefined, workload)).toContain('write returns a value');
+    expect(withSnapshot(await told(chatty, undefined, workload))).toEqual(startingWith('CLIENT_DOES_NOT_WORK:'));
   }
 });
 
 test('a program is told to create keys only if that is what it lacks', async () => {
   const lacking = program((answer, pipe) => pipe.say(answer['creates'] ? { ...answer, type: 'fail' } : answer));
-  expect(await told(lacking, undefined, lock)).toContain('\ncorrect the client program: a cas from null must write');
+  expect(withSnapshot(await told(lacking, undefined, lock))).toEqual(startingWith('CLIENT_DOES_NOT_WORK:', 'null'));
   const talking = program((answer, pipe) => pipe.say(answer['creates'] ? 'creating' : answer));
-  expect(await told(talking, undefined, lock)).toMatch(/\[null,106\][^]*ordeal client tests/);
+  expect(withSnapshot(await told(talking, undefined, lock))).toEqual(
+    startingWith('CLIENT_DOES_NOT_WORK:', '[null,106]', 'ordeal client'),
+  );
 });
 
 test('a program that does locks itself must answer with a token', async () => {
   const tokenless = program((answer, pipe) => pipe.say(answer));
-  expect(await told(tokenless, undefined, lock, 'lock')).toContain('acquire never returns a fencing token');
+  expect(withSnapshot(await told(tokenless, undefined, lock, 'lock'))).toEqual(startingWith('CLIENT_DOES_NOT_WORK:'));
 });
 
 test('a long secret in an answer is hidden before the answer is cut', async () => {
@@ -118,7 +123,7 @@ test.each([false, true])('an answer that is nested 20,000 times is a mistake lik
   using _secret = keepSecret('TOKEN', any ? 'hunter22' : '');
   const value = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
   const deep = program(({ id }, pipe) => pipe.say(`{"type":"ok","id":${Number(id)},"value":${value}}`));
-  expect(await told(deep)).toContain('101 was written, but read never returns it');
+  expect(withSnapshot(await told(deep))).toEqual(startingWith('CLIENT_DOES_NOT_WORK:', '101'));
 });
 
 test('nodes that were never told of each other are found', async () => {
@@ -127,14 +132,7 @@ test('nodes that were never told of each other are found', async () => {
     ['n2', new Map()],
   ]);
   const apart = (_: FakeClock, node: string): ScriptedPipe => serving(stores.get(node) ?? expect.fail());
-  expect(await told(apart)).toBe(
-    `the nodes do not replicate: n2 never sees what was written on n1, although no fault is active
-  n1 <- {"type":"invoke","id":N,"f":"write","key":KEY,"value":101}
-  n1 -> {"type":"ok","id":N}, interpreted as ok
-  n2 <- {"type":"invoke","id":N,"f":"read","key":KEY,"value":null}
-  n2 -> {"type":"ok","id":N,"value":null}, interpreted as ok with the value null
-tell each node where the others are; if they only need longer, raise --converge-within`,
-  );
+  expect(withSnapshot(await told(apart))).toEqual(startingWith('STORE_NOT_SET_UP:', 'n2', 'n1'));
 });
 
 test('a program that takes an error for an empty key is found', async () => {
@@ -149,13 +147,15 @@ test('a program that takes an error for an empty key is found', async () => {
       started((_, pipe) => pipe.end()),
     ),
   ).toBe('fine');
-  expect(
-    await told(working, swallowing),
-  ).toBe(`the client does not work with this store: read returns ok when the store cannot be reached
-  (nothing is listening) <- {"type":"invoke","id":N,"f":"read","key":KEY,"value":null}
-  (nothing is listening) -> {"type":"ok","id":N,"value":null}, interpreted as ok with the value null
-  the program: it runs
-fix the client program (see docs/client-protocol.md); ordeal client tests most of the protocol`);
+  expect(withSnapshot(await told(working, swallowing))).toEqual(
+    startingWith(
+      'CLIENT_DOES_NOT_WORK:',
+      '{"type":"invoke","id":N,"f":"read","key":KEY,"value":null}',
+      '{"type":"ok","id":N,"value":null}',
+      'null',
+      'docs/client-protocol.md',
+    ),
+  );
 });
 
 test('what is asked where nobody listens is not in the history', async () => {
@@ -195,11 +195,16 @@ test('what is asked where nobody listens is not in the history', async () => {
 
 test('data from earlier use is found', async () => {
   const used = new Map<unknown, unknown>([[3, 42]]);
-  expect(await told(() => serving(used))).toBe(
-    `the store is not empty: the key 3 has a value before the run has written anything
-  n1 <- {"type":"invoke","id":N,"f":"read","key":3,"value":null}
-  n1 -> {"type":"ok","id":N,"value":42}, interpreted as ok with the value 42
-remove leftover data from the folders, volumes or image of the store`,
+  expect(withSnapshot(await told(() => serving(used)))).toEqual(
+    startingWith(
+      'STORE_NOT_SET_UP:',
+      '3',
+      'n1',
+      '{"type":"invoke","id":N,"f":"read","key":3,"value":null}',
+      'n1',
+      '{"type":"ok","id":N,"value":42}',
+      '42',
+    ),
   );
 });
 
@@ -208,95 +213,76 @@ test('the error has the lines that were sent and received, and what became of th
     pipe.story = () => 'it exited with code 1; on standard error it wrote KeyError';
     pipe.end();
   });
-  expect(await told(crashing)).toBe(`the client does not work with this store: write never returns ok
-  n1 <- {"type":"invoke","id":N,"f":"write","key":KEY,"value":101}
-  n1 -> info: the client program ended: it exited with code 1; on standard error it wrote KeyError
-fix the client program (see docs/client-protocol.md); ordeal client tests most of the protocol`);
+  expect(withSnapshot(await told(crashing))).toEqual(
+    startingWith(
+      'CLIENT_DOES_NOT_WORK:',
+      'n1',
+      '{"type":"invoke","id":N,"f":"write","key":KEY,"value":101}',
+      'n1',
+      '1',
+      'docs/client-protocol.md',
+    ),
+  );
 });
 
-const neverWritten = 'write never returns ok';
-const neverRead = '101 was written, but read never returns it';
-const neverRefused = 'cas returns ok, although the key does not have the expected value';
-const nonsense = 'it violates the client protocol';
-
-test.each<[string, (clock: FakeClock, node: string) => ScriptedPipe, string, string]>([
-  [
-    'ends at once',
-    started((_, pipe) => pipe.end()),
-    neverWritten,
-    'fail: could not connect: the client program exited before it was ready',
-  ],
-  [
-    'is silent',
-    started(() => undefined),
-    neverWritten,
-    'fail: could not connect: hello to the client program: no response within 5000 ms',
-  ],
+test.each<[string, (clock: FakeClock, node: string) => ScriptedPipe, string]>([
+  ['ends at once', started((_, pipe) => pipe.end()), startingWith('fail:')],
+  ['is silent', started(() => undefined), startingWith('fail:', '5000 ms')],
   [
     'logs to standard output before it is ready',
     started((_, pipe) => pipe.say('connecting...')),
-    neverWritten,
-    'fail: could not connect: the client program responded to hello with "connecting...", not with {"type":"ready"}',
+    startingWith('fail:', '"connecting..."', '{"type":"ready"}'),
   ],
-  ['never answers an operation', program(() => undefined), neverWritten, 'info: write: no response within 1000 ms'],
+  ['never answers an operation', program(() => undefined), startingWith('info:', '1000 ms')],
   [
     'answers late',
     program((answer, pipe, clock) => void clock.schedule(1_500, () => pipe.say(answer))),
-    neverWritten,
-    'info: write: no response within 1000 ms',
+    startingWith('info:', '1000 ms'),
   ],
   [
     'logs to standard output',
     program((answer, pipe) => (pipe.say('DEBUG'), pipe.say(answer))),
-    nonsense,
-    'info: the client said "DEBUG": not a JSON object',
+    startingWith('info:', '"DEBUG"'),
   ],
   [
     'answers twice',
     program((answer, pipe) => (pipe.say(answer), pipe.say(answer))),
-    nonsense,
-    '{"type":"ok","id":N}, interpreted as ok',
+    startingWith('{"type":"ok","id":N}', 'ok'),
   ],
   [
     'answers with another id',
     program((answer, pipe) => pipe.say({ ...answer, id: 0 })),
-    nonsense,
-    '{"type":"ok","id":N}, interpreted as info: the client said "{\\"type\\":\\"ok\\",\\"id\\":N}": its "id" is not 1',
+    startingWith('{"type":"ok","id":N}', 'info', '"{\\"type\\":\\"ok\\",\\"id\\":N}"', '"id"', '1'),
   ],
   [
     'returns text',
     program((answer, pipe) => pipe.say({ ...answer, value: String(answer['value']) })),
-    neverRead,
-    '{"type":"ok","id":N,"value":"101"}, interpreted as ok with the value "101"',
+    startingWith('{"type":"ok","id":N,"value":"101"}', 'ok', '"101"'),
   ],
   [
     'always returns the same',
     program((answer, pipe) => pipe.say({ ...answer, value: 5 })),
-    neverRead,
-    '{"type":"ok","id":N,"value":5}, interpreted as ok with the value 5',
+    startingWith('{"type":"ok","id":N,"value":5}', 'ok', '5'),
   ],
   [
     'always says ok',
     program((answer, pipe) => pipe.say({ ...answer, type: 'ok' })),
-    neverRefused,
-    '{"type":"ok","id":N}, interpreted as ok',
+    startingWith('{"type":"ok","id":N}', 'ok'),
   ],
   [
     'always says fail',
     program((answer, pipe) => pipe.say({ ...answer, type: 'fail' })),
-    neverWritten,
-    '{"type":"fail","id":N}, interpreted as fail',
+    startingWith('{"type":"fail","id":N}', 'fail'),
   ],
   [
     'always says info',
     program((answer, pipe) => pipe.say({ ...answer, type: 'info' })),
-    neverWritten,
-    '{"type":"info","id":N}, interpreted as info',
+    startingWith('{"type":"info","id":N}', 'info'),
   ],
-])('a program that %s is found', async (_, start, what, answer) => {
+])('a program that %s is found', async (_, start, answer) => {
   const [sentence, ...lines] = (await told(start)).split('\n');
-  expect([sentence, lines.findLast(line => line.includes('->'))?.slice(8)]).toEqual([
-    `the client does not work with this store: ${what}`,
+  expect(withSnapshot([sentence, lines.findLast(line => line.includes('->'))?.slice(8)])).toEqual([
+    startingWith('CLIENT_DOES_NOT_WORK:'),
     answer,
   ]);
 });
