@@ -4,6 +4,7 @@ import { faultKind } from '../../src/fault/kinds/catalogue.ts';
 import { LinkTable } from '../../src/fault/link-table.ts';
 import { everyClient, type Link } from '../../src/runtime/cluster.ts';
 import { FakeClock } from '../fake-clock.ts';
+import { mentioning, rejectionOf, withSnapshot } from '../messages.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { prepare } from './prepare.ts';
 
@@ -41,7 +42,9 @@ describe('a cut', () => {
     const { cluster, clock, links } = scene();
     const fault = prepare({ ...isolate, cluster, clock, links });
     cluster.finds = link => (is(link, 'n1>n2') || is(link, 'n2>n3') ? true : null);
-    await expect(clock.run(fault.begin())).rejects.toThrow('still open after the cut: n2>n3 n1>n2');
+    expect(withSnapshot(await rejectionOf(clock.run(fault.begin())), 'message')).toMatchObject({
+      message: mentioning('n2>n3', 'n1>n2'),
+    });
     expect(clock.now()).toBe(1000e6);
     await clock.run(fault.end());
     expect(cluster.broken()).toEqual([]);
@@ -51,9 +54,9 @@ describe('a cut', () => {
     const { cluster, clock, links } = scene();
     const fault = prepare({ ...isolate, cluster, clock, links });
     await clock.run(fault.begin());
-    expect(await fault.effect()).toEqual({
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: false,
-      evidence: 'nothing was sent on 4 links; all 4 links were closed after 0 ms',
+      evidence: mentioning('4', '4', '0 ms'),
     });
   });
 
@@ -63,9 +66,7 @@ describe('a cut', () => {
     const fault = prepare({ ...isolate, cluster, clock, links });
     await clock.run(fault.begin());
     cluster.everybodyTalks();
-    expect((await fault.effect()).evidence).toBe(
-      '4 messages dropped on 4 links; all 4 links were closed after 0 ms; already closed before the fault, and not by another fault: n3>n2',
-    );
+    expect(withSnapshot((await fault.effect()).evidence)).toEqual(mentioning('4', '4', '4', '0 ms', 'n3>n2'));
     await clock.run(fault.end());
     expect(clock.now()).toBe(0);
   });
@@ -75,7 +76,7 @@ describe('a cut', () => {
     await clock.run(prepare({ ...isolate, cluster, clock, links, targets: ['n1'] }).begin());
     const fault = prepare({ ...isolate, cluster, clock, links, targets: ['n2'] });
     await clock.run(fault.begin());
-    expect((await fault.effect()).evidence).toBe('nothing was sent on 4 links; all 4 links were closed after 0 ms');
+    expect(withSnapshot((await fault.effect()).evidence)).toEqual(mentioning('4', '4', '0 ms'));
   });
 
   test('that never began needs no heal', async () => {
@@ -110,7 +111,9 @@ describe('a heal', () => {
     const fault = prepare({ ...isolate, cluster, clock, links });
     await clock.run(fault.begin());
     cluster.finds = link => (is(link, 'n2>n1') ? false : null);
-    await expect(clock.run(fault.end())).rejects.toThrow('still closed after the cut was healed: n2>n1');
+    expect(withSnapshot(await rejectionOf(clock.run(fault.end())), 'message')).toMatchObject({
+      message: mentioning('n2>n1'),
+    });
     expect(clock.now()).toBe(3000e6);
     cluster.finds = () => null;
     await clock.run(fault.end());
@@ -149,9 +152,9 @@ describe('clients that are cut off', () => {
       );
       for (const rule of cluster.rules) cluster.bump(rule, { sent: 2, dropped: 2 });
       const count = rules.length;
-      expect(await fault.effect()).toEqual({
+      expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
         tookEffect: true,
-        evidence: `${2 * count} messages dropped on ${count} link${count > 1 ? 's' : ''}; ${count > 1 ? `all ${count} links were` : 'the link was'} closed after 0 ms`,
+        evidence: mentioning(2 * count, count, '0 ms'),
       });
       await clock.run(fault.end());
       expect(cluster.rules).toEqual([]);

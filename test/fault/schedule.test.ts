@@ -5,6 +5,7 @@ import type { ScheduledFault } from '../../src/fault/fault.ts';
 import { checkSchedule } from '../../src/fault/kinds/catalogue.ts';
 import { type FaultStep, type Nemesis, type Swarm, scheduleOf } from '../../src/fault/schedule.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
+import { mentioning, thrownBy, withSnapshot } from '../messages.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const range = (low: number, high = low) => ({ low, high });
@@ -263,12 +264,15 @@ describe('a swarm', () => {
   });
 
   test('of which every fault is impossible is refused', () => {
-    expect(() => plan(swarm({ faults: [halves, slow] }), { nodes: ['n1'] })).toThrow(
-      expect.objectContaining({
-        code: 'FAULT_IMPOSSIBLE',
-        message: 'no fault of mine is possible in a cluster of this size (1)',
-      }),
-    );
+    expect(
+      withSnapshot(
+        thrownBy(() => plan(swarm({ faults: [halves, slow] }), { nodes: ['n1'] })),
+        'message',
+      ),
+    ).toMatchObject({
+      code: 'FAULT_IMPOSSIBLE',
+      message: mentioning('1'),
+    });
   });
 });
 
@@ -276,19 +280,25 @@ describe('a fault that is impossible in this cluster', () => {
   const place = { file: 'mine.yaml', line: 4, column: 5 };
 
   test('is refused, with its place in the file', () => {
-    expect(() => plan(steps({ ...halves, place }), { nodes: ['n1'] })).toThrow(
-      expect.objectContaining({
-        code: 'FAULT_IMPOSSIBLE',
-        place,
-        message: 'the partition halves needs 2 nodes; this cluster has 1',
-      }),
-    );
-    expect(() => plan(steps({ ...killOne, target: 'minority', place }), { nodes: ['n1', 'n2'] })).toThrow(
-      expect.objectContaining({
-        code: 'FAULT_IMPOSSIBLE',
-        message: 'the target minority selects no node; this cluster has 2',
-      }),
-    );
+    expect(
+      withSnapshot(
+        thrownBy(() => plan(steps({ ...halves, place }), { nodes: ['n1'] })),
+        'message',
+      ),
+    ).toMatchObject({
+      code: 'FAULT_IMPOSSIBLE',
+      place,
+      message: mentioning('partition', '2', '1'),
+    });
+    expect(
+      withSnapshot(
+        thrownBy(() => plan(steps({ ...killOne, target: 'minority', place }), { nodes: ['n1', 'n2'] })),
+        'message',
+      ),
+    ).toMatchObject({
+      code: 'FAULT_IMPOSSIBLE',
+      message: mentioning('2'),
+    });
   });
 
   test('is refused when its target is an unknown node', () => {

@@ -4,6 +4,7 @@ import type { NodeName } from '../../src/base/names.ts';
 import { Random } from '../../src/base/random.ts';
 import { asksPrimaries, onlyRunning, resolveTarget, targetSize, targetWords } from '../../src/fault/target.ts';
 import type { ProcessState } from '../../src/runtime/cluster.ts';
+import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const seeds = Array.from({ length: 40 }, (_, index) => index);
@@ -69,7 +70,7 @@ describe('targets', () => {
   test('when no primary is known, one node is selected, and the note says so', () => {
     const { targets, note } = resolve('primaries', { primaries: [] });
     expect(targets).toHaveLength(1);
-    expect(note).toBe('no primary is known, so the seed chose a node');
+    expect(withSnapshot(note)).toEqual(anyMessage);
   });
 
   test('a follower is one node that does not lead, another for other seeds', () => {
@@ -81,13 +82,13 @@ describe('targets', () => {
   test('when no primary is known, a follower is any node, and the note says so', () => {
     const { targets, note } = resolve('followers', { primaries: ['n9'] });
     expect(targets).toHaveLength(1);
-    expect(note).toBe('no primary is known, so the seed chose a node');
+    expect(withSnapshot(note)).toEqual(anyMessage);
   });
 
   test('there is no follower when all nodes that are left lead', () => {
-    expect(resolve('followers', { primaries: ['n2'], busy: ['n1', 'n3', 'n4', 'n5'] })).toEqual({
+    expect(withSnapshot(resolve('followers', { primaries: ['n2'], busy: ['n1', 'n3', 'n4', 'n5'] }), 'note')).toEqual({
       targets: [],
-      note: 'another fault is acting on every follower',
+      note: anyMessage,
     });
     expect([targetSize('followers', 1), targetSize('followers', 2)]).toEqual([0, 1]);
   });
@@ -102,9 +103,9 @@ describe('targets', () => {
       ['n2', { status: 'dead', pid: null }],
       ['n3', { status: 'paused', pid: 7 }],
     ]);
-    expect(onlyRunning({ targets: ['n1', 'n2', 'n3'], note: null }, states)).toEqual({
+    expect(withSnapshot(onlyRunning({ targets: ['n1', 'n2', 'n3'], note: null }, states), 'note')).toEqual({
       targets: ['n1'],
-      note: 'n2 is dead, but not because of a fault; n3 is paused, but not because of a fault',
+      note: mentioning('n2', 'n3'),
     });
     expect(onlyRunning({ targets: ['n1'], note: 'as it was' }, states)).toEqual({
       targets: ['n1'],
@@ -113,7 +114,7 @@ describe('targets', () => {
   });
 
   test('a primary that is not a node of the cluster is ignored', () => {
-    expect(resolve('primaries', { primaries: ['n9'] }).note).toBe('no primary is known, so the seed chose a node');
+    expect(withSnapshot(resolve('primaries', { primaries: ['n9'] }).note)).toEqual(anyMessage);
   });
 
   test('busy nodes are left out without changing the choice among the others', () => {
@@ -158,11 +159,14 @@ describe('targets', () => {
   });
 
   test('the note says why no node is left', () => {
-    expect(resolve('one', { busy: nodes })).toEqual({ targets: [], note: 'another fault is acting on every node' });
-    expect(resolve('n1,n3', { busy: ['n1', 'n3'] })).toEqual({ targets: [], note: 'another fault is acting on n1 n3' });
-    expect(resolve('primaries', { busy: ['n2'], primaries: ['n2'] })).toEqual({
+    expect(withSnapshot(resolve('one', { busy: nodes }), 'note')).toEqual({ targets: [], note: anyMessage });
+    expect(withSnapshot(resolve('n1,n3', { busy: ['n1', 'n3'] }), 'note')).toEqual({
       targets: [],
-      note: 'another fault is acting on n2',
+      note: mentioning('n1', 'n3'),
+    });
+    expect(withSnapshot(resolve('primaries', { busy: ['n2'], primaries: ['n2'] }), 'note')).toEqual({
+      targets: [],
+      note: mentioning('n2'),
     });
   });
 

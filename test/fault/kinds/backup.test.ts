@@ -1,5 +1,6 @@
 /** A backup changes nothing, and a restore replaces the data of all nodes before any of them starts again. */
 import { expect, test } from 'vitest';
+import { mentioning, withSnapshot } from '../../messages.ts';
 import { everything, prepare, tryPrepare } from '../prepare.ts';
 
 const all = ['n1', 'n2', 'n3'];
@@ -17,7 +18,7 @@ test('no node starts before all are restored', async () => {
   const cluster = everything();
   const fault = prepare({ cluster, kind: 'restore' });
   await fault.begin();
-  expect((await fault.effect()).evidence).toContain('n2: pid 72 is gone, files and folders restored: 2');
+  expect(withSnapshot((await fault.effect()).evidence)).toEqual(mentioning('n2', '72', '2'));
   await fault.end();
   expect(cluster.log).toEqual(['kill', 'restore', 'start'].flatMap(step => all.map(node => `${step} ${node}`)));
 });

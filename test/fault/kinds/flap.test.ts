@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { faultKind } from '../../../src/fault/kinds/catalogue.ts';
 import { FakeClock } from '../../fake-clock.ts';
+import { anyMessage, mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 import { FakeCluster } from '../fake-cluster.ts';
 import { everything, type PrepareOptions, prepare } from '../prepare.ts';
 
@@ -18,7 +19,7 @@ async function begun(options: Partial<PrepareOptions> = {}) {
 describe('a flapping link', () => {
   test('is cut and restored in turn, and whole in the end', async () => {
     const { cluster, clock, fault } = await begun();
-    expect(fault.description).toBe('n2 | n1 n3, 200 ms down and 300 ms up');
+    expect(withSnapshot(fault.description)).toEqual(mentioning('n2', 'n1', 'n3', '200 ms', '300 ms'));
     expect(fault.groups).toEqual([['n2'], ['n1', 'n3']]);
     expect(cluster.rules.map(({ from, to, cut }) => `${from}>${to} ${cut}`)).toEqual([
       'n2>n1 true',
@@ -59,11 +60,11 @@ describe('a flapping link', () => {
 
   test('is probed after the first cut and after the end', async () => {
     const { cluster, clock, fault } = await begun({ cluster: everything() });
-    expect((await fault.effect()).evidence).toBe(
-      'nothing was sent on 4 links; all 4 links were closed after 0 ms; cut once',
-    );
+    expect(withSnapshot((await fault.effect()).evidence)).toEqual(mentioning('4', '4', '0 ms'));
     cluster.finds = ({ from, to }) => (from === 'n1' && to === 'n2' ? false : null);
-    await expect(clock.run(fault.end())).rejects.toThrow('still closed after the cut was healed: n1>n2');
+    expect(withSnapshot(await rejectionOf(clock.run(fault.end())), 'message')).toMatchObject({
+      message: mentioning('n1>n2'),
+    });
   });
 
   test.each([
@@ -77,7 +78,7 @@ describe('a flapping link', () => {
     };
     await clock.until(1000);
     cluster.before = () => undefined;
-    expect((await fault.effect()).evidence).toBe('nothing was sent on 4 links; cut once, then failed: no route');
+    expect(withSnapshot((await fault.effect()).evidence)).toEqual(mentioning('4', 'no route'));
     await clock.run(fault.end());
     expect(cluster.broken()).toEqual([]);
   });
@@ -85,8 +86,8 @@ describe('a flapping link', () => {
   test('is impossible when no other node is left', () => {
     const { impossible } = faultKind('flap');
     const request = (target: string) => ({ target, parameters: {} });
-    expect(impossible(request('all'), 3)).toBe('all is every node, so there is no link to others');
-    expect(impossible(request('one'), 1)).toBe('one is every node, so there is no link to others');
+    expect(withSnapshot(impossible(request('all'), 3))).toEqual(anyMessage);
+    expect(withSnapshot(impossible(request('one'), 1))).toEqual(anyMessage);
     expect(impossible(request('majority'), 3)).toBeNull();
   });
 });

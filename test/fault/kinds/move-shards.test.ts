@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { FakeClock } from '../../fake-clock.ts';
+import { anyMessage, mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 import { everything, prepare } from '../prepare.ts';
 
 const kind = 'move-shards';
@@ -33,9 +34,9 @@ test('finishes a move that another fault had interrupted, and begins no other', 
   };
   await fault.begin();
   await clock.until(1_000);
-  expect(await fault.effect()).toEqual({
+  expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
     tookEffect: false,
-    evidence: 'no shard changed its owner: no route to host',
+    evidence: mentioning('no route to host'),
   });
   expect(cluster.broken()).toHaveLength(1);
   await clock.run(fault.end());
@@ -52,7 +53,9 @@ test('rejects at the end when a shard stays halfway', async () => {
   };
   await fault.begin();
   await clock.until(100);
-  await expect(clock.run(fault.end())).rejects.toThrow(/^shard s\d is halfway to n\d: no route to host$/);
+  expect(withSnapshot(await rejectionOf(clock.run(fault.end())), 'message')).toMatchObject({
+    message: expect.stringMatching(/s\d .* n\d: no route to host$/),
+  });
 });
 
 test('has no effect when the nodes name the old owner again', async () => {
@@ -62,5 +65,5 @@ test('has no effect when the nodes name the old owner again', async () => {
   await fault.begin();
   await clock.until(500);
   cluster.owners.set('s3', 'n3');
-  expect(await fault.effect()).toEqual({ tookEffect: false, evidence: 'no shard changed its owner' });
+  expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({ tookEffect: false, evidence: anyMessage });
 });

@@ -4,6 +4,7 @@ import type { Parameters, ScheduledFault } from '../../../src/fault/fault.ts';
 import { checkSchedule, faultKind, faultKinds, requireCapabilities } from '../../../src/fault/kinds/catalogue.ts';
 import { LinkTable } from '../../../src/fault/link-table.ts';
 import { FakeClock } from '../../fake-clock.ts';
+import { mentioning, rejectionOf, thrownBy, withSnapshot } from '../../messages.ts';
 import { FakeCluster } from '../fake-cluster.ts';
 import { everything, prepare } from '../prepare.ts';
 
@@ -114,7 +115,10 @@ describe('kill', () => {
     cluster.processes.kill = () => Promise.resolve();
     const fault = prepare({ cluster, kind: 'kill', targets: ['n2'] });
     await expect(fault.begin()).rejects.toThrow('n2: still running as pid 72 after SIGKILL');
-    expect(await fault.effect()).toEqual({ tookEffect: false, evidence: 'n2: pid 72 is still there' });
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
+      tookEffect: false,
+      evidence: mentioning('n2', '72'),
+    });
   });
 
   test('has no effect on a node that was already dead', async () => {
@@ -122,7 +126,7 @@ describe('kill', () => {
     cluster.die('n2');
     const fault = prepare({ cluster, kind: 'kill', targets: ['n2'] });
     await fault.begin();
-    expect(await fault.effect()).toEqual({ tookEffect: false, evidence: 'n2: was already dead' });
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({ tookEffect: false, evidence: mentioning('n2') });
   });
 
   test('starts the other nodes even if one does not come back', async () => {
@@ -184,9 +188,9 @@ describe('pause', () => {
     const cluster = new FakeCluster(nodes);
     const fault = prepare({ cluster, kind: 'pause', targets: ['n2'] });
     cluster.die('n2');
-    await expect(fault.begin()).rejects.toThrow('n2: dead after it was paused');
+    expect(withSnapshot(await rejectionOf(fault.begin()), 'message')).toMatchObject({ message: mentioning('n2') });
     expect(await fault.effect()).toEqual({ tookEffect: false, evidence: 'n2: dead' });
-    await expect(fault.end()).rejects.toThrow('n2: dead after it was resumed');
+    expect(withSnapshot(await rejectionOf(fault.end()), 'message')).toMatchObject({ message: mentioning('n2') });
   });
 });
 
@@ -216,7 +220,9 @@ describe('a signal', () => {
     const clock = new FakeClock();
     cluster.processes.pause = () => Promise.resolve();
     const fault = prepare({ cluster, clock, kind: 'pause' });
-    await expect(clock.run(fault.begin())).rejects.toThrow('n2: running after it was paused');
+    expect(withSnapshot(await rejectionOf(clock.run(fault.begin())), 'message')).toMatchObject({
+      message: mentioning('n2'),
+    });
     expect(clock.now()).toBe(1000e6);
   });
 });
@@ -227,7 +233,7 @@ describe('pause of the main process', () => {
     const fault = prepare({ cluster, kind: 'pause', targets: ['n2'], parameters: { means: 'main' } });
     await fault.begin();
     expect(cluster.log).toEqual(['stop n2']);
-    expect(fault.description).toBe('n2, the main process');
+    expect(withSnapshot(fault.description)).toEqual(mentioning('n2'));
     expect(await fault.effect()).toEqual({ tookEffect: true, evidence: 'n2: pid 72 was paused' });
     await fault.end();
     expect(cluster.broken()).toEqual([]);
@@ -258,7 +264,7 @@ describe('network faults', () => {
     const fault = prepare({ cluster, kind: 'partition', targets: ['n2'], parameters: { shape: 'isolate' } });
     await fault.begin();
     cluster.bump({ from: 'n1', to: 'n3' }, { sent: 5 });
-    expect(await fault.effect()).toEqual({ tookEffect: false, evidence: 'nothing was sent on 4 links' });
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({ tookEffect: false, evidence: mentioning('4') });
   });
 
   test('a partition has the services of a cluster on one side, as if they were on one of its nodes', async () => {
@@ -326,7 +332,7 @@ describe('network faults', () => {
     const cluster = new FakeCluster(nodes);
     const fault = prepare({ cluster, kind: 'loss', targets: nodes });
     await fault.begin();
-    expect(fault.description).toBe('30 % of messages lost on all links');
+    expect(withSnapshot(fault.description)).toEqual(mentioning('30'));
     expect(cluster.rules).toHaveLength(6);
   });
 
@@ -384,21 +390,30 @@ describe('before a schedule is run', () => {
       ...fault({ kind: 'partition', parameters: { shape: 'one-way' } }),
       ...fault({ kind: 'kill' }),
     ];
-    expect(() => requireCapabilities(schedule, { capabilities: new Set(['kill', 'partition']) })).toThrow(
-      expect.objectContaining({
-        code: 'FAULT_UNAVAILABLE',
-        exit: 69,
-        message: 'this cluster lacks loss, one-way, which the nemesis needs (loss, partition)',
-        hint: 'choose another nemesis; it has: kill, partition',
-      }),
-    );
+    expect(
+      withSnapshot(
+        thrownBy(() => requireCapabilities(schedule, { capabilities: new Set(['kill', 'partition']) })),
+        'message',
+        'hint',
+      ),
+    ).toMatchObject({
+      code: 'FAULT_UNAVAILABLE',
+      exit: 69,
+      message: mentioning('loss', 'one-way', 'loss', 'partition'),
+      hint: mentioning('kill', 'partition'),
+    });
     expect(() =>
       requireCapabilities(schedule, { capabilities: new Set(['kill', 'partition', 'one-way', 'loss']) }),
     ).not.toThrow();
     const reasons = new Map([['one-way', 'there with --network overlay']] as const);
-    expect(() =>
-      requireCapabilities(schedule, { capabilities: new Set(['kill', 'partition', 'loss']), missing: reasons }),
-    ).toThrow('this cluster lacks one-way (there with --network overlay), which the nemesis needs (partition)');
+    expect(
+      withSnapshot(
+        thrownBy(() =>
+          requireCapabilities(schedule, { capabilities: new Set(['kill', 'partition', 'loss']), missing: reasons }),
+        ),
+        'message',
+      ),
+    ).toMatchObject({ code: 'FAULT_UNAVAILABLE', message: mentioning('one-way', '--network', 'partition') });
   });
 
   test('only a one-way partition needs one-way links', () => {

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { faultKind } from '../../../src/fault/kinds/catalogue.ts';
 import { targetSize } from '../../../src/fault/target.ts';
 import { FakeClock } from '../../fake-clock.ts';
+import { anyMessage, mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 import type { FakeCluster } from '../fake-cluster.ts';
 import { everything, prepare, tryPrepare } from '../prepare.ts';
 
@@ -27,7 +28,7 @@ describe('terminate', () => {
     const fault = prepare({ cluster, clock, kind: 'terminate', parameters: { graceMs: 500 } });
     cluster.before = deed => (deed === 'terminate' ? clock.advance(510) : undefined);
     await fault.begin();
-    expect((await fault.effect()).evidence).toBe('n2: pid 72 is gone, killed because it did not exit within 500 ms');
+    expect(withSnapshot((await fault.effect()).evidence)).toEqual(mentioning('n2', '72', '500 ms'));
   });
 
   test('rejects, and had no effect, when the process survives', async () => {
@@ -35,7 +36,10 @@ describe('terminate', () => {
     cluster.processes.terminate = () => Promise.resolve();
     const fault = prepare({ cluster, kind: 'terminate' });
     await expect(fault.begin()).rejects.toThrow('n2: still running as pid 72 after SIGTERM and SIGKILL');
-    expect(await fault.effect()).toEqual({ tookEffect: false, evidence: 'n2: pid 72 is still there' });
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
+      tookEffect: false,
+      evidence: mentioning('n2', '72'),
+    });
   });
 });
 
@@ -97,8 +101,8 @@ describe('a restart loop', () => {
     };
     await clock.until(2500);
     cluster.before = () => undefined;
-    expect((await fault.effect()).evidence).toBe(
-      'n1: pid 71 became 77, killed 3 times; n2: pid 72 is gone, killed 2 times, then failed: exited with code 1: bad log',
+    expect(withSnapshot((await fault.effect()).evidence)).toEqual(
+      mentioning('n1', '71', '77', '3', 'n2', '72', '2', '1'),
     );
     await clock.run(fault.end());
     expect(cluster.broken()).toEqual([]);
@@ -113,9 +117,9 @@ describe('a CPU limit', () => {
     await fault.begin();
     expect([...cluster.limits]).toEqual([['n2', { cpus: 0.05 }]]);
     cluster.throttledNanos = 6.2e9;
-    expect(await fault.effect()).toEqual({
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: true,
-      evidence: 'n2: waited 1200 ms for the CPU',
+      evidence: mentioning('n2', '1200 ms'),
     });
     await fault.end();
     expect(cluster.broken()).toEqual([]);
@@ -130,11 +134,11 @@ describe('a CPU limit', () => {
       await fault.begin();
       evidence.push(await fault.effect());
     }
-    expect(evidence).toEqual([
-      { tookEffect: false, evidence: 'n2: never had to wait for the CPU; try a higher --rate' },
+    expect(withSnapshot(evidence)).toEqual([
+      { tookEffect: false, evidence: mentioning('n2', '--rate') },
       {
         tookEffect: false,
-        evidence: 'n2: unknown, because CPU waits are not counted on this host',
+        evidence: mentioning('n2'),
       },
     ]);
   });
@@ -157,7 +161,7 @@ describe('a CPU limit', () => {
     const fault = prepare({ cluster, kind: 'cpu' });
     await fault.begin();
     cluster.die('n2');
-    await expect(fault.end()).rejects.toThrow('n2: dead at the end of a fault that kills no process');
+    expect(withSnapshot(await rejectionOf(fault.end()), 'message')).toMatchObject({ message: mentioning('n2') });
     expect(cluster.limits.size).toBe(0);
   });
 });
@@ -176,9 +180,9 @@ describe('a memory limit', () => {
     const { cluster, clock, fault } = await started();
     expect([...cluster.limits]).toEqual([['n2', { memoryBytes: 32 * mebibyte }]]);
     cluster.runOutOfMemory('n2');
-    expect(await fault.effect()).toEqual({
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: true,
-      evidence: 'n2: pid 72 is gone, out of memory (limit 32 MiB, 64 MiB used before)',
+      evidence: mentioning('n2', '72', '32 MiB', '64 MiB'),
     });
     await clock.run(fault.end());
     expect(cluster.log.slice(1)).toEqual(['limit n2 {}', 'start n2']);
@@ -188,9 +192,9 @@ describe('a memory limit', () => {
   test('had no effect on a node that lives on within it', async () => {
     const { cluster, fault } = await started();
     cluster.memoryBytes = 30 * mebibyte;
-    expect(await fault.effect()).toEqual({
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: false,
-      evidence: 'n2: pid 72 is still there (limit 32 MiB, 64 MiB used before, 30 MiB now)',
+      evidence: mentioning('n2', '72', '32 MiB', '64 MiB', '30 MiB'),
     });
   });
 
@@ -240,11 +244,13 @@ describe('a memory limit', () => {
   test('rejects when the node died of something else, and starts it again', async () => {
     const { cluster, clock, fault } = await started();
     cluster.die('n2');
-    expect(await fault.effect()).toEqual({
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: false,
-      evidence: 'n2: pid 72 is gone, but not for lack of memory (limit 32 MiB, 64 MiB used before)',
+      evidence: mentioning('n2', '72', '32 MiB', '64 MiB'),
     });
-    await expect(clock.run(fault.end())).rejects.toThrow('n2: died, but not for lack of memory');
+    expect(withSnapshot(await rejectionOf(clock.run(fault.end())), 'message')).toMatchObject({
+      message: mentioning('n2'),
+    });
     expect(cluster.broken()).toEqual([]);
     await clock.run(fault.end());
   });
@@ -282,7 +288,7 @@ describe('a stalled disk', () => {
 
   test('moves again only when the node was killed', async () => {
     const { cluster, clock, fault } = await started({ kill: true });
-    expect(fault.description).toBe('n2, killed during the stall');
+    expect(withSnapshot(fault.description)).toEqual(mentioning('n2'));
     await clock.run(fault.end());
     expect(cluster.log).toEqual(['stall n2', 'kill n2', 'unstall n2', 'start n2']);
   });
@@ -293,9 +299,9 @@ describe('a power loss', () => {
     const cluster = everything();
     const fault = prepare({ cluster, kind: 'power-loss' });
     await fault.begin();
-    expect(await fault.effect()).toEqual({
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: true,
-      evidence: 'n2: pid 72 is gone, unsynced writes were discarded',
+      evidence: mentioning('n2', '72'),
     });
     await fault.end();
     expect(cluster.log).toEqual(['kill n2', 'lose power n2', 'start n2']);
@@ -306,9 +312,9 @@ describe('a power loss', () => {
     if (cluster.power) cluster.power = { ...cluster.power, lose: async () => false };
     const fault = prepare({ cluster, kind: 'power-loss' });
     await fault.begin();
-    expect(await fault.effect()).toEqual({
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: false,
-      evidence: 'n2: pid 72 is gone, unsynced writes survived',
+      evidence: mentioning('n2', '72'),
     });
   });
 
@@ -398,9 +404,9 @@ describe('a full disk', () => {
     stubborn.before = deed => {
       if (deed === 'space') stubborn.filled.set('n2', 3 * mebibyte);
     };
-    await expect(prepare({ cluster: stubborn, kind: 'disk-full' }).begin()).rejects.toThrow(
-      'n2: 3 MiB are still free after the disk was filled',
-    );
+    expect(
+      withSnapshot(await rejectionOf(prepare({ cluster: stubborn, kind: 'disk-full' }).begin()), 'message'),
+    ).toMatchObject({ message: mentioning('n2', '3 MiB') });
   });
 });
 
@@ -433,7 +439,9 @@ describe('wipe', () => {
     const { disks } = cluster;
     if (disks) cluster.disks = { ...disks, wipe: () => Promise.resolve() };
     const fault = prepare({ cluster, kind: 'wipe' });
-    await expect(fault.begin()).rejects.toThrow('n2: 14 of 14 entries are still there after the wipe');
+    expect(withSnapshot(await rejectionOf(fault.begin()), 'message')).toMatchObject({
+      message: mentioning('n2', '14', '14'),
+    });
   });
 
   test('does not delete anything after it was given up on', async () => {
@@ -476,7 +484,10 @@ describe('a replaced member', () => {
     const cluster = everything();
     const fault = prepare({ cluster, kind: 'replace-member' });
     await fault.begin();
-    expect(await fault.effect()).toEqual({ tookEffect: true, evidence: 'n2: no longer a member, pid 72 is gone' });
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
+      tookEffect: true,
+      evidence: mentioning('n2', '72'),
+    });
     await fault.end();
     expect(cluster.log).toEqual([
       'remove member n2',
@@ -514,7 +525,10 @@ describe('a replaced member', () => {
       if (deed === 'remove member') throw new Error('not enough started members');
     };
     await expect(fault.begin()).rejects.toThrow('n2: not enough started members');
-    expect(await fault.effect()).toEqual({ tookEffect: false, evidence: 'n2: still a member, pid 72 is still there' });
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
+      tookEffect: false,
+      evidence: mentioning('n2', '72'),
+    });
     await fault.end();
     expect(cluster.log).toEqual([]);
   });
@@ -574,8 +588,8 @@ describe('a skewed clock', () => {
     );
     expect(new Set(drawn).size).toBe(2);
     const { contradiction, schema } = faultKind('clock');
-    expect(contradiction({ target: 'one', parameters: { offsetMs: -900, direction: 'back' } })).toBe(
-      'a negative offset already has a direction',
+    expect(withSnapshot(contradiction({ target: 'one', parameters: { offsetMs: -900, direction: 'back' } }))).toEqual(
+      anyMessage,
     );
     expect([499, -499, 0, 500, -500].map(offsetMs => schema.safeParse({ offsetMs }).success)).toEqual([
       false,
@@ -593,12 +607,16 @@ describe('a skewed clock', () => {
     cluster.before = (deed, node) => {
       if (deed === 'offset' && node) cluster.offsets.set(node, 70);
     };
-    await expect(clock.run(fault.begin())).rejects.toThrow('n2: its clock is 70 ms ahead and should be 60000 ms ahead');
+    expect(withSnapshot(await rejectionOf(clock.run(fault.begin())), 'message')).toMatchObject({
+      message: mentioning('n2', '70 ms', '60000 ms'),
+    });
     cluster.before = (deed, node) => {
       if (deed === 'offset' && node) cluster.offsets.set(node, 20_000);
     };
     expect(await fault.effect()).toEqual({ tookEffect: false, evidence: 'n2: measured 20000 ms ahead' });
-    await expect(clock.run(fault.end())).rejects.toThrow('n2: its clock is 20000 ms ahead and should be right');
+    expect(withSnapshot(await rejectionOf(clock.run(fault.end())), 'message')).toMatchObject({
+      message: mentioning('n2', '20000 ms'),
+    });
   });
 
   test('may take a moment until the node sees it', async () => {
@@ -641,25 +659,30 @@ describe('commands of your own', () => {
   });
 
   test.each([
-    ['failed and succeeds now', [1, 0], true, 'failed with exit code 1: no; now it succeeded'],
-    ['succeeded and fails now', [0, 1], true, 'succeeded; now it failed with exit code 1: no'],
-    ['succeeded and still does', [0, 0], false, 'succeeded; now it succeeded'],
-    ['fails in another way', [1, 2], false, 'failed with exit code 1: no; now it failed with exit code 2: no'],
-    ['never ends now', [0, null], false, 'succeeded; now it timed out: no'],
-  ])('are judged by a proof that %s', async (_, codes, tookEffect, evidence) => {
+    ['failed and succeeds now', [1, 0], true],
+    ['succeeded and fails now', [0, 1], true],
+    ['succeeded and still does', [0, 0], false],
+    ['fails in another way', [1, 2], false],
+    ['never ends now', [0, null], false],
+  ])('are judged by a proof that %s', async (_, codes, tookEffect) => {
     const cluster = answering({});
     const left = [...codes];
     cluster.runs = (__, command) =>
       command === 'status' ? { code: left.shift() ?? null, output: 'no' } : { code: 0, output: '' };
     const fault = prepare({ cluster, kind: 'exec', parameters: { ...parameters, proof: 'status' } });
     await fault.begin();
-    expect(await fault.effect()).toEqual({ tookEffect, evidence: `n2: before, \`status\` ${evidence}` });
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
+      tookEffect,
+      evidence: mentioning('n2', 'status'),
+    });
   });
 
   test('say what they printed when they fail, and are undone all the same', async () => {
     const cluster = answering({ stop_app: [127, 'sh: 1:\nstop_app: not found'] });
     const fault = prepare({ cluster, kind: 'exec', parameters });
-    await expect(fault.begin()).rejects.toThrow('n2: `stop_app` failed with exit code 127: sh: 1: stop_app: not found');
+    expect(withSnapshot(await rejectionOf(fault.begin()), 'message')).toMatchObject({
+      message: mentioning('n2', '`stop_app`', '127', '1', 'stop_app'),
+    });
     await fault.end();
     expect(cluster.log).toEqual(['exec n2 stop_app', 'exec n2 start_app']);
   });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { faultKind } from '../../../src/fault/kinds/catalogue.ts';
 import { FakeClock } from '../../fake-clock.ts';
+import { anyMessage, mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 import { everything, prepare, tryPrepare } from '../prepare.ts';
 
 const kind = 'pause-clients';
@@ -33,21 +34,19 @@ describe('pausing clients', () => {
     const cluster = everything();
     cluster.clients.clear();
     expect(tryPrepare({ cluster, kind })).toBeNull();
-    expect(faultKind(kind).whyNothing).toBe(
-      'no client is running in a separate process (those of the locked-set workload do)',
-    );
+    expect(withSnapshot(faultKind(kind).whyNothing)).toEqual(anyMessage);
   });
 
   test('refuses targets that select nodes', () => {
     const { contradiction } = faultKind(kind);
     const words = ['one', 'random', 'all', 'primaries', 'followers', 'n1'];
-    expect(words.map(target => contradiction({ target, parameters: {} }) ?? 'fine')).toEqual([
+    expect(withSnapshot(words.map(target => contradiction({ target, parameters: {} }) ?? 'fine'))).toEqual([
       'fine',
       'fine',
       'fine',
-      'primaries selects nodes; clients are selected by one, minority, majority, all, random',
-      'followers selects nodes; clients are selected by one, minority, majority, all, random',
-      'n1 selects nodes; clients are selected by one, minority, majority, all, random',
+      mentioning('primaries'),
+      mentioning('followers'),
+      mentioning('n1'),
     ]);
   });
 
@@ -56,9 +55,9 @@ describe('pausing clients', () => {
     cluster.clients.set('c1', { status: 'paused', pid: 501 });
     const fault = prepare({ cluster, kind, target: 'all' });
     await fault.begin();
-    expect(await fault.effect()).toEqual({
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: true,
-      evidence: 'c1: was not paused by this fault; c2: pid 502 was paused',
+      evidence: mentioning('c1', 'c2', '502'),
     });
     await fault.end();
     expect(cluster.broken()).toEqual(['c1 paused']);
@@ -70,9 +69,9 @@ describe('pausing clients', () => {
     await fault.begin();
     cluster.clients.delete('c1');
     cluster.clients.set('c2', { status: 'dead', pid: null });
-    expect(await fault.effect()).toEqual({
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: true,
-      evidence: 'c1: pid 501 was paused and has since exited; c2: pid 502 was paused and has since exited',
+      evidence: mentioning('c1', '501', 'c2', '502'),
     });
     cluster.before = deed => {
       if (deed !== 'resume client') return;
@@ -96,9 +95,9 @@ describe('pausing clients', () => {
     if (!clientProcesses) throw new Error('it has clients');
     cluster.clientProcesses = { ...clientProcesses, pause: () => Promise.resolve() };
     const clock = new FakeClock();
-    await expect(clock.run(prepare({ cluster, clock, kind, seed: 3 }).begin())).rejects.toThrow(
-      'c2: running after it was paused',
-    );
+    expect(
+      withSnapshot(await rejectionOf(clock.run(prepare({ cluster, clock, kind, seed: 3 }).begin())), 'message'),
+    ).toMatchObject({ message: mentioning('c2') });
     let deaf = true;
     cluster.clientProcesses = {
       ...clientProcesses,
@@ -106,7 +105,9 @@ describe('pausing clients', () => {
     };
     const fault = prepare({ cluster, clock, kind, seed: 3 });
     await fault.begin();
-    await expect(clock.run(fault.end())).rejects.toThrow('c2: still paused after it was resumed');
+    expect(withSnapshot(await rejectionOf(clock.run(fault.end())), 'message')).toMatchObject({
+      message: mentioning('c2'),
+    });
     deaf = false;
     await fault.end();
     expect(cluster.broken()).toEqual([]);

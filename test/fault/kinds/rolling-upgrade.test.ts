@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Parameters } from '../../../src/fault/fault.ts';
 import { FakeClock } from '../../fake-clock.ts';
+import { mentioning, withSnapshot } from '../../messages.ts';
 import { everything, prepare } from '../prepare.ts';
 
 function upgrading(parameters: Parameters = {}) {
@@ -53,8 +54,8 @@ test('stops at a node that does not get ready, and does not hide that by going b
     if (deed === 'start' && node === 'n2' && cluster.upgraded.has('n2')) throw new Error('n2 is not ready after 60 s');
   };
   await clock.advance(5_000);
-  expect((await fault.effect()).evidence).toBe(
-    'n1: store:1 became store:2; n2: store:1 became store:2; n3: not yet; then it stopped: n2 is not ready after 60 s',
+  expect(withSnapshot((await fault.effect()).evidence)).toEqual(
+    mentioning('n1', 'store:1', 'store:2', 'n2', 'store:1', 'store:2', 'n3', 'n2 is not ready after 60 s'),
   );
   await expect(fault.end()).rejects.toThrow('n2 is not ready after 60 s');
   expect([...cluster.upgraded]).toEqual(['n1', 'n2']);
