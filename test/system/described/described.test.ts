@@ -15,6 +15,7 @@ import { fillText, misspeltPlaceholder } from '../../../src/system/described/pla
 import type { DockerDescription } from '../../../src/system/docker/description.ts';
 import { contextOf } from '../../client/context.ts';
 import { resolverFor } from '../../../src/client/resolver.ts';
+import { mentioning, withSnapshot } from '../../messages.ts';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -167,14 +168,14 @@ describe('a node of an unknown store is ready', () => {
       servers.push(server);
     }
     expect(await description.ready(context())).toBeNull();
-    expect(await description.ready(proxied)).toContain('(choose another path with ready: /path)');
+    expect(await description.ready(proxied)).toEqual(mentioning('ready: /path'));
   });
 
   test('when it answers as described; until then the message contains its answer', async () => {
     const port = await listening(503);
     const ready = { type: 'http', port, path: '/health', status: [200] } as const;
-    expect(await describedWith({ client: http(port), ready }).ready(context())).toBe(
-      `http://127.0.0.1:${port}/health responds with status 503, not 200`,
+    expect(withSnapshot(await describedWith({ client: http(port), ready }).ready(context()))).toEqual(
+      mentioning(`http://127.0.0.1:${port}/health`, '503', '200'),
     );
     expect(await describedWith({ client: http(port), ready: { ...ready, status: [503] } }).ready(context())).toBeNull();
   });
@@ -185,7 +186,7 @@ describe('a node of an unknown store is ready', () => {
     const description = describedWith({ client: http(port), ready });
     expect(await description.ready(context())).toBeNull();
     for (const server of servers.splice(0)) await new Promise(resolve => server.close(resolve));
-    expect(await description.ready(context())).toContain(`nothing is listening on 127.0.0.1:${port} yet: `);
+    expect(await description.ready(context())).toEqual(mentioning(`127.0.0.1:${port}`, 'ECONNREFUSED'));
   });
 
   test('an HTTP client sends its requests to its node', async () => {

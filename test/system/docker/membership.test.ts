@@ -4,6 +4,7 @@ import { Random } from '../../../src/base/random.ts';
 import type { Membership } from '../../../src/system/docker/description.ts';
 import { memberControl } from '../../../src/system/docker/membership.ts';
 import { FakeClock } from '../../fake-clock.ts';
+import { mentioning, withSnapshot } from '../../messages.ts';
 
 const membership: Membership<unknown> = {
   stopsFirst: true,
@@ -64,8 +65,8 @@ test('a member whose replicas do not catch up is not ready', async () => {
   const { members, clock } = controlled({ refusing: ['n1', 'n3'] });
   const refusal = members.replicate('n2').catch((error: unknown) => error);
   await clock.advance(4_000);
-  expect(await refusal).toMatchObject({
+  expect(withSnapshot(await refusal, 'message')).toMatchObject({
     code: 'NODE_NOT_READY',
-    message: 'n2 does not hold its replicas after 3 s: replicate n2 failed in n3: no leader',
+    message: mentioning('n2', '3', 'n2', 'n3', 'no leader'),
   });
 });

@@ -4,6 +4,7 @@ import { OrdealError } from '../../../src/base/errors.ts';
 import { setUp } from '../../../src/system/docker/setup.ts';
 import { FakeClock } from '../../fake-clock.ts';
 import { everything } from '../../fault/prepare.ts';
+import { mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 
 function start(setup: readonly string[], codes: Readonly<Record<string, number>> = {}) {
   const cluster = everything();
@@ -29,10 +30,10 @@ test('end the run at the first that fails, with what it printed', async () => {
   const { cluster, done } = start(['init', 'create', 'fill'], { create: 2 });
   const error = await done().catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(OrdealError);
-  expect(error).toMatchObject({
+  expect(withSnapshot(error, 'message')).toMatchObject({
     code: 'SETUP_FAILED',
     exit: 64,
-    message: 'setup: `create` failed with exit code 2: create said so',
+    message: mentioning('`create`', '2', 'create said so'),
   });
   expect(cluster.log).toEqual(['exec n1 init', 'exec n1 create']);
 });
@@ -43,10 +44,10 @@ test('end the run with a hint at the log when the node has died in the meantime'
     void cluster.processes.kill('n1');
     return { code: 126, output: 'cannot exec in a stopped state' };
   };
-  await expect(done()).rejects.toMatchObject({
+  expect(withSnapshot(await rejectionOf(done()), 'message', 'hint')).toMatchObject({
     code: 'SETUP_FAILED',
-    message: 'setup: `create` could not run, because n1 had ended again',
-    hint: 'see its log: nodes/n1.log in the run directory',
+    message: mentioning('`create`', 'n1'),
+    hint: mentioning('nodes/n1.log'),
   });
 });
 

@@ -10,6 +10,7 @@ import { etcdProtocol } from '../../../src/client/etcd/etcd.ts';
 import { binaryServer } from '../../client/binary-server.ts';
 import { contextOf } from '../../client/context.ts';
 import { closedPort, FakeEtcd } from '../../client/etcd/fake-etcd.ts';
+import { mentioning, withSnapshot } from '../../messages.ts';
 
 const settings = etcd.settings.parse({});
 const { signal } = new AbortController();
@@ -159,7 +160,7 @@ describe('readiness', () => {
     const context = contextOf(etcd, { nodes: ['n1', 'n2'], endpoint });
     expect(await etcd.formed(context)).toBe(null);
     second.health = { health: 'false' };
-    expect(await etcd.formed(context)).toBe('n2 has no leader');
+    expect(withSnapshot(await etcd.formed(context))).toEqual(mentioning('n2'));
   });
 
   test('a member leads when it names itself as the leader; a silent one says nothing', async () => {
@@ -174,7 +175,7 @@ describe('readiness', () => {
       { leads: false, term: 3 },
       { leads: true, term: 3 },
     ]);
-    await expect(role('n3')).rejects.toThrow('n3: no response within 300 ms');
+    await expect(role('n3')).rejects.toMatchObject({ name: 'DeadlineError', message: mentioning('n3', '300 ms') });
     await expect(role('n4')).rejects.toThrow('ECONNREFUSED');
     follower.onRequest = () => ({ status: 200, body: { header: { member_id: '2' }, raftTerm: '4' } });
     expect(await role('n1')).toEqual({ leads: false, term: 4 });
@@ -249,6 +250,7 @@ describe('a client', () => {
         process: 5,
         node: 'n1',
         endpoint,
+        connection: {},
         fenced: true,
         lockDeadlineMs: 5000,
         seed: expect.any(Number) as number,

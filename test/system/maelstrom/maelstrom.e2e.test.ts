@@ -10,6 +10,7 @@ import {
   type NodeContext,
 } from '../../../src/system/maelstrom/maelstrom.ts';
 import type { OpenOptions, OpenSystem } from '../../../src/system/system.ts';
+import { mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 import { nodeCommand, nodePath, type Workplace, workplace } from '../../runtime/stdio/fixture.ts';
 
 const patience = { timeout: 20_000 };
@@ -115,9 +116,9 @@ describe('a system that speaks the Maelstrom protocol', () => {
   test('fails requests to a dead node as definite', async () => {
     await using opened = await open({ command: () => nodeCommand(place, 'kv.mjs', 'leader') });
     await opened.cluster.processes.kill('n1');
-    await expect(invoke(opened, 'n1', { f: 'read', key: 0 })).rejects.toMatchObject({
+    expect(withSnapshot(await rejectionOf(invoke(opened, 'n1', { f: 'read', key: 0 })), 'message')).toMatchObject({
       name: 'DefiniteError',
-      message: 'n1 is down: the request was never delivered',
+      message: mentioning('n1'),
     });
   });
 });
@@ -145,7 +146,7 @@ describe('broadcast', () => {
     );
     await expect(refused).rejects.toMatchObject({
       code: 'NODE_NOT_READY',
-      message: expect.stringContaining('it responded to topology with {"type":"error","code":13'),
+      message: mentioning('topology', '{"type":"error","code":13'),
     });
   });
 });

@@ -5,6 +5,7 @@ import { memcached } from '../../../src/system/memcached/memcached.ts';
 import { type Asked, outcome } from '../../client/outcome.ts';
 import { type Deed, type ScriptedServer, scriptedServer } from '../../client/redis/scripted-server.ts';
 import { clusterContext, connect } from '../../client/redis/servers.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 
 const disposables: AsyncDisposable[] = [];
 afterEach(async () => {
@@ -51,13 +52,13 @@ describe('an operation', () => {
   test('returns a value that is not JSON as it is', async () => {
     const { client } = await served(found('x'), found('x'));
     expect(await outcome(client, read)).toBe('ok "x"');
-    expect(await outcome(client, cas)).toContain('the value is "x"');
+    expect(withSnapshot(await outcome(client, cas))).toEqual(startingWith('fail "refused":', '"x"'));
   });
 
   test('that compares shows the value when it is another', async () => {
     const { client } = await served(found('6'), 'END');
-    expect(await outcome(client, cas)).toBe('fail "refused": the value is 6');
-    expect(await outcome(client, cas)).toBe('fail "refused": the value is null');
+    expect(withSnapshot(await outcome(client, cas))).toEqual(startingWith('fail "refused":', '6'));
+    expect(withSnapshot(await outcome(client, cas))).toEqual(startingWith('fail "refused":', 'null'));
   });
 
   test('that compares shows nothing when another client wrote in between, perhaps the same value', async () => {

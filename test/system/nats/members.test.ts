@@ -1,6 +1,7 @@
 /** Only the server that is being replaced is removed from the peers. */
 import { expect, test } from 'vitest';
 import { peerAmong } from '../../../src/system/nats/members.ts';
+import { mentioning, thrownBy, withSnapshot } from '../../messages.ts';
 
 const peerOfN3 = (...peers: readonly string[]) => peerAmong(peers, { member: 'n3', nodes: ['n1', 'n2', 'n3'] });
 
@@ -11,5 +12,10 @@ test('a member is found by its name, or as the only peer without one', () => {
 });
 
 test('another node that is down is not taken for it', () => {
-  expect(() => peerOfN3('n1', 'unknown')).toThrow('a peer without a name may be n3 or n2');
+  expect(
+    withSnapshot(
+      thrownBy(() => peerOfN3('n1', 'unknown')),
+      'message',
+    ),
+  ).toMatchObject({ message: mentioning('n3', 'n2') });
 });

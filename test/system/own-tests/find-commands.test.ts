@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { findCommands } from '../../../src/system/own-tests/find-commands.ts';
+import { mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 
 const root = '/opt/antithesis/test/v1';
 
@@ -43,9 +44,12 @@ test('a system without commands is tested by its workload', async () => {
 });
 
 test.each([
-  ['main/drive.sh', `${root}/main/drive.sh in client: its name does not say when it runs`],
-  ['main/anytime_a.sh!', `${root}/main/anytime_a.sh in client is not executable`],
-  ['main/first_a.sh', `${root}/main has nothing to run between the first and final commands`],
+  ['main/drive.sh', mentioning(`${root}/main/drive.sh`)],
+  ['main/anytime_a.sh!', mentioning(`${root}/main/anytime_a.sh`)],
+  ['main/first_a.sh', mentioning(`${root}/main`)],
 ])('%s is refused', async (file, message) => {
-  await expect(find({ client: [file] })).rejects.toMatchObject({ code: 'INVALID_TEST_TEMPLATE', message });
+  expect(withSnapshot(await rejectionOf(find({ client: [file] })), 'message')).toMatchObject({
+    code: 'INVALID_TEST_TEMPLATE',
+    message,
+  });
 });

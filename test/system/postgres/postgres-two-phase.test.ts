@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { postgresTwoPhase } from '../../../src/system/postgres/postgres-two-phase.ts';
 import { contextOf } from '../../client/context.ts';
 import { type Asked, outcome } from '../../client/outcome.ts';
+import { startingWith, withSnapshot } from '../../messages.ts';
 
 /** Returns the outcome, and what the coordinator was asked. It closes the connection where there is no answer. */
 async function exchange(workload: string, asked: Asked, answer: readonly [status: number, body: unknown] | null) {
@@ -47,9 +48,9 @@ test.each<[string, string, Asked, readonly [number, unknown] | null, readonly st
   ['a transfer', 'bank', transfer, [200, [-5, 5]], ['ok', moved]],
   ['a transfer that was rolled back', 'bank', transfer, [409, 'no'], ['fail: no', moved]],
   ['a transfer after which something broke', 'bank', transfer, [500, 'no'], ['info: "no"', moved]],
-  ['a transfer without a response', 'bank', transfer, null, ['info: socket hang up', moved]],
+  ['a transfer without a response', 'bank', transfer, null, [startingWith('info:'), moved]],
   ['balances', 'bank', balances, [200, [null, 5]], ['ok [0,5]', both]],
-  ['balances without a response', 'bank', balances, null, ['fail: socket hang up', both]],
+  ['balances without a response', 'bank', balances, null, [startingWith('fail:'), both]],
   [
     'a transaction',
     'list-append',
@@ -62,8 +63,8 @@ test.each<[string, string, Asked, readonly [number, unknown] | null, readonly st
     'list-append',
     reading,
     null,
-    ['fail: socket hang up', '[["r","list-append/3",null]]'],
+    [startingWith('fail:'), '[["r","list-append/3",null]]'],
   ],
 ])('%s', async (_, workload, asked, answer, expected) => {
-  expect(await exchange(workload, asked, answer)).toEqual(expected);
+  expect(withSnapshot(await exchange(workload, asked, answer))).toEqual(expected);
 });

@@ -4,6 +4,7 @@ import { redisCluster } from '../../../src/system/redis/redis-cluster.ts';
 import { encodeReply } from '../../client/redis/replies.ts';
 import { type ScriptedServer, scriptedServer } from '../../client/redis/scripted-server.ts';
 import { clusterContext } from '../../client/redis/servers.ts';
+import { mentioning, thrownBy, withSnapshot } from '../../messages.ts';
 
 function pod(count: number) {
   const nodes = Array.from({ length: count }, (_, index) => ({
@@ -32,7 +33,12 @@ test('a node starts as a member of a cluster whose slots are all taken', () => {
 });
 
 test('two nodes are refused, because there would be no majority', () => {
-  expect(() => pod(2)).toThrow('redis-cluster needs at least 3 nodes, not 2');
+  expect(
+    withSnapshot(
+      thrownBy(() => pod(2)),
+      'message',
+    ),
+  ).toMatchObject({ code: 'UNSUPPORTED_NODES', message: mentioning('3', '2') });
 });
 
 test('the cluster has formed when every node says that all slots are served', async () => {
@@ -47,6 +53,8 @@ test('the cluster has formed when every node says that all slots are served', as
   };
   const ok = 'cluster_state:ok\r\ncluster_slots_assigned:16384\r\ncluster_slots_ok:16384\r\n';
   expect(await formed(ok, ok, ok)).toBeNull();
-  expect(await formed(ok, ok.replace('ok', 'fail'), ok)).toBe('n2 does not say cluster_state:ok');
-  expect(await formed(ok, ok, ok.replace('ok:16384', 'ok:10923'))).toBe('n3 does not say cluster_slots_ok:16384');
+  expect(withSnapshot(await formed(ok, ok.replace('ok', 'fail'), ok))).toEqual(mentioning('n2', 'cluster_state:ok'));
+  expect(withSnapshot(await formed(ok, ok, ok.replace('ok:16384', 'ok:10923')))).toEqual(
+    mentioning('n3', 'cluster_slots_ok:16384'),
+  );
 });

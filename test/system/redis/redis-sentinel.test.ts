@@ -5,6 +5,7 @@ import { outcome } from '../../client/outcome.ts';
 import { encodeReply } from '../../client/redis/replies.ts';
 import { type Deed, type ScriptedServer, scriptedServer } from '../../client/redis/scripted-server.ts';
 import { clusterContext, connect } from '../../client/redis/servers.ts';
+import { anyMessage, mentioning, startingWith, thrownBy, withSnapshot } from '../../messages.ts';
 
 const running: ScriptedServer[] = [];
 afterEach(async () => {
@@ -140,7 +141,12 @@ describe('the pods', () => {
   });
 
   test('of two nodes are refused, because there would be no majority', () => {
-    expect(() => pod(0, {}, 2)).toThrow('redis-sentinel needs at least 3 nodes, not 2');
+    expect(
+      withSnapshot(
+        thrownBy(() => pod(0, {}, 2)),
+        'message',
+      ),
+    ).toMatchObject({ code: 'UNSUPPORTED_NODES', message: mentioning('3', '2') });
   });
 });
 
@@ -156,16 +162,13 @@ describe('the cluster has formed', () => {
   });
 
   test.each([
-    [{ slaves: '1' }, 'the sentinel of n1: num-slaves is 1 and not 2'],
-    [{ sentinels: '0' }, 'the sentinel of n1: num-other-sentinels is 0 and not 2'],
-    [{ flags: 'master,s_down' }, 'the sentinel of n1: flags is master,s_down and not master'],
-    [
-      { primary: '10.0.0.9' },
-      'the sentinels name different primaries: an unknown node, an unknown node, an unknown node',
-    ],
-    [{ primary: '10.0.0.2' }, 'n2 is not the primary'],
-  ])('not yet, when a sentinel says %j: %s', async (told, sentence) => {
-    expect(await formed(told)).toBe(sentence);
+    [{ slaves: '1' }, mentioning('n1', 'num-slaves', '1', '2')],
+    [{ sentinels: '0' }, mentioning('n1', 'num-other-sentinels', '0', '2')],
+    [{ flags: 'master,s_down' }, mentioning('n1', 's_down')],
+    [{ primary: '10.0.0.9' }, mentioning('primaries')],
+    [{ primary: '10.0.0.2' }, mentioning('n2')],
+  ])('not yet, when a sentinel says %j', async (told, sentence) => {
+    expect(withSnapshot(await formed(told))).toEqual(sentence);
   });
 
   test('not while a replica still synchronises', async () => {
@@ -175,8 +178,8 @@ describe('the cluster has formed', () => {
   test('not while the sentinels disagree', async () => {
     const { servers } = await cluster();
     const disagreeing = { ...servers, 'n3:26379': await sentinel({ primary: '10.0.0.2' }) };
-    expect(await redisSentinel.formed?.(clusterContext(redisSentinel, { servers: disagreeing }))).toBe(
-      'the sentinels name different primaries: n1, n1, n2',
+    expect(withSnapshot(await redisSentinel.formed?.(clusterContext(redisSentinel, { servers: disagreeing })))).toEqual(
+      mentioning('primaries', 'n1', 'n1', 'n2'),
     );
   });
 });
@@ -239,8 +242,8 @@ describe('a client', () => {
         (error: unknown) => (error as Error).message,
       );
     };
-    expect(await named(encodeReply(['10.0.0.9', '6379']))).toBe('redirected to 10.0.0.9:6379, which is not a node');
-    expect(await named('*-1')).toBe('the sentinel knows no primary');
+    expect(withSnapshot(await named(encodeReply(['10.0.0.9', '6379'])))).toEqual(mentioning('10.0.0.9:6379'));
+    expect(withSnapshot(await named('*-1'))).toEqual(anyMessage);
     expect(await named('-ERR No such master with that name')).toBe('ERR No such master with that name');
     expect(await named(encodeReply(['10.0.0.2', '6379']))).toBe('connect ECONNREFUSED 127.0.0.1:1');
   });
@@ -254,7 +257,7 @@ describe('a client', () => {
     const alone = { 'n2:6379': servers['n2:6379'] };
     await using cutOff = await connect(redisSentinel, { servers: alone, node: 'n2', settings });
     expect(await outcome(cutOff, { f: 'read' })).toBe('ok []');
-    expect(await outcome(cutOff, { f: 'add', value: 8 })).toBe('fail: could not connect: connect ECONNREFUSED HOST');
+    expect(withSnapshot(await outcome(cutOff, { f: 'add', value: 8 }))).toEqual(startingWith('fail:', 'ECONNREFUSED'));
   });
 
   test('waits for replicas with the setting wait', async () => {

@@ -5,6 +5,7 @@ import { redis } from '../../../src/system/redis/redis.ts';
 import { outcome } from '../../client/outcome.ts';
 import { type Deed, type ScriptedServer, scriptedServer } from '../../client/redis/scripted-server.ts';
 import { clusterContext, connect } from '../../client/redis/servers.ts';
+import { mentioning, thrownBy, withSnapshot } from '../../messages.ts';
 
 const servers: ScriptedServer[] = [];
 afterEach(async () => {
@@ -66,7 +67,12 @@ describe('the pod', () => {
 
   test('must be the only one, because several servers would be independent stores', () => {
     expect(() => pod({}, 3)).toThrow(OrdealError);
-    expect(() => pod({}, 3)).toThrow('redis is a single server, but 3 nodes were requested');
+    expect(
+      withSnapshot(
+        thrownBy(() => pod({}, 3)),
+        'message',
+      ),
+    ).toMatchObject({ code: 'UNSUPPORTED_NODES', message: mentioning('3') });
   });
 
   test('accepts its settings and no others', () => {

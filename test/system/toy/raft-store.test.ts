@@ -7,6 +7,7 @@ import type { Body } from '../../../src/runtime/stdio/message.ts';
 import type { BugName } from '../../../src/system/toy/bugs.ts';
 import { KeyValue } from '../../../src/system/toy/raft/key-value.ts';
 import { RaftStore } from '../../../src/system/toy/raft/raft-store.ts';
+import { anyMessage, mentioning, withSnapshot } from '../../messages.ts';
 
 /** The node n1 with these peers. `events` records its writes to disk and its messages, in order. */
 function scripted(options: { readonly peers?: readonly string[]; readonly bugs?: readonly BugName[] } = {}) {
@@ -66,9 +67,7 @@ describe('errors', () => {
     const { receive, pass, answers, events } = scripted();
     receive('c1', { type: 'write', msg_id: 1, key: 'x', value: 1 });
     pass(1000);
-    expect(answers()).toEqual([
-      { type: 'error', code: 11, text: 'no leader is known; the request was not forwarded', in_reply_to: 1 },
-    ]);
+    expect(withSnapshot(answers())).toEqual([{ type: 'error', code: 11, text: anyMessage, in_reply_to: 1 }]);
     pass(3000);
     receive('n2', { ...heartbeat, term: 9 });
     pass(100);
@@ -120,16 +119,16 @@ describe('a cluster of one', () => {
       { type: 'replica' },
     ];
     requests.forEach((body, index) => receive('c1', { ...body, msg_id: index + 1 }));
-    expect(answers().map(body => ({ ...body, in_reply_to: undefined }))).toEqual([
-      { type: 'error', code: 20, text: 'x does not exist' },
-      { type: 'error', code: 20, text: 'x does not exist' },
+    expect(withSnapshot(answers().map(body => ({ ...body, in_reply_to: undefined })))).toEqual([
+      { type: 'error', code: 20, text: anyMessage },
+      { type: 'error', code: 20, text: anyMessage },
       { type: 'cas_ok' },
       { type: 'cas_ok' },
-      { type: 'error', code: 22, text: 'x has another value' },
+      { type: 'error', code: 22, text: anyMessage },
       { type: 'read_ok', value: 2 },
       { type: 'write_ok' },
       { type: 'read_ok', value: null },
-      { type: 'error', code: 20, text: '7 does not exist' },
+      { type: 'error', code: 20, text: mentioning('7') },
       { type: 'role_ok', role: 'leader', term: 1 },
       { type: 'replica_ok', state: { x: 2, 7: null } },
     ]);

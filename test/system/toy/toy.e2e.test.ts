@@ -10,6 +10,7 @@ import type { Completion, Invocation } from '../../../src/history/event.ts';
 import type { OpenOptions } from '../../../src/system/system.ts';
 import { toyBugs } from '../../../src/system/toy/bugs.ts';
 import { toySystem } from '../../../src/system/toy/toy.ts';
+import { mentioning, withSnapshot } from '../../messages.ts';
 
 const clock = systemClock();
 
@@ -38,8 +39,8 @@ describe('the toy system', () => {
   test('refuses an unknown bug, and suggests the nearest', () => {
     const expected = {
       code: 'UNKNOWN_BUG',
-      message: 'there is no bug "stale-reads"',
-      hint: 'did you mean "stale-read"? (ordeal list bugs)',
+      message: mentioning('"stale-reads"'),
+      hint: mentioning('"stale-read"', 'ordeal list bugs'),
     };
     expect(() => toySystem({ bugs: ['stale-reads'] })).toThrow(expect.objectContaining(expected));
   });
@@ -49,10 +50,10 @@ describe('the toy system', () => {
       .open(openOptions('lin-kv', 'never made'))
       .catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(OrdealError);
-    expect(error).toMatchObject({
+    expect(withSnapshot(error, 'message', 'hint')).toMatchObject({
       code: 'BUG_OF_ANOTHER_STORE',
-      message: 'the bug resurrect is in the gossip store, and lin-kv runs on the raft store',
-      hint: 'run it with the workload lww-map',
+      message: mentioning('resurrect', 'lin-kv'),
+      hint: mentioning('lww-map'),
     });
   });
 
@@ -63,7 +64,9 @@ describe('the toy system', () => {
         throw new Error(`disk: ${capabilities.has('disk')}, for ${missing?.get('disk')}`);
       },
     });
-    await expect(opened).rejects.toThrow('disk: false, for only nodes in Docker have it');
+    await expect(opened).rejects.toThrowErrorMatchingInlineSnapshot(
+      `[Error: disk: false, for only nodes in Docker have it]`,
+    );
   });
 
   test('runs the workload that shows its bug by default', () => {

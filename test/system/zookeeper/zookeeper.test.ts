@@ -10,6 +10,7 @@ import type { Endpoint } from '../../../src/runtime/docker/spec.ts';
 import { zooKeeper } from '../../../src/system/zookeeper/zookeeper.ts';
 import { contextOf } from '../../client/context.ts';
 import { children, data, ScriptedServer } from '../../client/zookeeper/scripted-server.ts';
+import { anyMessage, mentioning, thrownBy, withSnapshot } from '../../messages.ts';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -97,9 +98,11 @@ describe('an ensemble', () => {
   test('has formed when every member is a leader or a follower', async () => {
     expect(await zooKeeper.formed?.(await cluster(serving('follower'), serving('leader')))).toBe(null);
     expect(await zooKeeper.formed?.(await cluster(serving('standalone')))).toBe(null);
-    expect(await zooKeeper.formed?.(await cluster(serving('leader'), notServing, ''))).toBe('n2, n3: no leader yet');
-    expect(await zooKeeper.formed?.(await cluster(serving('follower'), serving('follower')))).toBe(
-      'every member follows, and none leads',
+    expect(withSnapshot(await zooKeeper.formed?.(await cluster(serving('leader'), notServing, '')))).toEqual(
+      mentioning('n2', 'n3'),
+    );
+    expect(withSnapshot(await zooKeeper.formed?.(await cluster(serving('follower'), serving('follower'))))).toEqual(
+      anyMessage,
     );
   });
 
@@ -109,14 +112,18 @@ describe('an ensemble', () => {
     expect(await role(serving('standalone'))).toEqual({ leads: true, term: 3 });
     expect(await role(serving('follower'))).toEqual({ leads: false, term: 3 });
     expect(await role(notServing)).toEqual({ leads: false });
-    await expect(role('')).rejects.toThrow('closed the connection without a response');
+    await expect(role('')).rejects.toThrowErrorMatchingInlineSnapshot(
+      `[Error: closed the connection without a response]`,
+    );
   });
 
   test('has a member that is ready as soon as it answers, even without a leader', async () => {
     const ready = async (answer: string) => await zooKeeper.ready(await cluster(answer));
     expect(await ready(notServing)).toBe(null);
     expect(await ready(serving('follower'))).toBe(null);
-    await expect(ready('')).rejects.toThrow('closed the connection without a response');
+    await expect(ready('')).rejects.toThrowErrorMatchingInlineSnapshot(
+      `[Error: closed the connection without a response]`,
+    );
   });
 });
 
@@ -163,9 +170,24 @@ describe('the wire', () => {
   });
 
   test('an invalid or incomplete frame is refused', () => {
-    expect(() => new Frames().push(int32(-1))).toThrow('a frame of -1 bytes');
-    expect(() => textIn(new Reader(int32(9)))).toThrow('a truncated response');
-    expect(() => textIn(new Reader(int32(-5)))).toThrow('a string of -5 bytes');
+    expect(
+      withSnapshot(
+        thrownBy(() => new Frames().push(int32(-1))),
+        'message',
+      ),
+    ).toMatchObject({ name: 'ProtocolError', message: mentioning('-1') });
+    expect(
+      withSnapshot(
+        thrownBy(() => textIn(new Reader(int32(9)))),
+        'message',
+      ),
+    ).toMatchObject({ name: 'ProtocolError' });
+    expect(
+      withSnapshot(
+        thrownBy(() => textIn(new Reader(int32(-5)))),
+        'message',
+      ),
+    ).toMatchObject({ name: 'ProtocolError', message: mentioning('-5') });
     expect(textIn(new Reader(int32(-1)))).toBe(null);
   });
 });
