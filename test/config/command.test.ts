@@ -13,11 +13,7 @@ describe('the command of --bin', () => {
     expect(splitCommand(text)).toEqual(words);
   });
 
-  test.each([
-    ['', 'the command is empty'],
-    ['   ', 'the command is empty'],
-    ['python3 "raft.py', 'the command has an unclosed "'],
-  ])('%j is refused', (text, message) => {
-    expect(() => splitCommand(text)).toThrow(message);
+  test.each([[''], ['   '], ['python3 "raft.py']])('%j is refused', text => {
+    expect(() => splitCommand(text)).toThrowErrorMatchingSnapshot();
   });
 });

@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest';
 import { consistencyOf as resolved } from '../../src/config/consistency.ts';
 import { storePromises } from '../../src/config/store-promises.ts';
+import { mentioning, thrownBy, withSnapshot } from '../messages.ts';
 
 const consistencyOf = (text: string) => resolved(text, storePromises());
 
@@ -17,7 +18,10 @@ test('a wrong name is refused with the right one', () => {
   expect(() => consistencyOf('serialisable')).toThrow(
     expect.objectContaining({ code: 'UNKNOWN_CONSISTENCY', hint: expect.stringContaining('"serializable"') as string }),
   );
-  expect(() => consistencyOf('postgres:repeatable')).toThrow(
-    expect.objectContaining({ hint: expect.stringContaining('did you mean "postgres:repeatable-read"?') as string }),
-  );
+  expect(
+    withSnapshot(
+      thrownBy(() => consistencyOf('postgres:repeatable')),
+      'hint',
+    ),
+  ).toMatchObject({ code: 'UNKNOWN_CONSISTENCY', hint: mentioning('"postgres:repeatable-read"') });
 });

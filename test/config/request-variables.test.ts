@@ -19,6 +19,7 @@ import { planSchema } from '../../src/config/plan/schema.ts';
 import { readRunFile } from '../../src/config/run-file.ts';
 import type { DescribedChoice } from '../../src/system/described/described.ts';
 import { isReady } from '../../src/system/described/ready.ts';
+import { mentioning, rejectionOf, withSnapshot } from '../messages.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-variables-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -157,7 +158,10 @@ test('a placeholder is filled in the key of an object', async () => {
 });
 
 test('a misspelt placeholder in the key of an object is refused', async () => {
-  await expect(sent({ body: { a: [{ '{kye}': 1 }] } }, {})).rejects.toThrow('there is no placeholder {kye}');
+  expect(withSnapshot(await rejectionOf(sent({ body: { a: [{ '{kye}': 1 }] } }, {})), 'message')).toMatchObject({
+    code: 'INVALID_CONFIGURATION',
+    message: mentioning('{kye}'),
+  });
 });
 
 test('digits in a text are a port that tells whether a node is ready', () => {
@@ -180,7 +184,10 @@ test('a path and a body keep their other dollar signs, and what a module has put
 });
 
 test('a variable that is not set is refused in a body, too', async () => {
-  await expect(sent({ body: { p: '${PASSWORD}' } }, {})).rejects.toThrow('the variable PASSWORD is not set');
+  expect(withSnapshot(await rejectionOf(sent({ body: { p: '${PASSWORD}' } }, {})), 'message')).toMatchObject({
+    code: 'INVALID_CONFIGURATION',
+    message: mentioning('PASSWORD'),
+  });
 });
 
 test('every text of a system gets its secret back from a saved plan', () => {

@@ -10,6 +10,7 @@ import { override, type RunRequest } from '../../src/config/request.ts';
 import { loadRunFile, parseRunFile } from '../../src/config/run-file.ts';
 import { parseSettings } from '../../src/config/settings.ts';
 import type { DockerDescription } from '../../src/system/docker/description.ts';
+import { mentioning, startingWith, thrownBy, withSnapshot } from '../messages.ts';
 import { complaint } from './complaint.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-run-file-'));
@@ -86,9 +87,12 @@ consistency: sequential
   test('a threshold is part of the plan, and brings the checker that measures it', () => {
     const { thresholds, checkers } = makePlan(read('thresholds: stale_reads_p99 < 1s\n').request);
     expect({ thresholds, checkers }).toEqual({ thresholds: ['stale_reads_p99 < 1s'], checkers: ['stale-reads'] });
-    expect(() => makePlan(read('workload: lin-kv\nthresholds: [recovery < 1s, lateness < 1s]\n').request)).toThrow(
-      'there is no metric "lateness"',
-    );
+    expect(
+      withSnapshot(
+        thrownBy(() => makePlan(read('workload: lin-kv\nthresholds: [recovery < 1s, lateness < 1s]\n').request)),
+        'message',
+      ),
+    ).toMatchObject({ code: 'BAD_THRESHOLD', message: mentioning('"lateness"') });
   });
 
   test.each(['03517264', '123e4567', '123456e1', '12345678'])('the seed %s is taken as it is written', seed => {
@@ -138,61 +142,55 @@ consistency: sequential
   });
 
   test.each([
-    ['systm: toy\n', 'INVALID_CONFIGURATION: unknown key "systm" at mine.yaml:1:1 (key systm); did you mean "system"?'],
+    ['systm: toy\n', startingWith('INVALID_CONFIGURATION:', '"systm"', 'mine.yaml:1:1', '(key systm)', '"system"')],
     [
       'system: toy\ntime_limit: 3s\n',
-      'INVALID_CONFIGURATION: unknown key "time_limit" at mine.yaml:2:1 (key time_limit); did you mean "time-limit"?',
+      startingWith('INVALID_CONFIGURATION:', '"time_limit"', 'mine.yaml:2:1', '(key time_limit)', '"time-limit"'),
     ],
-    [
-      'nodes: many\n',
-      'INVALID_CONFIGURATION: nodes: "many" is not an integer from 1 to 99 at mine.yaml:1:8 (key nodes)',
-    ],
+    ['nodes: many\n', startingWith('INVALID_CONFIGURATION:', '"many"', '1', '99', 'mine.yaml:1:8', '(key nodes)')],
     [
       'network: overlai\n',
-      'INVALID_CONFIGURATION: network: "overlai" is not allowed at mine.yaml:1:10 (key network); did you mean "overlay"?',
+      startingWith('INVALID_CONFIGURATION:', '"overlai"', 'mine.yaml:1:10', '(key network)', '"overlay"'),
     ],
-    ['workload: [lin-kv]\n', 'INVALID_CONFIGURATION: workload: must be a string at mine.yaml:1:11 (key workload)'],
-    ['- toy\n', 'INVALID_CONFIGURATION: must be a map at mine.yaml:1:1'],
-    ['', 'INVALID_CONFIGURATION: the configuration is empty at mine.yaml:1:1; system: NAME'],
-    ['a: *b\n', 'INVALID_YAML: invalid YAML: there is no anchor &b at mine.yaml:1:4'],
-    ['a: &b\n  c: *b\n', 'INVALID_YAML: invalid YAML: *b is used inside its own anchor at mine.yaml:2:6'],
+    ['workload: [lin-kv]\n', startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:11', '(key workload)')],
+    ['- toy\n', startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:1')],
+    ['', startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:1')],
+    ['a: *b\n', startingWith('INVALID_YAML:', 'mine.yaml:1:4')],
+    ['a: &b\n  c: *b\n', startingWith('INVALID_YAML:', 'mine.yaml:2:6')],
   ])('%j is refused with its place', (text, expected) => {
-    expect(refusal(text)).toBe(expected);
+    expect(withSnapshot(refusal(text))).toEqual(expected);
   });
 
   test.each([
-    [
-      'time-limit: 9999999h\n',
-      'BAD_DURATION: time-limit: "9999999h" is longer than 24 days at mine.yaml:1:13 (key time-limit)',
-    ],
-    ['time-limit: 15\n', 'BAD_DURATION: time-limit: "15" is not a duration at mine.yaml:1:13 (key time-limit)'],
+    ['time-limit: 9999999h\n', startingWith('BAD_DURATION:', '"9999999h"', '24', 'mine.yaml:1:13', '(key time-limit)')],
+    ['time-limit: 15\n', startingWith('BAD_DURATION:', '"15"', 'mine.yaml:1:13', '(key time-limit)')],
     [
       'thresholds: ok_rate > 90\n',
-      'BAD_THRESHOLD: threshold "ok_rate > 90": "90" is not a share at mine.yaml:1:13 (key thresholds)',
+      startingWith('BAD_THRESHOLD:', 'ok_rate', '90', '"90"', 'mine.yaml:1:13', '(key thresholds)'),
     ],
-    ['workload: lin-kw\n', 'UNKNOWN_WORKLOAD: there is no workload "lin-kw" at mine.yaml:1:11 (key workload)'],
-    ['nemesis: [none, kill-on]\n', 'UNKNOWN_NEMESIS: there is no nemesis "kill-on" at mine.yaml:1:10 (key nemesis)'],
+    ['workload: lin-kw\n', startingWith('UNKNOWN_WORKLOAD:', '"lin-kw"', 'mine.yaml:1:11', '(key workload)')],
+    ['nemesis: [none, kill-on]\n', startingWith('UNKNOWN_NEMESIS:', '"kill-on"', 'mine.yaml:1:10', '(key nemesis)')],
     [
       'system: store\nsettings: {image: a, raeds: local}\n',
-      'UNKNOWN_SETTING: store has no setting "raeds" at mine.yaml:2:22 (key settings.raeds); did you mean "reads"?',
+      startingWith('UNKNOWN_SETTING:', '"raeds"', 'mine.yaml:2:22', '(key settings.raeds)', '"reads"'),
     ],
     [
       'system: store\nsettings: {reads: lokal}\n',
-      'BAD_SETTING: reads: "lokal" is not known at mine.yaml:2:12 (key settings.reads); did you mean "local"?',
+      startingWith('BAD_SETTING:', '"lokal"', 'mine.yaml:2:12', '(key settings.reads)', '"local"'),
     ],
     [
       'settings: {reads: local}\n',
-      'UNKNOWN_SETTING: toy has no setting "reads" at mine.yaml:1:12 (key settings.reads); only systems in Docker have',
+      startingWith('UNKNOWN_SETTING:', '"reads"', 'mine.yaml:1:12', '(key settings.reads)'),
     ],
-    ['system: stor\nsettings: {a: 1}\n', 'UNKNOWN_SYSTEM: there is no system "stor" at mine.yaml:1:9 (key system)'],
-    ['network: overlay\n', 'CONFLICTING_FLAGS: a network can only be chosen for a system in Docker at mine.yaml:1:10'],
+    ['system: stor\nsettings: {a: 1}\n', startingWith('UNKNOWN_SYSTEM:', '"stor"', 'mine.yaml:1:9', '(key system)')],
+    ['network: overlay\n', startingWith('CONFLICTING_FLAGS:', 'mine.yaml:1:10', '(key network)')],
     [
       'workload: g-counter\nconsistency: sequential\n',
-      'CONFLICTING_FLAGS: g-counter is not checked against a consistency model at mine.yaml:2:14',
+      startingWith('CONFLICTING_FLAGS:', 'mine.yaml:2:14', '(key consistency)'),
     ],
-    ['system: store\nbug: stale-read\n', 'CONFLICTING_FLAGS: store has no bugs to plant at mine.yaml:2:6 (key bug)'],
+    ['system: store\nbug: stale-read\n', startingWith('CONFLICTING_FLAGS:', 'mine.yaml:2:6', '(key bug)')],
   ])('%j has no plan, and the place is told', (text, expected) => {
-    expect(complaint(() => makePlan(read(text).request, stores))).toContain(expected);
+    expect(withSnapshot(complaint(() => makePlan(read(text).request, stores)))).toEqual(expected);
   });
 });
 
@@ -229,8 +227,8 @@ describe('flags beside a configuration', () => {
       image: 'a:b=c',
       empty: '',
     });
-    expect(complaint(() => parseSettings(['reads']))).toBe(
-      'BAD_SETTING: --set: "reads" is not a setting; write key=value: --set reads=serializable',
+    expect(withSnapshot(complaint(() => parseSettings(['reads'])))).toEqual(
+      startingWith('BAD_SETTING:', '--set', '"reads"', '--set'),
     );
   });
 });
@@ -274,54 +272,66 @@ cases:
   });
 
   test.each([
-    ['[]', 'cases: has no case at mine.yaml:1:8 (key cases); - {name: bad, expect: fail}'],
-    ['[{expect: pass}]', 'name is missing at mine.yaml:1:9 (key cases[0])'],
-    ['[{name: a}, {name: a}]', 'name: duplicate case "a" at mine.yaml:1:27 (key cases[1].name)'],
+    ['[]', startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:8', '(key cases)')],
+    ['[{expect: pass}]', startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:9', '(key cases[0])')],
+    ['[{name: a}, {name: a}]', startingWith('INVALID_CONFIGURATION:', '"a"', 'mine.yaml:1:27', '(key cases[1].name)')],
     [
       '[{name: a, expect: fails}]',
-      'expect: "fails" is not allowed at mine.yaml:1:27 (key cases[0].expect); did you mean "fail"?',
+      startingWith('INVALID_CONFIGURATION:', '"fails"', 'mine.yaml:1:27', '(key cases[0].expect)', '"fail"'),
     ],
     [
       '[{name: a, expect: {verdict: pass, anomaly: lost}}]',
-      'anomaly requires the verdict fail at mine.yaml:1:43 (key cases[0].expect.anomaly)',
+      startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:43', '(key cases[0].expect.anomaly)'),
     ],
     [
       '[{name: a, expect: {verdict: fail, anomaly: [lost, stael-read]}}]',
-      'anomaly: there is no finding "stael-read" at mine.yaml:1:59 (key cases[0].expect.anomaly[1]); did you mean "stale-read"?',
+      startingWith(
+        'INVALID_CONFIGURATION:',
+        '"stael-read"',
+        'mine.yaml:1:59',
+        '(key cases[0].expect.anomaly[1])',
+        '"stale-read"',
+      ),
     ],
     [
       '[{name: a, expect: {verdict: fail, anomaly: "lost-elemnet:g-set"}}]',
-      'anomaly: there is no finding "lost-elemnet:g-set" at mine.yaml:1:52 (key cases[0].expect.anomaly); did you mean "lost-element"?',
+      startingWith(
+        'INVALID_CONFIGURATION:',
+        '"lost-elemnet:g-set"',
+        'mine.yaml:1:52',
+        '(key cases[0].expect.anomaly)',
+        '"lost-element"',
+      ),
     ],
     [
       '[{name: a, expect: {verdict: fail, anomaly: xyz}}]',
-      'anomaly: there is no finding "xyz" at mine.yaml:1:52 (key cases[0].expect.anomaly); ordeal list findings shows them',
+      startingWith('INVALID_CONFIGURATION:', '"xyz"', 'mine.yaml:1:52', '(key cases[0].expect.anomaly)'),
     ],
     [
       '[{name: a, nemesys: none}]',
-      'unknown key "nemesys" at mine.yaml:1:19 (key cases[0].nemesys); did you mean "nemesis"?',
+      startingWith('INVALID_CONFIGURATION:', '"nemesys"', 'mine.yaml:1:19', '(key cases[0].nemesys)', '"nemesis"'),
     ],
     [
       '[{name: a}, {name: b, same-history-as: aa}]',
-      'same-history-as: there is no earlier case "aa" at mine.yaml:1:47 (key cases[1].same-history-as); did you mean "a"?',
+      startingWith('INVALID_CONFIGURATION:', '"aa"', 'mine.yaml:1:47', '(key cases[1].same-history-as)', '"a"'),
     ],
     [
       '[{name: a}, {name: b, same-history-as: a, rate: 3}]',
-      'rate cannot be changed when the history of another case is rechecked at mine.yaml:1:50 (key cases[1].rate)',
+      startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:50', '(key cases[1].rate)'),
     ],
     [
       '[{name: a}, {name: b, same-history-as: a}, {name: c, same-history-as: b}]',
-      'same-history-as: b does not record a history either at mine.yaml:1:78 (key cases[2].same-history-as); did you mean "a"?',
+      startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:78', '(key cases[2].same-history-as)', '"a"'),
     ],
   ])('%s is refused', (cases, expected) => {
-    expect(refusal(`cases: ${cases}\n`)).toBe(`INVALID_CONFIGURATION: ${expected}`);
+    expect(withSnapshot(refusal(`cases: ${cases}\n`))).toEqual(expected);
   });
 });
 
 test('a map in the place of a text is told what to write', () => {
-  expect([refusal('thresholds: {recovery: 15s}\n'), refusal('nemesis: [{fault: kill}]\n')]).toEqual([
-    "INVALID_CONFIGURATION: thresholds: must be a string, not a map at mine.yaml:1:13 (key thresholds); ['recovery < 15s', 'latency_p99 < 2s']",
-    'INVALID_CONFIGURATION: nemesis: must be a string, not a map at mine.yaml:1:11 (key nemesis[0]); partition-primary, or the path of a custom nemesis file',
+  expect(withSnapshot([refusal('thresholds: {recovery: 15s}\n'), refusal('nemesis: [{fault: kill}]\n')])).toEqual([
+    startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:13', '(key thresholds)'),
+    startingWith('INVALID_CONFIGURATION:', 'mine.yaml:1:11', '(key nemesis[0])'),
   ]);
 });
 
@@ -364,19 +374,15 @@ cases:
   });
 
   test.each([
-    [text, 'nigthly', 'UNKNOWN_PROFILE: there is no profile "nigthly"; did you mean "nightly"?'],
-    [
-      'rate: 5\n',
-      'gate',
-      'UNKNOWN_PROFILE: there is no profile "gate": the configuration defines none at mine.yaml; write one',
-    ],
+    [text, 'nigthly', startingWith('UNKNOWN_PROFILE:', '"nigthly"', '"nightly"')],
+    ['rate: 5\n', 'gate', startingWith('UNKNOWN_PROFILE:', '"gate"', 'mine.yaml')],
     [
       'profiles: {gate: {}, nightly: {time_limit: 10m}}\n',
       'gate',
-      'INVALID_CONFIGURATION: unknown key "time_limit" at mine.yaml:1:32 (key profiles.nightly.time_limit)',
+      startingWith('INVALID_CONFIGURATION:', '"time_limit"', 'mine.yaml:1:32', '(key profiles.nightly.time_limit)'),
     ],
   ])('of %j that is wrong is refused: %s', (from, profile, expected) => {
-    expect(complaint(() => choose(profile, from))).toContain(expected);
+    expect(withSnapshot(complaint(() => choose(profile, from)))).toEqual(expected);
   });
 });
 

@@ -8,6 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { formatPlace, OrdealError } from '../../src/base/errors.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 import { defineConfig, importRunFile } from '../../src/config/run-module.ts';
+import { anyMessage, rejectionOf, withSnapshot } from '../messages.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-run-module-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -54,22 +55,23 @@ export default { workload: { name: 'mine', main() {} }, checker: ['availability'
   });
 
   test.each([
-    ['{ nodes: "many" }', '(key nodes)', 'nodes: "many" is not an integer from 1 to 99'],
-    ['{ "time-limits": "1s" }', '(key time-limits)', 'unknown key "time-limits"'],
-    ['{ cases: [{ name: "a", network: "overlai" }] }', '(key cases[0].network)', 'network: "overlai" is not allowed'],
-    ['{ system: { image: "a", client: { port: 1 } } }', '(key system.client)', 'functions is missing'],
-  ])('%s is refused with the file and the key', async (code, key, message) => {
+    ['{ nodes: "many" }', '(key nodes)'],
+    ['{ "time-limits": "1s" }', '(key time-limits)'],
+    ['{ cases: [{ name: "a", network: "overlai" }] }', '(key cases[0].network)'],
+    ['{ system: { image: "a", client: { port: 1 } } }', '(key system.client)'],
+  ])('%s is refused with the file and the key', async (code, key) => {
     const error: unknown = await read(`export default ${code}`).catch((thrown: unknown) => thrown);
     if (!(error instanceof OrdealError) || error.place === null) throw error;
-    expect([error.message, formatPlace(error.place)]).toEqual([
-      message,
+    expect([error.code, formatPlace(error.place)]).toEqual([
+      'INVALID_CONFIGURATION',
       `${join(directory, `config-${count}.mjs`)} ${key}`,
     ]);
+    expect(error.message).toMatchSnapshot();
   });
 
   test('that imports what is not installed says so', async () => {
     const problem = read("import 'not-installed-here'; export default {};");
-    await expect(problem).rejects.toMatchObject({ hint: 'install the package in the folder of the module' });
+    expect(withSnapshot(await rejectionOf(problem), 'hint')).toMatchObject({ code: 'CANNOT_IMPORT', hint: anyMessage });
   });
 
   test('is told apart from a module that exports a system', async () => {

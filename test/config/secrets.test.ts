@@ -13,6 +13,7 @@ import { planSchema } from '../../src/config/plan/schema.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 import { type Variables, withValues } from '../../src/config/environment/user-environment.ts';
 import type { DescribedChoice } from '../../src/system/described/described.ts';
+import { mentioning, startingWith, thrownBy, withSnapshot } from '../messages.ts';
 import { complaint } from './complaint.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-secrets-'));
@@ -84,9 +85,12 @@ describe('a plan', () => {
   test('is refused if a command would split a secret into words', () => {
     const split = `system:\n  compose: split.yml\n  nodes: [a]${client}`;
     save('split.yml', 'services: {a: {image: store, command: store "$PHRASE" $PHRASE}}');
-    expect(() => planned(split, { ...environment, PHRASE: 'Tr0ub4dor Xk29fjQp77' })).toThrow(
-      'the value of PHRASE is split',
-    );
+    expect(
+      withSnapshot(
+        thrownBy(() => planned(split, { ...environment, PHRASE: 'Tr0ub4dor Xk29fjQp77' })),
+        'message',
+      ),
+    ).toMatchObject({ code: 'INVALID_COMPOSE', message: mentioning('PHRASE') });
   });
 
   test('has names instead of values, except of what is short, public, or in clear in the files', () => {
@@ -124,8 +128,8 @@ describe('a plan', () => {
 
   test('cannot be run when a variable is missing', () => {
     const choice = planned(text, environment);
-    expect(complaint(() => withValues(choice, { ...environment, TOKEN: '' }))).toBe(
-      'MISSING_VARIABLE: the variable TOKEN is not set, and the plan stores only its name; set it as it was for the first run',
+    expect(withSnapshot(complaint(() => withValues(choice, { ...environment, TOKEN: '' })))).toEqual(
+      startingWith('MISSING_VARIABLE:', 'TOKEN'),
     );
   });
 
@@ -188,13 +192,15 @@ test('a line of .env keeps the value that it took, and unused lines make no secr
 test('a value that is too long to be kept secret is refused, unless it is public', () => {
   save('long.env', `CERTS=${'abcdefgh'.repeat(4_001)}\n`);
   const text = `system:\n  image: a\n  user: ""\n  env_file: long.env${client}`;
-  expect(complaint(() => planned(text, { TOKEN: 'token 0' }))).toContain('with CERTS, the secrets exceed 32,000 bytes');
+  expect(withSnapshot(complaint(() => planned(text, { TOKEN: 'token 0' })))).toEqual(
+    startingWith('SECRET_TOO_LONG:', 'CERTS', '32,000'),
+  );
   expect(() => planned(`${text}public: CERTS\n`, { TOKEN: 'token 0' })).not.toThrow();
 });
 
 test('a header with a variable that is not set is refused', () => {
-  expect(complaint(() => planned(`system:\n  image: a${client}`, {})).replace(`${folder}/`, '')).toBe(
-    'INVALID_CONFIGURATION: client: the variable TOKEN is not set at run.yaml:4:5 (key system.client); set TOKEN',
+  expect(withSnapshot(complaint(() => planned(`system:\n  image: a${client}`, {})).replace(`${folder}/`, ''))).toEqual(
+    startingWith('INVALID_CONFIGURATION:', 'TOKEN', 'run.yaml:4:5', '(key system.client)'),
   );
 });
 

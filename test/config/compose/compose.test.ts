@@ -8,6 +8,7 @@ import { startedWith } from '../../../src/config/compose/started.ts';
 import { parseEnvironmentFile } from '../../../src/config/environment/env-file.ts';
 import { UserEnvironment } from '../../../src/config/environment/user-environment.ts';
 import { interpolate, VariableError } from '../../../src/config/environment/variables.ts';
+import { mentioning, startingWith, withSnapshot } from '../../messages.ts';
 import { complaint } from '../complaint.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-compose-'));
@@ -180,12 +181,8 @@ networks: {net: {ipam: {config: [{subnet: 10.0.0.0/24}]}}}
       ['db'],
     );
     expect(services.get('db')?.container).toEqual({ image: { name: 'a' }, aliases: ['shop-db'] });
-    expect(notices).toEqual([
-      'docker-compose.yml: ignored: volumes: external (every run starts with its own empty volumes); ' +
-        'networks: ipam (all services share the network of the run); ' +
-        'restart (only faults stop and restart a node); mem_limit, deploy.resources (only faults limit a node); ' +
-        'privileged (containers get no privileges on the host); labels, tty, logging (a run does not need it); ' +
-        'build.network (images are built with the default options)',
+    expect(withSnapshot(notices)).toEqual([
+      mentioning('docker-compose.yml', 'mem_limit', 'deploy.resources', 'build.network'),
     ]);
   });
 
@@ -285,8 +282,8 @@ secrets: {key: {file: /key}}
     const text = (base: string, own: string) => `services: {base: {image: a, ${base}}, db: {extends: base, ${own}}}`;
     const { services } = load(text('networks: {default: {aliases: [q]}}', 'networks: {default: }'));
     expect(services.get('db')?.container.aliases).toEqual(['q']);
-    expect(refusal(text('env_file: [{path: no.env, required: false}]', 'env_file: no.env'))).toContain(
-      'cannot be read',
+    expect(withSnapshot(refusal(text('env_file: [{path: no.env, required: false}]', 'env_file: no.env')))).toEqual(
+      startingWith('INVALID_COMPOSE:', '(key services.db.env_file)'),
     );
   });
 
@@ -460,8 +457,8 @@ services:
         `services: {b: {image: x, profiles: [b]}, a: {build: ., image: x}, c: {build: ${c}, image: x}}\n`;
       expect(complaint(() => start(text('./'), ['b']))).toBe('accepted');
       expect(complaint(() => start(text('./c'), ['a']))).toBe('accepted');
-      expect(complaint(() => start(text('./c'), ['b']))).toMatch(
-        /image: a and c build this image in different ways at .*:1:23 .*; give b the build that it needs$/,
+      expect(withSnapshot(complaint(() => start(text('./c'), ['b'])))).toEqual(
+        startingWith('INVALID_COMPOSE:', 'image', 'a', 'c', '1:23', 'b'),
       );
     });
   });
@@ -472,76 +469,119 @@ services:
   });
 
   test.each([
-    ['services: {s: {}}', 's: has neither image nor build at docker-compose.yml:1:15 (key services.s)'],
-    ['srvices: {}', 'unknown key "srvices" at docker-compose.yml:1:1 (key srvices); did you mean "services"?'],
-    ['{}', 'services is missing'],
+    ['services: {s: {}}', startingWith('INVALID_COMPOSE:', 'docker-compose.yml:1:15', '(key services.s)')],
+    [
+      'srvices: {}',
+      startingWith('INVALID_COMPOSE:', '"srvices"', 'docker-compose.yml:1:1', '(key srvices)', '"services"'),
+    ],
+    ['{}', startingWith('INVALID_COMPOSE:')],
     [
       'services: {s: {image: a, comand: b}}',
-      'unknown key "comand" at docker-compose.yml:1:26 (key services.s.comand); did you mean "command"?',
+      startingWith('INVALID_COMPOSE:', '"comand"', 'docker-compose.yml:1:26', '(key services.s.comand)', '"command"'),
     ],
     [
       'services: {s: {image: a, command: "b \'c"}}',
-      "command: the command has an unclosed ' at docker-compose.yml:1:35",
+      startingWith('INVALID_COMPOSE:', 'docker-compose.yml:1:35', '(key services.s.command)'),
     ],
     [
       'services: {s: {image: "${A:?is needed}"}}',
-      'the variable A is not set: is needed at docker-compose.yml:1:23 (key services.s.image); set A',
+      startingWith('INVALID_COMPOSE:', 'docker-compose.yml:1:23', '(key services.s.image)'),
     ],
-    ['services: {s: {image: "${A:=b}"}}', '${A:=b} is not a valid variable at docker-compose.yml:1:23'],
+    [
+      'services: {s: {image: "${A:=b}"}}',
+      startingWith('INVALID_COMPOSE:', '${A:=b}', 'docker-compose.yml:1:23', '(key services.s.image)'),
+    ],
     [
       'services: {s: {image: a, ports: [http]}}',
-      'ports: "http" is not a port at docker-compose.yml:1:34 (key services.s.ports[0])',
+      startingWith('INVALID_COMPOSE:', '"http"', 'docker-compose.yml:1:34', '(key services.s.ports[0])'),
     ],
-    ['services: {s: {image: a, ports: ["80:70000"]}}', 'ports: "80:70000" is not a port'],
-    ['services: {s: {image: a, volumes: [x:/data]}}', 'volumes: there is no volume "x" at docker-compose.yml:1:36'],
-    ['services: {s: {image: a, volumes: ["./x:data"]}}', 'volumes: "data" is not an absolute path in the container'],
-    ['services: {s: {image: a, networks: [back]}}', 'networks: there is no network "back" at docker-compose.yml:1:37'],
-    ['services: {s: {image: a, depends_on: [t]}}', 't: there is no such service at docker-compose.yml:1:38'],
+    [
+      'services: {s: {image: a, ports: ["80:70000"]}}',
+      startingWith('INVALID_COMPOSE:', '"80:70000"', '(key services.s.ports[0])'),
+    ],
+    [
+      'services: {s: {image: a, volumes: [x:/data]}}',
+      startingWith('INVALID_COMPOSE:', '"x"', 'docker-compose.yml:1:36', '(key services.s.volumes[0])'),
+    ],
+    [
+      'services: {s: {image: a, volumes: ["./x:data"]}}',
+      startingWith('INVALID_COMPOSE:', '"data"', '(key services.s.volumes[0])'),
+    ],
+    [
+      'services: {s: {image: a, networks: [back]}}',
+      startingWith('INVALID_COMPOSE:', '"back"', 'docker-compose.yml:1:37', '(key services.s.networks[0])'),
+    ],
+    [
+      'services: {s: {image: a, depends_on: [t]}}',
+      startingWith('INVALID_COMPOSE:', 'docker-compose.yml:1:38', '(key services.s.depends_on.t)'),
+    ],
     [
       'services: {s: {image: a, depends_on: [t]}, t: {image: a, depends_on: [s]}}',
-      's: circular dependency between services: s -> t -> s at docker-compose.yml:1:70',
+      startingWith('INVALID_COMPOSE:', 'docker-compose.yml:1:70', '(key services.t.depends_on.s)'),
     ],
     [
       'services: {s: {image: a, depends_on: {t: {condition: service_healthy}}}, t: {image: a, healthcheck: {disable: true}}}',
-      't: disables its healthcheck, so it never becomes healthy',
+      startingWith('INVALID_COMPOSE:', '(key services.s.depends_on.t)'),
     ],
     [
       'services: {s: {image: a, depends_on: {t: {condition: healthy}}}}',
-      'condition: "healthy" is not allowed at docker-compose.yml:1:54',
+      startingWith(
+        'INVALID_COMPOSE:',
+        '"healthy"',
+        'docker-compose.yml:1:54',
+        '(key services.s.depends_on.t.condition)',
+      ),
     ],
     [
       'services: {s: {image: a, healthcheck: {test: x, interval: 10}}}',
-      'interval: 10 is not a duration at docker-compose.yml:1:59',
+      startingWith('INVALID_COMPOSE:', '10', 'docker-compose.yml:1:59', '(key services.s.healthcheck.interval)'),
     ],
-    ['services: {s: {image: a, healthcheck: {test: [curl]}}}', 'test: a list must begin with CMD, CMD-SHELL or NONE'],
-    ['services: {s: {image: a, env_file: gone.env}}', 'env_file: cannot be read: ENOENT'],
-    ['services: {s: {build: https://example.org/x.git}}', 'build: must be a local folder, not a URL'],
+    [
+      'services: {s: {image: a, healthcheck: {test: [curl]}}}',
+      startingWith('INVALID_COMPOSE:', 'CMD-SHELL', 'NONE', '(key services.s.healthcheck.test)'),
+    ],
+    [
+      'services: {s: {image: a, env_file: gone.env}}',
+      startingWith('INVALID_COMPOSE:', 'env_file', 'ENOENT', '(key services.s.env_file)'),
+    ],
+    ['services: {s: {build: https://example.org/x.git}}', startingWith('INVALID_COMPOSE:', '(key services.s.build)')],
     [
       'services: {s: {build: {ssh: [default]}}}',
-      'build.ssh is not supported at docker-compose.yml:1:24 (key services.s.build.ssh); build the image yourself, and write image: NAME in place of build',
+      startingWith('INVALID_COMPOSE:', 'build.ssh', 'docker-compose.yml:1:24', '(key services.s.build.ssh)'),
     ],
-    ['services: {s: {build: {secrets: [a]}}}', 'build.secrets is not supported'],
-    ['services: {s: {build: {additional_contexts: {a: ./a}}}}', 'build.additional_contexts is not supported'],
-    ['services: {s: {build: {dockerfile_inline: FROM a}}}', 'build.dockerfile_inline is not supported'],
+    [
+      'services: {s: {build: {secrets: [a]}}}',
+      startingWith('INVALID_COMPOSE:', 'build.secrets', '(key services.s.build.secrets)'),
+    ],
+    [
+      'services: {s: {build: {additional_contexts: {a: ./a}}}}',
+      startingWith('INVALID_COMPOSE:', 'build.additional_contexts', '(key services.s.build.additional_contexts)'),
+    ],
+    [
+      'services: {s: {build: {dockerfile_inline: FROM a}}}',
+      startingWith('INVALID_COMPOSE:', 'build.dockerfile_inline', '(key services.s.build.dockerfile_inline)'),
+    ],
     [
       'services: {s: {image: a, secrets: [x]}}\nsecrets: {x: {external: true}}',
-      'secrets: the content is not in this file at docker-compose.yml:1:36 (key services.s.secrets[0]); declare it at the top level: secrets: {x: {file: ./FILE}}',
+      startingWith('INVALID_COMPOSE:', 'docker-compose.yml:1:36', '(key services.s.secrets[0])'),
     ],
     [
       'services: {s: {extends: t, image: a}, t: {extends: s}}',
-      'extends: t and s extend each other at docker-compose.yml:1:52',
+      startingWith('INVALID_COMPOSE:', 'docker-compose.yml:1:52', '(key services.t.extends)'),
     ],
   ])('%s is refused', (text, expected) => {
-    expect(refusal(`${text}\n`)).toContain(`INVALID_COMPOSE: ${expected}`);
+    expect(withSnapshot(refusal(`${text}\n`))).toEqual(expected);
   });
 
   test('an error about a missing file points to where the file is named', () => {
     const place = { file: 'run.yaml', line: 3 };
     expect(
-      complaint(() =>
-        loadCompose({ file: join(directory, 'no.yml'), environment: new UserEnvironment({}), namedAt: place }),
+      withSnapshot(
+        complaint(() =>
+          loadCompose({ file: join(directory, 'no.yml'), environment: new UserEnvironment({}), namedAt: place }),
+        ),
       ),
-    ).toMatch(/^CANNOT_READ_COMPOSE: cannot read the compose file no.yml: there is no such file at run.yaml:3$/);
+    ).toEqual(startingWith('CANNOT_READ_COMPOSE:', 'no.yml', 'run.yaml:3'));
   });
 });
 
@@ -597,31 +637,30 @@ describe('as in Docker Compose', () => {
 });
 
 describe('a service that cannot be run', () => {
-  const hostNetwork =
-    'network_mode: a node on the host network has no address of its own, so isolating it would isolate the host';
-  const useNames = 'remove it, and let the services find each other by their names';
-
   test.each([
-    ['network_mode: host', `${hostNetwork} at docker-compose.yml:4:5 (key services.s.network_mode); ${useNames}`],
+    ['network_mode: host', startingWith('INVALID_COMPOSE:', 'docker-compose.yml:4:5', '(key services.s.network_mode)')],
     [
       'network_mode: "service:b"',
-      `network_mode: every container gets its own address in the network of the run at docker-compose.yml:4:5 (key services.s.network_mode); ${useNames}`,
+      startingWith('INVALID_COMPOSE:', 'network_mode', 'docker-compose.yml:4:5', '(key services.s.network_mode)'),
     ],
-    ['networks: [host]', 'networks: a node on the host network has no address of its own'],
+    ['networks: [host]', startingWith('INVALID_COMPOSE:', '(key services.s.networks[0])')],
     [
       'volumes: ["/var/run/docker.sock:/s"]',
-      'a container that mounts /var/run/docker.sock would control the host at docker-compose.yml:4:14 (key services.s.volumes); remove this volume',
+      startingWith('INVALID_COMPOSE:', '/var/run/docker.sock', 'docker-compose.yml:4:14', '(key services.s.volumes)'),
     ],
     [
       'cap_add: [ALL]',
-      'cap_add: with all capabilities, a container could change the host and the network rules of faults at docker-compose.yml:4:15',
+      startingWith('INVALID_COMPOSE:', 'cap_add', 'docker-compose.yml:4:15', '(key services.s.cap_add[0])'),
     ],
-    ['volumes_from: [t]', 'volumes_from is not supported at docker-compose.yml:4:5'],
+    [
+      'volumes_from: [t]',
+      startingWith('INVALID_COMPOSE:', 'volumes_from', 'docker-compose.yml:4:5', '(key services.s.volumes_from)'),
+    ],
   ])('%s is refused for a node, and for what it needs', (line, expected) => {
     const text = `services:\n  s:\n    image: a\n    ${line}\n  t: {image: a, depends_on: [s]}\n`;
     for (const node of ['s', 't']) {
       const message = complaint(() => start(text, [node])).replaceAll(`${directory}/`, '');
-      expect(message).toContain(`INVALID_COMPOSE: ${expected}`);
+      expect(withSnapshot(message)).toEqual(expected);
     }
   });
 
@@ -641,9 +680,7 @@ services:
       ['db', { image: { name: 'a' } }],
       ['setup', { image: { name: 'a' }, dependsOn: { db: 'started' } }],
     ]);
-    expect(notices).toEqual([
-      `docker-compose.yml: not started, because no node needs it: cache (only on demand); ui (${hostNetwork}); front (needs ui)`,
-    ]);
+    expect(withSnapshot(notices)).toEqual([mentioning('docker-compose.yml')]);
   });
 
   test('an error about a merged key points to where it is written', () => {
@@ -726,8 +763,8 @@ describe('the name of an image', () => {
     ['${REGISTRY}Store', 'Store'],
     ['store:${TAG}-alpine', 'store:-alpine'],
   ])('%s is refused when its variable is not set', (written, name) => {
-    expect(complaint(() => startWith(`image: "${written}"`))).toMatch(
-      new RegExp(`image: "${name}" is not a valid image name at .*:1:38 \\(key services.t.image\\)`),
+    expect(withSnapshot(complaint(() => startWith(`image: "${written}"`)))).toEqual(
+      startingWith('INVALID_COMPOSE:', `"${name}"`, '1:38 (key services.t.image)'),
     );
   });
 

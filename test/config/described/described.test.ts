@@ -8,6 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import { planSchema } from '../../../src/config/plan/schema.ts';
 import { loadRunFile } from '../../../src/config/run-file.ts';
+import { startingWith, thrownBy, withSnapshot } from '../../messages.ts';
 import { complaint } from '../complaint.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-described-'));
@@ -230,12 +231,15 @@ describe('who leads', () => {
   });
 
   test.each([
-    ['client', 'only a client program can be queried for the leader'],
-    ['{json: {$.a: 1}}', 'request is missing'],
-    ['{request: GET /status}', 'does not specify which responses it matches'],
-    ['{request: GET /status, sttus: 200}', 'unknown key "sttus"'],
+    ['client', startingWith('INVALID_CONFIGURATION:', '(key system.primary)')],
+    ['{json: {$.a: 1}}', startingWith('INVALID_CONFIGURATION:', '(key system.primary)')],
+    ['{request: GET /status}', startingWith('INVALID_CONFIGURATION:', '(key system.primary)')],
+    [
+      '{request: GET /status, sttus: 200}',
+      startingWith('INVALID_CONFIGURATION:', '"sttus"', '(key system.primary.sttus)'),
+    ],
   ])('primary: %s is refused', (value, expected) => {
-    expect(refusal(`${system}${client}  primary: ${value}\n`)).toContain(expected);
+    expect(withSnapshot(refusal(`${system}${client}  primary: ${value}\n`))).toEqual(expected);
   });
 });
 
@@ -243,7 +247,12 @@ test('setup is a command, or a list of them', () => {
   const setupOf = (setup: string) => makePlan(load(`system:\n  image: a\n${client}  setup: ${setup}\n`), []).system;
   expect(setupOf('mystore init --replicas 3')).toMatchObject({ described: { setup: ['mystore init --replicas 3'] } });
   expect(setupOf('[a, b $X]')).toMatchObject({ described: { setup: ['a', 'b $X'] } });
-  expect(() => setupOf('[{run: a}]')).toThrow('setup: must be a string');
+  expect(
+    withSnapshot(
+      thrownBy(() => setupOf('[{run: a}]')),
+      'message',
+    ),
+  ).toMatchObject({ code: 'INVALID_CONFIGURATION' });
 });
 
 describe('a system by a compose file', () => {
@@ -294,26 +303,22 @@ ${client}`;
   });
 
   test('the number of its nodes cannot be changed', () => {
-    expect(complaint(() => makePlan({ ...load(text), nodes: 3 }, []))).toContain('so their number is fixed');
+    expect(withSnapshot(complaint(() => makePlan({ ...load(text), nodes: 3 }, [])))).toEqual(
+      startingWith('CONFLICTING_FLAGS:'),
+    );
   });
 
   test.each([
-    [
-      'nodes: [b, aa]',
-      'INVALID_CONFIGURATION: nodes: there is no service "aa" at run.yaml:3:14 (key system.nodes[1]); did you mean "a"?',
-    ],
-    ['nodes: []', 'INVALID_CONFIGURATION: nodes: must contain a service at run.yaml:3:10 (key system.nodes)'],
-    ['nodes: [a, a]', 'INVALID_CONFIGURATION: nodes: contains a twice at run.yaml:3:10 (key system.nodes)'],
-    [
-      'nodes: [a]\n  command: x',
-      'INVALID_CONFIGURATION: command cannot be combined with compose: write it in the compose file at run.yaml:4:3 (key system.command)',
-    ],
+    ['nodes: [b, aa]', startingWith('INVALID_CONFIGURATION:', '"aa"', 'run.yaml:3:14', '(key system.nodes[1])', '"a"')],
+    ['nodes: []', startingWith('INVALID_CONFIGURATION:', 'run.yaml:3:10', '(key system.nodes)')],
+    ['nodes: [a, a]', startingWith('INVALID_CONFIGURATION:', 'run.yaml:3:10', '(key system.nodes)')],
+    ['nodes: [a]\n  command: x', startingWith('INVALID_CONFIGURATION:', 'run.yaml:4:3', '(key system.command)')],
     [
       'nodes: [a]\n  data: {config: /x}',
-      'INVALID_CONFIGURATION: unknown key "config" at run.yaml:4:10 (key system.data.config); one of a',
+      startingWith('INVALID_CONFIGURATION:', '"config"', 'run.yaml:4:10', '(key system.data.config)'),
     ],
   ])('%s is refused', (lines, expected) => {
-    expect(refusal(`system:\n  compose: compose.yml\n  ${lines}\n  client: etcd\n`)).toBe(expected);
+    expect(withSnapshot(refusal(`system:\n  compose: compose.yml\n  ${lines}\n  client: etcd\n`))).toEqual(expected);
   });
 
   test('an error about a missing compose file points to where the file is named', () => {
@@ -325,130 +330,216 @@ ${client}`;
 
 describe('mistakes in a description', () => {
   test.each([
+    ['{nodes: 3}', startingWith('INVALID_CONFIGURATION:', 'run.yaml:1:9', '(key system)')],
+    ['{image: a}', startingWith('INVALID_CONFIGURATION:', 'run.yaml:1:9', '(key system)')],
     [
-      '{nodes: 3}',
-      'system: needs image, build or compose at run.yaml:1:9 (key system); image: NAME, build: FOLDER, compose: FILE',
+      '{image: a, clinet: etcd}',
+      startingWith('INVALID_CONFIGURATION:', '"clinet"', 'run.yaml:1:20', '(key system.clinet)', '"client"'),
     ],
-    [
-      '{image: a}',
-      'client is missing at run.yaml:1:9 (key system); client: etcd (a built-in system), {port, functions} (HTTP), {proto, port, functions} (gRPC), or {command: [...]}',
-    ],
-    ['{image: a, clinet: etcd}', 'unknown key "clinet" at run.yaml:1:20 (key system.clinet); did you mean "client"?'],
     [
       '{image: a, client: etcd, data: data}',
-      'data: "data" is not an absolute path in the container at run.yaml:1:40 (key system.data)',
+      startingWith('INVALID_CONFIGURATION:', '"data"', 'run.yaml:1:40', '(key system.data)'),
     ],
     [
       '{image: a, client: etcd, volumes: [x:/y]}',
-      'volumes: there is no volume "x" at run.yaml:1:44 (key system.volumes[0]); all nodes would share it; use data: /path for a per-node volume, or ./ for a host folder',
+      startingWith('INVALID_CONFIGURATION:', '"x"', 'run.yaml:1:44', '(key system.volumes[0])'),
     ],
     [
       '{image: a, client: etcd, command: ["{adress}"]}',
-      'command: there is no placeholder {adress} at run.yaml:1:44 (key system.command[0]); did you mean {address}?',
+      startingWith('INVALID_CONFIGURATION:', '{adress}', 'run.yaml:1:44', '(key system.command[0])', '{address}'),
     ],
     [
       '{image: a, client: etcd, environment: {A: "{nodes}"}}',
-      'A: there is no placeholder {nodes} at run.yaml:1:51 (key system.environment.A); did you mean {nodes:{address},,}?',
+      startingWith(
+        'INVALID_CONFIGURATION:',
+        '{nodes}',
+        'run.yaml:1:51',
+        '(key system.environment.A)',
+        '{nodes:{address}',
+      ),
     ],
     [
       '{image: a, client: etcd, ready: {within: 20}}',
-      'within: 20 is not a duration at run.yaml:1:50 (key system.ready.within); write 45s or 2m',
+      startingWith('INVALID_CONFIGURATION:', '20', 'run.yaml:1:50', '(key system.ready.within)'),
     ],
     [
       '{image: a, client: etcd, ready: /x}',
-      'ready: needs a port at run.yaml:1:41 (key system.ready); {http: /health, port: 8080}',
+      startingWith('INVALID_CONFIGURATION:', 'run.yaml:1:41', '(key system.ready)'),
     ],
     [
       '{image: a, client: {command: [a]}}',
-      'client: the client program cannot reach the store, because no port is declared at run.yaml:1:28 (key system.client); add ports: [7000] next to client',
+      startingWith('INVALID_CONFIGURATION:', 'run.yaml:1:28', '(key system.client)'),
     ],
-    ['{image: a, client: {command: []}}', 'client: the command is empty at run.yaml:1:28 (key system.client)'],
+    [
+      '{image: a, client: {command: []}}',
+      startingWith('INVALID_CONFIGURATION:', 'run.yaml:1:28', '(key system.client)'),
+    ],
     [
       '{image: a, workloads: [lin-kw], client: etcd}',
-      'there is no workload "lin-kw" at run.yaml:1:32 (key system.workloads[0]); did you mean "lin-kv"?',
+      startingWith('UNKNOWN_WORKLOAD:', '"lin-kw"', 'run.yaml:1:32', '(key system.workloads[0])', '"lin-kv"'),
     ],
   ])('%s', (system, expected) => {
-    expect(refusal(`system: ${system}\n`)).toMatch(expected.slice(0, 5) === 'there' ? /./ : /^INVALID_CONFIGURATION: /);
-    expect(refusal(`system: ${system}\n`).replace(/^\w+: /, '')).toBe(expected);
+    expect(withSnapshot(refusal(`system: ${system}\n`))).toEqual(expected);
   });
 
   test('an unknown built-in client is refused when the plan is made', () => {
-    expect(refusal('system: {image: a, client: etdc}\n')).toBe(
-      'UNKNOWN_CLIENT: there is no built-in client "etdc" at run.yaml:1:9 (key system); declare one over HTTP, or give a command',
+    expect(withSnapshot(refusal('system: {image: a, client: etdc}\n'))).toEqual(
+      startingWith('UNKNOWN_CLIENT:', '"etdc"', 'run.yaml:1:9', '(key system)'),
     );
   });
 
   test.each([
-    ['{functions: {read: {request: GET /, ok: {status: 200, value: body}}}}', 'port is missing'],
-    ['{port: 1, functions: {raed: {}}}', 'unknown key "raed"'],
-    ['{port: 1, functions: {read: {ok: 200}}}', 'request is missing'],
-    ['{port: 1, functions: {read: {request: GET /a b, ok: 200}}}', 'request: has a space in its path'],
-    ['{port: 1, functions: {read: {request: GET x, ok: 200}}}', 'request: must be a method and a path'],
+    [
+      '{functions: {read: {request: GET /, ok: {status: 200, value: body}}}}',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client)'),
+    ],
+    [
+      '{port: 1, functions: {raed: {}}}',
+      startingWith('INVALID_CONFIGURATION:', '"raed"', '(key system.client.functions.raed)'),
+    ],
+    [
+      '{port: 1, functions: {read: {ok: 200}}}',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.read)'),
+    ],
+    [
+      '{port: 1, functions: {read: {request: GET /a b, ok: 200}}}',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.read.request)'),
+    ],
+    [
+      '{port: 1, functions: {read: {request: GET x, ok: 200}}}',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.read.request)'),
+    ],
     [
       "{port: 1, functions: {read: {request: 'GET /{kye}', ok: 200}}}",
-      'request: there is no placeholder {kye} at run.yaml:1:66 (key system.client.functions.read.request); did you mean {key}?',
+      startingWith(
+        'INVALID_CONFIGURATION:',
+        '{kye}',
+        'run.yaml:1:66',
+        '(key system.client.functions.read.request)',
+        '{key}',
+      ),
     ],
-    ["{port: 1, functions: {read: {request: 'GET /{id}', ok: 200}}}", 'request: there is no placeholder {id}'],
+    [
+      "{port: 1, functions: {read: {request: 'GET /{id}', ok: 200}}}",
+      startingWith('INVALID_CONFIGURATION:', '{id}', '(key system.client.functions.read.request)'),
+    ],
     [
       "{port: 1, functions: {write: {request: {method: PUT, path: /, body: {v: '{vaule}'}}, ok: 200}}}",
-      'v: there is no placeholder {vaule}',
+      startingWith('INVALID_CONFIGURATION:', '{vaule}', '(key system.client.functions.write.request.body.v)'),
     ],
-    ['{port: 1, functions: {read: {request: GET /, ok: 200}}}', 'ok: does not specify the value that was read'],
-    ['{port: 1, functions: {read: {request: GET /}}}', 'ok is missing'],
-    ['{port: 1, functions: {add: {request: PUT /, ok: 2000}}}', 'ok: 2000 is not an integer from 100 to 599'],
-    ['{port: 1, functions: {add: {request: PUT /, ok: 200, fial: 400}}}', 'unknown key "fial"'],
+    [
+      '{port: 1, functions: {read: {request: GET /, ok: 200}}}',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.read.ok)'),
+    ],
+    [
+      '{port: 1, functions: {read: {request: GET /}}}',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.read)'),
+    ],
+    [
+      '{port: 1, functions: {add: {request: PUT /, ok: 2000}}}',
+      startingWith('INVALID_CONFIGURATION:', '2000', '100', '599', '(key system.client.functions.add.ok)'),
+    ],
+    [
+      '{port: 1, functions: {add: {request: PUT /, ok: 200, fial: 400}}}',
+      startingWith('INVALID_CONFIGURATION:', '"fial"', '(key system.client.functions.add.fial)'),
+    ],
     [
       '{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: 0x7fffffffffffffff}}}}}',
-      '$.a: cannot be represented',
+      startingWith('INVALID_CONFIGURATION:', '$.a', '(key system.client.functions.add.ok.json.$.a)'),
     ],
-    ['{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: .inf}}}}}', '$.a: cannot be represented'],
-    ['{port: 1, functions: {add: {request: PUT /, ok: null}}}', 'ok: does not specify which responses'],
-    ['{port: 1, functions: {add: {request: PUT /, ok: {status: 200, json: {a: 1}}}}}', 'a: "a" is not a JSON path'],
-    ['{port: 1, functions: {add: {request: PUT /, ok: {body: "("}}}}', 'body: Invalid regular expression'],
+    [
+      '{port: 1, functions: {add: {request: PUT /, ok: {json: {$.a: .inf}}}}}',
+      startingWith('INVALID_CONFIGURATION:', '$.a', '(key system.client.functions.add.ok.json.$.a)'),
+    ],
+    [
+      '{port: 1, functions: {add: {request: PUT /, ok: null}}}',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.add.ok)'),
+    ],
+    [
+      '{port: 1, functions: {add: {request: PUT /, ok: {status: 200, json: {a: 1}}}}}',
+      startingWith('INVALID_CONFIGURATION:', '"a"', '(key system.client.functions.add.ok.json.a)'),
+    ],
+    [
+      '{port: 1, functions: {add: {request: PUT /, ok: {body: "("}}}}',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.add.ok.body)'),
+    ],
     [
       '{port: 1, functions: {read: {request: GET /, ok: {status: 200, value: {body: x}}}}}',
-      'value: needs a capture group for the value',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.read.ok.value)'),
     ],
     [
       "{port: 1, functions: {write: {request: 'PUT /{key:base46}', ok: 200}}}",
-      'request: there is no placeholder {key:base46} at run.yaml:1:67 (key system.client.functions.write.request); did you mean {key:base64}?',
+      startingWith(
+        'INVALID_CONFIGURATION:',
+        '{key:base46}',
+        'run.yaml:1:67',
+        '(key system.client.functions.write.request)',
+        '{key:base64}',
+      ),
     ],
-    ["{port: 1, functions: {cas: {request: 'GET /', ok: {body: '^{form}$'}}}}", 'body: there is no placeholder {form}'],
+    [
+      "{port: 1, functions: {cas: {request: 'GET /', ok: {body: '^{form}$'}}}}",
+      startingWith('INVALID_CONFIGURATION:', '{form}', '(key system.client.functions.cas.ok.body)'),
+    ],
     [
       "{port: 1, functions: {cas: [{request: GET /, ok: 200, keep: {version: $.v}}, {request: 'PUT /{versoin}', ok: 200}]}}",
-      'request: there is no placeholder {versoin} at run.yaml:1:115 (key system.client.functions.cas[1].request); did you mean {version}?',
+      startingWith(
+        'INVALID_CONFIGURATION:',
+        '{versoin}',
+        'run.yaml:1:115',
+        '(key system.client.functions.cas[1].request)',
+        '{version}',
+      ),
     ],
     [
       "{port: 1, functions: {cas: [{request: {method: GET, path: /, headers: {a: '{tag}'}}, ok: 200, keep: {tag: $.v}}]}}",
-      'a: there is no placeholder {tag} at run.yaml:1:102 (key system.client.functions.cas[0].request.headers.a); did you mean {key} or {value} or {from} or {to}, or to capture it with keep in an earlier step?',
+      startingWith(
+        'INVALID_CONFIGURATION:',
+        '{tag}',
+        'run.yaml:1:102',
+        '(key system.client.functions.cas[0].request.headers.a)',
+        '{key}',
+        '{value}',
+        '{from}',
+        '{to}',
+      ),
     ],
     [
       '{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {value: $.v}}}}',
-      '{value} is already a field of the operation',
+      startingWith('INVALID_CONFIGURATION:', '{value}', '(key system.client.functions.cas.keep.value)'),
     ],
-    ['{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {a-b: $.v}}}}', '"a-b" cannot be a placeholder'],
-    ['{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {tag: {}}}}}', 'tag: needs one of body, header'],
+    [
+      '{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {a-b: $.v}}}}',
+      startingWith('INVALID_CONFIGURATION:', '"a-b"', '(key system.client.functions.cas.keep.a-b)'),
+    ],
+    [
+      '{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {tag: {}}}}}',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.cas.keep.tag)'),
+    ],
     [
       '{port: 1, functions: {cas: {request: GET /, ok: 200, keep: {a: $.v}}}}',
-      'keep: captures values for later steps, but this is the last step',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.cas.keep)'),
     ],
-    ['{port: 1, functions: {cas: []}}', 'cas: needs at least one step'],
+    ['{port: 1, functions: {cas: []}}', startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.cas)')],
     [
       '{port: 1, functions: {read: [{request: GET /, ok: {status: 200, value: $.v}}, {request: GET /, ok: 200}]}}',
-      'ok: has a value, but only the last step ends the operation',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions.read[0].ok)'),
     ],
     [
       '{port: 1, functions: {add: {request: PUT /, ok: [200, 204], fail: [503, 204]}}}',
-      'fail: has the status 204, which is also listed under ok at run.yaml:1:94 (key system.client.functions.add.fail)',
+      startingWith('INVALID_CONFIGURATION:', '204', 'run.yaml:1:94', '(key system.client.functions.add.fail)'),
     ],
-    ['{port: 1, functions: {cas: {request: PUT /, refused: {status: 200}, ok: 200}}}', 'refused: has the status 200'],
-    ['{port: 1, tls: yes please, functions: {}}', 'tls: must be true or false'],
+    [
+      '{port: 1, functions: {cas: {request: PUT /, refused: {status: 200}, ok: 200}}}',
+      startingWith('INVALID_CONFIGURATION:', '200', '(key system.client.functions.cas.refused)'),
+    ],
+    ['{port: 1, tls: yes please, functions: {}}', startingWith('INVALID_CONFIGURATION:', '(key system.client.tls)')],
     [
       '{port: 1, functions: {add: {request: PUT /, ok: 200}}}',
-      'functions: do not match the operations of any workload',
+      startingWith('INVALID_CONFIGURATION:', '(key system.client.functions)'),
     ],
   ])('client: %s', (declared, expected) => {
-    expect(refusal(`system: {image: a, client: ${declared}}\n`)).toContain(`INVALID_CONFIGURATION: ${expected}`);
+    expect(withSnapshot(refusal(`system: {image: a, client: ${declared}}\n`))).toEqual(expected);
     expect(refusal(`system: {image: a, client: ${declared}}\n`)).toContain(' at run.yaml:1:');
   });
 });
@@ -478,8 +569,14 @@ describe('the commands for backups', () => {
 });
 
 test.each([
-  ['image: "store:${TAG}"', 'image: "store:${TAG}" is not a valid image name at run.yaml:2:10 (key system.image)'],
-  ['image: a\n  upgrade-to: "a:"', 'upgrade-to: "a:" is not a valid image name at run.yaml:3:15'],
+  [
+    'image: "store:${TAG}"',
+    startingWith('INVALID_CONFIGURATION:', '"store:${TAG}"', 'run.yaml:2:10', '(key system.image)'),
+  ],
+  [
+    'image: a\n  upgrade-to: "a:"',
+    startingWith('INVALID_CONFIGURATION:', '"a:"', 'run.yaml:3:15', '(key system.upgrade-to)'),
+  ],
 ])('%j is refused', (keys, expected) => {
-  expect(refusal(`system:\n  ${keys}\n${client}`)).toContain(expected);
+  expect(withSnapshot(refusal(`system:\n  ${keys}\n${client}`))).toEqual(expected);
 });

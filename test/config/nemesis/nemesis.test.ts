@@ -7,6 +7,7 @@ import { listNemeses, nemesisByName } from '../../../src/config/nemesis/nemesis.
 import { parseNemesis } from '../../../src/config/nemesis/parse.ts';
 import { checkSchedule, faultKinds } from '../../../src/fault/kinds/catalogue.ts';
 import { scheduleOf } from '../../../src/fault/schedule.ts';
+import { anyMessage, startingWith, withSnapshot } from '../../messages.ts';
 import { complaint } from '../complaint.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -304,7 +305,12 @@ describe('the nemeses that come with the package', () => {
       expect(summary, name).toMatch(/^[A-Z][^.]+\.$/);
       expect(nemesisByName(name).hypothesis.startsWith(summary), name).toBe(true);
     }
-    expect(listed).toContainEqual({ name: 'kill-all', summary: 'Every acknowledged write is on disk.' });
+    expect(
+      withSnapshot(
+        listed.find(({ name }) => name === 'kill-all'),
+        'summary',
+      ),
+    ).toEqual({ name: 'kill-all', summary: anyMessage });
   });
 
   /** What they are about takes long: a fail-over, a lease that runs out, a node that joins again. */
@@ -412,8 +418,8 @@ describe('a nemesis is found', () => {
   test('and a mistake in it is shown with the path as the user wrote it', () => {
     const path = join(directory, 'wrong.yaml');
     writeFileSync(path, `${head}steps:\n  - {fault: kil, for: 1s}\n`);
-    expect(complaint(() => nemesisByName(path)).replaceAll(directory, 'DIRECTORY')).toBe(
-      'INVALID_NEMESIS: there is no fault "kil" at DIRECTORY/wrong.yaml:3:13 (key steps[0].fault); did you mean "kill"?',
+    expect(withSnapshot(complaint(() => nemesisByName(path)).replaceAll(directory, 'DIRECTORY'))).toEqual(
+      startingWith('INVALID_NEMESIS:', '"kil"', 'DIRECTORY/wrong.yaml:3:13', '(key steps[0].fault)', '"kill"'),
     );
   });
 });
