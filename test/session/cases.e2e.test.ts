@@ -21,6 +21,7 @@ import { type CaseOutcome, type CasesOptions, type PlannedCase, runCases } from 
 import { checkersFor } from '../../src/session/judge-run.ts';
 import { attemptRun } from '../../src/session/session.ts';
 import { FakeClock } from '../fake-clock.ts';
+import { anyMessage, withSnapshot } from '../messages.ts';
 import { problems } from '../outcome/combinations.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-cases-'));
@@ -155,11 +156,7 @@ describe('the outcome of cases', () => {
       unavailable,
     ]);
     expect(count).toBe(2);
-    expect(outcomes.map(({ error }) => error?.message ?? null)).toEqual([
-      'no Docker',
-      'b: there is no history to recheck, because a did not run',
-      null,
-    ]);
+    expect(withSnapshot(outcomes.map(({ error }) => error?.message ?? null))).toEqual(['no Docker', anyMessage, null]);
     expect(lines).toEqual([
       '✗ a: not run, expected pass, T s',
       '✗ b: not run, expected pass, T s',

@@ -9,6 +9,7 @@ import { parseRunFile } from '../../src/config/run-file.ts';
 import type { PlannedCase } from '../../src/session/cases.ts';
 import { drawEpisode, episodeNumbers, type Shard } from '../../src/session/episodes/draw.ts';
 import { complaint } from '../config/complaint.ts';
+import { mentioning, rejectionOf, startingWith, withSnapshot } from '../messages.ts';
 
 const read = (text: string) => parseRunFile(text, 'mine.yaml', { environment: {} }).cases ?? [];
 const cases = read('matrix: {system: [toy, etcd], nemesis: [swarm, none]}');
@@ -70,13 +71,16 @@ matrix:
 });
 
 test.each([
-  ['matrix: {}', 'is empty'],
-  ['{cases: [{name: a, system: etcd}], matrix: {nemesis: [none]}}', 'would test the toy store'],
-  ['matrix: {nemesis: []}', 'has no value'],
-  ['matrix: {nemesis: [none, none]}', 'has the combination none twice'],
-  ['matrix: {nemesys: [none]}', 'nemesis'],
+  ['matrix: {}', startingWith('INVALID_CONFIGURATION:', '(key matrix)')],
+  [
+    '{cases: [{name: a, system: etcd}], matrix: {nemesis: [none]}}',
+    startingWith('INVALID_CONFIGURATION:', '(key matrix)'),
+  ],
+  ['matrix: {nemesis: []}', startingWith('INVALID_CONFIGURATION:', '(key matrix.nemesis)')],
+  ['matrix: {nemesis: [none, none]}', startingWith('INVALID_CONFIGURATION:', '(key matrix)')],
+  ['matrix: {nemesys: [none]}', startingWith('INVALID_CONFIGURATION:')],
 ])('%s is refused', (text, words) => {
-  expect(complaint(() => read(text))).toContain(words);
+  expect(withSnapshot(complaint(() => read(text)))).toEqual(words);
 });
 
 test('an episode never parts a restore from its backup', async () => {
@@ -91,5 +95,8 @@ test('a combination that is impossible is named', async () => {
   const file = parseRunFile('matrix: {system: [etcd, redis], nemesis: [partition-primary]}', 'mine.yaml', {
     environment: {},
   });
-  await expect(episodesOf(file, { episodes: 2 })).rejects.toThrow(/^in the case redis\/partition-primary: /);
+  expect(withSnapshot(await rejectionOf(episodesOf(file, { episodes: 2 })), 'message')).toMatchObject({
+    code: 'FAULT_IMPOSSIBLE',
+    message: mentioning('redis/partition-primary'),
+  });
 });

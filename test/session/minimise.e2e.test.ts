@@ -16,6 +16,7 @@ import { minimisePlan } from '../../src/session/minimise/minimise-plan.ts';
 import { largerAgain, reductions, surerPlans } from '../../src/session/minimise/smaller-plans.ts';
 import { Pool } from '../../src/session/pool/pool.ts';
 import { Story } from '../checker/story.ts';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
 
@@ -86,10 +87,10 @@ describe('a plan', () => {
     const planned = await planRun({ system: 'toy', nemesis: ['kill-one'], nodes: 3, seed: '1' });
     const small = present(reductions[0]?.(planned, [3])[0]).plan;
     const steps = largerAgain({ ...small, concurrency: 2 }, planned.plan);
-    expect(steps.map(({ words }) => words)).toEqual([
-      '18 clients and as many operations as before',
-      'the plan 3 times in a row',
-      'the plan 3 times in a row, with 18 clients and as many operations as before',
+    expect(withSnapshot(steps.map(({ words }) => words))).toEqual([
+      mentioning('18'),
+      mentioning('3'),
+      mentioning('3', '18'),
     ]);
     const { schedule, timeLimitMs } = planSchema.parse(steps[1]?.plan);
     expect(schedule.map(({ id, beginMs }) => [id, beginMs])).toEqual(

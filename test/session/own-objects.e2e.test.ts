@@ -22,6 +22,7 @@ import { askedOperations } from '../../src/run/carried-out.ts';
 import { runAndJudge } from '../../src/session/session.ts';
 import { externalSystem } from '../../src/system/external/external.ts';
 import { Story } from '../checker/story.ts';
+import { mentioning, thrownBy, withSnapshot } from '../messages.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-own-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -92,18 +93,22 @@ describe("objects of the user's own", () => {
   });
 
   test.each(['file-register', 'lin-vk'])('a system that does not know %s names it as what is missing', operationsOf => {
-    expect(() => askedOperations({ ...hotKey, operationsOf }, { name: 'kv', workloads: ['lin-kv'] })).toThrow(
-      `kv cannot run the workload hot-key, which has the operations of ${operationsOf}`,
-    );
+    expect(
+      withSnapshot(
+        thrownBy(() => askedOperations({ ...hotKey, operationsOf }, { name: 'kv', workloads: ['lin-kv'] })),
+        'message',
+      ),
+    ).toMatchObject({ code: 'WORKLOAD_NOT_SUPPORTED', message: mentioning('hot-key', operationsOf) });
   });
 
   test.each([
     ['lin-kv', 'lin-kv, file-register, append, cas-counter, lock'],
     ['rw-kv', 'rw-kv, append'],
   ])('a system that knows only %s is said to run all that can be done by it', (known, all) => {
-    expect(() => askedOperations(bank, { name: 'kv', workloads: [known] })).toThrow(
-      expect.objectContaining({ hint: expect.stringMatching(`it can run: ${all}$`) }),
-    );
+    expect(thrownBy(() => askedOperations(bank, { name: 'kv', workloads: [known] }))).toMatchObject({
+      code: 'WORKLOAD_NOT_SUPPORTED',
+      hint: expect.stringMatching(`: ${all}$`),
+    });
   });
 
   test('a workload without checkers is refused, unless the run has one', async () => {

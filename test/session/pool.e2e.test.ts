@@ -16,6 +16,7 @@ import type { CaseOutcome } from '../../src/session/cases.ts';
 import { runEpisodes } from '../../src/session/episodes/episodes.ts';
 import { jobLimit } from '../../src/session/pool/job-limit.ts';
 import { Pool, type PoolOptions } from '../../src/session/pool/pool.ts';
+import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
 
@@ -73,9 +74,9 @@ describe('a warm cluster', () => {
     });
     await using pool = poolIn(workplace);
     const outcomes = [await runOn(pool, store), await runOn(pool, store)];
-    expect(outcomes.map(({ run }) => run?.facts.notes)).toEqual([
+    expect(withSnapshot(outcomes.map(({ run }) => run?.facts.notes))).toEqual([
       ['/conf does not exist'],
-      ['/conf does not exist', 'the cluster had served 1 other run before, with other keys'],
+      ['/conf does not exist', mentioning('1')],
     ]);
   });
 
@@ -86,7 +87,7 @@ describe('a warm cluster', () => {
     await runOn(pool, store);
     store.bug = 'stale';
     const { got, run, directory } = await runOn(pool, store);
-    expect([got, run?.facts.notes]).toEqual(['fail', ['the cluster had served 1 other run before, with other keys']]);
+    expect(withSnapshot([got, run?.facts.notes])).toEqual(['fail', [mentioning('1')]]);
     const log = readFileSync(join(present(directory), 'nodes/n1.log'), 'utf8');
     expect(new Set(log.trim().replaceAll(/\d\d$/gm, '').split('\n'))).toEqual(new Set(['key 100000']));
     expect(store.clusters.open).toBe(0);
@@ -171,12 +172,7 @@ describe('a starved run', () => {
     const store = Object.assign(new MemoryStore(), { bug: 'diverges' });
     await using pool = poolIn(workplace, { meter: meterOf(() => true) });
     const { got, exit, run } = await runOn(pool, store);
-    expect([got, exit, pool.repeated, run?.verdict.reasons[0]]).toEqual([
-      'unknown',
-      2,
-      2,
-      'the CPUs of this machine were saturated, so timing-dependent checks were skipped',
-    ]);
+    expect(withSnapshot([got, exit, pool.repeated, run?.verdict.reasons[0]])).toEqual(['unknown', 2, 2, anyMessage]);
   });
 });
 
@@ -229,9 +225,7 @@ test('a cluster that cannot be removed is told of, and takes no verdict with it'
     inner.bug = null;
     expect((await runOn(pool, store)).got).toBe('pass');
   }
-  expect(notices.filter(notice => notice.includes('engine'))).toEqual([
-    'a cluster could not be removed: the engine is gone; start it',
-  ]);
+  expect(withSnapshot(notices.filter(notice => notice.includes('engine')))).toEqual([mentioning('the engine is gone')]);
 });
 
 test.each([

@@ -13,6 +13,7 @@ import { shows } from '../../src/outcome/run.ts';
 import type { KnownFailure } from '../../src/run/plan.ts';
 import { Pool } from '../../src/session/pool/pool.ts';
 import { keepAndTell, keepFailure, keepPlan, loadRegressions, retry } from '../../src/session/regressions.ts';
+import { mentioning, startingWith, withSnapshot } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
 
@@ -84,9 +85,7 @@ test('a folder that cannot be written hides no failure', async () => {
   const folder = join(workplace.out, 'file');
   writeFileSync(folder, '');
   const outcome = present(await pool.run(each, signal));
-  expect(keepAndTell(folder, outcome)).toBe(
-    `no regression plan could be saved in ${folder}: a part of its path is not a folder; choose another folder with --regressions\n`,
-  );
+  expect(withSnapshot(keepAndTell(folder, outcome))).toEqual(mentioning(folder, '--regressions'));
 
   const notices: string[] = [];
   const file = join(folder, 'kept.json');
@@ -95,10 +94,7 @@ test('a folder that cannot be written hides no failure', async () => {
     { file, name: 'kept', planned: each.planned, failure },
     { pool, atMost: 1, timeIsUp: signal, onOutcome: () => undefined, onNotice: notice => notices.push(notice) },
   );
-  expect([after.failed, notices]).toEqual([
-    19,
-    [`the counts in ${file} could not be updated: a part of its path is not a folder`],
-  ]);
+  expect(withSnapshot([after.failed, notices])).toEqual([19, [mentioning(file)]]);
 });
 
 test('a finding that is quarantined, so that its runs pass, is not fixed', async () => {
@@ -155,16 +151,15 @@ test('a kept plan does not name the folder of this checkout', () => {
 });
 
 test.each([
-  [['vacuous'], '? not tested: Lost on memory; vacuous: no read (kept.json)'],
-  [['error'], '? not tested: Lost on memory; error: no read (kept.json)'],
-  [
-    ['vacuous', 'pass'],
-    '✓ still fixed: Lost on memory, after 2 clean runs; previously found in 18 of 20 runs (kept.json)',
-  ],
+  [['vacuous'], startingWith('?', 'vacuous', 'kept.json')],
+  [['error'], startingWith('?', 'kept.json')],
+  [['vacuous', 'pass'], startingWith('✓', '2', '18', '20', 'kept.json')],
 ] as const)('a fixed plan is called so only if a run has tested it: %j', async (verdicts, words) => {
   const [{ planned }, failure] = [await new MemoryStore().planned(), { ...known, clean: 2 }];
   const runs = verdicts.map(verdict => ({ verdict, reasons: ['no read'], findings: [] }));
-  expect(stateInWords({ file: 'kept.json', name: 'kept', planned, failure }, failure, runs)).toBe(words);
+  expect(withSnapshot(stateInWords({ file: 'kept.json', name: 'kept', planned, failure }, failure, runs))).toEqual(
+    words,
+  );
 });
 
 test.each([

@@ -14,6 +14,7 @@ import { readRun, runReport } from '../../src/report/run-report/run-report.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
 import { type FinishedRun, runAndJudge } from '../../src/session/session.ts';
 import { writeReport } from '../../src/session/write-report.ts';
+import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-one-run-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -78,24 +79,22 @@ describe('a run of nodes on this machine leaves', () => {
 });
 
 test('a verdict that cannot be written is named as missing', () => {
-  expect(writeReport(runDirectory(join(out, 'gone')), finished)).toBe(
-    'its folder does not exist; verdict.json is missing too',
-  );
+  expect(withSnapshot(writeReport(runDirectory(join(out, 'gone')), finished))).toEqual(mentioning('verdict.json'));
 });
 
 test('a run that cannot start leaves a verdict that says why', async () => {
   const planned = await planRun({ bin: 'no-such-command', workload: 'echo', nemesis: [], nodes: 1 });
   await expect(runAndJudge(planned, { out })).rejects.toThrow('n0 cannot run no-such-command');
   const directory = runDirectory(join(out, 'latest'));
-  const message = 'n0 cannot run no-such-command: there is no such command';
-  const hint = expect.stringMatching(/^give a path relative to /);
+  const message = mentioning('n0', 'no-such-command');
+  const hint = mentioning(process.cwd(), 'PATH');
   expect(json(directory.verdict)).toEqual({
     version: 2,
     record: { end: 'not-started', problems: [expect.objectContaining({ kind: 'harness', code: 'BIN_NOT_STARTED' })] },
     verdict: 'error',
     exit: 64,
-    title: 'The run could not start',
-    reasons: [message, expect.stringMatching(/^hint: give a path/)],
+    title: anyMessage,
+    reasons: [message, expect.stringMatching(/^hint: .*PATH/)],
     error: { code: 'BIN_NOT_STARTED', message, hint },
     facts: { errors: [], crashed: null, interrupted: false, skipped: [] },
     history: { operations: 0, durationMs: 0, startedAt: expect.any(String) },
@@ -103,5 +102,6 @@ test('a run that cannot start leaves a verdict that says why', async () => {
     results: [],
   });
   const { markdown } = runReport(readRun(directory), 'plan.json').data;
-  expect(markdown).toContain(`⚠️ ${message}`);
+  expect(markdown.split('\n')[0]).toMatchInlineSnapshot(`"## ERROR: The run could not start"`);
+  expect(markdown).toMatch(/⚠️ .*n0.*no-such-command/);
 });

@@ -6,6 +6,7 @@ import { completionOf, type HttpOutcome } from '../../src/client/http-answer.ts'
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import { unlistedAnswers } from '../../src/session/unlisted-answers.ts';
 import { Story } from '../checker/story.ts';
+import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 
 /** What is said when the store has given these answers, none of which is listed, and as many that are. */
 function said(
@@ -38,9 +39,7 @@ test('a cas whose refusal is not listed', () => {
 });
 
 test('an addition that is done by a cas is not said to be a function of the client', () => {
-  expect(said('add', [[409, '']], [], 'append')[0]).toMatch(
-    /add to each request that can get it: fail: 409; or refused: 409, if it also proves that a cas found another value$/,
-  );
+  expect(withSnapshot(said('add', [[409, '']], [], 'append')[0])).toEqual(mentioning('fail: 409', 'refused: 409'));
 });
 
 test('answers that differ only in their status are two', () => {
@@ -67,7 +66,7 @@ test('where the status is that of a success, the body must tell', () => {
 
 test('a success that speaks of a timeout in place of its value gets a note', () => {
   const outcomes: HttpOutcome[] = [{ outcome: 'ok', status: [200], value: '$.v' }];
-  expect(said('read', [[200, '{"error":"timeout"}']], outcomes)[0]).toContain('has an ok status but mentions');
+  expect(withSnapshot(said('read', [[200, '{"error":"timeout"}']], outcomes)[0])).toEqual(anyMessage);
 });
 
 test('after an error of the server or a timeout nobody knows, so no line is missing', () => {
@@ -87,11 +86,11 @@ test('after several runs it is said once for each case', () => {
     { name: 'a' },
     { name: 'b' },
   ];
-  expect(warningsText(runs)).toBe('note: in a run of a, 5 were odd\n');
+  expect(withSnapshot(warningsText(runs))).toEqual(mentioning('5'));
 });
 
 test.each(['{"error":"busy"}', '{"v":1,"cache":{"timeout":300}}'])('%s in an answer that is ok by its status', body => {
-  expect(said('write', [[200, body]], [{ outcome: 'ok', status: [200] }])).toEqual([
-    `1 of 2 write operations got a response that has an ok status but mentions an error or a timeout, which can hide bugs: status 200, ${body}. Use json or body to declare which responses are ok`,
+  expect(withSnapshot(said('write', [[200, body]], [{ outcome: 'ok', status: [200] }]))).toEqual([
+    mentioning('1', '2', '200', body),
   ]);
 });
