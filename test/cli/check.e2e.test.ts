@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { scratchDirectory } from '../history/files.ts';
+import { mentioning, withSnapshot } from '../messages.ts';
 
 const main = fileURLToPath(new URL('../../dist/ordeal.js', import.meta.url));
 
@@ -55,17 +56,17 @@ describe('ordeal check', () => {
     );
     expect(check(inEdn, ['--model', 'register', '--format', 'edn']).exit).toBe(1);
     expect(check(inEdn, ['--model', 'register', '--format', 'jsonl'])).toMatchObject({ exit: 64 });
-    expect(check(inEdn, ['--model', 'register', '--format', 'eden'])).toEqual({
+    expect(withSnapshot(check(inEdn, ['--model', 'register', '--format', 'eden']), 'said')).toEqual({
       exit: 64,
-      said: 'error UNKNOWN_FORMAT: there is no format "eden"',
+      said: mentioning('UNKNOWN_FORMAT', '"eden"'),
     });
   });
 
   test('asks when a file does not show whether its values are pairs', () => {
     const writes = inTuples.split('\n').slice(0, 2).join('\n');
-    expect(check(writes, ['--model', 'register'])).toEqual({
+    expect(withSnapshot(check(writes, ['--model', 'register']), 'said')).toEqual({
       exit: 64,
-      said: 'error MALFORMED_HISTORY: nothing in the file shows whether values are pairs of a key and a value',
+      said: mentioning('MALFORMED_HISTORY'),
     });
     expect(check(writes, ['--model', 'register', '--independent', 'yes']).exit).toBe(0);
   });

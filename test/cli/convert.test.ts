@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { type ConvertFlags, convert as convertFile } from '../../src/cli/convert.ts';
 import { readHistory } from '../../src/history/read/read.ts';
 import { linesOf, scratchDirectory } from '../history/files.ts';
+import { anyMessage, mentioning, rejectionOf, withSnapshot } from '../messages.ts';
 
 const edn = `{:process 0, :type :invoke, :f :write, :value [7 1], :time 5}
 {:process :nemesis, :type :info, :f :start-partition, :value :majority, :time 6}
@@ -56,9 +57,7 @@ describe('ordeal convert', () => {
 
   test('keeps a truncated history truncated', async () => {
     const out = await convert(edn.slice(0, -30), { to: 'jsonl' });
-    expect(readHistory(out).truncated).toBe(
-      'no closing line: the run was killed or is still in progress; 5 events read',
-    );
+    expect(withSnapshot(readHistory(out).truncated)).toEqual(mentioning('5'));
   });
 
   test('obeys the flags', async () => {
@@ -79,15 +78,15 @@ describe('ordeal convert', () => {
   test('names the file that cannot be written, and whose fault it is', async () => {
     const out = join(scratchDirectory(), 'none', 'history.edn');
     const code = 'CANNOT_WRITE_HISTORY';
-    await expect(convert(edn, { to: 'edn', out })).rejects.toMatchObject({
+    expect(withSnapshot(await rejectionOf(convert(edn, { to: 'edn', out })), 'message')).toMatchObject({
       code,
-      message: 'cannot write the history: its folder does not exist',
+      message: anyMessage,
       place: { file: out },
       exit: 64,
     });
-    await expect(convert(edn, { to: 'edn', out: '/dev/full' })).rejects.toMatchObject({
+    expect(withSnapshot(await rejectionOf(convert(edn, { to: 'edn', out: '/dev/full' })), 'message')).toMatchObject({
       code,
-      message: 'cannot write the history: the disk is full',
+      message: anyMessage,
       exit: 69,
     });
   });

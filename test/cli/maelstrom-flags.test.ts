@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { asTest, fromMaelstrom } from '../../src/cli/run/maelstrom-flags.ts';
+import { mentioning, thrownBy, withSnapshot } from '../messages.ts';
 import { workplace } from '../runtime/stdio/fixture.ts';
 
 const translated = (line: string): string => fromMaelstrom(line.split(' ')).join(' ');
@@ -27,7 +28,12 @@ test('the flags of maelstrom test are understood', () => {
     '--consistency read-uncommitted --converge-within never',
   );
   for (const flag of ['--nemesis-interval', '--key-count'])
-    expect(() => translated(`${flag} 10`)).toThrow(`${flag} is not supported`);
+    expect(
+      withSnapshot(
+        thrownBy(() => translated(`${flag} 10`)),
+        'message',
+      ),
+    ).toMatchObject({ code: 'CONFLICTING_FLAGS', message: mentioning(flag) });
 });
 
 test('arguments of the program follow two dashes', () => {
@@ -72,6 +78,11 @@ test('the command "test" takes the path of a file as one word, and anything else
 });
 
 test('the command "test" refuses a rate of 0, which means no requests to Maelstrom and full speed to "run"', () => {
-  expect(() => asTest(['--bin', './node', '--rate=0'])).toThrow('--rate 0 is not supported');
+  expect(
+    withSnapshot(
+      thrownBy(() => asTest(['--bin', './node', '--rate=0'])),
+      'message',
+    ),
+  ).toMatchObject({ code: 'CONFLICTING_FLAGS', message: mentioning('--rate', '0') });
   expect(translated('--rate 0')).toBe('--rate 0');
 });
