@@ -4,6 +4,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { mentioning } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 test('--dry-run shows the faults of each case with their times, and runs nothing', async () => {
@@ -34,7 +35,7 @@ test.each([
 test('a workload that the system cannot run is refused as by a run', async () => {
   using workplace = new Workplace();
   const { exit, stderr } = await workplace.ordeal('run', 'etcd', '--workload', 'kafka', '--dry-run');
-  expect([exit, stderr]).toEqual([64, expect.stringContaining('etcd cannot run the workload kafka')]);
+  expect([exit, stderr]).toEqual([64, mentioning('WORKLOAD_NOT_SUPPORTED:', 'etcd', 'kafka')]);
 });
 
 test.each([

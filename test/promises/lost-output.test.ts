@@ -40,7 +40,8 @@ describe('on a full disk', () => {
     const full = openSync('/dev/full', 'w');
     const { exitCode, stderr } = await execa(process.execPath, [entry, ...flags], { reject: false, stdout: full as 3 });
     closeSync(full);
-    expect(stderr).toBe('error OUTPUT_LOST: standard output is incomplete: the disk is full');
+    expect(stderr).toMatch(/^error OUTPUT_LOST: .*$/);
+    expect(stderr).toMatchInlineSnapshot(`"error OUTPUT_LOST: standard output is incomplete: the disk is full"`);
     expect(exitCode).toBe(exit);
   });
 

@@ -11,6 +11,7 @@ import { violations } from '../../src/checker/violations.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { keepPlan } from '../../src/session/regressions.ts';
 import type { Plan } from '../../src/run/plan.ts';
+import { mentioning } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 test.concurrent('a failure of an episode is kept, run first by the next call, and made smaller', async () => {
@@ -167,7 +168,7 @@ test.concurrent('a node that is replayed gives the answers that it gave in the r
   );
   expect([crashing.exit, crashing.stderr]).toEqual([1, expect.stringContaining('with exit code 3')]);
   const missing = await workplace.ordeal('replay', 'latest', '--node', 'n0', '--', 'no-such-program');
-  expect([missing.exit, missing.stderr]).toEqual([64, expect.stringContaining('no-such-program cannot be started')]);
+  expect([missing.exit, missing.stderr]).toEqual([64, mentioning('CANNOT_START:', 'no-such-program')]);
 });
 
 test.concurrent.each([

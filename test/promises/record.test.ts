@@ -55,7 +55,7 @@ test('a link is never replaced: the recording is kept in its file, and without o
   using workplace = new Workplace();
   symlinkSync('file', join(workplace.out, 'link'));
   const record = () => workplace.ordeal('record', '--out', 'link', '--', 'node', '-e', recordOne);
-  expect((await record()).stderr).toContain('cannot be saved to "link", which is not a file');
+  expect((await record()).stderr).toMatch(/UNUSABLE_PATH: .*"link"/);
   writeFileSync(join(workplace.out, 'file'), '');
   await record();
   expect(readFileSync(join(workplace.out, 'file'), 'utf8')).toBe(`${withoutStatements}\n`);
