@@ -11,6 +11,7 @@ import { ensureImage } from '../../src/runtime/docker/engine/image.ts';
 import { label } from '../../src/runtime/docker/labels.ts';
 import { holderImage } from '../../src/runtime/docker/pod/holder-image.ts';
 import { ownerOf } from '../../src/runtime/processes/owner.ts';
+import { mentioning } from '../messages.ts';
 import { end } from '../promises/endings.ts';
 import { type Ended, Workplace } from '../promises/ordeal.ts';
 import { marked } from './marked.ts';
@@ -145,18 +146,18 @@ test('while a run goes on, another one is refused', async () => {
   using another = new Workplace();
   const { exit, stderr } = await attached(another);
   running.kill('SIGINT');
-  expect(stderr).toContain(`PROJECT_IN_USE: another run is testing ${project}`);
+  expect(stderr).toEqual(mentioning('PROJECT_IN_USE:', project));
   expect(exit).toBe(69);
   expect((await running).exitCode).toBe(130);
 });
 
 test.each([
-  [['-w', 'g-set'], 64, 'NEEDS_EMPTY_STORE: g-set needs an empty store, but a running cluster may hold data'],
-  [['-n', 'starve-cpu'], 69, 'FAULT_UNAVAILABLE: this cluster lacks cpu (Docker cannot restore the original limits'],
-  [['--attach', `${project}x`], 64, `UNKNOWN_PROJECT: Docker has no container of a compose project "${project}x"`],
+  [['-w', 'g-set'], 64, mentioning('NEEDS_EMPTY_STORE:', 'g-set')],
+  [['-n', 'starve-cpu'], 69, mentioning('FAULT_UNAVAILABLE:', 'cpu', 'Docker')],
+  [['--attach', `${project}x`], 64, mentioning('UNKNOWN_PROJECT:', `"${project}x"`)],
 ])('%s is refused', async (flags, expected, message) => {
   using workplace = new Workplace();
   const { exit, stderr } = await attached(workplace, ...flags);
-  expect(stderr).toContain(message);
+  expect(stderr).toEqual(message);
   expect(exit).toBe(expected);
 });

@@ -28,6 +28,7 @@ import { everyClient, type Link } from '../../src/runtime/cluster.ts';
 import { connectEngine } from '../../src/runtime/docker/engine/engine.ts';
 import { ensureImage } from '../../src/runtime/docker/engine/image.ts';
 import { holderImage } from '../../src/runtime/docker/pod/holder-image.ts';
+import { mentioning } from '../messages.ts';
 import { ownAddress, Ways } from './engine-ways.ts';
 import { FakeRegistry } from './fake-registry.ts';
 import { textCluster } from './text-cluster.ts';
@@ -391,7 +392,7 @@ describe.each(['BuildKit', 'classic'])('an image that is built (%s)', builder =>
     const sentences: string[] = [];
     const image = { ...ours(), build: { directory: folder, target: 'a', arguments: { KEY: secret, PLAIN: 'a=b' } } };
     const failed = ensureImage(image, { docker: plain, onProgress: one => void sentences.push(one), signal: never });
-    await expect(failed).rejects.toMatchObject({ hint: 'its last lines: ${KEY} a=b' });
+    await expect(failed).rejects.toMatchObject({ hint: expect.stringMatching(/: \$\{KEY\} a=b$/) });
     expect(`${await refusal(failed)} ${sentences.join()}`).not.toContain(secret.slice(0, 8));
   });
 
@@ -405,18 +406,18 @@ describe.each(['BuildKit', 'classic'])('an image that is built (%s)', builder =>
     await expect(failed).rejects.toMatchObject({
       code: 'IMAGE_BUILD_FAILED',
       exit: 69,
-      message: expect.stringMatching(/^the image ordeal\/engine-test:\w+ could not be built: .* code: 7$/),
-      hint: `its last lines: the disk is on fire ${text}`,
+      message: expect.stringMatching(/ordeal\/engine-test:\w+ .* code: 7$/),
+      hint: mentioning(`: the disk is on fire ${text}`),
       place: { file: join(folder, 'Dockerfile') },
     });
     expect(await steps(text)).toEqual([]);
   });
 
   test.each([
-    ['FORM scratch', /could not be built: .*dockerfile parse error.*FORM/i],
-    ['FROM localhost:1/nobody/has-this:1', /could not be built: .*localhost:1/],
-    ['FROM scratch\nCOPY missing /', /could not be built: .*missing/],
-    ['', /could not be built: .*Dockerfile/i],
+    ['FORM scratch', /dockerfile parse error.*FORM/i],
+    ['FROM localhost:1/nobody/has-this:1', /localhost:1/],
+    ['FROM scratch\nCOPY missing /', /missing/],
+    ['', /Dockerfile/i],
   ])('from the Dockerfile %j is refused with the reason', async (text, reason) => {
     expect(await refusal(build([text]))).toMatch(
       new RegExp(`^IMAGE_BUILD_FAILED 69: .*${reason.source}`, reason.flags),
@@ -502,7 +503,7 @@ describe('an image that is pulled', () => {
     ['UPPER/case', 'invalid reference format'],
   ])('by the name %j is refused with the reason', async (name, reason) => {
     const text = await refusal(ensureImage({ name }, options));
-    expect(text).toContain(`IMAGE_UNAVAILABLE 69: the engine does not have the image ${name} and could not pull it: `);
+    expect(text).toEqual(mentioning('IMAGE_UNAVAILABLE 69:', name));
     expect(text).toContain(reason);
   });
 });

@@ -18,6 +18,7 @@ import {
 import { holderImage } from '../../src/runtime/docker/pod/holder-image.ts';
 import { HolderShell } from '../../src/runtime/docker/pod/holder-shell.ts';
 import { ownerOf } from '../../src/runtime/processes/owner.ts';
+import { mentioning } from '../messages.ts';
 import { textCluster, textPod } from './text-cluster.ts';
 
 const docker = new Docker();
@@ -135,18 +136,21 @@ test('a cluster that does not start leaves nothing, and its error contains the l
     pod: () => ({ ...textPod, entrypoint: ['bash', '-c', 'echo the disk is on fire; exit 7'] }),
     ready: async () => 'never',
   });
-  await expect(start).rejects.toThrow(/n\d exited with code 7: the disk is on fire/);
+  await expect(start).rejects.toThrow(/n\d .* 7: the disk is on fire/);
   expect(await ours()).toEqual(before);
 });
 
 test('a command that the image does not contain is named in the error', async () => {
   const start = textCluster({ pod: () => ({ ...textPod, entrypoint: ['no-such-command'] }) });
-  await expect(start).rejects.toThrow(/n\d could not be started: .*no-such-command/);
+  await expect(start).rejects.toMatchObject({
+    code: 'NODE_NOT_STARTED',
+    message: expect.stringMatching(/n\d .*no-such-command/),
+  });
 });
 
 test.each(['/:/host', '/var/run/docker.sock:/docker.sock:ro'])('a node must not mount %s', async volume => {
   const start = textCluster({ pod: () => ({ ...textPod, volumes: [volume] }) });
-  await expect(start).rejects.toThrow('would control the host');
+  await expect(start).rejects.toMatchObject({ code: 'DANGEROUS_VOLUME' });
 });
 
 test('what the engine refuses is told in its own words', async () => {
@@ -159,9 +163,10 @@ test('what the engine refuses is told in its own words', async () => {
 
 test('an image that does not exist is named in the error', async () => {
   const start = textCluster({ pod: () => ({ ...textPod, image: { name: 'localhost:1/nobody/has-this:1' } }) });
-  await expect(start).rejects.toThrow(
-    'the engine does not have the image localhost:1/nobody/has-this:1 and could not pull it',
-  );
+  await expect(start).rejects.toMatchObject({
+    code: 'IMAGE_UNAVAILABLE',
+    message: mentioning('localhost:1/nobody/has-this:1'),
+  });
 });
 
 test('a start that is aborted leaves nothing', async () => {

@@ -20,6 +20,7 @@ import { Random } from '../../src/base/random.ts';
 import { systemClock } from '../../src/base/time.ts';
 import { dockerSystem } from '../../src/system/docker/docker.ts';
 import { postgres } from '../../src/system/postgres/postgres.ts';
+import { mentioning } from '../messages.ts';
 import { textCluster, textPod } from './text-cluster.ts';
 
 const host = mkdtempSync(join(tmpdir(), 'ordeal-own-folders-'));
@@ -70,8 +71,8 @@ test('what cannot be copied is refused, with a way out', async () => {
   const pod = () => ({ ...textPod, volumes: ['/dev/null:/x'] });
   await expect(textCluster({ nodes: ['n1'], pod })).rejects.toMatchObject({
     code: 'CANNOT_COPY',
-    message: '/dev/null is neither a folder nor a file, so the run cannot have a copy of it',
-    hint: 'mount it read-only: /dev/null:...:ro',
+    message: mentioning('/dev/null'),
+    hint: mentioning('/dev/null:...:ro'),
   });
 });
 

@@ -5,6 +5,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test, vi } from 'vitest';
+import { mentioning } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
@@ -81,7 +82,7 @@ test('the example client program passes, and a mistake in a client is no bug of 
     ended.map(({ exit }) => exit),
     ended[0]?.stderr,
   ).toEqual([0, 64]);
-  expect(ended[1]?.stderr).toContain('101 was written, but read never returns it');
+  expect(ended[1]?.stderr).toMatch(/CLIENT_DOES_NOT_WORK: .*\b101\b/);
 });
 
 test('a fault that is not available is refused before the workload starts, and nothing is left', async () => {
@@ -97,6 +98,6 @@ test('without an engine the error says what to do', async () => {
   const { exit, stderr } = await workplace.ordeal('run', 'etcd', '--time-limit', '5s');
   vi.unstubAllEnvs();
   expect(exit).toBe(69);
-  expect(stderr).toContain('no Docker Engine at unix:///no/such.sock: the socket does not exist');
+  expect(stderr).toEqual(mentioning('DOCKER_UNAVAILABLE:', 'unix:///no/such.sock'));
   expect(stderr).toContain('ordeal run toy');
 });

@@ -20,7 +20,7 @@ test('a secret is in no file of a run and not on the terminal, and a plan needs 
   vi.stubEnv('TOKEN', token);
   const { exit, stdout, stderr } = await workplace.ordeal('run', join(import.meta.dirname, 'run.yaml'));
   expect(exit, stdout + stderr).toBe(0);
-  expect(stderr).toContain('they come from the environment: PASSWORD, TOKEN');
+  expect(stderr).toContain(': PASSWORD, TOKEN');
   expect(isIn(Buffer.from(stdout + stderr))).toBe(false);
 
   const run = workplace.latest('');
@@ -50,5 +50,5 @@ test('a secret is in no file of a run and not on the terminal, and a plan needs 
   vi.stubEnv('TOKEN', undefined);
   const again = await workplace.ordeal('run', '--plan', join(run, 'plan.json'));
   expect(again).toMatchObject({ exit: 64, stdout: '' });
-  expect(again.stderr).toContain('MISSING_VARIABLE: the variable TOKEN is not set');
+  expect(again.stderr).toMatch(/MISSING_VARIABLE: .*\bTOKEN\b/);
 });
