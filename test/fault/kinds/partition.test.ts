@@ -4,7 +4,6 @@ import { Random } from '../../../src/base/random.ts';
 import { faultKind } from '../../../src/fault/kinds/catalogue.ts';
 import { type Cut, type ShapeName, shapes } from '../../../src/fault/kinds/partition.ts';
 import { targetWords } from '../../../src/fault/target.ts';
-import { mentioning, withSnapshot } from '../../messages.ts';
 
 const seeds = Array.from({ length: 30 }, (_, index) => index);
 const sizes = [1, 2, 3, 4, 5, 6, 7, 8, 9];
@@ -140,7 +139,7 @@ describe('shapes of partitions', () => {
   test('one-way without a direction takes either, depending on the seed', () => {
     const context = { nodes: named(3), targets: ['n2'] };
     const drawn = seeds.map(seed => shapes['one-way'].cut({ ...context, random: Random.fromSeed(seed) }).description);
-    expect(withSnapshot([...new Set(drawn)].toSorted())).toEqual([mentioning('n2'), mentioning('n2')]);
+    expect([...new Set(drawn)].toSorted()).toEqual(['n2 receives from no node', 'no node receives from n2']);
   });
 
   test('the description of a cut says everything that is needed to draw it', () => {
