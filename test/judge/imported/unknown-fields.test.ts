@@ -72,11 +72,23 @@ test('fields that cannot be keys or contrary times change no verdict', () => {
   const events = (last: number) =>
     Array.from({ length: 20 }, (_, at) => {
       const f = at % 2 ? 'read' : 'write';
-      const common = { build: 7, ticket: `t${at}`, verb: f, host: `n${at % 3}`, ...(at === 4 && { remark: 'slow' }) };
+      const common = {
+        build: 7,
+        seq: 2 * Math.floor(at / 3),
+        ticket: `t${at}`,
+        verb: f,
+        host: `n${at % 3}`,
+        ...(at === 4 && { remark: 'slow' }),
+      };
       const end = { ...common, tick: 2 * at + 1, cost: (at * 7) % 2 };
       return operation(at % 3, f, at === 19 ? last : at >> 1, { ...common, tick: 2 * at }, end);
     }).flat();
   expect([9, 8].map(last => checked(jsonl(events(last))))).toEqual(['pass', 'fail']);
+});
+
+test('metadata beside a read of null is not taken for its response', () => {
+  const metadata = { host: 'n1', latency_ms: 3 };
+  expect(checked(jsonl([...operation(0, 'read', null, metadata), ...operation(0, 'write', 1, metadata)]))).toBe('pass');
 });
 
 test('a response or an outcome in an unknown field prevents a pass', () => {

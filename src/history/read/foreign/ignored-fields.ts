@@ -12,6 +12,7 @@ import type { Doubt } from '../../imported.ts';
 import { Malformed } from '../../malformed.ts';
 import { plainName } from './fields.ts';
 import { carrierOf, type RawOperation } from './raw-operation.ts';
+import { isDescriptive } from './suspected-fields.ts';
 
 const lookalikes = {
   key: /^(k|keys|keyname|keyid|reg|register|obj|object|objectid|var|variable)$/,
@@ -73,7 +74,8 @@ export class IgnoredFields {
         // An explicit null is probably the answer, unless the field is named like one.
         if (raw && (raw.value === undefined || role === 'value'))
           throw standsIn(name, raw.type === 'ok' ? 'output' : 'input', raw);
-        if (raw) this.doubt(name, raw);
+        // A queue's response may be called a message.
+        if (raw && (!isDescriptive(name) || /msg|message/i.test(name))) this.doubt(name, raw);
       }
     }
     return [...this.doubted.values()];

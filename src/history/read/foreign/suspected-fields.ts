@@ -20,7 +20,9 @@ const descriptive = new RegExp(
   ].join('|')})$`,
 );
 /** These are keys only if they repeat. */
-const serial = /^(id|uuid|seq|seqno|sequence|line|row|column\d+)$/;
+const serial = /^(id|uuid|column\d+)$/;
+/** These may order events, but are not keys. */
+const ordinal = /^(seq|seqno|sequence|line)$/;
 /** In fewer operations, a key need not occur twice. */
 const fewOperations = 10;
 
@@ -78,7 +80,7 @@ export class SuspectedFields {
         const doubt: Doubt = { code: 'field', message: `the ignored field "${name}" may be the ${role}; ${hint}` };
         return { doubt, ...(values && { field: { name, role, values, hint } }) };
       };
-      const calls = track.isStable ? track.samples.filter(({ isCall }) => isCall) : [];
+      const calls = track.isStable && !ordinal.test(lastName(name)) ? track.samples.filter(({ isCall }) => isCall) : [];
       const groups = [...groupBy(calls, ({ value }) => value).values()];
       const isOnAll = calls.length === file.operations;
       const splits = groups.length > (isOnAll ? 1 : 0);
@@ -94,10 +96,7 @@ export class SuspectedFields {
 
   private trackOf(root: string, path: string): Track | null {
     if (!this.tracks.has(path))
-      this.tracks.set(
-        path,
-        descriptive.test(lastName(path)) ? null : { root, samples: [], open: new Map(), isStable: true },
-      );
+      this.tracks.set(path, isDescriptive(path) ? null : { root, samples: [], open: new Map(), isStable: true });
     return this.tracks.get(path) ?? null;
   }
 }
@@ -106,6 +105,10 @@ interface Shape {
   readonly operations: number;
   readonly functions: number;
   readonly isOrdered: boolean;
+}
+
+export function isDescriptive(path: string): boolean {
+  return descriptive.test(lastName(path));
 }
 
 function lastName(path: string): string {
