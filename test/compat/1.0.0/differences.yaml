@@ -18,6 +18,7 @@
 - Anomaly.violation may be "writes-unavailable"
 - Finding.violation may be "write-not-visible"
 - Finding.violation may be "writes-unavailable"
+- HttpOutcome.outcome may be "wrong-node"
 - PhaseEvent.name may be "liveness"
 - Reading.format may be "csv"
 - Reading.format may be "json"
