@@ -103,7 +103,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const { runs = 10 } = flags;
   using trials = temporaryFolder('minimise');
   const suspects = diagnosis.findings.find(each => signaturesOf(each).includes(signature))?.cases[0].faults ?? [];
-  const budgetMs = flags.budget * (1 - historyShare);
+  const budgetMs = flags.budget - historyBudgetMs(flags.budget);
   const minimal = await shownSteps(planned, {
     ...flags,
     ...limits,
@@ -134,12 +134,11 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     excused: waivedSignatures(policyOf(planned)),
     model: planned.workload.model ?? undefined,
   };
+  using time = signalAfter(systemClock(), historyBudgetMs(flags.budget));
   const reproduce = runAgain(shownPath(file));
   // That a node has died is in no history.
   const isInHistory = diagnosis.findings.some(each => signaturesOf(each).includes(signature));
-  const history = isInHistory
-    ? await smallestHistory(request, { out, signature, reproduce, budget: limits.budget })
-    : '';
+  const history = isInHistory ? await smallestHistory(request, { out, signature, reproduce, budget: time.signal }) : '';
   const lines = [
     planLine(plan),
     ...(plan.schedule.length > 0 ? [scheduleTable(plan)] : []),
@@ -156,8 +155,10 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   process.stdout.write(`${history}\n${lines.join('\n')}\n`);
 }
 
-/** The part of the budget that is reserved for shrinking the history. */
-const historyShare = 1 / 10;
+/** Reserved for shrinking the history. It starts after the last run, which may overrun the rest of the budget. */
+function historyBudgetMs(budgetMs: number): number {
+  return Math.max(budgetMs / 10, Math.min(budgetMs / 3, 5_000));
+}
 
 type StepsOptions = Omit<MinimiseOptions, 'pool' | 'onTry' | 'onStep'> &
   Pick<MinimiseFlags, 'jobs'> & { readonly out: string };
