@@ -32,7 +32,7 @@ describe('the schema', () => {
   const files = ['test/toggles', 'examples/compose-store', 'examples/grpc-store', 'examples/max-register'].flatMap(
     folder =>
       readdirSync(`${root}/${folder}`)
-        .filter(name => name.endsWith('.yaml') && name !== 'restart.yaml')
+        .filter(name => name.endsWith('.yaml') && !['restart.yaml', 'compose.yaml'].includes(name))
         .map(name => `${folder}/${name}`),
   );
 
