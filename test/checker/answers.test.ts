@@ -13,6 +13,7 @@ import { modelByName, models } from '../../src/model/catalogue.ts';
 import { tellsOffset } from '../../src/model/log.ts';
 import type { Model } from '../../src/model/model.ts';
 import { holdingOf } from '../../src/model/transactional.ts';
+import { textAfter } from '../checked-text.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { historyKinds, samples } from './linearizable/histories.ts';
 import { explainable } from './linearizable/oracle.ts';
@@ -42,8 +43,10 @@ describe('an answer', () => {
   });
 
   test('of a set is refused where it may as well repeat the element', () => {
-    expect(verdict('set', ['add', false, true], ['remove', false, false])).toBe(
-      'UNSUPPORTED_OPERATION: the operation #1 (remove) is malformed: false may repeat the element, or say whether remove changed the set',
+    expect(
+      textAfter('UNSUPPORTED_OPERATION', verdict('set', ['add', false, true], ['remove', false, false])),
+    ).toMatchInlineSnapshot(
+      `"the operation #1 (remove) is malformed: false may repeat the element, or say whether remove changed the set"`,
     );
   });
 
@@ -55,8 +58,8 @@ describe('an answer', () => {
     ] as const;
     expect(verdict('counter', ...changes, ['read', null, 10])).toBe('valid');
     expect(verdict('counter', ...changes, ['decrement', 2, null], ['read', null, 8])).toBe('valid');
-    expect(verdict('counter', ['add', 0.1, null])).toBe(
-      'UNSUPPORTED_OPERATION: the operation #0 (add) is malformed: the value of add must be an integer',
+    expect(textAfter('UNSUPPORTED_OPERATION', verdict('counter', ['add', 0.1, null]))).toMatchInlineSnapshot(
+      `"the operation #0 (add) is malformed: the value of add must be an integer"`,
     );
   });
 
@@ -110,15 +113,17 @@ describe('an answer', () => {
     expect(verdict('log', ['append', 'a', 'a'], ['append', 7, 7])).toBe('valid');
     expect(verdict('log', ['append', 5, 0], ['append', 7, 7])).toBe('invalid');
     expect(verdict('log', ['append', 'a', 'OK'])).toMatch(/^UNSUPPORTED_OPERATION: .* not "OK"$/);
-    expect(verdict('mutex', ['acquire', null, 17])).toBe(
-      'UNSUPPORTED_OPERATION: acquire (#0) returned 17, which the model mutex cannot interpret',
+    expect(textAfter('UNSUPPORTED_OPERATION', verdict('mutex', ['acquire', null, 17]))).toMatchInlineSnapshot(
+      `"acquire (#0) returned 17, which the model mutex cannot interpret"`,
     );
   });
 });
 
 test('a counter whose sums are not exact is refused', () => {
-  expect(verdict('counter', ['add', Number.MAX_SAFE_INTEGER, null], ['add', 2, null])).toBe(
-    'UNSUPPORTED_OPERATION: the initial value and the changes of the counter add up to more than 2^53, so their sums may not be exact',
+  expect(
+    textAfter('UNSUPPORTED_OPERATION', verdict('counter', ['add', Number.MAX_SAFE_INTEGER, null], ['add', 2, null])),
+  ).toMatchInlineSnapshot(
+    `"the initial value and the changes of the counter add up to more than 2^53, so their sums may not be exact"`,
   );
   const [history, initial] = [inTurn([['add', 2, null]]), Number.MAX_SAFE_INTEGER];
   expect(() => check(history, modelByName('counter'), { initial })).toThrow('2^53');

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
 import { checkerByName, checkers } from '../../src/checker/catalogue.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
+import { textAfter, thrownWith, withFields } from '../checked-text.ts';
 import { Story } from './story.ts';
 import { verdictOf } from './verdicts.ts';
 
@@ -23,19 +24,19 @@ describe('the catalogue of checkers', () => {
         return thrown instanceof OrdealError ? `${thrown.code}: ${thrown.message}; ${thrown.hint}` : thrown;
       }
     };
-    expect(error('linearisable')).toBe(
-      'UNKNOWN_CHECKER: there is no checker "linearisable"; did you mean "linearizable"?',
+    expect(textAfter('UNKNOWN_CHECKER', error('linearisable'))).toMatchInlineSnapshot(
+      `"there is no checker "linearisable"; did you mean "linearizable"?"`,
     );
-    expect(error('zzz')).toBe(
-      `UNKNOWN_CHECKER: there is no checker "zzz"; one of ${checkers.map(({ name }) => name).join(', ')}`,
-    );
+    expect(textAfter('UNKNOWN_CHECKER', error('zzz'))).toContain(checkers.map(({ name }) => name).join(', '));
   });
 
   test('judges linearizability by the model of the header, or by the one that was asked for', () => {
     const story = new Story('lin-kv', ['n1'], 'cas-register').run('n1', 'write', { key: 1, input: 1 });
     expect(verdictOf(checkerByName('linearizable'), story.history()).validity).toBe('valid');
     expect(verdictOf(checkerByName('linearizable', { model: 'register' }), story.history()).validity).toBe('valid');
-    expect(() => checkerByName('linearizable', { model: 'registre' })).toThrow('there is no model "registre"');
+    expect(
+      thrownWith(() => checkerByName('linearizable', { model: 'registre' }), { code: 'UNKNOWN_MODEL' }).message,
+    ).toMatchInlineSnapshot(`"there is no model "registre""`);
     const nameless = new Story('other').run('n1', 'write', { input: 1 });
     expect(() => verdictOf(checkerByName('linearizable'), nameless.history())).toThrow(
       expect.objectContaining({ code: 'NO_MODEL' }),
@@ -44,8 +45,11 @@ describe('the catalogue of checkers', () => {
 
   test('tells the coverage checker what the run expected', () => {
     const checker = checkerByName('coverage', { expectation: { plannedFaults: 1 } });
-    expect(verdictOf(checker, new Story('echo').run('n1', 'echo').history()).summary).toBe(
-      '1 fault was planned, and none began',
-    );
+    expect(
+      withFields(verdictOf(checker, new Story('echo').run('n1', 'echo').history()), {
+        validity: 'unknown',
+        reason: 'no-data',
+      }).summary,
+    ).toMatchInlineSnapshot(`"1 fault was planned, and none began"`);
   });
 });

@@ -8,6 +8,7 @@ import type { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { modelByName } from '../../src/model/catalogue.ts';
 import type { Model } from '../../src/model/model.ts';
+import { thrownWith, withFields } from '../checked-text.ts';
 
 const invoke = (process: number, f: string, value: unknown = null, key: string | null = null): SimpleEvent => ({
   type: 'invoke',
@@ -77,7 +78,10 @@ describe('the entry point for programs', () => {
       ok(process, key === 'x' ? 1 : 2),
     ]);
     expect(check(events, register)).toMatchObject({ validity: 'invalid', stats: { parts: 3, invalid: 2 } });
-    expect(check(events, register).summary).toContain('2 of 3 keys are not linearizable');
+    expect(
+      withFields(check(events, register), { anomalies: [{ kind: 'not-linearizable' }, { kind: 'not-linearizable' }] })
+        .summary,
+    ).toMatchInlineSnapshot(`"2 of 3 keys are not linearizable"`);
     expect(check(events, register, { bail: true })).toMatchObject({ validity: 'invalid', stats: { invalid: 1 } });
   });
 
@@ -97,15 +101,23 @@ describe('the entry point for programs', () => {
   test('refuses events that cannot have happened in this order, and operations that the model does not know', () => {
     expect(() => check([ok(0)], register)).toThrow('event 0: process 0 completes');
     expect(() => check([invoke(0, 'write', 1), invoke(0, 'read')], register)).toThrow('event 1: process 0');
-    expect(() => check([invoke(0, 'pop'), ok(0)], register)).toThrow('does not support the operation "pop"');
+    expect(
+      thrownWith(() => check([invoke(0, 'pop'), ok(0)], register), { code: 'UNSUPPORTED_OPERATION' }).message,
+    ).toMatchInlineSnapshot(`"the model register does not support the operation "pop" (#0)"`);
   });
 
   test('refuses events that the types forbid, as JavaScript does not', () => {
     const checked = (event: object) => () => check([event as SimpleEvent], register);
     const read = { process: 0, type: 'invoke', f: 'read' };
-    expect(checked({ ...read, process: 'a' })).toThrow('event 0: "process" must be an integer from 0');
-    expect(checked({ ...read, type: 'call' })).toThrow('event 0: "type" is "call", which is unknown');
-    expect(checked({ ...read, key: ['x'] })).toThrow('event 0: "key" must be a string, a number or null');
+    expect(thrownWith(checked({ ...read, process: 'a' }), { code: 'MALFORMED_HISTORY' }).message).toMatchInlineSnapshot(
+      `"event 0: "process" must be an integer from 0 to 2147483647"`,
+    );
+    expect(thrownWith(checked({ ...read, type: 'call' }), { code: 'MALFORMED_HISTORY' }).message).toMatchInlineSnapshot(
+      `"event 0: "type" is "call", which is unknown"`,
+    );
+    expect(thrownWith(checked({ ...read, key: ['x'] }), { code: 'MALFORMED_HISTORY' }).message).toMatchInlineSnapshot(
+      `"event 0: "key" must be a string, a number or null"`,
+    );
   });
 
   test('needs nothing of Node, so that it runs in a browser', () => {
@@ -145,8 +157,14 @@ describe("a model of one's own that has the name of one of ours", () => {
   test('is not explained by what is only true of ours', () => {
     const result = check([invoke(0, 'write', 1), ok(0), invoke(1, 'read'), ok(1, 0)], fromZero);
     const { explanation } = (result.validity === 'invalid' && result.anomalies[0]) || {};
-    expect(explanation).not.toContain('nothing had written 0');
-    expect(explanation).toContain('After write 1 (#0) the value is 1, and read -> 0 (#1) cannot come next.');
+    expect(result.validity).toBe('invalid');
+    expect(explanation).toMatchInlineSnapshot(`
+      "These 2 operations fit no order in which each takes effect between its call and its return:
+        #0 process 0: write 1, events 0 to 1
+        #1 process 1: read -> 0, events 2 to 3
+      The longest valid order ends here:
+        After write 1 (#0) the value is 1, and read -> 0 (#1) cannot come next."
+    `);
   });
 
   test('is judged by its own steps for sequential consistency', () => {

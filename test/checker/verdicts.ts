@@ -6,6 +6,7 @@ import { type Anomaly, type Checker, type CheckResult, defaultBudget } from '../
 import { historyFromEvents } from '../../src/history/assemble.ts';
 import type { History } from '../../src/history/history.ts';
 import { eventsOf } from '../../src/history/write/events.ts';
+import { withFields } from '../checked-text.ts';
 
 export function verdictOf(checker: Checker, history: History): CheckResult {
   const result = checker.check(history, defaultBudget);
@@ -21,9 +22,9 @@ export function shortVerdict(checker: Checker, history: History): string {
   return [...new Set(result.anomalies.map(({ kind }) => kind))].toSorted().join(' ');
 }
 
-/** The explanations, for an exact comparison. */
-export function explanations(checker: Checker, history: History): readonly string[] {
-  const result = verdictOf(checker, history);
+/** The explanations, for a snapshot. Asserts that the result has these fields. */
+export function explanations(checker: Checker, history: History, fields: object = {}): readonly string[] {
+  const result = withFields(verdictOf(checker, history), fields);
   return result.validity === 'invalid' ? result.anomalies.map(({ explanation }) => explanation) : [result.summary];
 }
 

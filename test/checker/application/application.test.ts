@@ -8,6 +8,7 @@ import {
   type RecordedStatement,
   type Texts,
 } from '../../../src/history/recorded-transaction.ts';
+import { textsIn } from '../../checked-text.ts';
 import { type Line, reads, recording, updates } from './recording.ts';
 
 const judged = (...lines: readonly Line[]) => application.check(recording(...lines), defaultBudget);
@@ -46,17 +47,16 @@ describe('an update is lost', () => {
       ['T1', 'commit'],
     );
     expect(result).toMatchObject({
-      summary: '1 lost update',
-      anomalies: [
-        {
-          key: 'events 1',
-          explanation: expect.stringMatching(
-            /^Lost update on events 1: T1:0 read free before T2:2 changed it in another transaction\. Then T1:4 wrote its own value/,
-          ),
-          operations: [0, 1],
-        },
-      ],
+      validity: 'invalid',
+      anomalies: [{ signature: 'application:lost-update', key: 'events 1', operations: [0, 1] }],
     });
+    expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
+      [
+        "1 lost update",
+        "Lost update on events 1: T1:0 read free before T2:2 changed it in another transaction. Then T1:4 wrote its own value, and that change was lost.
+      To prevent it, compute the value in the statement (SET n = n - 1), or lock the row when it is read (SELECT ... FOR UPDATE).",
+      ]
+    `);
   });
 
   test('when an HTTP request reads in one statement and writes in the next, without a transaction', () => {

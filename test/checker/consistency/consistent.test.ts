@@ -4,6 +4,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkerByName } from '../../../src/checker/catalogue.ts';
 import { type CheckResult, defaultBudget } from '../../../src/checker/checker.ts';
+import { textsIn, thrownWith } from '../../checked-text.ts';
 import { history } from '../../history/build.ts';
 
 /** Two transactions read what the other one writes, and miss it. */
@@ -43,29 +44,26 @@ describe('transactions', () => {
 
   test('that fail show the circle of dependencies, even if a weaker level is enough', () => {
     const result = judged('snapshot-isolation', writeSkew, 'list-append');
-    expect(result.levels?.find(({ name }) => name === 'serializable')?.anomaly).toEqual({
+    const actual = result.levels?.find(({ name }) => name === 'serializable')?.anomaly;
+    expect(actual).toEqual({
       kind: 'write-skew',
       key: null,
       signature: 'isolation:write-skew:G2-item',
       violation: 'write-skew',
       operations: [0, 1],
-      explanation:
-        '#0, which read nothing from x, must come before #1, which appended 1 to x; but #1, which read nothing from y, must come before #0, which appended 1 to y. So neither can have come first.',
+      explanation: expect.any(String),
       cycle: [
-        {
-          from: 0,
-          to: 1,
-          reason: 'rw',
-          words: '#0, which read nothing from x, must come before #1, which appended 1 to x',
-        },
-        {
-          from: 1,
-          to: 0,
-          reason: 'rw',
-          words: '#1, which read nothing from y, must come before #0, which appended 1 to y',
-        },
+        { from: 0, to: 1, reason: 'rw', words: expect.any(String) },
+        { from: 1, to: 0, reason: 'rw', words: expect.any(String) },
       ],
     });
+    expect(textsIn(actual, 'explanation', 'words')).toMatchInlineSnapshot(`
+      [
+        "#0, which read nothing from x, must come before #1, which appended 1 to x; but #1, which read nothing from y, must come before #0, which appended 1 to y. So neither can have come first.",
+        "#0, which read nothing from x, must come before #1, which appended 1 to x",
+        "#1, which read nothing from y, must come before #0, which appended 1 to y",
+      ]
+    `);
   });
 });
 
@@ -88,7 +86,7 @@ describe('single operations', () => {
 });
 
 test('an operation that is no transaction is refused with its place', () => {
-  expect(() => judged('serializable', staleRead, 'list-append')).toThrow(
-    'the operation write is unknown here: transactions are called txn',
-  );
+  expect(
+    thrownWith(() => judged('serializable', staleRead, 'list-append'), { code: 'UNSUPPORTED_OPERATION' }).message,
+  ).toMatchInlineSnapshot(`"the operation write is unknown here: transactions are called txn"`);
 });

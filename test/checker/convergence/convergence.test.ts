@@ -2,32 +2,35 @@ import { describe, expect, test } from 'vitest';
 import { convergence } from '../../../src/checker/convergence/convergence.ts';
 import { type Answer, type Copies, createStandings, haveAgreed } from '../../../src/checker/convergence/standings.ts';
 import { completionOf } from '../../../src/client/http-answer.ts';
+import { textsIn, withFields } from '../../checked-text.ts';
 import { Story } from '../story.ts';
 import { explanations, shortVerdict, verdictOf } from '../verdicts.ts';
 import { healed, nodes, round } from './healed.ts';
 
 describe('replicas that agree', () => {
   test('at the first look are valid', () => {
-    expect(verdictOf(convergence, round(healed(), 5, 5, 5).history())).toEqual({
+    const result = verdictOf(convergence, round(healed(), 5, 5, 5).history());
+    expect(result).toEqual({
       checker: 'convergence',
       validity: 'valid',
-      summary: 'all 3 replicas converged (first check)',
+      summary: expect.any(String),
       stats: { subjects: 1, nodes: 3, copies: 0, differences: 0, convergedMs: 0 },
     });
+    expect(result.summary).toMatchInlineSnapshot(`"all 3 replicas converged (first check)"`);
   });
 
   test('after a while are valid, with the time that it took', () => {
     const story = round(round(healed(), 5, null, 5), 5, 5, 5);
-    expect(verdictOf(convergence, story.history())).toMatchObject({
-      summary: 'all 3 replicas converged 1.000 s after healing',
-      stats: { convergedMs: 1000 },
-    });
+    const result = verdictOf(convergence, story.history());
+    expect(result).toMatchObject({ validity: 'valid', stats: { convergedMs: 1000 } });
+    expect(result.summary).toMatchInlineSnapshot(`"all 3 replicas converged 1.000 s after healing"`);
   });
 
   test('are called both when there are two', () => {
-    expect(verdictOf(convergence, round(healed('lww-map', ['n1', 'n2']), 5, 5).history()).summary).toBe(
-      'both replicas converged (first check)',
-    );
+    expect(
+      withFields(verdictOf(convergence, round(healed('lww-map', ['n1', 'n2']), 5, 5).history()), { validity: 'valid' })
+        .summary,
+    ).toMatchInlineSnapshot(`"both replicas converged (first check)"`);
   });
 
   test('a missing value and null are the same', () => {
@@ -52,19 +55,18 @@ describe('replicas that agree', () => {
 
 describe('replicas that do not agree', () => {
   test('are reported with their answers, and one read of each side', () => {
-    expect(verdictOf(convergence, round(healed(), 5, 6, 5).history())).toMatchObject({
+    const result = verdictOf(convergence, round(healed(), 5, 6, 5).history());
+    expect(result).toMatchObject({
       validity: 'invalid',
-      summary: 'the replicas disagree on 1 key',
-      anomalies: [
-        {
-          kind: 'not-converged',
-          key: 'x',
-          signature: 'convergence:not-converged',
-          explanation: 'The final states of the replicas differ:\n- get x: n1 and n3 say 5; n2 says 6',
-          operations: [0, 1],
-        },
-      ],
+      anomalies: [{ kind: 'not-converged', key: 'x', signature: 'convergence:not-converged', operations: [0, 1] }],
     });
+    expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
+      [
+        "the replicas disagree on 1 key",
+        "The final states of the replicas differ:
+      - get x: n1 and n3 say 5; n2 says 6",
+      ]
+    `);
   });
 
   test('sets are reported with the elements that each lacks', () => {
@@ -74,26 +76,33 @@ describe('replicas that do not agree', () => {
       .run('n1', 'read', { output: all })
       .run('n2', 'read', { output: all })
       .run('n3', 'read', { output: [8, 0] });
-    expect(explanations(convergence, story.history())).toEqual([
-      'The final states of the replicas differ:\n- read: n1 and n2 hold all 9; n3 lacks 1, 2, 3, 4, 5 and 2 more',
-    ]);
+    expect(
+      explanations(convergence, story.history(), { anomalies: [{ kind: 'not-converged', operations: [0, 2] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "The final states of the replicas differ:
+      - read: n1 and n2 hold all 9; n3 lacks 1, 2, 3, 4, 5 and 2 more",
+      ]
+    `);
   });
 
   test('at most five keys are shown', () => {
     const story = healed();
     for (const node of nodes)
       for (let key = 0; key < 8; key++) story.run(node, 'get', { key, output: `${node}-${key}` });
-    expect(explanations(convergence, story.history())).toEqual([
+    expect(
+      explanations(convergence, story.history(), { anomalies: [{ kind: 'not-converged', operations: [0, 8, 16] }] }),
+    ).toMatchInlineSnapshot(`
       [
-        'The final states of the replicas differ:',
-        '- get 0: n1 says "n1-0"; n2 says "n2-0"; n3 says "n3-0"',
-        '- get 1: n1 says "n1-1"; n2 says "n2-1"; n3 says "n3-1"',
-        '- get 2: n1 says "n1-2"; n2 says "n2-2"; n3 says "n3-2"',
-        '- get 3: n1 says "n1-3"; n2 says "n2-3"; n3 says "n3-3"',
-        '- get 4: n1 says "n1-4"; n2 says "n2-4"; n3 says "n3-4"',
-        '- and 3 more',
-      ].join('\n'),
-    ]);
+        "The final states of the replicas differ:
+      - get 0: n1 says "n1-0"; n2 says "n2-0"; n3 says "n3-0"
+      - get 1: n1 says "n1-1"; n2 says "n2-1"; n3 says "n3-1"
+      - get 2: n1 says "n1-2"; n2 says "n2-2"; n3 says "n3-2"
+      - get 3: n1 says "n1-3"; n2 says "n2-3"; n3 says "n3-3"
+      - get 4: n1 says "n1-4"; n2 says "n2-4"; n3 says "n3-4"
+      - and 3 more",
+      ]
+    `);
   });
 
   test('only what was asked after the final reads began counts', () => {
@@ -105,11 +114,13 @@ describe('replicas that do not agree', () => {
 
   test('a history that breaks off before they agree is no finding', () => {
     const history = { ...round(healed(), 5, 6, 5).history(), truncated: 'no closing line' };
-    expect(convergence.check(history, { timeMs: 1, states: 1 })).toMatchObject({
-      validity: 'unknown',
-      reason: 'no-data',
-      detail: 'the history ends before the replicas converged',
-    });
+    const result = convergence.check(history, { timeMs: 1, states: 1 });
+    expect(result).toMatchObject({ validity: 'unknown', reason: 'no-data' });
+    expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+      [
+        "the history ends before the replicas converged",
+      ]
+    `);
   });
 });
 
@@ -125,17 +136,14 @@ describe('silent replicas', () => {
     const story = round(worked(), 5, 5);
     story.run('n3', 'get', { key: 'x', outcome: 'info', error: 'timeout' });
     story.run('n3', 'get', { key: 'x', outcome: 'fail', error: 'no leader' });
-    expect(verdictOf(convergence, story.history())).toMatchObject({
-      summary: '1 silent replica',
-      anomalies: [
-        {
-          kind: 'never-answered',
-          explanation:
-            'After healing, n3 never responded to get x, although it was queried 2 times. The last attempt (n3 (#6)) ended fail: no leader. It had responded to get x (#2) at 0.600 s.',
-          operations: [2, 6],
-        },
-      ],
-    });
+    const result = verdictOf(convergence, story.history());
+    expect(result).toMatchObject({ validity: 'invalid', anomalies: [{ kind: 'never-answered', operations: [2, 6] }] });
+    expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
+      [
+        "1 silent replica",
+        "After healing, n3 never responded to get x, although it was queried 2 times. The last attempt (n3 (#6)) ended fail: no leader. It had responded to get x (#2) at 0.600 s.",
+      ]
+    `);
   });
 
   test('one whose answers cannot be recorded is not silent', () => {
@@ -146,10 +154,13 @@ describe('silent replicas', () => {
       error,
       errorCode: 'unrecordable-value',
     });
-    expect(verdictOf(convergence, story.history())).toMatchObject({
-      validity: 'unknown',
-      detail: expect.stringContaining('the responses of n3 could not be checked') as unknown,
-    });
+    const result = verdictOf(convergence, story.history());
+    expect(result).toMatchObject({ reason: 'no-data', validity: 'unknown' });
+    expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+      [
+        "the responses of n3 could not be checked; most frequent error: the completion of process 2 cannot be recorded: value is Infinity, once",
+      ]
+    `);
   });
 
   test.each([
@@ -174,15 +185,21 @@ describe('silent replicas', () => {
 
   test('one that answers at last is not silent, but late', () => {
     const story = healed().run('n3', 'get', { key: 'x', outcome: 'info' });
-    expect(explanations(convergence, round(story, 5, 5, 5).history())).toEqual([
-      'all 3 replicas converged (first check); n3 did not respond in the first 0.100 s of the final reads',
-    ]);
+    expect(explanations(convergence, round(story, 5, 5, 5).history(), { validity: 'valid' })).toMatchInlineSnapshot(`
+      [
+        "all 3 replicas converged (first check); n3 did not respond in the first 0.100 s of the final reads",
+      ]
+    `);
   });
 
   test('when nobody answers any more, all are silent', () => {
     const story = worked();
     for (const node of nodes) story.run(node, 'get', { key: 'x', outcome: 'info' });
-    expect(verdictOf(convergence, story.history()).summary).toBe('3 silent replicas');
+    expect(
+      withFields(verdictOf(convergence, story.history()), {
+        anomalies: [{ kind: 'never-answered' }, { kind: 'never-answered' }, { kind: 'never-answered' }],
+      }).summary,
+    ).toMatchInlineSnapshot(`"3 silent replicas"`);
   });
 
   test('one that never answered a read in the whole run was not tested', () => {
@@ -191,21 +208,25 @@ describe('silent replicas', () => {
     for (const port of [40_001, 40_002]) {
       story.run('n3', 'get', { key: 'x', outcome: 'fail', error: `connection to :${port} refused` });
     }
-    expect(verdictOf(convergence, story.history())).toMatchObject({
-      validity: 'unknown',
-      reason: 'no-data',
-      detail:
-        'no get succeeded on n3 in the whole run, so nothing was tested there: the node never worked, or its client does not; ' +
-        'most frequent error: connection to :* refused, 2 times',
-    });
+    const result = verdictOf(convergence, story.history());
+    expect(result).toMatchObject({ validity: 'unknown', reason: 'no-data' });
+    expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+      [
+        "no get succeeded on n3 in the whole run, so nothing was tested there: the node never worked, or its client does not; most frequent error: connection to :* refused, 2 times",
+      ]
+    `);
   });
 
   test('one that came back after it was last asked for something is only slow', () => {
     const story = worked().run('n3', 'get', { key: 'x', outcome: 'info' });
     for (const node of nodes) story.run(node, 'get', { key: 'y', output: 1 });
-    expect(explanations(convergence, round(story, 5, 5).history())).toEqual([
-      'n3 recovered too late to repeat every final read',
-    ]);
+    expect(
+      explanations(convergence, round(story, 5, 5).history(), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n3 recovered too late to repeat every final read",
+      ]
+    `);
     story.run('n3', 'get', { key: 'x', outcome: 'info' });
     expect(shortVerdict(convergence, story.history())).toBe('never-answered');
   });
@@ -214,27 +235,46 @@ describe('silent replicas', () => {
     const story = round(worked(), 5, 5, 5);
     for (const node of nodes) story.run(node, 'get', { key: 'y', outcome: 'fail', error: 'EIO' });
     // So far, the nodes may have died after their first answer.
-    expect(verdictOf(convergence, story.history()).summary).toBe('3 silent replicas');
+    expect(
+      withFields(verdictOf(convergence, story.history()), {
+        anomalies: [{ kind: 'never-answered' }, { kind: 'never-answered' }, { kind: 'never-answered' }],
+      }).summary,
+    ).toMatchInlineSnapshot(`"3 silent replicas"`);
     round(story, 5, 5, 5);
-    expect(verdictOf(convergence, story.history())).toMatchObject({
-      summary: '1 unreadable key',
-      anomalies: [
-        {
-          kind: 'unreadable',
-          key: null,
-          explanation:
-            'After healing, every node served other reads, but none served get y, which was attempted 3 times. The last attempt (n3 (#8)) ended fail: EIO.',
-          operations: [3, 4, 5, 6, 7, 8, 9, 10, 11],
-        },
-      ],
+    const result = verdictOf(convergence, story.history());
+    expect(result).toMatchObject({
+      validity: 'invalid',
+      anomalies: [{ kind: 'unreadable', key: null, operations: [3, 4, 5, 6, 7, 8, 9, 10, 11] }],
     });
+    expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
+      [
+        "1 unreadable key",
+        "After healing, every node served other reads, but none served get y, which was attempted 3 times. The last attempt (n3 (#8)) ended fail: EIO.",
+      ]
+    `);
     story.run('n1', 'get', { key: 'y', output: 1 });
-    expect(verdictOf(convergence, story.history()).summary).toBe('2 silent replicas');
+    expect(
+      withFields(verdictOf(convergence, story.history()), {
+        anomalies: [{ kind: 'never-answered' }, { kind: 'never-answered' }],
+      }).summary,
+    ).toMatchInlineSnapshot(`"2 silent replicas"`);
   });
 
   test('a node that was never asked makes the result unknown', () => {
-    expect(explanations(convergence, round(healed(), 5, 5).history())).toEqual(['n3 was not sent every final read']);
-    expect(explanations(convergence, healed().history())).toEqual(['no final read was attempted']);
+    expect(
+      explanations(convergence, round(healed(), 5, 5).history(), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n3 was not sent every final read",
+      ]
+    `);
+    expect(
+      explanations(convergence, healed().history(), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "no final read was attempted",
+      ]
+    `);
     expect(shortVerdict(convergence, new Story('lww-map').run('n1', 'get', { key: 'x' }).history())).toBe(
       'unknown no-data',
     );
@@ -257,9 +297,16 @@ describe('copies that nodes show of themselves', () => {
       validity: 'valid',
       stats: { copies: 3 },
     });
-    expect(explanations(convergence, shown({ x: 5, y: 1 }, { x: 5 }, { x: 5 }).history())).toEqual([
-      'The final states of the replicas differ:\n- local copy of y: n2 and n3 say null; n1 says 1',
-    ]);
+    expect(
+      explanations(convergence, shown({ x: 5, y: 1 }, { x: 5 }, { x: 5 }).history(), {
+        anomalies: [{ kind: 'not-converged', operations: [] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "The final states of the replicas differ:
+      - local copy of y: n2 and n3 say null; n1 says 1",
+      ]
+    `);
   });
 
   test('a node that cannot show its copy is not blamed for it', () => {
@@ -270,10 +317,9 @@ describe('copies that nodes show of themselves', () => {
     const story = round(shown({ x: 4 }, { x: 5 }, { x: 5 }), 5, 5, 5)
       .replica('n2', { x: 5 })
       .replica('n3', { x: 5 });
-    expect(verdictOf(convergence, story.history())).toMatchObject({
-      validity: 'valid',
-      summary: 'all 3 replicas converged 1.100 s after healing',
-    });
+    const result = verdictOf(convergence, story.history());
+    expect(result).toMatchObject({ validity: 'valid' });
+    expect(result.summary).toMatchInlineSnapshot(`"all 3 replicas converged 1.100 s after healing"`);
   });
 
   test('are enough where a workload has no final reads', () => {
@@ -328,11 +374,15 @@ describe('the run may stop reading', () => {
 test('the replicas of a set disagree on its elements, however their own copies are laid out', () => {
   const story = new Story('g-set', ['n1', 'n2']).phase('heal').phase('final-reads');
   story.run('n1', 'read', { output: [1, 2, 3] }).run('n2', 'read', { output: [4, 1] });
-  expect(verdictOf(convergence, story.history()).summary).toBe('the replicas disagree on 3 elements');
+  expect(
+    withFields(verdictOf(convergence, story.history()), { anomalies: [{ kind: 'not-converged' }] }).summary,
+  ).toMatchInlineSnapshot(`"the replicas disagree on 3 elements"`);
 });
 
 test('a key that is a number counts once, although own copies name it by a text', () => {
   const story = healed().run('n1', 'get', { key: 1, output: 5 }).run('n2', 'get', { key: 1, output: 6 });
   story.replica('n1', { 1: 5 }).replica('n2', { 1: 6 });
-  expect(verdictOf(convergence, story.history()).summary).toBe('the replicas disagree on 1 key');
+  expect(
+    withFields(verdictOf(convergence, story.history()), { anomalies: [{ kind: 'not-converged' }] }).summary,
+  ).toMatchInlineSnapshot(`"the replicas disagree on 1 key"`);
 });

@@ -283,7 +283,18 @@ describe('a violation without a sentence of its own', () => {
   });
 
   test('does not say since when the first operation may have taken effect, for it is always so', () => {
-    expect(shown('cas-register', [cas(2, 1, 0), read(1, 1, 2)])).toContain('cas 2 to 1, at any time or never\n');
+    expect(shown('cas-register', [cas(2, 1, 0), read(1, 1, 2)])).toMatchInlineSnapshot(`
+      "
+      linearizable:cas-register:impossible-read
+      These 2 operations fit no order in which each takes effect between its call and its return:
+        #0 process 0: cas 2 to 1, at any time or never
+        #1 process 1: read -> 1, 0.010 s to 0.020 s
+      The longest valid order ends here:
+        Initially the value is null, and read -> 1 (#1) cannot come next.
+      process 0  ├ #0 cas 2 to 1 ╌╌
+      process 1    ├ #1 read -> 1 ┤
+      "
+    `);
   });
 
   test('says so if it does not matter what went before', () => {

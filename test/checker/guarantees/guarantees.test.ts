@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { checkerByName } from '../../../src/checker/catalogue.ts';
 import { type CheckResult, defaultBudget } from '../../../src/checker/checker.ts';
 import { consistencyModels } from '../../../src/checker/consistency/levels.ts';
+import { withFields } from '../../checked-text.ts';
 import { history } from '../../history/build.ts';
 
 const names = consistencyModels.map(({ name }) => name);
@@ -54,8 +55,14 @@ describe('a history that breaks', () => {
       p0 write x 1
       p0 read x -> null`);
     expect(broken(missed)).toEqual(['linearizable', 'sequential', 'causal', 'read-your-writes']);
-    expect(explained(judged('read-your-writes', missed))).toBe(
-      'Process 0 wrote 1 to x (#0) and then read null from x (#1), which is the initial value.',
+    expect(
+      explained(
+        withFields(judged('read-your-writes', missed), {
+          anomalies: [{ kind: 'not-read-your-writes', operations: [0, 1] }],
+        }),
+      ),
+    ).toMatchInlineSnapshot(
+      `"Process 0 wrote 1 to x (#0) and then read null from x (#1), which is the initial value."`,
     );
   });
 
@@ -66,8 +73,14 @@ describe('a history that breaks', () => {
       p1 read x -> 2
       p1 read x -> 1`);
     expect(broken(back)).toEqual(names.filter(name => name !== 'read-your-writes'));
-    expect(explained(judged('monotonic-reads', back))).toBe(
-      'Process 1 read 2 from x (#2) and then read 1 from x (#3), which is older than 2, because process 0 wrote 1 to x (#0) and then wrote 2 to x (#1).',
+    expect(
+      explained(
+        withFields(judged('monotonic-reads', back), {
+          anomalies: [{ kind: 'not-monotonic-reads', operations: [0, 1, 2, 3] }],
+        }),
+      ),
+    ).toMatchInlineSnapshot(
+      `"Process 1 read 2 from x (#2) and then read 1 from x (#3), which is older than 2, because process 0 wrote 1 to x (#0) and then wrote 2 to x (#1)."`,
     );
   });
 
@@ -78,8 +91,14 @@ describe('a history that breaks', () => {
       p1 read y -> 2
       p1 read x -> null`);
     expect(broken(missed)).toEqual(['linearizable', 'causal', 'monotonic-writes']);
-    expect(explained(judged('monotonic-writes', missed))).toBe(
-      'Process 0 wrote 1 to x (#0) and then wrote 2 to y (#1); process 1 read 2 from y (#2) and then read null from x (#3), which is the initial value.',
+    expect(
+      explained(
+        withFields(judged('monotonic-writes', missed), {
+          anomalies: [{ kind: 'not-monotonic-writes', operations: [0, 1, 2, 3] }],
+        }),
+      ),
+    ).toMatchInlineSnapshot(
+      `"Process 0 wrote 1 to x (#0) and then wrote 2 to y (#1); process 1 read 2 from y (#2) and then read null from x (#3), which is the initial value."`,
     );
   });
 
@@ -115,8 +134,14 @@ test('writes that follow from each other in a circle are refused', () => {
     p1 read y -> 1
     p1 write x 2`);
   expect(broken(circle)).toEqual(['linearizable', 'causal', 'writes-follow-reads']);
-  expect(explained(judged('writes-follow-reads', circle))).toBe(
-    'Process 0 read 2 from x (#0) and then wrote 1 to y (#2); process 1 read 1 from y (#3) and then wrote 2 to x (#4). So that write would have to come before itself.',
+  expect(
+    explained(
+      withFields(judged('writes-follow-reads', circle), {
+        anomalies: [{ kind: 'not-writes-follow-reads', operations: [0, 2, 3, 4] }],
+      }),
+    ),
+  ).toMatchInlineSnapshot(
+    `"Process 0 read 2 from x (#0) and then wrote 1 to y (#2); process 1 read 1 from y (#3) and then wrote 2 to x (#4). So that write would have to come before itself."`,
   );
 });
 
@@ -136,28 +161,41 @@ describe('what is known', () => {
       p0 fail
       ${done('p1 read x -> 1')}`;
     expect(broken(dirty)).toEqual(names);
-    expect(explained(judged('read-your-writes', dirty))).toBe(
-      'Process 1 read 1 from x (#1), and nothing ever wrote that but #0, which failed.',
-    );
+    expect(
+      explained(
+        withFields(judged('read-your-writes', dirty), {
+          anomalies: [{ kind: 'not-read-your-writes', operations: [0, 1] }],
+        }),
+      ),
+    ).toMatchInlineSnapshot(`"Process 1 read 1 from x (#1), and nothing ever wrote that but #0, which failed."`);
   });
 
   test.each(['1', 'null'])('a read of a set that returns %s breaks every level, for that is no list', answer => {
     const text = done(`p0 add x ${answer}\np0 read x -> ${answer}`);
     expect(broken(text, 'set')).toEqual(names);
-    expect(explained(judged('causal', text, { model: 'set' }))).toBe(
-      `Process 0 read ${answer} from x (#1), which is not a list of elements.`,
-    );
+    expect(
+      explained(
+        withFields(judged('causal', text, { model: 'set' }), { anomalies: [{ kind: 'not-causal', operations: [1] }] }),
+      ),
+    ).toMatchSnapshot();
   });
 
   test('a value that was written twice proves nothing if it was read', () => {
     const twice = (...more: readonly string[]) => done(['p0 write x 1', 'p1 write x 1', ...more].join('\n'));
     expect(judged('causal', twice('p0 write x 2', 'p0 read x -> 2')).validity).toBe('valid');
-    expect(judged('causal', twice('p0 write x 2', 'p0 read x -> 1')).summary).toBe(
-      '1 was written by #0 and again by #1 on key x, so it is ambiguous which of them #3 read; each value may be written only once to a key',
+    expect(
+      withFields(judged('causal', twice('p0 write x 2', 'p0 read x -> 1')), { validity: 'unknown', reason: 'unclear' })
+        .summary,
+    ).toMatchInlineSnapshot(
+      `"1 was written by #0 and again by #1 on key x, so it is ambiguous which of them #3 read; each value may be written only once to a key"`,
     );
-    expect(explained(judged('causal', twice('p0 read x -> 1', 'p1 read x -> 9')))).toBe(
-      'Process 1 read 9 from x (#3), and nothing ever wrote that.',
-    );
+    expect(
+      explained(
+        withFields(judged('causal', twice('p0 read x -> 1', 'p1 read x -> 9')), {
+          anomalies: [{ kind: 'not-causal', operations: [3] }],
+        }),
+      ),
+    ).toMatchInlineSnapshot(`"Process 1 read 9 from x (#3), and nothing ever wrote that."`);
     expect(judged('causal', done('p0 write x 0\np0 read x -> 0'), { initial: 0 }).validity).toBe('unknown');
   });
 
@@ -167,8 +205,14 @@ describe('what is known', () => {
       p1 cas x [1,2]
       p2 read x -> 2
       p2 read x -> 1`);
-    expect(explained(judged('monotonic-reads', replaced, { model: 'cas-register' }))).toBe(
-      'Process 2 read 2 from x (#2) and then read 1 from x (#3), which is older than 2, because process 1 replaced 1 by 2 in x (#1).',
+    expect(
+      explained(
+        withFields(judged('monotonic-reads', replaced, { model: 'cas-register' }), {
+          anomalies: [{ kind: 'not-monotonic-reads', operations: [0, 1, 2, 3] }],
+        }),
+      ),
+    ).toMatchInlineSnapshot(
+      `"Process 2 read 2 from x (#2) and then read 1 from x (#3), which is older than 2, because process 1 replaced 1 by 2 in x (#1)."`,
     );
   });
 
@@ -177,9 +221,13 @@ describe('what is known', () => {
       p1 write x 1
       p0 cas x [1,2]
       p0 read x -> 1`);
-    expect(explained(judged('read-your-writes', missed, { model: 'cas-register' }))).toBe(
-      'Process 0 replaced 1 by 2 in x (#1) and then read 1 from x (#2), which is older.',
-    );
+    expect(
+      explained(
+        withFields(judged('read-your-writes', missed, { model: 'cas-register' }), {
+          anomalies: [{ kind: 'not-read-your-writes', operations: [0, 1, 2] }],
+        }),
+      ),
+    ).toMatchInlineSnapshot(`"Process 0 replaced 1 by 2 in x (#1) and then read 1 from x (#2), which is older."`);
   });
 
   test('a set has all elements that its reader must know', () => {
@@ -188,9 +236,13 @@ describe('what is known', () => {
       p0 add - 2
       p1 read - -> [2]`);
     expect(broken(set, 'set')).toEqual(['linearizable', 'sequential', 'causal', 'monotonic-writes']);
-    expect(explained(judged('causal', set, { model: 'set' }))).toBe(
-      'Process 0 added 1 (#0) and then added 2 (#1); process 1 read 2 (#2), without 1.',
-    );
+    expect(
+      explained(
+        withFields(judged('causal', set, { model: 'set' }), {
+          anomalies: [{ kind: 'not-causal', operations: [0, 1, 2] }],
+        }),
+      ),
+    ).toMatchInlineSnapshot(`"Process 0 added 1 (#0) and then added 2 (#1); process 1 read 2 (#2), without 1."`);
   });
 });
 

@@ -10,6 +10,7 @@ import { subhistoryOf } from '../../../src/checker/parts/cut.ts';
 import { windowOf } from '../../../src/checker/parts/window.ts';
 import { modelByName } from '../../../src/model/catalogue.ts';
 import type { Model } from '../../../src/model/model.ts';
+import { someText } from '../../checked-text.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { historyKinds, samples } from './histories.ts';
 import { explainable } from './oracle.ts';
@@ -51,8 +52,9 @@ test('every one of many equal open operations may take effect', () => {
     { type: 'ok', process: 99, value },
   ]);
   const result = check([...increments, ...reads], counter);
-  expect(result.validity === 'invalid' && result.anomalies[0].explanation).toMatch(
-    /the counter is 9, and read -> 3 \(#13\) cannot come next\.$/,
+  const explanation = someText(result.validity === 'invalid' && result.anomalies[0].explanation);
+  expect(explanation.split('\n').at(-1)).toMatchInlineSnapshot(
+    `"  After read -> 0 (#10), read -> 0 (#11), increment (#0), increment (#1), increment (#2), increment (#3), increment (#4), increment (#5), increment (#6), increment (#7), increment (#8), read -> 9 (#12) the counter is 9, and read -> 3 (#13) cannot come next."`,
   );
 });
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { availability, availabilityOf } from '../../../src/checker/measure/availability.ts';
 import { errorGroups } from '../../../src/diagnosis/errors.ts';
+import { withFields } from '../../checked-text.ts';
 import { history } from '../../history/build.ts';
 import { Story } from '../story.ts';
 import { explanations, verdictOf } from '../verdicts.ts';
@@ -63,12 +64,12 @@ describe('availability', () => {
       recovery: { fault: { id: 1, kind: 'kill', description: 'n1' }, healed: 14e8, time: 4e8 },
       latency: { p50: 1e8, p99: 1e8, max: 1e8 },
     });
-    expect(verdictOf(availability, story.history())).toEqual({
+    const result = verdictOf(availability, story.history());
+    expect(result).toEqual({
       checker: 'availability',
       validity: 'valid',
       isMeasure: true,
-      summary:
-        '55.5 % of 9 operations; throughput: 1.9 ok/s; longest outage: 1.200 s; slowest recovery: 0.400 s (start: 1.400 s, after kill fault #1)',
+      summary: expect.any(String),
       stats: {
         operations: 9,
         ok: 5,
@@ -82,6 +83,9 @@ describe('availability', () => {
         recoveryMs: 400,
       },
     });
+    expect(result.summary).toMatchInlineSnapshot(
+      `"55.5 % of 9 operations; throughput: 1.9 ok/s; longest outage: 1.200 s; slowest recovery: 0.400 s (start: 1.400 s, after kill fault #1)"`,
+    );
   });
 
   test('a system that comes back only in the final reads is not said to have stood still for a shorter time', () => {
@@ -89,8 +93,8 @@ describe('availability', () => {
     const fault = story.beginFault('kill', ['n1']);
     story.endFault(fault).run('n1', 'echo', { outcome: 'info' }).phase('heal').phase('final-reads');
     for (let read = 0; read < 9; read++) story.run('n1', 'echo', { outcome: 'info' });
-    expect(verdictOf(availability, story.history()).summary).toMatch(
-      /ok\/s; longest outage: \d\.\d+ s \(start: 0\.400 s, after kill fault #1\)$/,
+    expect(withFields(verdictOf(availability, story.history()), { validity: 'valid' }).summary).toMatchInlineSnapshot(
+      `"50.0 % of 2 operations; throughput: 1.7 ok/s; longest outage: 1.900 s (start: 0.400 s, after kill fault #1)"`,
     );
   });
 
@@ -103,7 +107,13 @@ describe('availability', () => {
   test('does not judge an unavailable store, and is unknown without operations', () => {
     const dead = new Story('echo').phase('main').run('n1', 'echo', { outcome: 'info' }).history();
     expect(verdictOf(availability, dead).validity).toBe('valid');
-    expect(explanations(availability, new Story('echo').history())).toEqual(['the history has no operations']);
+    expect(
+      explanations(availability, new Story('echo').history(), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "the history has no operations",
+      ]
+    `);
     expect(verdictOf(availability, new Story('echo').history())).toMatchObject({
       validity: 'unknown',
       reason: 'no-data',

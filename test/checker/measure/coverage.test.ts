@@ -3,6 +3,7 @@ import { coverage, coverageChecker, coverageOf } from '../../../src/checker/meas
 import { historyFromEvents } from '../../../src/history/assemble.ts';
 import { unknownHeader } from '../../../src/history/event.ts';
 import { damagedValue } from '../../../src/history/malformed-answer.ts';
+import { textsIn, withFields, withLength } from '../../checked-text.ts';
 import { Story } from '../story.ts';
 import { shortVerdict, verdictOf } from '../verdicts.ts';
 
@@ -10,19 +11,27 @@ const reasons = (story: Story, expected = {}) => coverageOf(story.history(), exp
 
 describe('vacuous', () => {
   test('is a run without operations', () => {
-    expect(reasons(new Story('echo'))).toEqual(['no operation was attempted']);
+    expect(withLength(reasons(new Story('echo')), 1)).toMatchInlineSnapshot(`
+      [
+        "no operation was attempted",
+      ]
+    `);
   });
 
   test('is a run in which a function never succeeded', () => {
     const story = new Story('lin-kv').run('n1', 'read').run('n1', 'cas', { outcome: 'fail', output: 'refused' });
-    expect(reasons(story.run('n1', 'cas', { outcome: 'info' }))).toEqual([
-      'no cas succeeded, of 2 that were attempted',
-    ]);
-    expect(verdictOf(coverage, story.history())).toMatchObject({
-      validity: 'unknown',
-      reason: 'no-data',
-      detail: 'no cas succeeded, of 2 that were attempted',
-    });
+    expect(withLength(reasons(story.run('n1', 'cas', { outcome: 'info' })), 1)).toMatchInlineSnapshot(`
+      [
+        "no cas succeeded, of 2 that were attempted",
+      ]
+    `);
+    const result = verdictOf(coverage, story.history());
+    expect(result).toMatchObject({ validity: 'unknown', reason: 'no-data' });
+    expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+      [
+        "no cas succeeded, of 2 that were attempted",
+      ]
+    `);
   });
 
   test('says with which error most of them failed; numbers make no difference', () => {
@@ -31,24 +40,40 @@ describe('vacuous', () => {
       story.run('n1', 'read', { outcome: 'fail', error: `could not connect:\n127.0.0.1:${port}\u001brefused` });
     }
     story.run('n1', 'read', { outcome: 'info', error: 'timeout' }).phase('final-reads');
-    expect(reasons(story.run('n1', 'read', { outcome: 'info', error: 'timeout' }))).toEqual([
-      'no read succeeded, of 4 that were attempted',
-      'most frequent error: could not connect: 127.0.0.1:* refused, 2 times',
-      'none of 1 final read succeeded',
-    ]);
+    expect(
+      withLength(reasons(story.run('n1', 'read', { outcome: 'info', error: 'timeout' })), 3),
+    ).toMatchInlineSnapshot(`
+      [
+        "no read succeeded, of 4 that were attempted",
+        "most frequent error: could not connect: 127.0.0.1:* refused, 2 times",
+        "none of 1 final read succeeded",
+      ]
+    `);
     const fallen = new Story('lin-kv').run('n1', 'read').phase('final-reads');
-    expect(reasons(fallen.run('n1', 'read', { outcome: 'info', error: 'timeout' }))).toEqual([
-      'none of 1 final read succeeded',
-      'most frequent error: timeout, once',
-    ]);
+    expect(
+      withLength(reasons(fallen.run('n1', 'read', { outcome: 'info', error: 'timeout' })), 2),
+    ).toMatchInlineSnapshot(`
+      [
+        "none of 1 final read succeeded",
+        "most frequent error: timeout, once",
+      ]
+    `);
   });
 
   test('is a run whose faults did not begin or had no effect', () => {
     const story = () => new Story('echo').run('n1', 'echo');
-    expect(reasons(story(), { plannedFaults: 2 })).toEqual(['2 faults were planned, and none began']);
-    expect(reasons(story(), { plannedFaults: 1, skippedFaults: ['#1 kill one: too late'] })).toEqual([
-      '1 fault was planned, and none began (#1 kill one: too late)',
-    ]);
+    expect(withLength(reasons(story(), { plannedFaults: 2 }), 1)).toMatchInlineSnapshot(`
+      [
+        "2 faults were planned, and none began",
+      ]
+    `);
+    expect(
+      withLength(reasons(story(), { plannedFaults: 1, skippedFaults: ['#1 kill one: too late'] }), 1),
+    ).toMatchInlineSnapshot(`
+      [
+        "1 fault was planned, and none began (#1 kill one: too late)",
+      ]
+    `);
     expect(reasons(story(), { plannedFaults: 0 })).toEqual([]);
     const withoutEffect = story();
     withoutEffect.endFault(withoutEffect.beginFault('partition', ['n1']), {
@@ -56,16 +81,22 @@ describe('vacuous', () => {
       evidence: 'nothing was sent',
     });
     withoutEffect.beginFault('kill', ['n2']);
-    expect(reasons(withoutEffect)).toEqual([
-      'none of 2 faults took effect (#1 partition n1: nothing was sent and #2 kill n2)',
-    ]);
+    expect(withLength(reasons(withoutEffect), 1)).toMatchInlineSnapshot(`
+      [
+        "none of 2 faults took effect (#1 partition n1: nothing was sent and #2 kill n2)",
+      ]
+    `);
   });
 
   test('is a run without answered final reads', () => {
     const story = () => new Story('g-set').run('n1', 'read');
-    expect(reasons(story().phase('final-reads').run('n1', 'read', { outcome: 'info' }))).toEqual([
-      'none of 1 final read succeeded',
-    ]);
+    expect(
+      withLength(reasons(story().phase('final-reads').run('n1', 'read', { outcome: 'info' })), 1),
+    ).toMatchInlineSnapshot(`
+      [
+        "none of 1 final read succeeded",
+      ]
+    `);
     expect(reasons(story().phase('final-reads'), {})).toEqual([]);
   });
 });
@@ -80,18 +111,17 @@ describe('covered', () => {
           { index: at * 2 + 1, time: at, type, process: at },
         ]),
       );
-    expect(
-      verdictOf(
-        coverage,
-        foreign([
-          ['read', 'ok'],
-          ['cas', 'fail'],
-        ]),
-      ),
-    ).toMatchObject({
-      validity: 'valid',
-      summary: 'read succeeded; there were no faults; no cas succeeded, of 1 that was attempted',
-    });
+    const result = verdictOf(
+      coverage,
+      foreign([
+        ['read', 'ok'],
+        ['cas', 'fail'],
+      ]),
+    );
+    expect(result).toMatchObject({ validity: 'valid' });
+    expect(result.summary).toMatchInlineSnapshot(
+      `"read succeeded; there were no faults; no cas succeeded, of 1 that was attempted"`,
+    );
     const unread = foreign([
       ['write', 'ok'],
       ['read', 'fail'],
@@ -107,10 +137,12 @@ describe('covered', () => {
       const history = { ...new Story('echo').run('n1', 'echo').history(), header: unknownHeader, faults: [window] };
       return verdictOf(coverage, history).summary;
     };
-    expect(summary(true)).toBe(
-      'echo succeeded; 1 of 1 fault took effect; no end was recorded for #1 partition start: it said so',
+    expect(summary(true)).toMatchInlineSnapshot(
+      `"echo succeeded; 1 of 1 fault took effect; no end was recorded for #1 partition start: it said so"`,
     );
-    expect(summary(false)).toBe('echo succeeded; none of 1 fault took effect (#1 partition start: it said so)');
+    expect(summary(false)).toMatchInlineSnapshot(
+      `"echo succeeded; none of 1 fault took effect (#1 partition start: it said so)"`,
+    );
   });
 
   test('is a run in which everything succeeded once; shortcomings are noted', () => {
@@ -120,14 +152,16 @@ describe('covered', () => {
     story.beginFault('pause', ['n3']);
     story.phase('final-reads').run('n1', 'read').run('n2', 'read', { outcome: 'info' });
     const checker = coverageChecker({ functions: ['read', 'write', 'cas'], plannedFaults: 3 });
-    expect(verdictOf(checker, story.history())).toEqual({
+    const result = verdictOf(checker, story.history());
+    expect(result).toEqual({
       checker: 'coverage',
       validity: 'valid',
-      summary:
-        'read and write succeeded; 1 of 3 faults took effect; 1 of 2 final reads succeeded; cas was never attempted; ' +
-        'no effect: #2 loss n2: none of 3 messages was dropped; no end was recorded for #3 pause n3',
+      summary: expect.any(String),
       stats: { functions: 3, faults: 3, 'faults that took effect': 1, 'faults that bit': 1, 'final reads': 1 },
     });
+    expect(result.summary).toMatchInlineSnapshot(
+      `"read and write succeeded; 1 of 3 faults took effect; 1 of 2 final reads succeeded; cas was never attempted; no effect: #2 loss n2: none of 3 messages was dropped; no end was recorded for #3 pause n3"`,
+    );
     expect(coverageOf(story.history(), { functions: ['cas'] })).toMatchObject({
       vacuousReasons: [],
       faults: { begun: 3, withEffect: 1 },
@@ -143,15 +177,20 @@ describe('covered', () => {
 
 test('that we have asked for the assertions of tests is no success of the system', () => {
   const story = new Story('own-tests').run('n1', 'assertions', { output: [] });
-  expect(verdictOf(coverage, story.history()).summary).toBe('there were no faults');
+  expect(withFields(verdictOf(coverage, story.history()), { validity: 'valid' }).summary).toMatchInlineSnapshot(
+    `"there were no faults"`,
+  );
 });
 
 test('an operation that failed because it found a damaged value keeps the run from passing', () => {
   const story = new Story('lin-kv').run('n1', 'read').run('n1', 'read', { outcome: 'fail', ...damagedValue('2x') });
-  expect(verdictOf(coverage, story.history())).toMatchObject({
-    validity: 'unknown',
-    detail: expect.stringContaining('read #1: the store holds a corrupt value: "2x"') as unknown,
-  });
+  const result = verdictOf(coverage, story.history());
+  expect(result).toMatchObject({ reason: 'unclear', validity: 'unknown' });
+  expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+    [
+      "1 response could not be checked and may be incorrect; the first, from read #1: the store holds a corrupt value: "2x". Fix the store, or the client if it misreported the response",
+    ]
+  `);
 });
 
 test('an answer that could not be recorded may have been wrong, so the verdict is unknown', () => {
@@ -159,10 +198,11 @@ test('an answer that could not be recorded may have been wrong, so the verdict i
   const story = new Story('lin-kv')
     .run('n1', 'read')
     .run('n1', 'read', { outcome: 'info', error, errorCode: 'unrecordable-value' });
-  expect(verdictOf(coverage, story.history())).toMatchObject({
-    validity: 'unknown',
-    reason: 'unclear',
-    detail:
-      '1 response could not be checked and may be incorrect; the first, from read #1: the completion of process 2 cannot be recorded: value is Infinity. Fix the store, or the client if it misreported the response',
-  });
+  const result = verdictOf(coverage, story.history());
+  expect(result).toMatchObject({ validity: 'unknown', reason: 'unclear' });
+  expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+    [
+      "1 response could not be checked and may be incorrect; the first, from read #1: the completion of process 2 cannot be recorded: value is Infinity. Fix the store, or the client if it misreported the response",
+    ]
+  `);
 });

@@ -12,6 +12,7 @@ import { historyFromEvents } from '../../../src/history/assemble.ts';
 import type { EventDraft, HistoryEvent, Outcome } from '../../../src/history/event.ts';
 import type { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.ts';
+import { withFields } from '../../checked-text.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { history, testHeader } from '../../history/build.ts';
 import { Story } from '../story.ts';
@@ -377,7 +378,7 @@ test('a stale read that only other reads prove is not found, and not denied', ()
   const slow = story.begin('n1', 'write', { input: 6 });
   story.run('n2', 'write', { input: 7 }).end(slow);
   for (const output of [7, 6]) story.run('n2', 'read', { output });
-  expect(staleReads.check(story.history(), defaultBudget).summary).toBe(
-    'write order alone shows no stale reads among 2 reads',
-  );
+  expect(
+    withFields(staleReads.check(story.history(), defaultBudget), { validity: 'valid' }).summary,
+  ).toMatchInlineSnapshot(`"write order alone shows no stale reads among 2 reads"`);
 });

@@ -6,6 +6,7 @@ import { properties, propertiesChecker } from '../../../src/checker/properties/p
 import { diagnose } from '../../../src/diagnosis/diagnosis.ts';
 import { assertionsIn } from '../../../src/history/own-tests/assertions.ts';
 import { inAll } from '../../../src/report/terminal/finding-text.ts';
+import { prefixOf, textsIn } from '../../checked-text.ts';
 import { Story } from '../story.ts';
 import { explanations, shortVerdict, verdictOf } from '../verdicts.ts';
 
@@ -56,11 +57,19 @@ describe('an assertion', () => {
 
   test('is one over all containers and processes, and what happened in any of them counts', () => {
     const story = reported({ type: 'sometimes', condition: false }, { type: 'sometimes', condition: false });
-    expect(explanations(properties, story.history())).toEqual([
-      '0 of 1 properties hold; so far, "it works" was never true',
-    ]);
+    expect(
+      explanations(properties, story.history(), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "0 of 1 properties hold; so far, "it works" was never true",
+      ]
+    `);
     story.run('other', 'assertions', { output: assertionsIn([line({ type: 'sometimes' })]) });
-    expect(explanations(properties, story.history())).toEqual(['1 of 1 properties hold']);
+    expect(explanations(properties, story.history(), { validity: 'valid' })).toMatchInlineSnapshot(`
+      [
+        "1 of 1 properties hold",
+      ]
+    `);
   });
 
   test('in a line that cannot be read does not pass, unless the line is still being written', () => {
@@ -74,9 +83,13 @@ describe('an assertion', () => {
       'unknown no-data',
       'valid',
     ]);
-    expect(explanations(properties, after(`${broken}\n`))).toEqual([
-      `1 of 2 properties hold; so far, "${broken}" cannot be read: an assertion is JSON with id, assert_type and hit`,
-    ]);
+    expect(
+      explanations(properties, after(`${broken}\n`), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "1 of 2 properties hold; so far, "{"antithesis_assert":{"id":"a","condition":false,"details":{"got":}}}" cannot be read: an assertion is JSON with id, assert_type and hit",
+      ]
+    `);
   });
 
   test('that fails is the title of a finding of its own', () => {
@@ -135,9 +148,13 @@ test('no fault is blamed for a failed assertion, because nobody knows when it fa
   story.endFault(story.beginFault('kill', ['store']));
   story.run('client', 'assertions', { output: assertionsIn([line({ condition: false })]) });
   const { findings } = diagnose(story.history(), [properties.check(story.history(), defaultBudget)]);
-  expect(findings[0]?.cases).toMatchObject([
-    { sentences: ['The assertion "it works" was false at least once.'], operations: [], faults: [] },
-  ]);
+  const result = findings[0]?.cases;
+  expect(result).toMatchObject([{ operations: [], faults: [] }]);
+  expect(textsIn(result, 'sentences')).toMatchInlineSnapshot(`
+    [
+      "The assertion "it works" was false at least once.",
+    ]
+  `);
 });
 
 describe('a test command', () => {
@@ -145,17 +162,25 @@ describe('a test command', () => {
 
   test('fails by any exit code but 0, and the report says what it printed last', () => {
     const story = told().run('client', 'parallel_driver_a', failed).run('client', 'parallel_driver_a');
-    expect(explanations(properties, story.history())).toEqual([
-      'parallel_driver_a failed in client, 1 time of 2: exit code 1: no route to host',
-    ]);
+    expect(
+      explanations(properties, story.history(), { anomalies: [{ kind: 'failed-command', operations: [0] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "parallel_driver_a failed in client, 1 time of 2: exit code 1: no route to host",
+      ]
+    `);
   });
 
   test('fails when it hangs although there are no faults; a driver may hang with the network', () => {
     const hangs = { outcome: 'info', error: 'timeout: no response within 120000 ms', errorCode: 'timeout' } as const;
     const story = told().run('client', 'parallel_driver_a', hangs).run('client', 'eventually_a', hangs);
-    expect(explanations(properties, story.history())).toEqual([
-      'eventually_a failed in client, 1 time of 1: timeout: no response within 120000 ms',
-    ]);
+    expect(
+      explanations(properties, story.history(), { anomalies: [{ kind: 'failed-command', operations: [1] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "eventually_a failed in client, 1 time of 1: timeout: no response within 120000 ms",
+      ]
+    `);
   });
 
   test('has not failed when a fault killed its container, whatever its exit code', () => {
@@ -163,9 +188,13 @@ describe('a test command', () => {
     const process = story.begin('client', 'serial_driver_a');
     const fault = story.beginFault('kill', ['client']);
     story.end(process, failed).endFault(fault);
-    expect(explanations(properties, story.history())).toEqual([
-      '0 of 1 properties hold; so far, serial_driver_a never exited with code 0',
-    ]);
+    expect(
+      explanations(properties, story.history(), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "0 of 1 properties hold; so far, serial_driver_a never exited with code 0",
+      ]
+    `);
     expect(shortVerdict(coverage, story.run('client', 'assertions', { output: [] }).history())).toBe('valid');
   });
 
@@ -196,19 +225,28 @@ test('what never happened is missing only after the last run of a call, and may 
     if (result.validity === 'unknown') details.push(result.detail);
     return `${result.validity}: ${result.summary}`;
   });
-  expect(results).toEqual([
-    'valid: 1 of 2 properties hold; so far, "b" was never true',
-    'valid: 1 of 3 properties hold; so far, "c" was never reached and "b" was never true',
-    'unknown: 1 of 3 properties hold; so far, "c" was never reached and "b" was never true',
-  ]);
-  expect(details.at(-1)).toBe(
-    '"c" was never reached and "b" was never true; ' +
-      'it may happen in a longer run (--time-limit), in more runs (--runs), or with other faults (--nemesis)',
+  expect(results.map(prefixOf)).toEqual(['valid', 'valid', 'unknown']);
+  expect(results).toMatchInlineSnapshot(`
+    [
+      "valid: 1 of 2 properties hold; so far, "b" was never true",
+      "valid: 1 of 3 properties hold; so far, "c" was never reached and "b" was never true",
+      "unknown: 1 of 3 properties hold; so far, "c" was never reached and "b" was never true",
+    ]
+  `);
+  expect(details.at(-1)).toMatchInlineSnapshot(
+    `""c" was never reached and "b" was never true; it may happen in a longer run (--time-limit), in more runs (--runs), or with other faults (--nemesis)"`,
   );
 });
 
 test('a run in which no test reported anything says nothing', () => {
-  expect(explanations(properties, told().run('client', 'assertions', { output: [] }).history())).toEqual([
-    'no test has reported anything; test commands belong in /opt/antithesis/test/v1/TEMPLATE/',
-  ]);
+  expect(
+    explanations(properties, told().run('client', 'assertions', { output: [] }).history(), {
+      validity: 'unknown',
+      reason: 'no-data',
+    }),
+  ).toMatchInlineSnapshot(`
+    [
+      "no test has reported anything; test commands belong in /opt/antithesis/test/v1/TEMPLATE/",
+    ]
+  `);
 });

@@ -9,6 +9,7 @@ import type { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { casRegister } from '../../../src/model/cas-register.ts';
 import { modelByName } from '../../../src/model/catalogue.ts';
+import { someText, textsIn, thrownWith, withFields } from '../../checked-text.ts';
 import { history } from '../../history/build.ts';
 import {
   cas,
@@ -112,8 +113,8 @@ describe('sequential consistency', () => {
 describe('the explanation', () => {
   test('of a valid history says that each key was judged by itself', () => {
     const keys = ['x', 'y'].map(key => ({ ...by(1, write(1, 0, 1)), key }));
-    expect(check(keys).summary).toBe(
-      '2 operations on 2 keys are sequentially consistent per key (not checked across keys)',
+    expect(withFields(check(keys), { validity: 'valid' }).summary).toMatchInlineSnapshot(
+      `"2 operations on 2 keys are sequentially consistent per key (not checked across keys)"`,
     );
     // Each key has an order, and both together have none: this is what the sentence warns of.
     const together = history(`
@@ -136,7 +137,9 @@ describe('the explanation', () => {
       .run('n2', 'read', { key: 0, output: 2, process: 1 })
       .run('n2', 'read', { key: 0, output: null, process: 1 });
     const result = verdictOf(checkerByName('sequential'), story.history());
-    expect(result.summary).toBe('1 of 1 key is not sequentially consistent');
+    expect(withFields(result, { anomalies: [{ kind: 'not-sequential' }] }).summary).toMatchInlineSnapshot(
+      `"1 of 1 key is not sequentially consistent"`,
+    );
     expect(textOf(result)).toMatchInlineSnapshot(`
       "sequential:cas-register:went-back
       Key 0: Process 1 on n2: read -> null (#3, 0.600 s to 0.700 s). That is impossible: the same process had already seen 2 by read -> 2 (#2); null is the initial value, and nothing writes it again."
@@ -201,19 +204,19 @@ describe('the explanation', () => {
 
 test('the evidence has the longest orders, which need not respect time', () => {
   const result = check([by(1, write(1, 0, 1)), by(2, read(1, 2, 3)), by(2, read(null, 4, 5))]);
-  expect(result.validity === 'invalid' && result.anomalies[0].evidence).toMatchObject({
+  const actual = result.validity === 'invalid' && result.anomalies[0].evidence;
+  expect(actual).toMatchObject({
     precedence: 'process-order',
     complete: true,
-    partials: [
-      {
-        steps: [
-          { operation: 0, state: 'the value is 1' },
-          { operation: 1, state: 'the value is 1' },
-        ],
-        next: [{ operation: 2, refused: 'read -> null is not possible when the value is 1' }],
-      },
-    ],
+    partials: [{ steps: [{ operation: 0 }, { operation: 1 }], next: [{ operation: 2, refused: expect.any(String) }] }],
   });
+  expect(textsIn(actual, 'state', 'refused')).toMatchInlineSnapshot(`
+    [
+      "the value is 1",
+      "the value is 1",
+      "read -> null is not possible when the value is 1",
+    ]
+  `);
 });
 
 describe('a history that cannot be judged', () => {
@@ -225,9 +228,9 @@ describe('a history that cannot be judged', () => {
 
   test('is refused when it names no model', () => {
     const nameless = new Story('other').run('n1', 'write', { input: 1 }).history();
-    expect(() => checkerByName('sequential').check(nameless, defaultBudget)).toThrow(
-      'the history does not specify a model to check against',
-    );
+    expect(
+      thrownWith(() => checkerByName('sequential').check(nameless, defaultBudget), { code: 'NO_MODEL' }).message,
+    ).toMatchInlineSnapshot(`"the history does not specify a model to check against"`);
     expect(checkerByName('sequential', { model: 'register' }).check(nameless, defaultBudget).validity).toBe('valid');
   });
 
@@ -250,8 +253,8 @@ describe('a history that cannot be judged', () => {
   test('is unknown when it needs too many configurations; the summary says which key was hard', () => {
     const result = check(hard, { timeMs: 60_000, states: 50 });
     expect(result).toMatchObject({ validity: 'unknown', reason: 'states' });
-    expect(result.summary).toBe(
-      'undecided within 50 configurations: the whole history (43 operations, 0 with an unknown outcome); raise the budget, or run with more keys, fewer clients, fewer faults, or values that are written only once',
+    expect(withFields(result, { validity: 'unknown', reason: 'states' }).summary).toMatchInlineSnapshot(
+      `"undecided within 50 configurations: the whole history (43 operations, 0 with an unknown outcome); raise the budget, or run with more keys, fewer clients, fewer faults, or values that are written only once"`,
     );
   });
 
@@ -283,16 +286,24 @@ describe('the replay of an order', () => {
   });
 
   test('says what is wrong with any other order', () => {
-    expect([faultOf(1, 0), faultOf(0), faultOf(0, 2, 1), faultOf(0, 0, 1)]).toEqual([
-      '#1 is invalid at its position in the order',
-      '#1 is not in the order',
-      '#1 is invalid at its position in the order',
-      '#0 is in the order twice, or is not one of the operations',
-    ]);
-    expect(faultOf(3, 0, 1)).toContain('is not one of the operations');
+    expect([faultOf(1, 0), faultOf(0), faultOf(0, 2, 1), faultOf(0, 0, 1)].map(someText)).toMatchInlineSnapshot(`
+      [
+        "#1 is invalid at its position in the order",
+        "#1 is not in the order",
+        "#1 is invalid at its position in the order",
+        "#0 is in the order twice, or is not one of the operations",
+      ]
+    `);
+    expect(someText(faultOf(3, 0, 1))).toMatchInlineSnapshot(
+      `"#undefined is in the order twice, or is not one of the operations"`,
+    );
     const swapped = written([by(1, write(1, 0, 1)), by(1, write(2, 2, 3)), by(1, write(3, 4))]);
-    expect(faultIn(swapped, [1, 0])).toBe('#0 had returned before one that comes earlier in the order was called');
-    expect(faultIn(swapped, [0, 2, 1])).toBe('#1 had returned before one that comes earlier in the order was called');
+    expect(someText(faultIn(swapped, [1, 0]))).toMatchInlineSnapshot(
+      `"#0 had returned before one that comes earlier in the order was called"`,
+    );
+    expect(someText(faultIn(swapped, [0, 2, 1]))).toMatchInlineSnapshot(
+      `"#1 had returned before one that comes earlier in the order was called"`,
+    );
   });
 });
 

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { includes, levels } from '../../../src/checker/transactions/levels.ts';
 import { judgeLists } from '../../../src/checker/transactions/lists/judge-lists.ts';
+import { textsIn, withFields } from '../../checked-text.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { compareLists, listHistory } from './agreement.ts';
 import { listCases } from './cases/lists.ts';
@@ -62,13 +63,13 @@ test('so are verdicts on reads that lag behind longer lists, where the weak leve
 test('a level fails if each order of the appends that nobody read contradicts it in another way', () => {
   const history = told(['ax1 ay1', 'ay2', 'ay3 az1', 'ax2 ay4', 'rz rx12', 'rz1 rx1']);
   expect(compareLists(history).faults).toEqual([]);
-  expect(judgeLists(recorded(history, 'lists')).levels['consistent-view']).toMatchObject({
-    anomaly: {
-      transactions: [0, 1, 2, 3, 4, 5],
-      explanation:
-        'No read shows in which order #0, #1, #2 and #3 appended, and every order leads to a contradiction. In one of them, #2 appended 1 to z, and #5 read [1] from z; #5, which read [1] from x, must come before #3, which appended 2 to x; but #3, which appended 4 to y, must come before #2, which appended 3 to y. So none of them can have come first.',
-    },
-  });
+  const result = judgeLists(recorded(history, 'lists')).levels['consistent-view'];
+  expect(result).toMatchObject({ anomaly: { transactions: [0, 1, 2, 3, 4, 5] } });
+  expect(textsIn(result, 'explanation')).toMatchInlineSnapshot(`
+    [
+      "No read shows in which order #0, #1, #2 and #3 appended, and every order leads to a contradiction. In one of them, #2 appended 1 to z, and #5 read [1] from z; #5, which read [1] from x, must come before #3, which appended 2 to x; but #3, which appended 4 to y, must come before #2, which appended 3 to y. So none of them can have come first.",
+    ]
+  `);
 });
 
 test('the proof of a weak level has no cycle that the level allows', () => {
@@ -84,13 +85,12 @@ test('whoever shows the order of two appends in a cycle is cited too', () => {
 test('a value that was appended twice decides nothing, and the detail says where', () => {
   const { levels: verdicts, order } = judgeLists(recorded(told(['ax1', 'ax1', 'rx1']), 'lists'));
   expect(order).toBeNull();
-  expect(new Set(levels.map(level => JSON.stringify(verdicts[level])))).toEqual(
-    new Set([
-      JSON.stringify({
-        validity: 'unknown',
-        detail:
-          '#0 appended 1 to x, and #1 appended 1 to x. Reads of it are ambiguous, so each value may be appended only once to a key',
-      }),
-    ]),
-  );
+  const [first, ...others] = levels.map(level => verdicts[level]);
+  for (const other of others) expect(other).toEqual(first);
+  expect(withFields(first, { validity: 'unknown' })).toMatchInlineSnapshot(`
+    {
+      "detail": "#0 appended 1 to x, and #1 appended 1 to x. Reads of it are ambiguous, so each value may be appended only once to a key",
+      "validity": "unknown",
+    }
+  `);
 });

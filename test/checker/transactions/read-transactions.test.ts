@@ -3,6 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { isolation } from '../../../src/checker/transactions/isolation.ts';
+import { thrownWith } from '../../checked-text.ts';
 import { Story, type Told } from '../story.ts';
 import { shortVerdict } from '../verdicts.ts';
 
@@ -14,10 +15,12 @@ function verdict(writer: Told, reader: Told): string {
 }
 
 test('transactions under several keys are refused, and not taken for those of one database', () => {
-  expect(() => verdict({ key: 'a' }, { key: 'b' })).toThrow(
-    'transactions are checked together, but #0 has the key a, and others do not',
+  expect(
+    thrownWith(() => verdict({ key: 'a' }, { key: 'b' }), { code: 'UNSUPPORTED_OPERATION' }).message,
+  ).toMatchInlineSnapshot(`"transactions are checked together, but #0 has the key a, and others do not"`);
+  expect(thrownWith(() => verdict({}, { key: 'b' }), { code: 'UNSUPPORTED_OPERATION' }).message).toMatchInlineSnapshot(
+    `"transactions are checked together, but #1 has the key b, and others do not"`,
   );
-  expect(() => verdict({}, { key: 'b' })).toThrow('#1 has the key b');
 });
 
 test('a key may be the same for all transactions, or name the only one that is accessed, as in a final read', () => {

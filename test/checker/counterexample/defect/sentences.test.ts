@@ -73,9 +73,12 @@ describe('a log', () => {
       Process 3: read -> ["a"] (#3, 0.040 s to 0.050 s). That is impossible: read -> ["a","b"] (#2, by process 2) had already completed at 0.030 s, before this read began; it shows 2 entries and this one 1, and a log never shrinks.
       "
     `);
-    expect(said('log', [append('a', null, 0), shows(['a'], 2, 3), shows([], 4, 5)])).toContain(
-      'it shows 1 entry and this',
-    );
+    expect(said('log', [append('a', null, 0), shows(['a'], 2, 3), shows([], 4, 5)])).toMatchInlineSnapshot(`
+      "
+      stale-read [1 2]
+      Process 2: read -> [] (#2, 0.040 s to 0.050 s). That is impossible: read -> ["a"] (#1, by process 1) had already completed at 0.030 s, before this read began; it shows 1 entry and this one 0, and a log never shrinks.
+      "
+    `);
   });
 
   test('has two entries in the wrong order', () => {
@@ -273,6 +276,11 @@ describe('a counter', () => {
 
   test('cites the changes that it adds up, or says how many are left out', () => {
     expect(afterAdding(2)).toContain('missing-amount [0 1 2]');
-    expect(afterAdding(30)).toContain('exactly 30. 7 more operations are needed to show this, and are omitted.');
+    expect(afterAdding(30)).toMatchInlineSnapshot(`
+      "
+      missing-amount [7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30]
+      Process 30: read -> 0 (#30, 1.000 s to 1.010 s). That is impossible: the previously acknowledged changes add up to 30, and no other was made by then; so the counter was exactly 30. 7 more operations are needed to show this, and are omitted.
+      "
+    `);
   });
 });

@@ -10,6 +10,7 @@ import type { Evidence, PartialLinearization } from '../../../../src/checker/evi
 import type { Operation } from '../../../../src/history/operation.ts';
 import { modelByName } from '../../../../src/model/catalogue.ts';
 import { orderTable } from '../../../../src/report/terminal/order-table.ts';
+import { someText, textsIn } from '../../../checked-text.ts';
 import { cas, judged, read, type Written, write, written } from '../../linearizable/operations.ts';
 
 function evidence(model: string, list: readonly Written[]): Evidence | undefined {
@@ -115,7 +116,8 @@ describe('evidence', () => {
     const weakened = operations.map(
       (one): Operation => (one.id === 1 ? { ...one, outcome: 'info', return: Infinity } : one),
     );
-    expect(evidenceOf(modelByName('queue'), coreOf(weakened, [[]]), operations)).toMatchObject({
+    const result = evidenceOf(modelByName('queue'), coreOf(weakened, [[]]), operations);
+    expect(result).toMatchObject({
       operations: [
         { id: 0, words: 'enqueue 7', completed: true, weakened: [] },
         { id: 1, words: 'enqueue 8', completed: false, weakened: ['return-forgotten'] },
@@ -124,17 +126,21 @@ describe('evidence', () => {
       anyStart: false,
       partials: [
         { steps: [{ operation: 0 }], next: [{ operation: 1, refused: null }, { operation: 2 }] },
-        {
-          start: 'the queue is empty',
-          steps: [
-            { operation: 0, state: 'the queue holds [7]' },
-            { operation: 1, state: 'the queue holds [7,8]' },
-          ],
-          next: [{ operation: 2, refused: 'dequeue -> 8 is not possible when the queue holds [7,8]' }],
-        },
+        { steps: [{ operation: 0 }, { operation: 1 }], next: [{ operation: 2, refused: expect.any(String) }] },
       ],
       farthest: 2,
     });
+    expect(textsIn(result, 'start', 'state', 'refused')).toMatchInlineSnapshot(`
+      [
+        "the queue is empty",
+        "the queue holds [7]",
+        "dequeue -> 8 is not possible when the queue holds [7]",
+        "the queue is empty",
+        "the queue holds [7]",
+        "the queue holds [7,8]",
+        "dequeue -> 8 is not possible when the queue holds [7,8]",
+      ]
+    `);
   });
 
   test('shows only the element that matters of a read of the whole set', () => {
@@ -160,8 +166,16 @@ describe('evidence', () => {
         next.map(({ refused }) => refused),
       );
     };
-    expect(reasons('release')).toContain('release of process 1 is not possible when the lock is held by process 0');
-    expect(reasons('acquire')).toContain('acquire is not possible when the lock is held by process 0');
+    expect(reasons('release')).toMatchInlineSnapshot(`
+      [
+        "release of process 1 is not possible when the lock is held by process 0",
+      ]
+    `);
+    expect(reasons('acquire')).toMatchInlineSnapshot(`
+      [
+        "acquire is not possible when the lock is held by process 0",
+      ]
+    `);
   });
 });
 
@@ -178,14 +192,26 @@ describe('large counterexamples', () => {
     const operations = counted(100);
     const shown = evidenceOf(counter, coreOf(operations, [0]), operations);
     const [partial] = shown.partials as readonly [PartialLinearization];
-    expect({ ...partial, steps: partial.steps.length }).toEqual({
-      start: 'the counter is 0',
+    const result = { ...partial, steps: partial.steps.length };
+    expect(result).toEqual({
+      start: expect.any(String),
       earlierSteps: 36,
       steps: 64,
       explained: 100,
-      next: [{ operation: 100, refused: 'read -> 0 is not possible when the counter is 100' }],
+      next: [{ operation: 100, refused: expect.any(String) }],
     });
-    expect(partial.steps[0]).toEqual({ operation: 36, state: 'the counter is 37' });
+    expect(textsIn(result, 'start', 'refused')).toMatchInlineSnapshot(`
+      [
+        "the counter is 0",
+        "read -> 0 is not possible when the counter is 100",
+      ]
+    `);
+    expect(partial.steps[0]).toEqual({ operation: 36, state: expect.any(String) });
+    expect(textsIn(partial.steps[0], 'state')).toMatchInlineSnapshot(`
+      [
+        "the counter is 37",
+      ]
+    `);
   });
 
   test('try no order of more than 256 operations', () => {
@@ -194,7 +220,7 @@ describe('large counterexamples', () => {
     expect(listed.map(({ id }) => id)).toEqual(Array.from({ length: 64 }, (_, index) => 237 + index));
     expect(shown).toEqual({
       precedence: 'real-time',
-      starts: ['the counter is 0'],
+      starts: expect.any(Array),
       anyStart: false,
       blocked: [],
       partials: [],
@@ -202,6 +228,12 @@ describe('large counterexamples', () => {
       complete: false,
       leftOut: { operations: 237, starts: 0, blocked: 0, partials: 0 },
     });
+    expect(textsIn(shown, 'starts')).toMatchInlineSnapshot(`
+      [
+        "the counter is 0",
+        0,
+      ]
+    `);
   });
 
   test('say so when there are too many orders to try them all, and still find long ones', () => {
@@ -255,7 +287,14 @@ describe('the longest order as a table', () => {
       { f: 'add', input: 2, at: [0, 1] },
       { f: 'read', output: [2], at: [4, 5] },
     ];
-    expect(tableOf('set', list)).toContain('#2 contains 1 -> false (part of its response)');
+    expect(tableOf('set', list)).toMatchInlineSnapshot(`
+      "
+      longest valid order of the counterexample:
+        start                                           the set is empty
+        #0 add 1                                        the set is [1]
+      ✗ #2 contains 1 -> false (part of its response)   invalid: the set is [1]
+      "
+    `);
   });
 
   test('marks operations that may take effect at any time', () => {
@@ -308,9 +347,14 @@ describe('the evidence of a sentence', () => {
     const list = [write(1, 0, 1), cas(1, 4, 2, 3), cas(4, 5, 4, 5), read(1, 6, 7)];
     const { operations = [], blocked = [], partials = [] } = evidence('cas-register', list) ?? {};
     expect(blocked.map(position => operations[position]?.words)).toEqual(['read -> 1']);
-    expect(partials.map(({ steps }) => steps.map(({ state }) => state))).toEqual([
-      ['the value is 1', 'the value is 4'],
-    ]);
+    expect(partials.map(({ steps }) => steps.map(({ state }) => state))).toMatchInlineSnapshot(`
+      [
+        [
+          "the value is 1",
+          "the value is 4",
+        ],
+      ]
+    `);
   });
 });
 
@@ -336,20 +380,20 @@ describe('the replay of the evidence', () => {
       ...rest,
       steps: steps.map(step => ({ ...step, state: 'the value is 9' })),
     }));
-    expect(faultOf(lie)).toBe('in order 0, after #0 it is not true that the value is 9');
-    expect(faultOf(withPartial(partial => ({ ...partial, explained: 4 })))).toBe(
-      'in order 0, it explains a different number of responses',
+    expect(someText(faultOf(lie))).toMatchInlineSnapshot(`"in order 0, after #0 it is not true that the value is 9"`);
+    expect(someText(faultOf(withPartial(partial => ({ ...partial, explained: 4 }))))).toMatchInlineSnapshot(
+      `"in order 0, it explains a different number of responses"`,
     );
-    expect(faultOf(withPartial(partial => ({ ...partial, start: 'the value is 9' })))).toBe(
-      'in order 0, the initial state is invalid',
+    expect(someText(faultOf(withPartial(partial => ({ ...partial, start: 'the value is 9' }))))).toMatchInlineSnapshot(
+      `"in order 0, the initial state is invalid"`,
     );
   });
 
   test('refuses an order against time, or with an operation that comes twice', () => {
     const late = withPartial(({ steps, ...rest }) => ({ ...rest, steps: steps.slice(1) }));
-    expect(faultOf(late)).toBe('in order 0, #1 is ordered too early');
+    expect(someText(faultOf(late))).toMatchInlineSnapshot(`"in order 0, #1 is ordered too early"`);
     const twice = withPartial(({ steps, ...rest }) => ({ ...rest, steps: [...steps, ...steps.slice(0, 1)] }));
-    expect(faultOf(twice)).toBe('in order 0, position 0 is repeated or does not exist');
+    expect(someText(faultOf(twice))).toMatchInlineSnapshot(`"in order 0, position 0 is repeated or does not exist"`);
   });
 
   test('refuses a false refusal, and one that is missing', () => {
@@ -359,26 +403,32 @@ describe('the replay of the evidence', () => {
       steps: steps.slice(0, -1),
       next: [{ operation: 2, refused: 'so I say' }],
     }));
-    expect(faultOf(short)).toBe('in order 0, an operation is misclassified as possible or impossible');
+    expect(someText(faultOf(short))).toMatchInlineSnapshot(
+      `"in order 0, an operation is misclassified as possible or impossible"`,
+    );
     const quiet = withPartial(partial => ({ ...partial, next: partial.next.slice(1) }));
-    expect(faultOf(quiet)).toBe('in order 0, the candidates for the next step differ');
+    expect(someText(faultOf(quiet))).toMatchInlineSnapshot(`"in order 0, the candidates for the next step differ"`);
     const open = withPartial(({ next, ...rest }) => ({ ...rest, next: next.map(one => ({ ...one, refused: null })) }));
-    expect(faultOf(open)).toBe('in order 0, the order can be extended');
+    expect(someText(faultOf(open))).toMatchInlineSnapshot(`"in order 0, the order can be extended"`);
   });
 
   test('refuses an operation that is not blocked', () => {
     const lie = { ...truth, blocked: [0] };
-    expect(faultOf(lie)).toBe('position 0 is not blocked as claimed');
+    expect(someText(faultOf(lie))).toMatchInlineSnapshot(`"position 0 is not blocked as claimed"`);
   });
 
   test('refuses an operation that claims more than was recorded', () => {
     const later = new Map(recorded).set(4, { ...(operations[4] as Operation), call: 2 });
-    expect(evidenceFault(model, core, { evidence: truth, recorded: later })).toBe('#4 claims more than was recorded');
+    expect(someText(evidenceFault(model, core, { evidence: truth, recorded: later }))).toMatchInlineSnapshot(
+      `"#4 claims more than was recorded"`,
+    );
   });
 
   test('refuses an operation that failed', () => {
     const failed = new Map(recorded).set(0, { ...(operations[0] as Operation), outcome: 'fail' });
-    expect(evidenceFault(model, core, { evidence: truth, recorded: failed })).toBe('#0 claims more than was recorded');
+    expect(someText(evidenceFault(model, core, { evidence: truth, recorded: failed }))).toMatchInlineSnapshot(
+      `"#0 claims more than was recorded"`,
+    );
   });
 
   test('refuses every other order of the steps', () => {

@@ -9,6 +9,7 @@ import { LiveCheck, type LiveOptions } from '../../../../src/checker/linearizabl
 import type { Alarm } from '../../../../src/checker/linearizable/live/stream.ts';
 import { encodeEvent } from '../../../../src/history/record/codec.ts';
 import { Recorder } from '../../../../src/history/record/recorder.ts';
+import { withLength } from '../../../checked-text.ts';
 import { FakeClock } from '../../../fake-clock.ts';
 import { testHeader } from '../../../history/build.ts';
 import { read, write, written } from '../operations.ts';
@@ -102,24 +103,26 @@ describe('the live check', () => {
     for (const event of eventsOf(written([{ f: 'increment', at: [0, 1] }]))) live.add(encodeEvent(event));
     await word;
     expect(alarms).toEqual([]);
-    expect(limits).toEqual([
-      'the live check is incomplete: the model register does not support the operation "increment"',
-    ]);
+    expect(withLength(limits, 1)).toMatchInlineSnapshot(`
+      [
+        "the live check is incomplete: the model register does not support the operation "increment"",
+      ]
+    `);
   });
 
-  test.each([
-    ['throws', 'the live check has stopped, and the run continues without it: state is not a function'],
-    ['exits', 'the live check has stopped, and the run continues without it: its thread ended unexpectedly'],
-    ['leaks', 'the live check has stopped, and the run continues without it: it needed more than 32 MB'],
-  ])('stops with a reason, and does not disturb the run, when its worker %s', async (model, sentence) => {
-    const { live, alarms, limits, word } = listen({ model, entry: faulty, memoryMb: 32 });
-    await using _ = live;
-    live.add(encodeEvent(stale[0]!));
-    await word;
-    live.add(encodeEvent(stale[1]!));
-    await sleep(systemClock(), 100);
-    expect([alarms, limits]).toEqual([[], [sentence]]);
-  });
+  test.each(['throws', 'exits', 'leaks'])(
+    'stops with a reason, and does not disturb the run, when its worker %s',
+    async model => {
+      const { live, alarms, limits, word } = listen({ model, entry: faulty, memoryMb: 32 });
+      await using _ = live;
+      live.add(encodeEvent(stale[0]!));
+      await word;
+      live.add(encodeEvent(stale[1]!));
+      await sleep(systemClock(), 100);
+      expect(alarms).toEqual([]);
+      expect(withLength(limits, 1)).toMatchSnapshot();
+    },
+  );
 
   test('is given up when its worker does not answer', async () => {
     let now = 0;
@@ -133,7 +136,11 @@ describe('the live check', () => {
       live.add(encodeEvent(stale[0]!));
       await Promise.resolve();
     }
-    expect(limits).toEqual(['the live check has stopped, and the run continues without it: it could not keep up']);
+    expect(withLength(limits, 1)).toMatchInlineSnapshot(`
+      [
+        "the live check has stopped, and the run continues without it: it could not keep up",
+      ]
+    `);
   });
 
   test('reports nothing once it is disposed', async () => {

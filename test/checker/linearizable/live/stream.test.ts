@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { LinearizabilityStream, type StreamOptions } from '../../../../src/checker/linearizable/live/stream.ts';
 import type { HistoryEvent } from '../../../../src/history/event.ts';
 import { modelByName } from '../../../../src/model/catalogue.ts';
+import { someText } from '../../../checked-text.ts';
 import { cas, read, refused, type Written, write, written } from '../operations.ts';
 import { eventsOf } from './events.ts';
 
@@ -234,15 +235,17 @@ describe('the check says what it does not know', () => {
   test('an operation that the model does not know stops the check with a reason', () => {
     const stream = new LinearizabilityStream(modelByName('register'));
     for (const event of eventsOf(written([{ f: 'increment', at: [0, 1] }, read(9, 2, 3)]))) stream.add(event);
-    expect([stream.check(), stream.stopped]).toEqual([
-      null,
-      'the model register does not support the operation "increment"',
-    ]);
+    expect(stream.check()).toBeNull();
+    expect(someText(stream.stopped)).toMatchInlineSnapshot(
+      `"the model register does not support the operation "increment""`,
+    );
   });
 
   test('so does an argument that the model cannot take', () => {
     const stream = new LinearizabilityStream(modelByName('cas-register'));
     for (const event of eventsOf(written([{ f: 'cas', input: 3, at: [0, 1] }]))) stream.add(event);
-    expect(stream.stopped).toBe('operation #0 (cas) is malformed: the value of a cas is [from, to]');
+    expect(someText(stream.stopped)).toMatchInlineSnapshot(
+      `"operation #0 (cas) is malformed: the value of a cas is [from, to]"`,
+    );
   });
 });

@@ -4,6 +4,7 @@ import type { MonitorVerdict } from '../../../../src/checker/linearizable/monito
 import { casRegisterMonitor } from '../../../../src/checker/linearizable/monitor/value/value.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { modelByName } from '../../../../src/model/catalogue.ts';
+import { withFields } from '../../../checked-text.ts';
 import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import { cas, judged, read, refused, type Written, write, written } from '../operations.ts';
 import {
@@ -24,7 +25,6 @@ function judge(...list: readonly Written[]): MonitorVerdict {
 }
 const valid = (...order: readonly number[]) => ({ validity: 'valid', order: Int32Array.from(order) });
 const invalid = (until: number, ...culprits: readonly number[]) => ({ validity: 'invalid', culprits, until });
-const inapplicable = (why: string) => ({ validity: 'inapplicable', why });
 
 describe('the monitor of a register with cas finds an order', () => {
   test('without any cas', () => {
@@ -112,18 +112,36 @@ describe('the monitor of a register with cas names as culprits', () => {
 
 describe('the monitor of a register with cas does not apply to', () => {
   test('a value that is read and written by two operations', () => {
-    const why = 'the value 2 is left by a cas, and comes from another operation as well';
-    expect(judge(write(1, 0, 1), write(2, 2, 3), cas(1, 2, 4, 5), read(2, 6, 7))).toEqual(inapplicable(why));
+    expect(
+      withFields(judge(write(1, 0, 1), write(2, 2, 3), cas(1, 2, 4, 5), read(2, 6, 7)), { validity: 'inapplicable' }),
+    ).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "the value 2 is left by a cas, and comes from another operation as well",
+      }
+    `);
   });
 
   test('null that is read and was written by a cas', () => {
-    const why = 'the value null is there at first, and left by a cas as well';
-    expect(judge(write(1, 0, 1), cas(1, null, 2, 3), read(null, 4, 5))).toEqual(inapplicable(why));
+    expect(
+      withFields(judge(write(1, 0, 1), cas(1, null, 2, 3), read(null, 4, 5)), { validity: 'inapplicable' }),
+    ).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "the value null is there at first, and left by a cas as well",
+      }
+    `);
   });
 
   test('a refused cas that fits only another order of the other operations', () => {
-    const why = 'a refused cas from 2 may need another order';
-    expect(judge(write(1, 0, 2), write(2, 1, 3), refused(2, 9, 4, 5))).toEqual(inapplicable(why));
+    expect(
+      withFields(judge(write(1, 0, 2), write(2, 1, 3), refused(2, 9, 4, 5)), { validity: 'inapplicable' }),
+    ).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "a refused cas from 2 may need another order",
+      }
+    `);
   });
 });
 

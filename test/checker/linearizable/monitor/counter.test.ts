@@ -8,6 +8,7 @@ import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import { counterMonitor } from '../../../../src/checker/linearizable/monitor/counter.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { counter } from '../../../../src/model/counter.ts';
+import { withFields } from '../../../checked-text.ts';
 import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { read, type Written, written } from '../operations.ts';
@@ -90,7 +91,6 @@ const add = (input: unknown, ...at: readonly [number, number?]): Written => ({ f
 const decrement = (...at: readonly [number, number?]): Written => ({ f: 'decrement', at });
 const valid = (...order: readonly number[]) => ({ validity: 'valid', order: Int32Array.from(order) });
 const invalid = (until: number) => ({ validity: 'invalid', culprits: null, until });
-const inapplicable = (why: string) => ({ validity: 'inapplicable', why });
 
 describe('the monitor judges', () => {
   test('an empty history', () => {
@@ -124,8 +124,25 @@ describe('the monitor judges', () => {
   });
 
   test('no changes in both directions, by different amounts or by huge ones', () => {
-    expect(said(add(1, 0, 1), decrement(2, 3))).toEqual(inapplicable('it changes by 1 and by -1'));
-    expect(said(add(2, 0, 1), add(3, 2, 3))).toEqual(inapplicable('it changes by 2 and by 3'));
-    expect(said(add(2 ** 52, 0, 1), add(2 ** 52, 2, 3))).toEqual(inapplicable(`it changes by ${2 ** 52}`));
+    expect(withFields(said(add(1, 0, 1), decrement(2, 3)), { validity: 'inapplicable' })).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "it changes by 1 and by -1",
+      }
+    `);
+    expect(withFields(said(add(2, 0, 1), add(3, 2, 3)), { validity: 'inapplicable' })).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "it changes by 2 and by 3",
+      }
+    `);
+    expect(
+      withFields(said(add(2 ** 52, 0, 1), add(2 ** 52, 2, 3)), { validity: 'inapplicable' }),
+    ).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "it changes by 4503599627370496",
+      }
+    `);
   });
 });

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { mutexMonitor } from '../../../../src/checker/linearizable/monitor/lock/lock.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { mutex } from '../../../../src/model/mutex.ts';
+import { withFields } from '../../../checked-text.ts';
 import { type Written, written } from '../operations.ts';
 import { lockTests } from './locks.ts';
 
@@ -37,13 +38,17 @@ describe('the monitor judges', () => {
   });
 
   test('no process that has two operations open, or goes on after an operation of unknown outcome', () => {
-    expect(said([acquire(1, 0, 2), release(1, 1, 3)])).toEqual({
-      validity: 'inapplicable',
-      why: 'process 1 had two operations open at the same time',
-    });
-    expect(said([acquire(1, 0), release(1, 1, 3)])).toEqual({
-      validity: 'inapplicable',
-      why: 'process 1 went on after an operation of unknown outcome',
-    });
+    expect(withFields(said([acquire(1, 0, 2), release(1, 1, 3)]), { validity: 'inapplicable' })).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "process 1 had two operations open at the same time",
+      }
+    `);
+    expect(withFields(said([acquire(1, 0), release(1, 1, 3)]), { validity: 'inapplicable' })).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "process 1 went on after an operation of unknown outcome",
+      }
+    `);
   });
 });

@@ -10,6 +10,7 @@ import { numberOrder } from '../../../../src/checker/linearizable/monitor/items/
 import { priorityQueueMonitor } from '../../../../src/checker/linearizable/monitor/items/priority-queue.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { priorityQueue } from '../../../../src/model/priority-queue.ts';
+import { someText } from '../../../checked-text.ts';
 import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { judged, type Written, written } from '../operations.ts';
@@ -159,7 +160,7 @@ describe('the model', () => {
     const after = (state: readonly unknown[], one: Written) => priorityQueue.step(state, written([one])[0]!);
     expect(priorityQueue.malformed?.(first!)).toBe(null);
     for (const input of [null, 'a', [], [1], [1, 2, 3], ['a', 1], { priority: 1 }, Number.NaN]) {
-      expect(priorityQueue.malformed?.(written([insert(input, 0, 1)])[0]!)).toMatch(/^the value of insert is a number/);
+      expect(someText(priorityQueue.malformed?.(written([insert(input, 0, 1)])[0]!))).toMatchSnapshot();
     }
     const full = [[1, 'a'], [1, 'b'], 1, 0.5].reduce<readonly unknown[]>(
       (state, v) => after(state, insert(v, 0, 1))[0]!,

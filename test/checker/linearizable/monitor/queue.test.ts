@@ -7,6 +7,7 @@ import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import { queueMonitor } from '../../../../src/checker/linearizable/monitor/queue/queue.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { queue } from '../../../../src/model/sequence.ts';
+import { withFields } from '../../../checked-text.ts';
 import { scaled } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
@@ -96,10 +97,12 @@ describe('the monitor judges', () => {
 
   test('no value that is enqueued twice and dequeued', () => {
     const list = [enqueue('a', 0, 1), enqueue('a', 2, 3), dequeue('a', 4, 5)];
-    expect(said(list)).toEqual({
-      validity: 'inapplicable',
-      why: 'the value "a" is inserted more than once, and comes out',
-    });
+    expect(withFields(said(list), { validity: 'inapplicable' })).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "the value "a" is inserted more than once, and comes out",
+      }
+    `);
   });
 
   test('repeated values that are never dequeued', () => {

@@ -5,6 +5,7 @@ import { registerMonitor } from '../../../../src/checker/linearizable/monitor/va
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { partsOf as keysApart } from '../../../../src/checker/parts/parts.ts';
 import { modelByName } from '../../../../src/model/catalogue.ts';
+import { withFields } from '../../../checked-text.ts';
 import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import { judged, read, type Written, write, written } from '../operations.ts';
 import {
@@ -25,7 +26,6 @@ function judge(...list: readonly Written[]): MonitorVerdict {
 }
 const valid = (...order: readonly number[]) => ({ validity: 'valid', order: Int32Array.from(order) });
 const invalid = (until: number, ...culprits: readonly number[]) => ({ validity: 'invalid', culprits, until });
-const inapplicable = (why: string) => ({ validity: 'inapplicable', why });
 
 describe('the monitor of a register finds an order', () => {
   test('for an empty history', () => {
@@ -88,13 +88,25 @@ describe('the monitor of a register names as culprits', () => {
 
 describe('the monitor of a register does not apply to', () => {
   test('a value that is read and was written twice', () => {
-    const why = 'the value "a" is written, and comes from another operation as well';
-    expect(judge(write('a', 0, 1), write('a', 2), read('a', 3, 4))).toEqual(inapplicable(why));
+    expect(
+      withFields(judge(write('a', 0, 1), write('a', 2), read('a', 3, 4)), { validity: 'inapplicable' }),
+    ).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "the value "a" is written, and comes from another operation as well",
+      }
+    `);
   });
 
   test('null that is read and was written', () => {
-    const why = 'the value null is there at first, and written as well';
-    expect(judge(write(1, 0, 1), write(null, 2, 3), read(null, 4, 5))).toEqual(inapplicable(why));
+    expect(
+      withFields(judge(write(1, 0, 1), write(null, 2, 3), read(null, 4, 5)), { validity: 'inapplicable' }),
+    ).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "the value null is there at first, and written as well",
+      }
+    `);
   });
 });
 

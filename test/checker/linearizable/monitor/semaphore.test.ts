@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { semaphoreMonitor } from '../../../../src/checker/linearizable/monitor/lock/lock.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { semaphore } from '../../../../src/model/semaphore.ts';
+import { withFields } from '../../../checked-text.ts';
 import { type Written, written } from '../operations.ts';
 import { lockTests } from './locks.ts';
 
@@ -53,10 +54,14 @@ describe('the monitor judges', () => {
   });
 
   test('no completed acquires that disagree on the number of permits', () => {
-    expect(said([acquire(1, 2, 0, 1), acquire(2, 3, 2, 3)])).toEqual({
-      validity: 'inapplicable',
-      why: 'acquires disagree on the number of permits',
-    });
+    expect(
+      withFields(said([acquire(1, 2, 0, 1), acquire(2, 3, 2, 3)]), { validity: 'inapplicable' }),
+    ).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "acquires disagree on the number of permits",
+      }
+    `);
     const order = Int32Array.from([0]);
     expect(said([acquire(1, 2, 0, 1), acquire(2, 3, 2)])).toEqual({ validity: 'valid', order });
   });

@@ -8,6 +8,7 @@ import { orderFault } from '../../../../src/checker/counterexample/replay.ts';
 import { setMonitor } from '../../../../src/checker/linearizable/monitor/set/set.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { set } from '../../../../src/model/set.ts';
+import { withFields } from '../../../checked-text.ts';
 import { fuzzRuns, scaled } from '../../../fuzz-runs.ts';
 import type { Kind, Tape } from '../histories.ts';
 import { read, type Written, written } from '../operations.ts';
@@ -177,8 +178,14 @@ describe('the monitor judges a set that is never read as a whole', () => {
   });
 
   test('no reads of the whole set together with removals', () => {
-    const why = 'elements are removed, and the whole set is read';
-    expect(said(add(1, 0, 1), remove(1, 2, 3), read([], 4, 5))).toEqual({ validity: 'inapplicable', why });
+    expect(
+      withFields(said(add(1, 0, 1), remove(1, 2, 3), read([], 4, 5)), { validity: 'inapplicable' }),
+    ).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "elements are removed, and the whole set is read",
+      }
+    `);
   });
 });
 

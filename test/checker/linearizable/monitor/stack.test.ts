@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { stackMonitor } from '../../../../src/checker/linearizable/monitor/items/stack.ts';
 import { subhistoryOf } from '../../../../src/checker/parts/cut.ts';
 import { stack } from '../../../../src/model/sequence.ts';
+import { withFields } from '../../../checked-text.ts';
 import { scaled } from '../../../fuzz-runs.ts';
 import { type Kind, kindOf, type Tape } from '../histories.ts';
 import { type Written, written } from '../operations.ts';
@@ -106,10 +107,14 @@ describe('the monitor judges a stack with', () => {
 
   test('no verdict if a value was pushed twice and popped', () => {
     expect(verdictOn([push(1, 0, 1), push(1, 2, 3)])).toEqual({ validity: 'valid', order: [0, 1] });
-    expect(verdictOn([push(1, 0, 1), push(1, 2, 3), pop(1, 4, 5)])).toEqual({
-      validity: 'inapplicable',
-      why: 'the value 1 is inserted more than once, and comes out',
-    });
+    expect(
+      withFields(verdictOn([push(1, 0, 1), push(1, 2, 3), pop(1, 4, 5)]), { validity: 'inapplicable' }),
+    ).toMatchInlineSnapshot(`
+      {
+        "validity": "inapplicable",
+        "why": "the value 1 is inserted more than once, and comes out",
+      }
+    `);
   });
 });
 

@@ -6,6 +6,7 @@ import { systemClock } from '../../../../src/base/time.ts';
 import { defaultBudget } from '../../../../src/checker/checker.ts';
 import { includes, levels } from '../../../../src/checker/transactions/levels.ts';
 import { judgeRegisters } from '../../../../src/checker/transactions/registers/judge-registers.ts';
+import { textsIn } from '../../../checked-text.ts';
 import { fuzzRuns } from '../../../fuzz-runs.ts';
 import { registerCases } from '../cases/registers.ts';
 import { recorded, told } from '../small.ts';
@@ -44,10 +45,18 @@ test('a greater budget is advised only when the time was over', () => {
     judgeRegisters(transactions, { budget: { ...defaultBudget, timeMs }, clock: systemClock() }).levels[
       'snapshot-isolation'
     ];
-  expect(within(Infinity)).toEqual({
-    validity: 'unknown',
-    detail:
-      'no order was found that explains 4 transactions, and no contradiction either: the search does not try every order; let more transactions read a key before they write it, or use fewer clients',
-  });
-  expect(within(0)).toMatchObject({ detail: expect.stringContaining('the time budget ran out; raise it') });
+  const result = within(Infinity);
+  expect(result).toEqual({ validity: 'unknown', detail: expect.any(String) });
+  expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+    [
+      "no order was found that explains 4 transactions, and no contradiction either: the search does not try every order; let more transactions read a key before they write it, or use fewer clients",
+    ]
+  `);
+  const actual = within(0);
+  expect(actual).toMatchObject({ validity: 'unknown' });
+  expect(textsIn(actual, 'detail')).toMatchInlineSnapshot(`
+    [
+      "no order was found that explains 4 transactions, and no contradiction either: the time budget ran out; raise it, let more transactions read a key before they write it, or use fewer clients",
+    ]
+  `);
 });
