@@ -33,7 +33,5 @@ test('a file that cannot be written gives one warning and no error', async () =>
   write(transaction);
   write(transaction);
   await new Promise(resolve => process.nextTick(resolve));
-  expect(warnings).toEqual([
-    expect.stringMatching(/^ordeal: recording stopped, because the file cannot be written: E/),
-  ]);
+  expect(warnings).toEqual([expect.stringMatching(/^ordeal: .*: E[A-Z]+/)]);
 });

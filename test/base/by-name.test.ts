@@ -1,18 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { byName, nearest } from '../../src/base/by-name.ts';
+import { messageAndHint, thrownWith } from '../checked-text.ts';
 
 test('an unknown name is refused, with the nearest known name or all of them as the hint', () => {
   const stores = [{ name: 'etcd' }, { name: 'redis' }];
   expect(byName(stores, { kind: 'store', name: 'etcd' })).toBe(stores[0]);
-  expect(() => byName(stores, { kind: 'store', name: 'redsi', more: 'ordeal list stores' })).toThrow(
-    expect.objectContaining({
-      code: 'UNKNOWN_STORE',
-      message: 'there is no store "redsi"',
-      hint: 'did you mean "redis"? (ordeal list stores)',
-    }),
-  );
+  expect(
+    messageAndHint(
+      thrownWith(() => byName(stores, { kind: 'store', name: 'redsi', more: 'ordeal list stores' }), {
+        code: 'UNKNOWN_STORE',
+      }),
+    ),
+  ).toMatchInlineSnapshot(`"there is no store "redsi" (did you mean "redis"? (ordeal list stores))"`);
   expect(() => byName(stores, { kind: 'store', name: 'zookeeper' })).toThrow(
-    expect.objectContaining({ hint: 'one of etcd, redis' }),
+    expect.objectContaining({ hint: expect.stringMatching(/ etcd, redis$/) }),
   );
 });
 

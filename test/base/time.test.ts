@@ -12,7 +12,9 @@ describe('a task with a deadline', () => {
   test('is given up at its deadline', async () => {
     const clock = new FakeClock();
     const given = withDeadline({ clock, deadlineMs: 500, what: 'n1' }, forever);
-    await expect(clock.run(given)).rejects.toThrow('n1: no response within 500 ms');
+    await expect(clock.run(given)).rejects.toThrowErrorMatchingInlineSnapshot(
+      `[DeadlineError: n1: no response within 500 ms]`,
+    );
     expect(clock.now()).toBe(500e6);
   });
 

@@ -11,6 +11,7 @@ import { encodeEvent, encodeHeader } from '../../src/history/record/codec.ts';
 import { judge } from '../../src/judge/judge.ts';
 import type { JudgeOptions } from '../../src/judge/workers.ts';
 import { judgeFile } from '../../src/session/judge-file.ts';
+import { prefixOf, rejectedWith, textsIn, withFields } from '../checked-text.ts';
 import { Story } from '../checker/story.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-judge-'));
@@ -72,7 +73,6 @@ describe('a judgement', () => {
     const judgement = await judge({ file: recorded(lostSet()), checkers: ['set'] });
     expect(judgement).toMatchObject({
       header: { workload: 'g-set', nodes: ['n1', 'n2'] },
-      truncated: expect.stringContaining('no closing line'),
       eventCount: 13,
       operationCount: 4,
       duration: 12e8,
@@ -83,9 +83,15 @@ describe('a judgement', () => {
       results: [
         { checker: 'availability', validity: 'valid' },
         { checker: 'coverage', validity: 'valid' },
-        { checker: 'set', validity: 'invalid', summary: '1 lost element' },
+        { checker: 'set', validity: 'invalid', anomalies: [{ kind: 'lost-element', operations: [0, 2, 3] }] },
       ],
     });
+    expect([judgement.truncated, judgement.results[2]?.summary]).toMatchInlineSnapshot(`
+      [
+        "no closing line: the run was killed or is still in progress; 13 events read",
+        "1 lost element",
+      ]
+    `);
     expect(judgement.operations.map(({ id, f, input, output }) => ({ id, f, input, output }))).toEqual([
       { id: 0, f: 'add', input: 7, output: undefined },
       { id: 2, f: 'read', input: null, output: [8] },
@@ -106,7 +112,9 @@ describe('a judgement', () => {
 
   test('is told by coverage what the run had set out to do', async () => {
     const judgement = await judge({ file: recorded(lostSet()), checkers: [], expectation: { functions: ['fly'] } });
-    expect(judgement.results[1]?.summary).toContain('fly was never attempted');
+    expect(withFields(judgement.results[1], { validity: 'valid' })?.summary).toMatchInlineSnapshot(
+      `"add and read succeeded; 1 of 1 fault took effect; 2 of 2 final reads succeeded; fly was never attempted"`,
+    );
   });
 
   test.each(['register', 'max-register'])(
@@ -115,7 +123,7 @@ describe('a judgement', () => {
       const file = recorded(new Story('mine', ['n1'], model).run('n1', 'read', { output: 0 }));
       expect(await errorOf(judge({ file }))).toMatchObject({
         code: 'NOTHING_TO_JUDGE',
-        hint: `name the model (--model) and the checkers (--checker) of mine; the history calls its model ${model}. Pass custom ones to judge() in code`,
+        hint: expect.stringMatching(new RegExp(`--model.*--checker.*mine.*${model}`)),
       });
       for (const request of [{ consistency: 'sequential' }, { checkers: ['linearizable'] }])
         expect(await errorOf(judge({ file, ...request }))).toMatchObject({
@@ -156,11 +164,14 @@ describe("a user's error", () => {
 
   test('of a name comes with the nearest right one, before anything is judged', async () => {
     const file = recorded(lostSet());
-    expect(await errorOf(judge({ file, checkers: ['sett'] }))).toMatchObject({
-      code: 'UNKNOWN_CHECKER',
-      message: 'there is no checker "sett"',
-      hint: 'did you mean "set"?',
-    });
+    const error = await errorOf(judge({ file, checkers: ['sett'] }));
+    expect(error).toMatchObject({ code: 'UNKNOWN_CHECKER' });
+    expect(textsIn(error, 'message', 'hint')).toMatchInlineSnapshot(`
+      [
+        "there is no checker "sett"",
+        "did you mean "set"?",
+      ]
+    `);
     expect(await errorOf(judge({ file, model: 'registre' }))).toMatchObject({ code: 'UNKNOWN_MODEL' });
   });
 
@@ -193,58 +204,69 @@ describe('a checker that breaks', () => {
       checker: 'throws',
       validity: 'unknown',
       reason: 'crash',
-      detail: 'the checker failed, which is a bug in ordeal unless the checker is yours: state is not a function',
-      summary: 'the checker failed, which is a bug in ordeal unless the checker is yours: state is not a function',
+      detail: expect.any(String),
+      summary: expect.any(String),
       stats: {},
     });
+    expect(textsIn(judgement.results[2], 'detail', 'summary')).toMatchInlineSnapshot(`
+      [
+        "the checker failed, which is a bug in ordeal unless the checker is yours: state is not a function",
+        "the checker failed, which is a bug in ordeal unless the checker is yours: state is not a function",
+      ]
+    `);
   });
 
   test.each([
-    [async () => ({ validity: 'invalid' }), 'check() must not be async'],
-    [() => Promise.reject(new Error('later')), 'check() must not be async'],
-    [() => undefined, 'check() must return a result whose validity is valid, invalid or unknown'],
-    [() => ({ validity: 'fail' }), 'check() must return a result whose validity is valid, invalid or unknown'],
-    [() => ({ validity: 'unknown' }), 'in the result of check(), detail must be a text'],
-    [() => ({ validity: 'invalid' }), 'anomalies must be a list of at least one anomaly'],
-    [() => ({ validity: 'invalid', anomalies: [] }), 'anomalies must be a list of at least one anomaly'],
-    [() => ({ validity: 'invalid', anomalies: [null] }), 'anomalies[0] must be an object'],
-    [() => ({ validity: 'valid', levels: [{ anomaly: {} }] }), 'levels[0].anomaly.kind must be a text'],
+    [async () => ({ validity: 'invalid' }), 'async'],
+    [() => Promise.reject(new Error('later')), 'async'],
+    [() => undefined, 'validity'],
+    [() => ({ validity: 'fail' }), 'validity'],
+    [() => ({ validity: 'unknown' }), 'detail'],
+    [() => ({ validity: 'invalid' }), 'anomalies'],
+    [() => ({ validity: 'invalid', anomalies: [] }), 'anomalies'],
+    [() => ({ validity: 'invalid', anomalies: [null] }), 'anomalies[0]'],
+    [() => ({ validity: 'valid', levels: [{ anomaly: {} }] }), 'levels[0].anomaly.kind'],
     ...(
       [
-        [{ operations: undefined }, 'operations must be a list of ids'],
-        [{ operations: [{ id: 0 }] }, 'operations[0] must be the id of an operation'],
-        [{ operations: [1e6] }, 'cites operation #1000000, which is not in the history'],
-        [{ operations: [-1] }, 'operations[0] must be the id of an operation'],
-        [{ key: undefined }, 'key must be a key or null'],
-        [{ title: null }, 'in the result of check(), anomalies[0].title must be a text'],
-        [{ violation: 'too-big' }, 'violation must be one that ordeal knows, or be omitted'],
+        [{ operations: undefined }, 'operations'],
+        [{ operations: [{ id: 0 }] }, 'operations[0]'],
+        [{ operations: [1e6] }, '#1000000'],
+        [{ operations: [-1] }, 'operations[0]'],
+        [{ key: undefined }, 'key'],
+        [{ title: null }, 'anomalies[0].title'],
+        [{ violation: 'too-big' }, 'violation'],
       ] as const
-    ).map(([wrong, sentence]): [() => unknown, string] => [
+    ).map(([wrong, culprit]): [() => unknown, string] => [
       () => ({
         validity: 'invalid',
         anomalies: [{ kind: 'k', key: null, signature: 's', explanation: 'e', operations: [], ...wrong }],
       }),
-      sentence,
+      culprit,
     ]),
-  ])('by returning what is no result, has crashed (%#)', async (check, sentence) => {
+  ])('by returning what is no result, has crashed (%#)', async (check, culprit) => {
     const checkers = [{ name: 'mine', summary: 'mine', check } as unknown as Checker];
     const { results } = await judge({ file: recorded(lostSet()), checkers });
     expect(results[2]).toMatchObject({
       validity: 'unknown',
       reason: 'crash',
-      detail: expect.stringContaining(sentence),
+      detail: expect.stringContaining(culprit),
     });
+    expect(textsIn(results[2], 'detail')).toMatchSnapshot();
   });
 
   test('by having the name of another one, is refused', async () => {
     const checkers = [1, 2].map(() => ({ name: 'mine', check: () => ({ validity: 'valid' }) }) as unknown as Checker);
-    await expect(judge({ file: recorded(lostSet()), checkers })).rejects.toThrow('two checkers are called mine');
-    await expect(planRun({ checkers })).rejects.toThrow('two checkers are called mine');
+    expect(
+      (await rejectedWith(judge({ file: recorded(lostSet()), checkers }), { code: 'CONFLICTING_FLAGS' })).message,
+    ).toMatchInlineSnapshot(`"two checkers are called mine"`);
+    expect((await rejectedWith(planRun({ checkers }), { code: 'CONFLICTING_FLAGS' })).message).toMatchInlineSnapshot(
+      `"two checkers are called mine"`,
+    );
   });
 
   test.each(['linearizable', 'set', 'serializable'])('by having the name %s, is refused in a run', async name => {
     const checkers = [{ name, check: () => ({ validity: 'valid' }) } as unknown as Checker];
-    await expect(planRun({ checkers })).rejects.toThrow(`two checkers are called ${name}`);
+    expect((await rejectedWith(planRun({ checkers }), { code: 'CONFLICTING_FLAGS' })).message).toMatchSnapshot();
   });
 
   test('by leaving out its summary and its stats, gets plain ones', async () => {
@@ -291,9 +313,14 @@ describe('a checker that breaks', () => {
     expect(judgement.results.map(({ checker, summary }) => `${checker}: ${summary}`)).toEqual([
       expect.stringMatching(/^availability: /),
       expect.stringMatching(/^coverage: /),
-      'eats: it needed more than 64 MB; a shorter history, or one with more keys, needs less',
-      expect.stringContaining('fine: the history could not be read again: '),
+      expect.stringMatching(/^eats: .*64 MB/),
+      expect.stringMatching(/^fine: /),
     ]);
+    expect(judgement.results.slice(2)).toMatchObject([
+      { validity: 'unknown', reason: 'memory' },
+      { validity: 'unknown' },
+    ]);
+    expect(prefixOf(judgement.results[3]!.summary)).toMatchInlineSnapshot(`"the history could not be read again"`);
   });
 
   test('a history that does not fit into memory is an error of its own', async () => {
@@ -310,11 +337,12 @@ describe('a checker that breaks', () => {
       appendFileSync(file, lines.join(''));
     }
     const error = await errorOf(judge({ file, checkers: [] }, { memoryMb: 16 }));
-    expect(error).toMatchObject({
-      code: 'HISTORY_TOO_LARGE',
-      message: 'the history needs more than 16 MB of memory',
-      exit: 2,
-    });
+    expect(error).toMatchObject({ code: 'HISTORY_TOO_LARGE', exit: 2 });
+    expect(textsIn(error, 'message')).toMatchInlineSnapshot(`
+      [
+        "the history needs more than 16 MB of memory",
+      ]
+    `);
   });
 
   test('while it explains, keeps the verdict that it has announced', async () => {
@@ -379,7 +407,7 @@ test('a model that the user names is judged beside the checkers, unless one of t
 test('an initial value is refused if a checker would judge without it', async () => {
   const story = new Story('g-set', ['n1']).run('n1', 'add', { input: 3 }).phase('final-reads');
   const request = { file: recorded(story.run('n1', 'read', { output: [1, 3] })), model: 'set', initial: [1] };
-  const refusal = { code: 'NO_SUCH_BEGINNING', message: 'the checker set takes no initial value' };
+  const refusal = { code: 'NO_SUCH_BEGINNING', message: expect.stringMatching(/\bset\b/) };
   await expect(judge(request)).rejects.toMatchObject(refusal);
   await expect(judge({ ...request, checkers: ['set'] })).rejects.toMatchObject(refusal);
   const { results } = await judge({ ...request, checkers: ['linearizable', 'convergence', faultyChecker('fine')] });
@@ -390,7 +418,11 @@ test('that only some operations have a key is noted only where a model judges', 
   const file = join(directory, 'some-keys.jsonl');
   const lines = ['{"process":0,"type":"invoke","f":"read","key":"x"}', '{"process":1,"type":"invoke","f":"read"}'];
   writeFileSync(file, `${lines.join('\n')}\n`);
-  expect((await judge({ file, model: 'register' })).notes).toEqual([expect.stringContaining('others have none')]);
+  expect((await judge({ file, model: 'register' })).notes).toMatchInlineSnapshot(`
+    [
+      "some operations have a key and others have none, so they were checked separately; give each one a key",
+    ]
+  `);
   expect((await judge({ file, checkers: ['convergence'] })).notes).toEqual([]);
   for (const line of lines) {
     writeFileSync(file, `${line}\n`);

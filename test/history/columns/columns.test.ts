@@ -8,6 +8,7 @@ import type { HistoryEvent } from '../../../src/history/event.ts';
 import { Interner } from '../../../src/history/json/intern.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { eventsOf } from '../../../src/history/write/events.ts';
+import { textAfter, thrownWith } from '../../checked-text.ts';
 import { anyDrafts, anyValue } from '../arbitrary.ts';
 import { HistoryBuilder, history, testHeader } from '../build.ts';
 import { runs } from '../files.ts';
@@ -174,22 +175,25 @@ describe('values', () => {
 
 describe('events that break the rules', () => {
   test('are refused with the index of the first event that is wrong', () => {
-    const broken: readonly [string, () => unknown][] = [
-      ['event 0: process 1 completes, but has no open invocation', () => history('p1 ok')],
-      [
-        'event 1: process 1 invokes while its operation #0 is still open',
-        () => history('p1 invoke read\np1 invoke read'),
-      ],
-      [
-        'event 2: process 1 is used again after one of its operations ended "info"',
-        () => history('p1 invoke read\np1 info\np1 invoke read'),
-      ],
-      ['event 1: time goes back from 5000000 to 4000000', () => history('5ms p1 invoke read\n4ms p1 ok')],
-      ['event 0: value[0] is undefined', () => new HistoryBuilder().invoke(0, 'write', null, [undefined]).history()],
+    const broken: readonly [number, () => unknown][] = [
+      [0, () => history('p1 ok')],
+      [1, () => history('p1 invoke read\np1 invoke read')],
+      [2, () => history('p1 invoke read\np1 info\np1 invoke read')],
+      [1, () => history('5ms p1 invoke read\n4ms p1 ok')],
+      [0, () => new HistoryBuilder().invoke(0, 'write', null, [undefined]).history()],
     ];
-    for (const [message, make] of broken) {
-      expect(make).toThrow(expect.objectContaining({ code: 'MALFORMED_HISTORY', message }));
-    }
+    const messages = broken.map(([index, make]) =>
+      textAfter(`event ${index}`, thrownWith(make, { code: 'MALFORMED_HISTORY' }).message),
+    );
+    expect(messages).toMatchInlineSnapshot(`
+      [
+        "process 1 completes, but has no open invocation",
+        "process 1 invokes while its operation #0 is still open",
+        "process 1 is used again after one of its operations ended "info"",
+        "time goes back from 5000000 to 4000000",
+        "value[0] is undefined",
+      ]
+    `);
   });
 
   test('but have gaps in their indexes are accepted, and keep the indexes', () => {

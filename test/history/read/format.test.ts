@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { OrdealError } from '../../../src/base/errors.ts';
 import { formatByName, guessFormat } from '../../../src/history/read/format.ts';
+import { textAfter, textsIn } from '../../checked-text.ts';
 import { linesOf, readText } from '../files.ts';
 
 describe('the format of a file', () => {
@@ -29,16 +30,21 @@ describe('the format of a file', () => {
 
   test('that is not recognised is refused with a list of all formats', () => {
     const error = refusedWith(() => readText('hello\nworld\n', { header: 'optional' }));
-    expect(`${error.code}: ${error.message}`).toBe('UNKNOWN_FORMAT: the format of the history could not be detected');
-    expect(error.hint).toMatch(/^it is none of these: jsonl \(.*\); edn \(.*\); jepsen-log \(.*\).*--format/);
+    expect(textAfter('UNKNOWN_FORMAT', `${error.code}: ${error.message}`)).toMatchInlineSnapshot(
+      `"the format of the history could not be detected"`,
+    );
+    expect(error.hint).toMatch(/ jsonl \(.*\); edn \(.*\); jepsen-log \(.*\).*--format/);
   });
 
   test('can be named, and an unknown name is refused with the nearest one', () => {
     expect(formatByName('edn')).toBe('edn');
-    expect(refusedWith(() => formatByName('jepsenlog'))).toMatchObject({
-      code: 'UNKNOWN_FORMAT',
-      hint: 'did you mean "jepsen-log"?',
-    });
+    const error = refusedWith(() => formatByName('jepsenlog'));
+    expect(error).toMatchObject({ code: 'UNKNOWN_FORMAT' });
+    expect(textsIn(error, 'hint')).toMatchInlineSnapshot(`
+      [
+        "did you mean "jepsen-log"?",
+      ]
+    `);
   });
 
   test('of the tests of Porcupine is EDN with keys', () => {

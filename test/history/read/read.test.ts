@@ -9,6 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { OrdealError } from '../../../src/base/errors.ts';
 import { readHistory } from '../../../src/history/read/read.ts';
 import { encodeEvent, encodeTrailer } from '../../../src/history/record/codec.ts';
+import { prefixOf, someText, textAfter, textsIn, thrownWith } from '../../checked-text.ts';
 import { byteStep } from '../../fuzz-runs.ts';
 import { anyDrafts } from '../arbitrary.ts';
 import { events } from '../build.ts';
@@ -78,8 +79,8 @@ describe('a complete file', () => {
   test('with the line ends of Windows is read, but reported as changed', () => {
     const history = readText(file(small).replaceAll('\n', '\r\n'));
     expect(linesOf(history)).toEqual(small);
-    expect(history.truncated).toBe(
-      'the digest in the closing line is wrong: the file was changed after it was recorded; 10 events read',
+    expect(someText(history.truncated)).toMatchInlineSnapshot(
+      `"the digest in the closing line is wrong: the file was changed after it was recorded; 10 events read"`,
     );
   });
 
@@ -131,23 +132,31 @@ describe('a complete file', () => {
 describe('a file that was cut', () => {
   test('at any byte is read up to there, and reported as truncated', () => {
     const whole = Buffer.from(file(small));
+    const [empty, inHeader] = [0, 9].map(length => textAfter('history:1:1', refusal(whole.subarray(0, length))));
+    const reason = (count: number, rest: string): string =>
+      someText(readText([headerLine, ...small.slice(0, count), rest].join('\n')).truncated);
+    expect([empty, inHeader, reason(1, ''), reason(2, ''), reason(2, '{')]).toMatchInlineSnapshot(`
+      [
+        "the file is empty",
+        "the first line is truncated (the run was killed before it began, or the file is not a history)",
+        "no closing line: the run was killed or is still in progress; 1 event read",
+        "no closing line: the run was killed or is still in progress; 2 events read",
+        "no closing line: the run was killed or is still in progress; 2 events read, the last line is truncated and was skipped",
+      ]
+    `);
     for (let length = 0; length < whole.length - 1; length += byteStep) {
       const cut = whole.subarray(0, length);
-      if (length === 0) expect(refusal(cut)).toBe('history:1:1: the file is empty');
+      if (length === 0) expect(refusal(cut)).toBe(`history:1:1: ${empty}`);
       else if (length < headerLine.length) {
-        const hint = 'the run was killed before it began, or the file is not a history';
-        expect(refusal(cut)).toBe(`history:1:1: the first line is truncated (${hint})`);
+        expect(refusal(cut)).toBe(`history:1:1: ${inHeader}`);
       } else {
         const history = readText(cut);
         // A line is complete as soon as it has its last brace.
         const ends = cut.toString().split('\n').slice(1);
         const count = ends.filter(line => small.includes(line)).length;
         const rest = ends.at(-1) === '' || small.includes(ends.at(-1) ?? '') || length === headerLine.length;
-        expect(history.truncated).toBe(
-          `no closing line: the run was killed or is still in progress; ${count} ${count === 1 ? 'event' : 'events'} read${
-            rest ? '' : ', the last line is truncated and was skipped'
-          }`,
-        );
+        expect(history.truncated).toBe(reason(count, rest ? '' : '{'));
+        expect(history.truncated).toContain(` ${count} `);
         expect(linesOf(history)).toEqual(small.slice(0, count));
       }
     }
@@ -155,9 +164,7 @@ describe('a file that was cut', () => {
 
   test('after it was compressed is damaged, even if only its checksum is missing', () => {
     for (const missing of [4, 40]) {
-      expect(refusal(gzipSync(file(small)).subarray(0, -missing))).toBe(
-        'history: the compressed file is corrupt: unexpected end of file (copy it again, or check what is left of it: gunzip --stdout FILE | ordeal check -)',
-      );
+      expect(textAfter('history', refusal(gzipSync(file(small)).subarray(0, -missing)))).toMatchSnapshot();
     }
   });
 
@@ -186,8 +193,8 @@ describe('a file that was changed', () => {
   test('is reported when lines are missing at the end', () => {
     const lines = file(small).split('\n');
     lines.splice(-3, 1);
-    expect(readText(lines.join('\n')).truncated).toBe(
-      'the closing line counts 10 events: the file was changed after it was recorded; 9 events read',
+    expect(someText(readText(lines.join('\n')).truncated)).toMatchInlineSnapshot(
+      `"the closing line counts 10 events: the file was changed after it was recorded; 9 events read"`,
     );
   });
 
@@ -221,170 +228,202 @@ describe('a malformed file is refused with its place', () => {
   }
 
   test('when it is not JSON', () => {
-    expect(second('{"index":1,"time":5,"type" "phase","name":"main"}')).toBe(
-      ':28: not JSON: expected ":", but found "\\""',
+    expect(textAfter(':28', second('{"index":1,"time":5,"type" "phase","name":"main"}'))).toMatchInlineSnapshot(
+      `"not JSON: expected ":", but found "\\"""`,
     );
-    expect(second('{"index":1,"time":5,"type":"phase","name":"main"')).toBe(
-      ':49: not JSON: expected "," or "}", but the line ends',
+    expect(textAfter(':49', second('{"index":1,"time":5,"type":"phase","name":"main"'))).toMatchInlineSnapshot(
+      `"not JSON: expected "," or "}", but the line ends"`,
     );
-    expect(second('[1]')).toBe(':1: the line is not a JSON object');
-    expect(second('')).toBe(':1: a line is blank (only the end of the file may have blank lines)');
-    expect(refusal(Buffer.from(`${headerLine}\n${phaseLine(0)}\n{"x":"\xe9"}\n${phaseLine(1)}\n`, 'latin1'))).toBe(
-      'history:3:7: the text is not UTF-8',
+    expect(textAfter(':1', second('[1]'))).toMatchInlineSnapshot(`"the line is not a JSON object"`);
+    expect(textAfter(':1', second(''))).toMatchInlineSnapshot(
+      `"a line is blank (only the end of the file may have blank lines)"`,
     );
+    expect(
+      textAfter(
+        'history:3:7',
+        refusal(Buffer.from(`${headerLine}\n${phaseLine(0)}\n{"x":"\xe9"}\n${phaseLine(1)}\n`, 'latin1')),
+      ),
+    ).toMatchInlineSnapshot(`"the text is not UTF-8"`);
   });
 
   test('when a member is unknown, duplicate or missing', () => {
-    expect(second('{"index":1,"time":5,"process":3,"type":"ok","valeu":5}')).toBe(
-      ':53 (key valeu): unknown field "valeu" (did you mean "value"?)',
+    expect(
+      textAfter(':53 (key valeu)', second('{"index":1,"time":5,"process":3,"type":"ok","valeu":5}')),
+    ).toMatchInlineSnapshot(`"unknown field "valeu" (did you mean "value"?)"`);
+    expect(
+      textAfter(':54 (key colour)', second('{"index":1,"time":5,"process":3,"type":"ok","colour":5}')),
+    ).toMatchInlineSnapshot(
+      `"unknown field "colour" (one of index, time, process, type, f, key, value, node, error, errorCode)"`,
     );
-    expect(second('{"index":1,"time":5,"process":3,"type":"ok","colour":5}')).toBe(
-      ':54 (key colour): unknown field "colour" (one of index, time, process, type, f, key, value, node, error, errorCode)',
+    expect(
+      textAfter(':55', second('{"index":1,"time":5,"process":3,"type":"ok","value":5,"value":6}')),
+    ).toMatchInlineSnapshot(`"duplicate field "value""`);
+    expect(textAfter(':1 (key process)', second('{"index":1,"time":5,"type":"ok"}'))).toMatchInlineSnapshot(
+      `""process" is missing"`,
     );
-    expect(second('{"index":1,"time":5,"process":3,"type":"ok","value":5,"value":6}')).toBe(
-      ':55: duplicate field "value"',
+    expect(textAfter(':1 (key f)', second('{"index":1,"time":5,"process":4,"type":"invoke"}'))).toMatchInlineSnapshot(
+      `""f" is missing"`,
     );
-    expect(second('{"index":1,"time":5,"type":"ok"}')).toBe(':1 (key process): "process" is missing');
-    expect(second('{"index":1,"time":5,"process":4,"type":"invoke"}')).toBe(':1 (key f): "f" is missing');
-    expect(second('{"index":1,"time":5,"process":4,"typ":"ok"}')).toBe(
-      ':39 (key type): "type" is missing (is "typ" a typo?)',
+    expect(textAfter(':39 (key type)', second('{"index":1,"time":5,"process":4,"typ":"ok"}'))).toMatchInlineSnapshot(
+      `""type" is missing (is "typ" a typo?)"`,
     );
-    expect(second('{"index":1,"time":5,"type":"fault","phase":"begin","fault":{"id":1}}')).toBe(
-      ':60 (key fault.kind): "kind" is missing',
-    );
+    expect(
+      textAfter(':60 (key fault.kind)', second('{"index":1,"time":5,"type":"fault","phase":"begin","fault":{"id":1}}')),
+    ).toMatchInlineSnapshot(`""kind" is missing"`);
   });
 
   test('when a member has the wrong type', () => {
     const cases: readonly [string, string][] = [
-      ['{"index":"1","time":5,"process":4,"type":"ok"}', ':10 (key index): "index" must be an integer from 0'],
-      [
-        '{"index":1,"time":-1,"process":4,"type":"ok"}',
-        ':19 (key time): "time" must be a number of nanoseconds from 0',
-      ],
-      [
-        '{"index":1,"time":5,"process":-1,"type":"ok"}',
-        ':31 (key process): "process" must be an integer from 0 to 2147483647',
-      ],
-      [
-        '{"index":1,"time":5,"process":3,"type":"okk"}',
-        ':40 (key type): "type" is "okk", which is unknown (did you mean "ok"?)',
-      ],
-      [
-        '{"index":1,"time":5,"process":3,"type":7}',
-        ':40 (key type): "type" must be one of invoke, ok, fail, info, fault, replica, role, phase, liveness',
-      ],
-      [
-        '{"index":1,"time":5,"process":4,"type":"invoke","f":"read","key":[1]}',
-        ':66 (key key): "key" must be a string, a number or null',
-      ],
-      ['{"index":1,"time":5,"process":4,"type":"invoke","f":null}', ':53 (key f): "f" must be a string'],
-      ['{"index":1,"time":5,"process":4,"type":"invoke","f":"r","node":1}', ':64 (key node): "node" must be a string'],
-      ['{"index":1,"time":5,"process":3,"type":"ok","error":{}}', ':53 (key error): "error" must be a string'],
-      [
-        '{"index":1,"time":5,"type":"phase","name":"heel"}',
-        ':43 (key name): "name" is "heel", which is unknown (did you mean "heal"?)',
-      ],
-      ['{"index":1,"time":5,"type":"replica","node":"n1","state":[]}', ':58 (key state): "state" must be an object'],
+      ['{"index":"1","time":5,"process":4,"type":"ok"}', ':10 (key index)'],
+      ['{"index":1,"time":-1,"process":4,"type":"ok"}', ':19 (key time)'],
+      ['{"index":1,"time":5,"process":-1,"type":"ok"}', ':31 (key process)'],
+      ['{"index":1,"time":5,"process":3,"type":"okk"}', ':40 (key type)'],
+      ['{"index":1,"time":5,"process":3,"type":7}', ':40 (key type)'],
+      ['{"index":1,"time":5,"process":4,"type":"invoke","f":"read","key":[1]}', ':66 (key key)'],
+      ['{"index":1,"time":5,"process":4,"type":"invoke","f":null}', ':53 (key f)'],
+      ['{"index":1,"time":5,"process":4,"type":"invoke","f":"r","node":1}', ':64 (key node)'],
+      ['{"index":1,"time":5,"process":3,"type":"ok","error":{}}', ':53 (key error)'],
+      ['{"index":1,"time":5,"type":"phase","name":"heel"}', ':43 (key name)'],
+      ['{"index":1,"time":5,"type":"replica","node":"n1","state":[]}', ':58 (key state)'],
       [
         '{"index":1,"time":5,"type":"fault","phase":"begin","fault":{"id":1,"kind":"kill","targets":"n1","description":""}}',
-        ':60 (key fault.targets): "targets" must be a list of strings',
+        ':60 (key fault.targets)',
       ],
       [
         '{"index":1,"time":5,"type":"fault","phase":"begin","fault":{"id":1,"kind":"flap","targets":[],"description":"","groups":["n1"]}}',
-        ':60 (key fault.groups): "groups" must be a list of lists of strings',
+        ':60 (key fault.groups)',
       ],
     ];
-    expect(cases.map(([line]) => second(line))).toEqual(cases.map(([, expected]) => expected));
+    expect(cases.map(([line, place]) => textAfter(place, second(line)))).toMatchInlineSnapshot(`
+      [
+        ""index" must be an integer from 0",
+        ""time" must be a number of nanoseconds from 0",
+        ""process" must be an integer from 0 to 2147483647",
+        ""type" is "okk", which is unknown (did you mean "ok"?)",
+        ""type" must be one of invoke, ok, fail, info, fault, replica, role, phase, liveness",
+        ""key" must be a string, a number or null",
+        ""f" must be a string",
+        ""node" must be a string",
+        ""error" must be a string",
+        ""name" is "heel", which is unknown (did you mean "heal"?)",
+        ""state" must be an object",
+        ""targets" must be a list of strings",
+        ""groups" must be a list of lists of strings",
+      ]
+    `);
   });
 
   test('when a number would lose digits', () => {
-    expect(second('{"index":1,"time":5,"process":3,"type":"ok","value":9007199254740993}')).toBe(
-      ':53: the number 9007199254740993 is too large to be represented exactly; write it as a quoted string',
+    expect(
+      textAfter(':53', second('{"index":1,"time":5,"process":3,"type":"ok","value":9007199254740993}')),
+    ).toMatchInlineSnapshot(
+      `"the number 9007199254740993 is too large to be represented exactly; write it as a quoted string"`,
     );
-    expect(second('{"index":1,"time":5,"process":3,"type":"ok","value":[{"a":-1e16}]}')).toBe(
-      ':59: the number -1e16 is too large to be represented exactly; write it as a quoted string',
-    );
+    expect(
+      textAfter(':59', second('{"index":1,"time":5,"process":3,"type":"ok","value":[{"a":-1e16}]}')),
+    ).toMatchInlineSnapshot(`"the number -1e16 is too large to be represented exactly; write it as a quoted string"`);
     const fits = readText(`${headerLine}\n{"index":0,"time":5,${write.replace('4', '-9007199254740991')}}\n`);
     expect(fits.operations.get(0).input).toBe(Number.MIN_SAFE_INTEGER);
   });
 
   test('when the lines are not in order', () => {
-    expect(second('{"index":2,"time":5,"process":3,"type":"ok"}')).toBe(
-      ':10 (key index): "index" must be 1, one more than before, not 2 (lines are missing, or out of order)',
+    expect(textAfter(':10 (key index)', second('{"index":2,"time":5,"process":3,"type":"ok"}'))).toMatchInlineSnapshot(
+      `""index" must be 1, one more than before, not 2 (lines are missing, or out of order)"`,
     );
-    expect(second('{"index":1,"time":4,"process":3,"type":"ok"}')).toBe(
-      ':19 (key time): time goes back from 5 to 4 (events must come in the order in which they happened)',
+    expect(textAfter(':19 (key time)', second('{"index":1,"time":4,"process":3,"type":"ok"}'))).toMatchInlineSnapshot(
+      `"time goes back from 5 to 4 (events must come in the order in which they happened)"`,
     );
   });
 
   test('when processes break the rules', () => {
-    const hint =
-      ' (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)';
     const lines = (text: string): string =>
       refusal(`${headerLine}\n${events(text).map(encodeEvent).join('')}${phaseLine(99)}\n`);
-    expect(lines('p3 ok')).toBe(`history:2:31 (key process): process 3 completes, but has no open invocation${hint}`);
-    expect(lines('p3 invoke read\np3 ok 1\np3 ok 1')).toBe(
-      `history:4:37 (key process): process 3 completes, but has no open invocation${hint}`,
+    expect(textAfter('history:2:31 (key process)', lines('p3 ok'))).toMatchInlineSnapshot(
+      `"process 3 completes, but has no open invocation (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)"`,
     );
-    expect(lines('p4 invoke read\np3 invoke read\np3 invoke read')).toBe(
-      `history:4:37 (key process): process 3 invokes while its operation #1 is still open${hint}`,
+    expect(textAfter('history:4:37 (key process)', lines('p3 invoke read\np3 ok 1\np3 ok 1'))).toMatchInlineSnapshot(
+      `"process 3 completes, but has no open invocation (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)"`,
     );
-    expect(lines('p3 invoke read\np3 info\np3 invoke read')).toBe(
-      `history:4:37 (key process): process 3 is used again after one of its operations ended "info"${hint}`,
+    expect(
+      textAfter('history:4:37 (key process)', lines('p4 invoke read\np3 invoke read\np3 invoke read')),
+    ).toMatchInlineSnapshot(
+      `"process 3 invokes while its operation #1 is still open (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)"`,
     );
-    expect(lines('p3 invoke read\np3 info\np3 ok 1')).toBe(
-      `history:4:37 (key process): process 3 completes again after one of its operations ended "info"${hint}`,
+    expect(
+      textAfter('history:4:37 (key process)', lines('p3 invoke read\np3 info\np3 invoke read')),
+    ).toMatchInlineSnapshot(
+      `"process 3 is used again after one of its operations ended "info" (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)"`,
+    );
+    expect(textAfter('history:4:37 (key process)', lines('p3 invoke read\np3 info\np3 ok 1'))).toMatchInlineSnapshot(
+      `"process 3 completes again after one of its operations ended "info" (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)"`,
     );
   });
 
   test('when a completion contradicts its invocation', () => {
-    expect(second('{"index":1,"time":5,"process":3,"type":"ok","f":"read"}')).toBe(
-      ':49 (key f): process 3 completes with f "read", but invoked with "write"',
-    );
-    expect(second('{"index":1,"time":5,"process":3,"type":"ok","f":"write","key":null}')).toBe(
-      ':63 (key key): process 3 completes with key null, but invoked with "x"',
-    );
-    expect(second('{"index":1,"time":5,"process":3,"type":"ok","node":"n2"}')).toBe(
-      ':52 (key node): process 3 completes with node "n2", but invoked with "n1"',
-    );
+    expect(
+      textAfter(':49 (key f)', second('{"index":1,"time":5,"process":3,"type":"ok","f":"read"}')),
+    ).toMatchInlineSnapshot(`"process 3 completes with f "read", but invoked with "write""`);
+    expect(
+      textAfter(':63 (key key)', second('{"index":1,"time":5,"process":3,"type":"ok","f":"write","key":null}')),
+    ).toMatchInlineSnapshot(`"process 3 completes with key null, but invoked with "x""`);
+    expect(
+      textAfter(':52 (key node)', second('{"index":1,"time":5,"process":3,"type":"ok","node":"n2"}')),
+    ).toMatchInlineSnapshot(`"process 3 completes with node "n2", but invoked with "n1""`);
   });
 
   test('when the events of a fault contradict each other', () => {
     const lines = (text: string): string =>
       refusal(`${headerLine}\n${events(text).map(encodeEvent).join('')}${phaseLine(99)}\n`);
-    expect(lines('fault end 1 kill n1')).toBe('history:2:58 (key fault): fault 1 ends, but never began');
-    expect(lines('fault begin 1 kill n1\nfault begin 1 kill n1')).toBe(
-      'history:3:66 (key fault): fault 1 begins a second time',
+    expect(textAfter('history:2:58 (key fault)', lines('fault end 1 kill n1'))).toMatchInlineSnapshot(
+      `"fault 1 ends, but never began"`,
     );
-    expect(lines('fault begin 1 kill n1\nfault end 1 kill n1\nfault end 1 kill n1')).toBe(
-      'history:4:64 (key fault): fault 1 ends a second time',
-    );
+    expect(
+      textAfter('history:3:66 (key fault)', lines('fault begin 1 kill n1\nfault begin 1 kill n1')),
+    ).toMatchInlineSnapshot(`"fault 1 begins a second time"`);
+    expect(
+      textAfter('history:4:64 (key fault)', lines('fault begin 1 kill n1\nfault end 1 kill n1\nfault end 1 kill n1')),
+    ).toMatchInlineSnapshot(`"fault 1 ends a second time"`);
   });
 
   test('when the header is missing, wrong or not in the first line', () => {
-    expect(refusal(`${small[0]}\n`)).toBe('history:1:1: the first line is not the header of a history');
-    expect(refusal('hello\n')).toBe('history:1:1: not JSON: expected a value, but found "h"');
-    expect(refusal(`${headerLine.replace('"ordeal":2', '"ordeal":3')}\n`)).toBe(
-      'history:1:11 (key ordeal): the history has format version 3, but this ordeal reads versions up to 2 (it was written by a newer release: upgrade ordeal)',
+    expect(textAfter('history:1:1', refusal(`${small[0]}\n`))).toMatchInlineSnapshot(
+      `"the first line is not the header of a history"`,
     );
-    expect(refusal(`${headerLine.replace('"seed":"7"', '"seed":7')}\n`)).toBe(
-      'history:1:68 (key seed): "seed" must be a string',
+    expect(textAfter('history:1:1', refusal('hello\n'))).toMatchInlineSnapshot(
+      `"not JSON: expected a value, but found "h""`,
     );
-    expect(refusal(`${headerLine}\n${headerLine}\n`)).toBe('history:2:1: a header may only be the first line');
-    expect(refusal('\n\n')).toBe('history:1:1: the file is empty');
+    expect(
+      textAfter('history:1:11 (key ordeal)', refusal(`${headerLine.replace('"ordeal":2', '"ordeal":3')}\n`)),
+    ).toMatchInlineSnapshot(
+      `"the history has format version 3, but this ordeal reads versions up to 2 (it was written by a newer release: upgrade ordeal)"`,
+    );
+    expect(
+      textAfter('history:1:68 (key seed)', refusal(`${headerLine.replace('"seed":"7"', '"seed":7')}\n`)),
+    ).toMatchInlineSnapshot(`""seed" must be a string"`);
+    expect(textAfter('history:2:1', refusal(`${headerLine}\n${headerLine}\n`))).toMatchInlineSnapshot(
+      `"a header may only be the first line"`,
+    );
+    expect(textAfter('history:1:1', refusal('\n\n'))).toMatchInlineSnapshot(`"the file is empty"`);
   });
 
   test('when a line follows the closing line', () => {
-    const hint = 'does the file contain two histories?';
-    expect(refusal(file(small) + file(small))).toBe(`history:13:1: no line may follow the closing line (${hint})`);
-    expect(refusal(`${file(small)}{"x"`)).toBe(`history:13:1: no line may follow the closing line (${hint})`);
-    expect(refusal(`${file(small)}\n${small[0]}`)).toBe(`history:13:1: no line may follow the closing line (${hint})`);
+    expect(textAfter('history:13:1', refusal(file(small) + file(small)))).toMatchInlineSnapshot(
+      `"no line may follow the closing line (does the file contain two histories?)"`,
+    );
+    expect(textAfter('history:13:1', refusal(`${file(small)}{"x"`))).toMatchInlineSnapshot(
+      `"no line may follow the closing line (does the file contain two histories?)"`,
+    );
+    expect(textAfter('history:13:1', refusal(`${file(small)}\n${small[0]}`))).toMatchInlineSnapshot(
+      `"no line may follow the closing line (does the file contain two histories?)"`,
+    );
   });
 
   test('when the compressed file is damaged', () => {
     const packed = gzipSync(file(small));
     packed.fill(0xff, 40, 60);
-    expect(() => readText(packed)).toThrow(/^the compressed file is corrupt: /);
+    expect(thrownWith(() => readText(packed), { code: 'MALFORMED_HISTORY' }).message).toMatchInlineSnapshot(
+      `"the compressed file is corrupt: invalid bit length repeat"`,
+    );
   });
 
   test('when there is no file that can be read', () => {
@@ -396,10 +435,13 @@ describe('a malformed file is refused with its place', () => {
         return error instanceof OrdealError ? `${error.code}: ${error.message}` : error;
       }
     });
-    expect(codes).toEqual([
-      'CANNOT_READ_HISTORY: the history cannot be read: there is no such file',
-      'CANNOT_READ_HISTORY: the history cannot be read: it is a directory',
-    ]);
+    expect(codes.map(prefixOf)).toEqual(['CANNOT_READ_HISTORY', 'CANNOT_READ_HISTORY']);
+    expect(codes).toMatchInlineSnapshot(`
+      [
+        "CANNOT_READ_HISTORY: the history cannot be read: there is no such file",
+        "CANNOT_READ_HISTORY: the history cannot be read: it is a directory",
+      ]
+    `);
   });
 });
 
@@ -432,15 +474,24 @@ describe('a history of another tool', () => {
     expect(linesOf(history)).toEqual([
       '{"index":0,"time":0,"process":3,"type":"invoke","f":"write","key":7,"value":4}',
       '{"index":1,"time":1,"process":1,"type":"invoke","f":"read","key":7}',
-      '{"index":2,"time":2,"type":"fault","phase":"begin","fault":{"id":1,"kind":"partition","targets":[],"description":"start-partition","forgets":"nothing","tookEffect":true,"evidence":"as the nemesis recorded it; whether it took effect was not measured"}}',
+      expect.stringContaining(
+        '{"index":2,"time":2,"type":"fault","phase":"begin","fault":{"id":1,"kind":"partition","targets":[],"description":"start-partition","forgets":"nothing","tookEffect":true,"evidence":',
+      ),
       '{"index":3,"time":3,"process":1,"type":"ok","value":4}',
       // The value of the failed operation only repeated the argument.
       '{"index":4,"time":4,"process":3,"type":"fail","error":"[\\"timeout\\",5]"}',
     ]);
+    expect(textsIn(history.faults, 'evidence')).toMatchInlineSnapshot(`
+      [
+        "as the nemesis recorded it; whether it took effect was not measured",
+      ]
+    `);
   });
 
   test('is refused when a header is required', () => {
-    expect(refusal(foreign([write]))).toBe('history:1:1: the first line is not the header of a history');
+    expect(textAfter('history:1:1', refusal(foreign([write])))).toMatchInlineSnapshot(
+      `"the first line is not the header of a history"`,
+    );
   });
 
   test('may have its own times and indexes, which must increase', () => {
@@ -451,43 +502,49 @@ describe('a history of another tool', () => {
       [5, 70],
       [9, 70],
     ]);
-    expect(refusal(foreign([line(5, 70, 1), line(4, 70, 2)]), optional)).toBe(
-      'history:2:10 (key index): index 4 comes after 5 (events must come in the order in which they happened)',
-    );
-    expect(refusal(foreign([line(5, 70, 1), write]), optional)).toBe(
-      'history:2:1 (key time): "time" is missing, but is on the lines before (it must be on every line or on none)',
-    );
+    expect(
+      textAfter('history:2:10 (key index)', refusal(foreign([line(5, 70, 1), line(4, 70, 2)]), optional)),
+    ).toMatchInlineSnapshot(`"index 4 comes after 5 (events must come in the order in which they happened)"`);
+    expect(
+      textAfter('history:2:1 (key time)', refusal(foreign([line(5, 70, 1), write]), optional)),
+    ).toMatchInlineSnapshot(`""time" is missing, but is on the lines before (it must be on every line or on none)"`);
   });
 
   test('is checked as strictly as our own', () => {
-    expect(refusal(foreign([write, write]), optional)).toMatch(
-      /^history:2:12 \(key process\): process 3 invokes while/,
+    expect(textAfter('history:2:12 (key process)', refusal(foreign([write, write]), optional))).toMatchInlineSnapshot(
+      `"process 3 invokes while its operation #0 is still open (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)"`,
     );
     expect(() => readText(foreign([write.replace('value', 'valeu')]), optional)).toThrow(
       expect.objectContaining({ code: 'AMBIGUOUS_HISTORY', place: expect.objectContaining({ key: 'valeu' }) }),
     );
-    expect(refusal(foreign(['"process":3,"type":"ok","value":4']), optional)).toMatch(
-      /^history:1:12 \(key process\): process 3 completes, but has no open invocation/,
+    expect(
+      textAfter('history:1:12 (key process)', refusal(foreign(['"process":3,"type":"ok","value":4']), optional)),
+    ).toMatchInlineSnapshot(
+      `"process 3 completes, but has no open invocation (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)"`,
     );
     expect(refusal(foreign(['"process":3,"type":"ok","f":"x"', '']), optional)).toMatch(/^history:1:12/);
-    expect(refusal('', optional)).toBe('history:1:1: the file is empty');
+    expect(textAfter('history:1:1', refusal('', optional))).toMatchInlineSnapshot(`"the file is empty"`);
   });
 
   test('that was cut within a line is reported as truncated', () => {
     const text = foreign([write, '"process":3,"type":"ok"']);
     expect(readText(text.slice(0, -1), optional).truncated).toBeNull();
-    expect(readText(text.slice(0, -2), optional).truncated).toBe('the last line is truncated and was skipped');
+    expect(someText(readText(text.slice(0, -2), optional).truncated)).toMatchInlineSnapshot(
+      `"the last line is truncated and was skipped"`,
+    );
   });
 
   test('may be cut within any token, and zeros may follow as after a power loss', () => {
     const last = Buffer.from(
       String.raw`{"value": [true, false, null, -1.5e-3, 2E+1, "é😀\n\u00e9\\", {}], "time": 1.2345678901234567890e18 }`,
     );
+    const skipped = someText(readText(`${foreign([write])}{`, optional).truncated);
+    expect(skipped).toMatchInlineSnapshot(`"the last line is truncated and was skipped"`);
     for (let length = 0; length < last.length; length++) {
       for (const zeros of length === 0 ? [9] : [0, 9]) {
         const cut = Buffer.concat([Buffer.from(foreign([write])), last.subarray(0, length), Buffer.alloc(zeros)]);
         const { eventCount, truncated } = readText(cut, optional);
-        expect([eventCount, truncated]).toEqual([1, 'the last line is truncated and was skipped']);
+        expect([eventCount, truncated]).toEqual([1, skipped]);
       }
     }
   });
@@ -504,7 +561,8 @@ describe('a history of another tool', () => {
     '{"process":3,"type":"ok"}\0\0',
   ])('that ends with %j is refused, with a newline or without', last => {
     const refused = (end: string) => refusal(Buffer.from(foreign([write]) + last + end, 'latin1'), optional);
-    expect(refused('')).toMatch(/^history:2:\d+: (not JSON|the text is not UTF-8|the line is not a JSON object)/);
+    expect(refused('')).toMatch(/^history:2:\d+: /);
+    expect(refused('')).toMatchSnapshot();
     expect(refused('')).toBe(refused('\n'));
   });
 

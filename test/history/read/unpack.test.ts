@@ -3,6 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { Lines } from '../../../src/history/read/json-lines/lines.ts';
 import { unpack } from '../../../src/history/read/unpack.ts';
+import { thrownWith } from '../../checked-text.ts';
 
 test('a compressed file that unpacks to more than there is room for is refused', () => {
   const packed = gzipSync(Buffer.alloc(100_000));
@@ -15,12 +16,9 @@ test('a compressed file that unpacks to more than there is room for is refused',
 test('a compressed file may have several parts and end with zeros, but what follows zeros is not dropped', () => {
   const [one, two, zeros] = [gzipSync('one'), gzipSync('two'), Buffer.alloc(512)];
   expect(unpack('history.gz', Buffer.concat([one, two, zeros])).toString()).toBe('onetwo');
-  expect(() => unpack('history.gz', Buffer.concat([one, zeros, two]))).toThrow(
-    expect.objectContaining({
-      code: 'MALFORMED_HISTORY',
-      message: 'the compressed file is corrupt: it has zeros in the middle',
-    }),
-  );
+  expect(
+    thrownWith(() => unpack('history.gz', Buffer.concat([one, zeros, two])), { code: 'MALFORMED_HISTORY' }).message,
+  ).toMatchInlineSnapshot(`"the compressed file is corrupt: it has zeros in the middle"`);
 });
 
 test('a line that is longer than any text is refused as malformed', () => {

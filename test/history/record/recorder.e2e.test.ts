@@ -14,6 +14,7 @@ import type { Clock } from '../../../src/base/time.ts';
 import type { EventDraft, HistoryEvent } from '../../../src/history/event.ts';
 import { readHistory } from '../../../src/history/read/read.ts';
 import { Recorder } from '../../../src/history/record/recorder.ts';
+import { someText, textAfter, thrownWith } from '../../checked-text.ts';
 import { anyDrafts } from '../arbitrary.ts';
 import { testHeader } from '../build.ts';
 import { linesOf, runs, scratchDirectory } from '../files.ts';
@@ -158,10 +159,14 @@ describe('a recorder', () => {
     const path = join(scratchDirectory(), 'history.jsonl');
     writeFileSync(path, 'precious');
     const options = { path, header: testHeader(), clock: handClock() };
-    expect(() => Recorder.create(options)).toThrow('the history cannot be written: the file already exists');
+    expect(thrownWith(() => Recorder.create(options), { code: 'CANNOT_WRITE_HISTORY' }).message).toMatchInlineSnapshot(
+      `"the history cannot be written: the file already exists"`,
+    );
     expect(readFileSync(path, 'utf8')).toBe('precious');
     const nowhere = { ...options, path: join(scratchDirectory(), 'none', 'history.jsonl') };
-    expect(() => Recorder.create(nowhere)).toThrow('the history cannot be written: its folder does not exist');
+    expect(thrownWith(() => Recorder.create(nowhere), { code: 'CANNOT_WRITE_HISTORY' }).message).toMatchInlineSnapshot(
+      `"the history cannot be written: its folder does not exist"`,
+    );
   });
 });
 
@@ -194,18 +199,22 @@ describe('the rules for events', () => {
       r => (r.fault('begin', fault), r.fault('begin', fault)),
       r => (r.close(), r.phase('main')),
     ];
-    expect(uses.map(broken)).toEqual([
-      'fine',
-      'process 0 invokes while its operation #0 is still open',
-      'process 0 completes, but has no open invocation',
-      'process 0 is used again after one of its operations ended "info"',
-      'process 0 completes again after one of its operations ended "info"',
-      '-1 is not a process number',
-      '2147483648 is not a process number',
-      'fault 1: end comes after null',
-      'fault 1: begin comes after begin',
-      'the recorder is closed',
-    ]);
+    const outcomes = uses.map(broken);
+    expect(outcomes.lastIndexOf('fine')).toBe(0);
+    expect(outcomes).toMatchInlineSnapshot(`
+      [
+        "fine",
+        "process 0 invokes while its operation #0 is still open",
+        "process 0 completes, but has no open invocation",
+        "process 0 is used again after one of its operations ended "info"",
+        "process 0 completes again after one of its operations ended "info"",
+        "-1 is not a process number",
+        "2147483648 is not a process number",
+        "fault 1: end comes after null",
+        "fault 1: begin comes after begin",
+        "the recorder is closed",
+      ]
+    `);
   });
 
   test('apply to a retired process for ever', () => {
@@ -252,34 +261,45 @@ describe('a value that is not JSON', () => {
       return 'fine';
     }
     const shown = values.map(value => refusalOf(() => recorder.invoke({ ...echo, value })));
+    expect(shown.map(line => textAfter('UNRECORDABLE_VALUE', line))).toMatchInlineSnapshot(`
+      [
+        "the invocation of "echo" cannot be recorded: value is a BigInt",
+        "the invocation of "echo" cannot be recorded: value.items[2].n is a BigInt",
+        "the invocation of "echo" cannot be recorded: value.a is undefined",
+        "the invocation of "echo" cannot be recorded: value[1] is undefined",
+        "the invocation of "echo" cannot be recorded: value is NaN",
+        "the invocation of "echo" cannot be recorded: value[0] is Infinity",
+        "the invocation of "echo" cannot be recorded: value is 9007199254740992, too large to be represented exactly",
+        "the invocation of "echo" cannot be recorded: value is a Map, not a plain object",
+        "the invocation of "echo" cannot be recorded: value[0] is a Date, not a plain object",
+        "the invocation of "echo" cannot be recorded: value has a method toJSON",
+        "the invocation of "echo" cannot be recorded: value is a function",
+        "the invocation of "echo" cannot be recorded: value is a symbol",
+      ]
+    `);
     expect(
-      shown.map(line => line.replace('UNRECORDABLE_VALUE: the invocation of "echo" cannot be recorded: ', '')),
-    ).toEqual([
-      'value is a BigInt',
-      'value.items[2].n is a BigInt',
-      'value.a is undefined',
-      'value[1] is undefined',
-      'value is NaN',
-      'value[0] is Infinity',
-      'value is 9007199254740992, too large to be represented exactly',
-      'value is a Map, not a plain object',
-      'value[0] is a Date, not a plain object',
-      'value has a method toJSON',
-      'value is a function',
-      'value is a symbol',
-    ]);
-    expect(refusalOf(() => recorder.invoke({ ...echo, value: circle }))).toMatch(
-      / is nested deeper than 200, or in a cycle$/,
+      textAfter(
+        'UNRECORDABLE_VALUE',
+        refusalOf(() => recorder.invoke({ ...echo, value: circle })),
+      ),
+    ).toMatchInlineSnapshot(
+      `"the invocation of "echo" cannot be recorded: value[0][0][0][0][0][0][0][0][0][0][0][… is nested deeper than 200, or in a cycle"`,
     );
     recorder.invoke({ ...echo, value: 1 });
-    expect(refusalOf(() => recorder.complete(0, { type: 'ok', value: 7n }))).toBe(
-      'UNRECORDABLE_VALUE: the completion of process 0 cannot be recorded: value is a BigInt',
-    );
+    expect(
+      textAfter(
+        'UNRECORDABLE_VALUE',
+        refusalOf(() => recorder.complete(0, { type: 'ok', value: 7n })),
+      ),
+    ).toMatchInlineSnapshot(`"the completion of process 0 cannot be recorded: value is a BigInt"`);
     // The operation is still open, so the runner can complete it in another way.
     recorder.complete(0, { type: 'info', error: 'the answer was no JSON' });
-    expect(refusalOf(() => recorder.replica('n1', { x: undefined }))).toBe(
-      'UNRECORDABLE_VALUE: the state of n1 cannot be recorded: state.x is undefined',
-    );
+    expect(
+      textAfter(
+        'UNRECORDABLE_VALUE',
+        refusalOf(() => recorder.replica('n1', { x: undefined })),
+      ),
+    ).toMatchInlineSnapshot(`"the state of n1 cannot be recorded: state.x is undefined"`);
     recorder.close();
     expect(readHistory(path)).toMatchObject({ truncated: null, eventCount: 2 });
   });
@@ -294,9 +314,9 @@ describe('a value that is not JSON', () => {
       },
     };
     recorder.invoke({ ...echo, value: 1 });
-    expect(() => recorder.complete(0, { type: 'ok', value })).toThrow(
-      'the completion of process 0 cannot be recorded: the cursor is closed',
-    );
+    expect(
+      thrownWith(() => recorder.complete(0, { type: 'ok', value }), { code: 'UNRECORDABLE_VALUE' }).message,
+    ).toMatchSnapshot();
     recorder.complete(0, { type: 'info' });
     recorder.close();
     expect(readHistory(path)).toMatchObject({ truncated: null, eventCount: 2 });
@@ -330,8 +350,9 @@ describe('a recorded history', () => {
       recording.kill('SIGKILL');
       await once(recording, 'exit');
       const history = readHistory(path);
-      expect(history.truncated).toMatch(
-        /^no closing line: the run was killed or is still in progress; [\d,]+ events read/,
+      // The count, and whether the last line is complete, depend on the moment of the kill.
+      expect(someText(history.truncated).split(/\d/)[0]).toMatchInlineSnapshot(
+        `"no closing line: the run was killed or is still in progress; "`,
       );
       expect(history.eventCount).toBeGreaterThan(2000);
       for (const operation of history.operations) {
@@ -348,15 +369,18 @@ describe('a recorded history', () => {
       encoding: 'utf8',
     });
     const history = readHistory(path);
-    expect(JSON.parse(stdout.trim().split('\n').at(-1) ?? '')).toEqual({
+    const error = JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as Error;
+    expect(error).toMatchObject({
       code: 'CANNOT_WRITE_HISTORY',
-      message: 'the history cannot be written: the file has reached the maximum size',
-      hint: `the first ${history.eventCount} events were written and can be read`,
+      hint: expect.stringContaining(` ${history.eventCount} `),
       exit: 69,
     });
+    expect(error.message).toMatchInlineSnapshot(
+      `"the history cannot be written: the file has reached the maximum size"`,
+    );
     // The recorder removed the line that was only partly written.
-    expect(history.truncated).toBe(
-      `no closing line: the run was killed or is still in progress; ${countOf(history.eventCount, 'event')} read`,
+    expect(someText(history.truncated).replace(countOf(history.eventCount, 'event'), 'N events')).toMatchInlineSnapshot(
+      `"no closing line: the run was killed or is still in progress; N events read"`,
     );
     expect(history.eventCount).toBeGreaterThan(1000);
   });

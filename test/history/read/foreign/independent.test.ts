@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Independence } from '../../../../src/history/read/foreign/independent.ts';
+import { textAfter } from '../../../checked-text.ts';
 import { linesOf, readText, refusal } from '../../files.ts';
 
 /** `write [1 2]` is an invocation by a new process, and `ok read [1 2]` the completion of the last one. */
@@ -59,23 +60,26 @@ describe('whether values are pairs of a key and a value', () => {
   });
 
   test('must be said by the user when no operation shows it', () => {
-    const hint = '(say whether values are pairs: --independent yes, or --independent no)';
-    const message = 'nothing in the file shows whether values are pairs of a key and a value';
-    expect(refused(['add [1 2]', 'ok add [1 2]', 'add [1 3]'])).toBe(`history:1:1 (key value): ${message} ${hint}`);
+    expect(
+      textAfter('history:1:1 (key value)', refused(['add [1 2]', 'ok add [1 2]', 'add [1 3]'])),
+    ).toMatchInlineSnapshot(
+      `"nothing in the file shows whether values are pairs of a key and a value (say whether values are pairs: --independent yes, or --independent no)"`,
+    );
     expect(read(['write [1 2]', 'ok write [1 2]'], 'yes')[0]).toBe('{"invoke","f":"write","key":1,"value":2}');
     expect(read(['write [1 2]', 'ok write [1 2]'], 'no')[0]).toBe('{"invoke","f":"write","value":[1,2]}');
   });
 
   test('must be said by the user when the file contradicts itself', () => {
-    const hint = '(say whether values are pairs: --independent yes, or --independent no)';
-    expect(refused(['read [1 nil]', 'ok read [1 2]', 'write 5'])).toBe(
-      `history:3:47 (key value): write has no pair of a key and a value, but operations before it have one ${hint}`,
+    expect(
+      textAfter('history:3:47 (key value)', refused(['read [1 nil]', 'ok read [1 2]', 'write 5'])),
+    ).toMatchInlineSnapshot(
+      `"write has no pair of a key and a value, but operations before it have one (say whether values are pairs: --independent yes, or --independent no)"`,
     );
-    expect(refused(['write 5', 'read [1 nil]'])).toBe(
-      `history:2:46 (key value): read has a pair of a key and a value, but operations before it have none ${hint}`,
+    expect(textAfter('history:2:46 (key value)', refused(['write 5', 'read [1 nil]']))).toMatchInlineSnapshot(
+      `"read has a pair of a key and a value, but operations before it have none (say whether values are pairs: --independent yes, or --independent no)"`,
     );
-    expect(refused(['read [1 nil]', 'ok read 2'])).toBe(
-      `history:2:42 (key value): read has no pair of a key and a value, but operations before it have one ${hint}`,
+    expect(textAfter('history:2:42 (key value)', refused(['read [1 nil]', 'ok read 2']))).toMatchInlineSnapshot(
+      `"read has no pair of a key and a value, but operations before it have one (say whether values are pairs: --independent yes, or --independent no)"`,
     );
     expect(read(['write 5', 'read [1 nil]'], 'no')).toHaveLength(2);
   });
@@ -88,8 +92,13 @@ describe('whether values are pairs of a key and a value', () => {
       '{"index":0,"time":0,"process":0,"type":"invoke","f":"cas","key":"x","value":[1,2]}',
       '{"index":1,"time":1,"process":0,"type":"ok","value":[1,2]}',
     ]);
-    expect(refusal(line('"invoke","f":"write","value":5'), { header: 'optional', independent: 'yes' })).toBe(
-      'history:1:50 (key value): write has no pair of a key and a value (say whether values are pairs: --independent yes, or --independent no)',
+    expect(
+      textAfter(
+        'history:1:50 (key value)',
+        refusal(line('"invoke","f":"write","value":5'), { header: 'optional', independent: 'yes' }),
+      ),
+    ).toMatchInlineSnapshot(
+      `"write has no pair of a key and a value (say whether values are pairs: --independent yes, or --independent no)"`,
     );
   });
 
@@ -103,8 +112,8 @@ describe('whether values are pairs of a key and a value', () => {
   });
 
   test('is checked: a completion with another key than its invocation is refused', () => {
-    expect(refused(['read [1 nil]', 'ok read [2 5]'])).toBe(
-      'history:2:1 (key key): process 0 completes with key 2, but invoked with 1',
+    expect(textAfter('history:2:1 (key key)', refused(['read [1 nil]', 'ok read [2 5]']))).toMatchInlineSnapshot(
+      `"process 0 completes with key 2, but invoked with 1"`,
     );
   });
 });

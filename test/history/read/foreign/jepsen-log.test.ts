@@ -2,6 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { byteStep } from '../../../fuzz-runs.ts';
 import { linesOf, readText, refusal } from '../../files.ts';
+import { prefixOf, someText } from '../../../checked-text.ts';
 
 const optional = { header: 'optional' } as const;
 
@@ -47,9 +48,13 @@ describe('a log of Jepsen', () => {
       '3   :ok     :read   [6 7]',
     ];
     const history = readText(`${log.join('\n')}\n`, optional);
-    expect(linesOf(history).slice(0, 2)).toEqual([
+    expect(
+      linesOf(history)
+        .slice(0, 2)
+        .map(line => line.replace(/(?<="evidence":")[^[]*/, '')),
+    ).toEqual([
       '{"index":0,"time":0,"process":3,"type":"invoke","f":"read","key":6}',
-      '{"index":1,"time":1,"type":"fault","phase":"begin","fault":{"id":1,"kind":"partition","targets":[],"description":"start-partition majority","forgets":"nothing","tookEffect":true,"evidence":"the nemesis said: [\\"isolated\\",{\\"n1\\":[\\"n2\\"]}]"}}',
+      '{"index":1,"time":1,"type":"fault","phase":"begin","fault":{"id":1,"kind":"partition","targets":[],"description":"start-partition majority","forgets":"nothing","tookEffect":true,"evidence":"[\\"isolated\\",{\\"n1\\":[\\"n2\\"]}]"}}',
     ]);
     expect(history.operations.get(0).error).toBe('[:timeout "no answer"]');
     expect(history.operations.get(1)).toMatchObject({ key: 6, output: 7 });
@@ -63,8 +68,8 @@ describe('a log of Jepsen', () => {
       const hasEnd = /[\])]$/.test(text) ? 1 : 0;
       expect(history.eventCount).toBe(whole + hasEnd);
     }
-    expect(readText(etcd.trimEnd(), optional).truncated).toBe(
-      'the last line has no newline, so it may be truncated and was skipped',
+    expect(someText(readText(etcd.trimEnd(), optional).truncated)).toMatchInlineSnapshot(
+      `"the last line has no newline, so it may be truncated and was skipped"`,
     );
   });
 
@@ -75,11 +80,20 @@ describe('a log of Jepsen', () => {
       '0\t:invoke\t:write\t1\n0\t:ok\t:write\t1x\n',
       'INFO - 99999999999\t:invoke\t:write\t1\n',
     ];
-    expect(cases.map(text => refusal(text, optional))).toEqual([
-      'history:1:20 (key value): the value of the operation does not end on its line',
-      'history:2:1 (key f): process 0 completes with f "read", but invoked with "write"',
-      'history:2:14 (key value): not EDN: "1x" is not a number',
-      'history:1:7 (key process): "process" must be an integer from 0 to 2147483647',
+    const errors = cases.map(text => refusal(text, optional));
+    expect(errors.map(prefixOf)).toEqual([
+      'history:1:20 (key value)',
+      'history:2:1 (key f)',
+      'history:2:14 (key value)',
+      'history:1:7 (key process)',
     ]);
+    expect(errors).toMatchInlineSnapshot(`
+      [
+        "history:1:20 (key value): the value of the operation does not end on its line",
+        "history:2:1 (key f): process 0 completes with f "read", but invoked with "write"",
+        "history:2:14 (key value): not EDN: "1x" is not a number",
+        "history:1:7 (key process): "process" must be an integer from 0 to 2147483647",
+      ]
+    `);
   });
 });

@@ -3,6 +3,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { linesOf, readText, refusal } from '../../files.ts';
+import { textAfter, thrownWith, withLength } from '../../../checked-text.ts';
 
 const optional = { header: 'optional' } as const;
 
@@ -31,12 +32,16 @@ describe('the history of another tool', () => {
       '{"index":5,"time":5,"process":9,"type":"ok","value":9}',
       '{"index":6,"time":6,"process":7,"type":"invoke","f":"read"}',
     ]);
-    expect(history.notes).toEqual([
-      '"writer" is process 8 and "reader" is process 9',
-      'skipped: 2 lines of the nemesis, which show 1 fault',
-    ]);
-    expect(refusal(json(['"process":"reader","type":"ok","value":9']), optional)).toMatch(
-      /^history:1:12 \(key process\): process "reader" completes, but has no open invocation/,
+    expect(history.notes).toMatchInlineSnapshot(`
+      [
+        ""writer" is process 8 and "reader" is process 9",
+        "skipped: 2 lines of the nemesis, which show 1 fault",
+      ]
+    `);
+    expect(
+      textAfter('history:1:12 (key process)', refusal(json(['"process":"reader","type":"ok","value":9']), optional)),
+    ).toMatchInlineSnapshot(
+      `"process "reader" completes, but has no open invocation (a process runs one operation at a time; after "info" it continues under a new number, as the operation may still happen)"`,
     );
   });
 
@@ -48,7 +53,12 @@ describe('the history of another tool', () => {
     for (const text of [edn.join(''), json(lines)]) {
       const { operations, notes, duration } = readText(text, optional);
       expect([...operations].map(({ callTime }) => callTime)).toEqual([500, 500, 500, 501]);
-      expect([notes, duration]).toEqual([['time goes back 2 times'], 501]);
+      expect(duration).toBe(501);
+      expect(withLength(notes, 1)).toMatchInlineSnapshot(`
+        [
+          "time goes back 2 times",
+        ]
+      `);
     }
   });
 
@@ -67,22 +77,31 @@ describe('the history of another tool', () => {
     for (const times of twoSeconds) expect(readText(timed(...times), optional).duration).toBe(2e9);
     expect(readText('{:process 0 :type :invoke :f :read :time 1700000000000000001}', optional).duration).toBe(0);
     for (const time of ['1e400', '"10:00:00"'])
-      expect(() => readText(timed('1', time), optional)).toThrow('"time" must be a number, or a date');
-    expect(() => readText(timed('"2026-01-31T10:00Z"', '"2026-06-30T10:00Z"'), optional)).toThrow('more than 104 days');
+      expect(
+        thrownWith(() => readText(timed('1', time), optional), { code: 'MALFORMED_HISTORY' }).message,
+      ).toMatchSnapshot();
+    expect(
+      thrownWith(() => readText(timed('"2026-01-31T10:00Z"', '"2026-06-30T10:00Z"'), optional), {
+        code: 'MALFORMED_HISTORY',
+      }).message,
+    ).toMatchInlineSnapshot(`""time" is more than 104 days after the beginning"`);
   });
 
   test('may be a log: lines without an operation are counted', () => {
     const log = 'INFO starting\n\nINFO - 0\t:invoke\t:read\tnil\nWARN no leader\n';
-    expect(readText(log, { ...optional, format: 'jepsen-log' }).notes).toEqual([
-      'skipped: 2 lines of the log without an operation',
-    ]);
+    expect(readText(log, { ...optional, format: 'jepsen-log' }).notes).toMatchInlineSnapshot(`
+      [
+        "skipped: 2 lines of the log without an operation",
+      ]
+    `);
   });
 
   test('is refused when it shows no operation, for then the format is probably another', () => {
     const nemesis = '{:process :nemesis, :type :info, :f :kill, :value nil}\n';
-    const message =
-      'the file contains no operation (was it read in the wrong format? Name the right one with --format)';
-    expect(refusal(nemesis, optional)).toBe(`history:1:1: ${message}`);
+    const message = textAfter('history:1:1', refusal(nemesis, optional));
+    expect(message).toMatchInlineSnapshot(
+      `"the file contains no operation (was it read in the wrong format? Name the right one with --format)"`,
+    );
     expect(refusal('nothing\n', { ...optional, format: 'jepsen-log' })).toBe(`history:1:1: ${message}`);
   });
 

@@ -5,6 +5,7 @@ import type { EventDraft } from '../../../../src/history/event.ts';
 import { FastLines } from '../../../../src/history/read/json-lines/fast-lines.ts';
 import { Lines } from '../../../../src/history/read/json-lines/lines.ts';
 import { encodeEvent } from '../../../../src/history/record/codec.ts';
+import { textAfter } from '../../../checked-text.ts';
 import { anyDrafts } from '../../arbitrary.ts';
 import { headerLine, readText, refusal, runs } from '../../files.ts';
 
@@ -173,8 +174,8 @@ describe('the fast reader', () => {
     expect(typeof result).toBe('object');
     expect(result).toEqual(slowOutcome(lines));
     lines[6001] = (lines[6001] ?? '').replace('"ok"', '"okay"');
-    expect(outcome(lines)).toBe(
-      'history:6003:49 (key type): "type" is "okay", which is unknown (one of invoke, ok, fail, info, fault, replica, role, phase, liveness)',
+    expect(textAfter('history:6003:49 (key type)', outcome(lines))).toMatchInlineSnapshot(
+      `""type" is "okay", which is unknown (one of invoke, ok, fail, info, fault, replica, role, phase, liveness)"`,
     );
   });
 });

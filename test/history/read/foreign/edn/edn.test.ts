@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { OrdealError } from '../../../../../src/base/errors.ts';
 import type { History } from '../../../../../src/history/history.ts';
+import { prefixOf, someText, textAfter } from '../../../../checked-text.ts';
 import { byteStep } from '../../../../fuzz-runs.ts';
 import { linesOf, readText, refusal, runs } from '../../../files.ts';
 
@@ -26,6 +27,10 @@ function faultsOf(history: History): string[] {
     [`#${id} ${kind} ${begin}..${end} [${targets.join()}] ${description}`, `${tookEffect}`, evidence].join(' | '),
   );
 }
+
+/** What is reported for a file that ends inside an operation. */
+const cutOperation = (): string =>
+  someText(readText('{:process 0, :type :invoke, :f :read}\n{:process', optional).truncated);
 
 describe('a history in EDN', () => {
   test('may have the members of an operation in any order', () => {
@@ -128,6 +133,15 @@ describe('a history in EDN', () => {
 describe('a damaged file in EDN', () => {
   test('that is cut at any byte is read up to there, and reported as truncated', () => {
     const listed = `[${inLines}]`;
+    const unclosed = someText(readText(listed.slice(0, -1), optional).truncated);
+    const skipped = cutOperation();
+    expect(unclosed).not.toBe(skipped);
+    expect([unclosed, skipped]).toMatchInlineSnapshot(`
+      [
+        "the list of operations has no end",
+        "the last operation is truncated and was skipped",
+      ]
+    `);
     for (const text of [inLines, listed]) {
       for (let length = 2; length < text.length; length += byteStep) {
         const { operations, eventCount, truncated } = readText(text.slice(0, length), optional);
@@ -135,8 +149,8 @@ describe('a damaged file in EDN', () => {
         expect(eventCount).toBe(whole);
         expect(operations.length).toBe(Math.min(whole, 2));
         const isCut = !/(^|[}[\n])$/.test(text.slice(0, length));
-        const reason = isCut ? 'the last operation is truncated and was skipped' : null;
-        expect(truncated).toBe(reason ?? (text === listed ? 'the list of operations has no end' : null));
+        const reason = isCut ? skipped : null;
+        expect(truncated).toBe(reason ?? (text === listed ? unclosed : null));
       }
     }
   });
@@ -149,11 +163,12 @@ describe('a damaged file in EDN', () => {
     '{:process 2, :type :invoke, :f :write, :value #:a.b {:c 1}}',
     '{:process :nemesis, :type :info, :f :kill, :value [{:node "n1"} {:node "n2", :process-id 7}]}',
   ])('may be cut within a text of several lines, and within nested maps (%#)', last => {
+    const skipped = cutOperation();
     for (let length = 1; length < Buffer.byteLength(last); length++) {
       const cut = Buffer.concat([Buffer.from(inLines), Buffer.from(last).subarray(0, length)]);
       const history = readText(cut, optional);
       expect(linesOf(history)).toEqual(ours);
-      expect(history.truncated).toBe('the last operation is truncated and was skipped');
+      expect(history.truncated).toBe(skipped);
     }
   });
 
@@ -164,8 +179,8 @@ describe('a damaged file in EDN', () => {
 
   test.each([':text "x}', ':value [1 2', ':value #{'])('with %s before other operations is refused', open => {
     const read = (process: number, more = '}'): string => `{:process ${process}, :type :invoke, :f :read ${more}`;
-    const message =
-      'this operation never ends, but others seem to follow it (is a quote or a bracket in it not closed?)';
+    const message = textAfter('history:1:1', refusal(`${read(1, open)} ${read(2)}`, optional));
+    expect(message).toMatchSnapshot();
     const many = Array.from({ length: 10_000 }, (_, at) => read(at + 2));
     for (const rest of [[read(2)], [`#jepsen.history.Op${read(2)}`], [read(2, ':node "n1"}')], many]) {
       const operations = [read(0), read(1, open), ...rest];
@@ -174,7 +189,6 @@ describe('a damaged file in EDN', () => {
     expect(refusal(`[${read(0)}\n {:f :kill ${open}\n ${read(2)}`, optional)).toBe(`history:2:2: ${message}`);
     for (const between of ['\n,', '\r', ' ', '', ', #jepsen.history.Op'])
       expect(refusal(`[${[read(0), read(1, open), read(2)].join(between)}`, optional)).toContain(message);
-    expect(refusal(`${read(1, open)} ${read(2)}`, optional)).toBe(`history:1:1: ${message}`);
     expect(refusal(`${read(1, open)} {:process["a"] :f :read}`, optional)).toContain(message);
     for (const last of [read(1, open), `\n${read(1, open)}`])
       expect(refusal(`${many.join(' ')} ${last} ${read(0, ':node "n1"}')}`, optional)).toContain(message);
@@ -183,7 +197,7 @@ describe('a damaged file in EDN', () => {
   test('whose operations share a line may be cut, if nothing in the rest can begin another one', () => {
     const history = readText(`[${inLines.replaceAll('\n', ' ')} {:process 2, :value ["x`, optional);
     expect(linesOf(history)).toEqual(ours);
-    expect(history.truncated).toBe('the last operation is truncated and was skipped');
+    expect(someText(history.truncated)).toMatchInlineSnapshot(`"the last operation is truncated and was skipped"`);
   });
 
   test('is none if its comments end with a carriage return', () => {
@@ -193,7 +207,9 @@ describe('a damaged file in EDN', () => {
   test('whose compressed form is cut is refused', () => {
     const noise = Array.from({ length: 400 }, (_, at) => `{:process ${at}, :type :invoke, :f :read, :value nil}\n`);
     const packed = gzipSync(noise.join(''));
-    expect(refusal(packed.subarray(0, -12), optional)).toMatch(/^history: the compressed file is corrupt/);
+    expect(textAfter('history', refusal(packed.subarray(0, -12), optional))).toMatchInlineSnapshot(
+      `"the compressed file is corrupt: unexpected end of file (copy it again, or check what is left of it: gunzip --stdout FILE | ordeal check -)"`,
+    );
   });
 
   test('is refused with its line and column', () => {
@@ -254,9 +270,7 @@ describe('a damaged file in EDN', () => {
     expect(refusal(`${many.join('\n')}\n é {:process 0}`, optional)).toMatch(/^history:30001:2: /);
     const line = `[${many.join(' ')} {:process -1, :type :ok}]`;
     const column = line.indexOf('-1') + 1;
-    expect(refusal(line, optional)).toBe(
-      `history:1:${column} (key process): "process" must be an integer from 0 to 2147483647`,
-    );
+    expect(prefixOf(refusal(line, optional))).toBe(`history:1:${column} (key process)`);
   });
 
   test('counts the lines within a string, also after an escape', () => {

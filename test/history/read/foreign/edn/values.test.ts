@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readText, refusal } from '../../../files.ts';
+import { prefixOf, textAfter, thrownWith } from '../../../../checked-text.ts';
 
 const optional = { header: 'optional', format: 'edn', independent: 'no' } as const;
 
@@ -59,7 +60,9 @@ describe('a value in EDN', () => {
   });
 
   test('that is a set is the same in whatever order it is written', () => {
-    expect(() => read(`${'{'.repeat(30)}:a${' 1}'.repeat(30)}`)).toThrow('the key of a map is too large');
+    expect(
+      thrownWith(() => read(`${'{'.repeat(30)}:a${' 1}'.repeat(30)}`), { code: 'MALFORMED_HISTORY' }).message,
+    ).toMatchInlineSnapshot(`"the key of a map is too large"`);
     expect(read('#{{:a 1 :b 2} {:a 2 :b 1} #{1 2} nil "1" 1}')).toEqual(
       read('#{1 "1" nil #{2 1} {:a 2 :b 1} {:b 2 :a 1}}'),
     );
@@ -69,19 +72,24 @@ describe('a value in EDN', () => {
     expect(read('#:n.s{:a {:b :c}, d 1, - 2, :_/e 3, :x/f 4, "g" 5, \\h 6, 7 7, -1/2 8, nil 9, #t "i" 10}')).toEqual(
       read('{:n.s/a {:b :c}, n.s/d 1, n.s/- 2, :e 3, :x/f 4, "g" 5, \\h 6, 7 7, -1/2 8, nil 9, #t "i" 10}'),
     );
-    expect(['#:n{:a 1 :n/a 2}', '#:n [1]', '#:{:a 1}', '#::n{:a 1}', '#:n/s{:a 1}'].map(refused)).toEqual([
-      '10: the name "n/a" is a duplicate',
-      '1: not EDN: no map follows #:n',
-      '1: not EDN: there is no tag #:',
-      '1: not EDN: there is no tag #::n',
-      '1: not EDN: there is no tag #:n/s',
-    ]);
+    const errors = ['#:n{:a 1 :n/a 2}', '#:n [1]', '#:{:a 1}', '#::n{:a 1}', '#:n/s{:a 1}'].map(refused);
+    expect(errors.map(prefixOf)).toEqual(['10', '1', '1', '1', '1']);
+    expect(errors).toMatchInlineSnapshot(`
+      [
+        "10: the name "n/a" is a duplicate",
+        "1: not EDN: no map follows #:n",
+        "1: not EDN: there is no tag #:",
+        "1: not EDN: there is no tag #::n",
+        "1: not EDN: there is no tag #:n/s",
+      ]
+    `);
     for (const letter of ['n', '\u2028'])
-      expect(refused(`#:${letter.repeat(201)}{:a 1}`)).toContain('more than 200 characters');
+      expect(textAfter('1', refused(`#:${letter.repeat(201)}{:a 1}`))).toMatchSnapshot();
   });
 
   test('may have a member called __proto__, and no character called constructor', () => {
-    for (const name of ['constructor', '\n']) expect(() => read(`\\${name}`)).toThrow('not EDN');
+    for (const name of ['constructor', '\n'])
+      expect(thrownWith(() => read(`\\${name}`), { code: 'MALFORMED_HISTORY' }).message).toMatchSnapshot();
     expect(Object.entries(read('{"__proto__" 1}') as object)).toEqual([['__proto__', 1]]);
   });
 
@@ -152,6 +160,6 @@ describe('a value in EDN', () => {
   test('that is not UTF-8 is refused with its place', () => {
     const bytes = Buffer.from('{:process 0, :type :invoke, :f :write, :value ["é" "?"]}\n');
     bytes[bytes.indexOf('?')] = 0xff;
-    expect(refusal(bytes, optional)).toBe('history:1:53: the text is not UTF-8');
+    expect(textAfter('history:1:53', refusal(bytes, optional))).toMatchInlineSnapshot(`"the text is not UTF-8"`);
   });
 });
